@@ -140,7 +140,8 @@ public final class ByteReader {
   }
 
   /**
-   * Like {@link #bytes}, for opaque bytes whose content and length can't make the input invalid.
+   * Like {@link #bytes}, but for opaque data whose content and length do not affect the validity of
+   * the input.
    */
   public byte[] payload() {
     if (!skipsPayloads) {
@@ -189,7 +190,7 @@ public final class ByteReader {
     if (elements > maxElements) {
       throw malformed("its lists have more than " + maxElements + " elements together");
     }
-    // Not presized, because each nested list could claim to fill all remaining bytes.
+    // Do not presize the list, because each nested list could claim all remaining bytes.
     List<T> values = new ArrayList<>();
     for (int i = 0; i < size; i++) {
       values.add(read.apply(this));

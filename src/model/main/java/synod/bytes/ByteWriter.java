@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * encoding. Not thread-safe, and must not be used after {@link #toBytes()}.
  */
 public final class ByteWriter {
-  /** The length from which a {@link #sharing} writer refers to an array instead of copying it. */
+  /** Minimum length of an array that a {@link #sharing} writer references instead of copying. */
   public static final int SHARED_BYTES = 1 << 10;
 
   /** Receives consecutive ranges of the written bytes. */
@@ -21,10 +21,13 @@ public final class ByteWriter {
     void put(byte[] bytes, int offset, int length);
   }
 
-  /** An array that belongs before the byte of the buffer at this offset. */
+  /** A referenced array, and the buffer offset at which it is inserted into the output. */
   private record Shared(int offset, byte[] bytes) {}
 
-  /** Null unless this writer shares arrays. */
+  /**
+   * The arrays that are referenced instead of copied; null unless this is a {@link #sharing}
+   * writer.
+   */
   private @Nullable List<Shared> shared;
 
   private int sharedBytes;
@@ -43,10 +46,10 @@ public final class ByteWriter {
   }
 
   /**
-   * Returns a writer that copies large arrays only once, when its bytes are taken. They must not be
-   * modified until then.
+   * Returns a writer that references large arrays and copies them only when its output is
+   * retrieved. The arrays must not be modified until then.
    *
-   * @param expectedBytes the initial capacity, which need not include those arrays
+   * @param expectedBytes the initial capacity, which need not include the large arrays
    */
   public static ByteWriter sharing(int expectedBytes) {
     ByteWriter writer = new ByteWriter(expectedBytes);
@@ -112,7 +115,9 @@ public final class ByteWriter {
   }
 
   /**
-   * @param write must write at least one byte
+   * Writes a list, preceded by its size.
+   *
+   * @param write writes one element, and must write at least one byte
    */
   public <T> ByteWriter list(List<T> values, BiConsumer<ByteWriter, ? super T> write) {
     varint(values.size());
@@ -122,7 +127,7 @@ public final class ByteWriter {
     return this;
   }
 
-  /** The bytes written. */
+  /** Returns the bytes written so far. */
   public byte[] toBytes() {
     if (sharedBytes == 0) {
       return length == buffer.length ? buffer : Arrays.copyOf(buffer, length);

@@ -68,7 +68,7 @@ record AccessCheck(AccessControl access, AccessControl.User user)
     return mayDo(((Transaction.Nested) step).transaction());
   }
 
-  // Permitted for every user
+  // Commands that any user may send
 
   @Override
   public Boolean compact(Command.Compact compact) {
@@ -105,7 +105,7 @@ record AccessCheck(AccessControl access, AccessControl.User user)
     return true;
   }
 
-  // Permitted only for nodes
+  // Commands that only nodes may send
 
   @Override
   public Boolean setAccess(Command.SetAccess change) {

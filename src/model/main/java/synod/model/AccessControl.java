@@ -49,14 +49,17 @@ public record AccessControl(
   /** Maximum length of a user name or role name. */
   public static final int MAX_NAME_LENGTH = 256;
 
-  /** Maximum number of sessions, and of leases, for a user who may not write any key. */
+  /**
+   * Maximum number of sessions, and separately of leases, for a user who has no write permission on
+   * any key.
+   */
   public static final int MAX_HELD_BY_READER = 100;
 
   private static final int VERSION = 1;
 
   /**
-   * @throws IllegalArgumentException if access control is enabled and no user could change it, or
-   *     if a user has a role that does not exist
+   * @throws IllegalArgumentException if access control is enabled but no user is permitted to
+   *     administer it, or if a user has a role that does not exist
    */
   public AccessControl {
     Objects.requireNonNull(tokenKey, "tokenKey");
@@ -89,8 +92,8 @@ public record AccessControl(
   /**
    * A permission on a range of keys.
    *
-   * @param range must not start at the empty key, which is not a valid key and, with an empty end,
-   *     could be mistaken for all keys
+   * @param range must not start at the empty key. That key is invalid, and combined with an empty
+   *     end it could be mistaken for the range of all keys
    */
   public record Grant(KeyRange range, boolean mayRead, boolean mayWrite) {
     public Grant {
@@ -119,7 +122,7 @@ public record AccessControl(
     DENIED,
     /** The request requires an authenticated user, but has none. */
     NO_USER,
-    /** The user has been deleted, or the password has changed. */
+    /** The user has been deleted or the password has changed since the user logged in. */
     OUTDATED
   }
 
@@ -183,8 +186,8 @@ public record AccessControl(
   }
 
   /**
-   * Whether a restricted user may take another entry of a table that all users share. A user never
-   * gets more than half of what the others have left.
+   * Whether a restricted user may allocate another entry in a table that all users share. A user
+   * may hold at most half of the entries that other users are not using.
    *
    * @param held the number of entries that the user has
    * @param free the number of unused entries
@@ -292,7 +295,10 @@ public record AccessControl(
     return to.toBytes();
   }
 
-  /** Reads what {@link #encode} wrote. Null means that no user or role was ever stored. */
+  /**
+   * Decodes the output of {@link #encode}. A null argument means that no user or role was ever
+   * stored.
+   */
   public static AccessControl decode(byte @Nullable [] stored) {
     if (stored == null) {
       return NONE;
@@ -303,7 +309,7 @@ public record AccessControl(
     return access;
   }
 
-  /** Omits the password hashes and the token key. */
+  /** Returns a description that omits the password hashes and the token key. */
   @Override
   public String toString() {
     return "AccessControl[revision=" + revision + ", isEnabled=" + isEnabled + "]";

@@ -229,7 +229,7 @@ public sealed interface Command {
     }
   }
 
-  /** A command that only nodes may send. Most of these are for cluster maintenance. */
+  /** A command that only nodes may send, in most cases for cluster maintenance. */
   sealed interface Internal extends Command {}
 
   /**
@@ -244,7 +244,7 @@ public sealed interface Command {
 
   /**
    * Reports the state of the sender's replica immediately after a slot, so that other replicas can
-   * compare it with theirs. Changes nothing.
+   * compare it with their own state. This command does not change the state.
    *
    * @param fingerprint a hash of the state: see {@code ReplicaComparison}
    */
@@ -256,7 +256,9 @@ public sealed interface Command {
     }
   }
 
-  /** Only advances the log's time, so that leases expire even if there are no writes. */
+  /**
+   * Advances the log time and does nothing else, so that leases expire even if there are no writes.
+   */
   record Tick() implements Internal {
 
     @Override
@@ -266,8 +268,8 @@ public sealed interface Command {
   }
 
   /**
-   * Replaces the users and roles, unless they were changed concurrently: the new {@link
-   * AccessControl#revision} must be the current one plus 1.
+   * Replaces the users and roles, unless they were changed concurrently. The new {@link
+   * AccessControl#revision} must be the current revision plus 1.
    */
   record SetAccess(AccessControl access) implements Internal {
     public SetAccess {
@@ -356,7 +358,7 @@ public sealed interface Command {
    * {@link Result.ConditionFailed}.
    */
   sealed interface Condition {
-    /** Always holds. */
+    /** A condition that is always true. */
     record None() implements Condition {}
 
     /**

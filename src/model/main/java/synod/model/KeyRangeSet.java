@@ -17,8 +17,8 @@ record KeyRangeSet(List<KeyRange> ranges) {
   /** The set of all keys that the selected grants cover. */
   static KeyRangeSet of(
       List<AccessControl.Grant> grants, Predicate<AccessControl.Grant> isSelected) {
-    // Avoids streams: this runs for each decoded role, and they would allocate far more than its
-    // size.
+    // Avoid streams here: this method runs for each decoded role, and streams would allocate far
+    // more memory than the role itself needs.
     List<KeyRange> sorted = new ArrayList<>();
     for (AccessControl.Grant grant : grants) {
       if (isSelected.test(grant) && !grant.range().isEmpty()) {

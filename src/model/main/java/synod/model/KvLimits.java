@@ -4,8 +4,8 @@ import java.util.Locale;
 import java.util.Optional;
 
 /**
- * The rules for a valid request that are the same on every node; {@link RequestLimits} has the
- * configurable ones. A gateway checks every request against them first. Each check returns a
+ * Request validation rules that are the same on every node. For the configurable limits, see {@link
+ * RequestLimits}. A gateway first checks every request against these rules. Each check returns a
  * one-sentence description of the violation, or empty if there is none. Thread-safe.
  */
 public final class KvLimits {
@@ -39,7 +39,9 @@ public final class KvLimits {
   /** Maximum encoded size of the list of members, including their addresses. */
   public static final int MAX_MEMBERS_BYTES = 64 * 1024;
 
-  /** Maximum difference between a command's sequence number and the one that it acknowledges. */
+  /**
+   * Maximum difference between a command's sequence number and its acknowledged sequence number.
+   */
   public static final int SESSION_WINDOW = 1024;
 
   private KvLimits() {}
@@ -235,9 +237,9 @@ public final class KvLimits {
   }
 
   /**
-   * Whether a command's sequence number is within the window after the one that it acknowledges.
-   * This depends on no state, so all copies of a command get the same answer wherever they are in
-   * the log.
+   * Whether a command's sequence number is within the window that follows its acknowledged sequence
+   * number. The check is stateless, so all copies of a command get the same result regardless of
+   * their position in the log.
    */
   public static boolean inWindow(long sequence, long acknowledged) {
     return acknowledged >= 0

@@ -78,7 +78,7 @@ public sealed interface Query {
       this(prefix, from, 0, limit);
     }
 
-    /** The query for the page after this one. */
+    /** Returns the query for the page that follows the given page. */
     public ListChanges after(ChangesAnswer page) {
       return new ListChanges(prefix, page.next(), page.position(), limit);
     }
@@ -214,7 +214,7 @@ public sealed interface Query {
       changes = List.copyOf(changes);
     }
 
-    /** A page that ends between two revisions. */
+    /** Creates a page that ends at a revision boundary. */
     public ChangesAnswer(List<KeyChange> changes, long next, long compacted, long revision) {
       this(changes, next, 0, compacted, revision);
     }
@@ -230,7 +230,9 @@ public sealed interface Query {
   record OpenSession(SessionId id, String client, String node, long ttlMillis, long idleMillis) {}
 
   /**
-   * @param more whether further sessions follow the last one
+   * A page of open sessions.
+   *
+   * @param more whether more sessions follow this page
    */
   record SessionsAnswer(List<OpenSession> sessions, boolean more, long revision) implements Answer {
     public SessionsAnswer {
@@ -247,8 +249,10 @@ public sealed interface Query {
   record OpenLease(long id, long ttlMillis, long remainingMillis) {}
 
   /**
+   * A lease and a page of its keys.
+   *
    * @param found null if the lease is unknown or has ended
-   * @param more whether further keys follow the last one
+   * @param more whether more keys follow this page
    */
   record LeaseAnswer(@Nullable OpenLease found, List<byte[]> keys, boolean more, long revision)
       implements Answer {
@@ -258,7 +262,9 @@ public sealed interface Query {
   }
 
   /**
-   * @param more whether further leases follow the last one
+   * A page of open leases.
+   *
+   * @param more whether more leases follow this page
    */
   record LeasesAnswer(List<OpenLease> leases, boolean more, long revision) implements Answer {
     public LeasesAnswer {
@@ -267,7 +273,9 @@ public sealed interface Query {
   }
 
   /**
-   * @param more whether further keys follow the last one
+   * A page of keys.
+   *
+   * @param more whether more keys follow this page
    * @param readAt the revision that was read
    */
   record PageAnswer(List<KeyValue> entries, boolean more, long readAt, long revision)

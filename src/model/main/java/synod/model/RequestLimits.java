@@ -20,10 +20,13 @@ public record RequestLimits(int maxBytes, int maxOperations, int maxSteps) {
   /** The default of {@link #maxOperations}, as in etcd. */
   public static final int DEFAULT_OPERATIONS = 128;
 
-  /** The bytes by which a key may take a put of the largest value above {@link #maxBytes}. */
+  /**
+   * The number of bytes by which a put may exceed {@link #maxBytes}, so that a maximum-size value
+   * leaves room for its key.
+   */
   public static final int KEY_ALLOWANCE = 4 * 1024;
 
-  /** A decoded step takes about as much memory as this many bytes of a value. */
+  /** Approximate memory used by one decoded transaction step, in bytes. */
   private static final int STEP_BYTES = 256;
 
   public static final RequestLimits DEFAULT = of(DEFAULT_BYTES, DEFAULT_OPERATIONS);
@@ -37,7 +40,9 @@ public record RequestLimits(int maxBytes, int maxOperations, int maxSteps) {
     return new RequestLimits(maxBytes, maxOperations, (int) Math.min(steps, Integer.MAX_VALUE));
   }
 
-  /** Returns these limits, lowered to what a node with room for a request of this size can hold. */
+  /**
+   * Returns these limits, reduced so that a request fits into the given number of bytes of memory.
+   */
   public RequestLimits within(long bytes) {
     return new RequestLimits(
         (int) Math.min(maxBytes, bytes),

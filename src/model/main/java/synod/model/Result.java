@@ -3,7 +3,9 @@ package synod.model;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The result of a command. Kept in the session table and returned to every retry. */
+/**
+ * The result of a command. The session table stores the result so that every retry receives it too.
+ */
 public sealed interface Result {
   /**
    * The write was applied.
@@ -56,6 +58,8 @@ public sealed interface Result {
   record Unreadable(long requested, long revision) implements Result {}
 
   /**
+   * The lease was granted.
+   *
    * @param ttlMillis the TTL that was granted
    */
   record LeaseGranted(long id, long ttlMillis) implements Result {}
@@ -67,6 +71,8 @@ public sealed interface Result {
   record TooManyLeases() implements Result {}
 
   /**
+   * The result of renewing leases.
+   *
    * @param ttlsMillis the TTL of each lease in the command, in order; 0 for a lease that is unknown
    *     or has ended
    */
@@ -77,8 +83,10 @@ public sealed interface Result {
   }
 
   /**
-   * @param revision the revision that deleted the lease's keys, or the store's revision if it had
-   *     none
+   * The lease was revoked.
+   *
+   * @param revision the revision that deleted the lease's keys, or the store's revision if the
+   *     lease had no keys
    */
   record LeaseRevoked(long revision) implements Result {}
 
@@ -88,20 +96,20 @@ public sealed interface Result {
   record SessionOpened(SessionId session, long ttlMillis) implements Result {}
 
   /**
-   * A command without any other result succeeded, such as {@link Command.KeepAlive} or {@link
+   * Success, for commands that return no data, such as {@link Command.KeepAlive} or {@link
    * Command.CloseSession}.
    */
   record Done() implements Result {}
 
   /**
-   * The session is unknown or expired. This attempt changed nothing; it is unknown whether an
-   * earlier one did.
+   * The session is unknown or expired. This attempt changed nothing, but an earlier attempt may
+   * have been applied.
    */
   record SessionExpired() implements Result {}
 
   /**
-   * The session has acknowledged this command's result, which is therefore deleted. This attempt
-   * changed nothing.
+   * The command's result has been discarded, because the session already acknowledged it. This
+   * attempt changed nothing.
    */
   record AlreadyAcknowledged() implements Result {}
 
@@ -133,9 +141,9 @@ public sealed interface Result {
   record OtherEpoch(long epoch) implements Result {}
 
   /**
-   * The command's sequence number is not within {@link KvLimits#SESSION_WINDOW} after the one that
-   * it acknowledges. Nothing changed, and a retry has the same result. Gateways refuse such
-   * commands before proposing them.
+   * The command's sequence number is not within {@link KvLimits#SESSION_WINDOW} after its
+   * acknowledged sequence number. Nothing changed, and a retry has the same result. Gateways reject
+   * such commands before proposing them.
    */
   record OutsideWindow() implements Result {}
 

@@ -59,8 +59,8 @@ public record Selection(
   /**
    * Inclusive bounds on a revision.
    *
-   * @param min 0 for none
-   * @param max 0 for none
+   * @param min the lower bound, or 0 for none
+   * @param max the upper bound, or 0 for none
    */
   public record Bounds(long min, long max) {
     public static final Bounds NONE = new Bounds(0, 0);

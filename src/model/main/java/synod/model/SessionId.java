@@ -35,7 +35,7 @@ public record SessionId(long slot, int index) implements Comparable<SessionId> {
         }
       }
     } catch (NumberFormatException e) {
-      // Reported below, like any other malformed text.
+      // Fall through to the exception that is thrown for all malformed input.
     }
     throw new IllegalArgumentException("not a session id (slot-index, as in 17-0): " + text);
   }

@@ -78,8 +78,8 @@ final class TransactionCheck {
     private final NavigableSet<byte[]> puts = new TreeSet<>(Arrays::compareUnsigned);
 
     /**
-     * The deleted ranges by their first key. Invariant: none is empty or lies within another, so
-     * their ends are in the same order as their first keys.
+     * The deleted ranges, by first key. Invariant: no range is empty or contained in another, so
+     * sorting by first key also sorts the ranges by their ends.
      */
     private final NavigableMap<byte[], KeyRange> deletes = new TreeMap<>(Arrays::compareUnsigned);
 
@@ -102,7 +102,10 @@ final class TransactionCheck {
       return true;
     }
 
-    /** Only one of the two branches is taken, so they may share keys. */
+    /**
+     * Adds a nested transaction. Its two branches may change the same keys, because only one branch
+     * is executed.
+     */
     private boolean addChecked(Transaction nested) {
       Touched success = new Touched();
       Touched failure = new Touched();

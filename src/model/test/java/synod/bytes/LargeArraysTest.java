@@ -9,7 +9,10 @@ import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
-/** Large arrays are written and skipped without copies, and the encoding stays the same. */
+/**
+ * Tests that large arrays are written and skipped without copying, and that their encoding is
+ * unaffected.
+ */
 class LargeArraysTest {
   @Test
   void aSharingWriterProducesTheSameBytes() {

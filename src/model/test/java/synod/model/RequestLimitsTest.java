@@ -38,7 +38,7 @@ class RequestLimitsTest {
   }
 
   @Test
-  @Timeout(20) // Comparing all pairs would take minutes.
+  @Timeout(20) // A quadratic check that compared all pairs of steps would take minutes.
   void theLargestTransactionIsValidatedQuickly() {
     List<Step> steps = new ArrayList<>();
     for (int i = 0; steps.size() < RequestLimits.HIGHEST.maxSteps(); i += 2) {

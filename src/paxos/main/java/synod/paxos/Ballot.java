@@ -35,7 +35,7 @@ public record Ballot(long epoch, long round, String proposer, long incarnation)
     Objects.requireNonNull(proposer, "proposer");
   }
 
-  /** A ballot of epoch 0, in which every cluster begins. */
+  /** Creates a ballot of epoch 0, the first epoch of every cluster. */
   public Ballot(long round, String proposer, long incarnation) {
     this(0, round, proposer, incarnation);
   }

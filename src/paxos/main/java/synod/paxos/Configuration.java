@@ -37,7 +37,7 @@ public record Configuration(
     learners = Collections.unmodifiableSortedSet(new TreeSet<>(learners));
   }
 
-  /** The configuration of epoch 0. */
+  /** Returns the configuration of epoch 0. */
   public static Configuration first(
       Quorums quorums, Collection<String> proposers, Collection<String> learners) {
     return new Configuration(

@@ -4,24 +4,27 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The marks on an acceptor's disk: see {@link synod.paxos.acceptor.DiskMarks}.
+ * The sequence of marks written to an acceptor's disk to detect rollbacks. See {@link
+ * synod.paxos.acceptor.DiskMarks}.
  *
  * @param marks the last mark of each process that has used the disk, in order
  */
 public record DiskHistory(List<Mark> marks) {
   /**
-   * The number of processes remembered. Every disk is assumed to hold the marks of earlier
-   * processes.
+   * Maximum number of processes in a history. Marks of older processes are assumed to be present on
+   * every disk.
    */
   public static final int PROCESSES = 50;
 
-  /** A disk that was never marked. */
+  /** The history of a disk that was never marked. */
   public static final DiskHistory NONE = new DiskHistory(List.of());
 
   /**
+   * A mark that an acceptor process wrote to its disk.
+   *
    * @param number starts at 1 and increases with each mark on the same disk
-   * @param process a random number for each process, which distinguishes the marks on two copies of
-   *     a disk that were both used
+   * @param process a random process ID, which distinguishes the marks on two copies of a disk that
+   *     were both used
    */
   public record Mark(long number, long process) {}
 
@@ -29,7 +32,7 @@ public record DiskHistory(List<Mark> marks) {
     marks = List.copyOf(marks);
   }
 
-  /** The latest mark; number 0 if there is none. */
+  /** Returns the latest mark, or a mark with number 0 if the history is empty. */
   public Mark latest() {
     return marks.isEmpty() ? new Mark(0, 0) : marks.get(marks.size() - 1);
   }

@@ -5,7 +5,7 @@ package synod.paxos;
  * {@link Effect.Persist} are written in one atomic batch.
  */
 public sealed interface DurableRecord {
-  /** The acceptor promised to take part in no ballot below this one. */
+  /** Records the acceptor's promise to reject all ballots below the given ballot. */
   record Promised(Ballot ballot) implements DurableRecord {}
 
   /**
@@ -14,27 +14,31 @@ public sealed interface DurableRecord {
   record Accepted(Entry entry) implements DurableRecord {}
 
   /**
-   * The acceptor forgets every entry below this slot, including entries added earlier in the same
-   * atomic batch. The slot never decreases. The learner may still read those that are {@link
-   * Chosen}.
+   * Deletes the acceptor's entries below the given slot, including entries added earlier in the
+   * same atomic batch. The slot never decreases. The learner may still read trimmed entries that
+   * are {@link Chosen}.
    */
   record Trimmed(long below) implements DurableRecord {}
 
   /**
-   * These consecutive slots are chosen, and the latest {@link Accepted} entry of each holds the
-   * chosen value. That remains true if an entry is replaced, because it is written only for entries
-   * whose ballot is at least one at which the slot was chosen (§2.2, P2b).
+   * Marks a range of slots as chosen: the latest {@link Accepted} entry of each slot holds the
+   * chosen value. This record is written only if the entry's ballot is at least a ballot at which
+   * the slot was chosen, so any entry that replaces it has the same value (§2.2, P2b).
    */
   record Chosen(long from, long upTo) implements DurableRecord {}
 
-  /** A chosen value that no {@link Accepted} entry is known to hold. It is not a vote. */
+  /**
+   * A chosen value for which no matching {@link Accepted} entry is known. This record does not
+   * count as a vote.
+   */
   record Learned(long slot, byte[] value) implements DurableRecord {}
 
   /**
-   * The learner forgets the chosen values below this slot, which its state holds durably.
+   * Discards the learner's chosen values below the given slot, because they have been durably
+   * applied.
    *
-   * @param votesToo whether the acceptor's entries below this slot may be deleted too, although
-   *     they are not {@link Trimmed}. This is safe if the acceptor has no vote in its node's epoch,
+   * @param votesToo whether the acceptor's entries below the slot may be deleted too, although they
+   *     are not {@link Trimmed}. This is safe if the acceptor has no vote in its node's epoch,
    *     because later epochs decide only later slots.
    */
   record Released(long below, boolean votesToo) implements DurableRecord {}

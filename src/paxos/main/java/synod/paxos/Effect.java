@@ -7,20 +7,20 @@ import java.util.List;
  * returned.
  */
 public sealed interface Effect {
-  /** An effect that can wait until a write is durable: see {@link Persist}. */
+  /** An effect that can be deferred until a write is durable. See {@link Persist}. */
   sealed interface Released extends Effect {}
 
   /**
-   * Send a message to a role of a node, which may be this one. It may be lost, delayed, duplicated
-   * or reordered.
+   * Sends a message to a role on a local or remote node. The message may be lost, delayed,
+   * duplicated or reordered.
    */
   record Send(String node, Role role, Message message) implements Released {}
 
   /**
-   * Write records to stable storage in one atomic batch, and carry out the {@code release} effects
-   * once this write and all earlier writes <em>are durable</em>. This is the only way to send a
-   * reply that depends on a record ("Paxos Made Simple" §2.5). If there are no records, the release
-   * waits only for the earlier writes.
+   * Writes records to stable storage in one atomic batch, and carries out the {@code release}
+   * effects once this write and all earlier writes <em>are durable</em>. This is the only way to
+   * send a reply that depends on a record ("Paxos Made Simple" §2.5). If there are no records, the
+   * effects wait only for the earlier writes.
    *
    * @param id increases by one with each write of a role; the caller reports it back to the role on
    *     completion
@@ -33,12 +33,12 @@ public sealed interface Effect {
   }
 
   /**
-   * Record values as chosen in the log, and apply them to the state machine. Applying need not wait
-   * for the log, because a chosen value can be learned again.
+   * Records values as chosen in the log and applies them to the state machine. The values may be
+   * applied before the log write completes, because a chosen value can be learned again.
    *
-   * @param entries the values of consecutive slots; at least one. Every entry that is accepted at
-   *     an entry's ballot or a higher one has the same value. The ballot is {@link Ballot#NONE} if
-   *     no such ballot is known.
+   * @param entries the values of one or more consecutive slots. Any proposal accepted for a slot at
+   *     the entry's ballot or higher has the same value. The ballot is {@link Ballot#NONE} if no
+   *     such ballot is known.
    */
   record Apply(List<Entry> entries) implements Effect {
     public long firstSlot() {
@@ -51,19 +51,22 @@ public sealed interface Effect {
   }
 
   /**
-   * Append bytes to the stored part of the snapshot being fetched, then call {@link
-   * synod.paxos.learner.Learner#snapshotKept} once they are durable, or {@link
-   * synod.paxos.learner.Learner#snapshotFailed}.
+   * Appends bytes to the partially downloaded snapshot. The caller then invokes {@link
+   * synod.paxos.learner.Learner#snapshotKept} once the bytes are durable, or {@link
+   * synod.paxos.learner.Learner#snapshotFailed} on failure.
    */
   record KeepSnapshotPart(Snapshot snapshot, long offset, byte[] bytes) implements Effect {}
 
   /**
-   * The whole snapshot is stored: verify it and replace the state machine's state with it. That
-   * ends this incarnation of the learner, unless the installation {@linkplain
+   * Verifies a fully downloaded snapshot and replaces the state machine's state with it. This ends
+   * the current incarnation of the learner, unless the installation {@linkplain
    * synod.paxos.learner.Learner#snapshotFailed fails}.
    */
   record InstallSnapshot(Snapshot snapshot) implements Effect {}
 
-  /** Report an event to observers (log, metrics, tests). Nothing in the protocol depends on it. */
+  /**
+   * Reports an event to observers (log, metrics, tests). The protocol does not depend on these
+   * events.
+   */
   record Publish(ProtocolEvent event) implements Released {}
 }

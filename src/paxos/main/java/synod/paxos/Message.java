@@ -39,21 +39,21 @@ public sealed interface Message {
   record Accepted(Ballot ballot, long slot) implements Message {}
 
   /**
-   * The reply to an accept whose slot is below the acceptor's trim point, and thus already chosen
-   * at some ballot. It is not a vote, and nothing was stored.
+   * The reply to an accept request for a slot below the acceptor's trim point. Such a slot is
+   * already chosen, so the acceptor stores nothing and the reply does not count as a vote.
    */
   record Trimmed(Ballot ballot, long slot, long trimmedBelow) implements Message {}
 
-  /** The acceptor has promised a higher ballot than that of the request. */
+  /** Rejects a request because the acceptor has promised a higher ballot. */
   record Rejected(Ballot ballot, Ballot promised) implements Message {}
 
   // Leadership
 
   /**
-   * Shows that the leader is alive. An acceptor answers it, and a proposer that receives it does
-   * not campaign. The answers also confirm leadership for a round of reads.
+   * A leader's periodic heartbeat. Acceptors acknowledge it, and proposers that receive it do not
+   * campaign. The acknowledgments also confirm leadership for a round of reads.
    *
-   * @param nonce increases within a ballot; answers echo it
+   * @param nonce increases within a ballot and is echoed in the acknowledgments
    */
   record Heartbeat(Ballot ballot, long nonce) implements Message {}
 
@@ -64,15 +64,17 @@ public sealed interface Message {
   record HeartbeatAck(Ballot ballot, long nonce, Ballot promised) implements Message {}
 
   /**
-   * Asks an acceptor whether it has lost contact with the leader too. A proposer sends it before
-   * raising its round.
+   * Asks an acceptor whether it has also lost contact with the leader. A proposer sends this
+   * request before raising its round.
    */
   record PreCampaign(long nonce) implements Message {}
 
   /**
-   * @param missesLeader whether the acceptor has heard from neither a leader nor the candidate that
-   *     holds its promise within the shortest election timeout
-   * @param promised the acceptor's promise, so that a campaign can start above it
+   * An acceptor's reply to a {@link PreCampaign} request.
+   *
+   * @param missesLeader true if, within the minimum election timeout, the acceptor has heard from
+   *     neither a leader nor the candidate that holds its promise
+   * @param promised the acceptor's promised ballot, so that a campaign can use a higher one
    */
   record PreCampaignReply(long nonce, boolean missesLeader, Ballot promised) implements Message {}
 
@@ -111,20 +113,24 @@ public sealed interface Message {
     }
   }
 
-  /** From a proposer to the local learner: this value is chosen at this ballot. */
+  /**
+   * Sent by a proposer to the local learner to report that a value was chosen at the given ballot.
+   */
   record ChosenHere(long slot, Ballot ballot, byte[] value) implements Message {}
 
   /** Asks a peer's learner for the chosen values at or after a slot. */
   record FetchChosen(long from) implements Message {}
 
   /**
-   * One part of the answer to {@link FetchChosen}.
+   * One part of the response to {@link FetchChosen}.
    *
-   * @param values the chosen values of consecutive slots; empty if the peer does not know the first
-   * @param upTo the last slot of the whole answer, whose other parts follow without a request
+   * @param values the chosen values of consecutive slots; empty if the peer does not have the first
+   *     requested value
+   * @param upTo the last slot of the whole response; the remaining parts are sent without further
+   *     requests
    */
   record ChosenValues(long from, List<byte[]> values, long upTo) implements Message {
-    /** An answer that has only one part. */
+    /** Creates a response that consists of a single part. */
     public ChosenValues(long from, List<byte[]> values) {
       this(from, values, from + values.size() - 1);
     }
@@ -140,30 +146,33 @@ public sealed interface Message {
   record FetchSnapshot(Snapshot snapshot, long offset, int length) implements Message {}
 
   /**
-   * @param bytes the bytes from {@code offset} on; fewer than requested if the sender's limit or
-   *     the end of the snapshot is reached
+   * The reply to {@link FetchSnapshot}.
+   *
+   * @param bytes the bytes starting at {@code offset}; fewer than requested if the sender's limit
+   *     or the end of the snapshot is reached
    */
   record SnapshotPart(Snapshot snapshot, long offset, byte[] bytes) implements Message {}
 
-  /** The sender no longer has this snapshot. */
+  /** Reports that the sender no longer has the requested snapshot. */
   record SnapshotGone(Snapshot snapshot) implements Message {}
 
   /**
-   * From a learner to an acceptor: all slots up to this one are chosen, and the learner's state up
-   * to it is durable.
+   * Sent by a learner to an acceptor to report that all slots up to the given slot are chosen and
+   * durably applied.
    *
    * @param epoch the epoch that the learner's node has reached; never below the epoch of the slot
    */
   record Durable(long slot, long epoch) implements Message {}
 
-  /** A proposer that misses the leader asks the learners for their progress. */
+  /** Asks a learner for its progress. Sent by a proposer that has lost contact with the leader. */
   record ProgressQuery() implements Message {}
 
   /**
-   * A learner's progress. A learner sends it in reply to {@link ProgressQuery}, and to the local
-   * proposer unasked. Learners also exchange it periodically, because there may be no leader and
-   * the nodes that know what is chosen may have left the configuration. A proposer uses it to
-   * decline a {@link Handover}, and forwards the progress of other nodes to the local learner.
+   * A learner's progress through the log. A learner sends this message in reply to {@link
+   * ProgressQuery}, and unsolicited to the local proposer. Learners also exchange it periodically,
+   * because there may be no leader and the nodes that know what is chosen may have left the
+   * configuration. A proposer uses it to decline a {@link Handover}, and forwards the progress of
+   * other nodes to the local learner.
    *
    * @param firstUnchosenSlot the learner has applied every slot below this one
    * @param chosenUpTo the learner knows that the slots up to this one are chosen; may be lower than
@@ -183,7 +192,7 @@ public sealed interface Message {
     }
   }
 
-  /** From a learner to the local gateway: the current leader. */
+  /** Sent by a learner to the local gateway to report the current leader. */
   record LeaderKnown(Ballot leader) implements Message {}
 
   // Requests from gateways to the leader
@@ -197,18 +206,18 @@ public sealed interface Message {
   record Submit(long incarnation, long id, byte[] commands) implements Message {}
 
   /**
-   * The leader will never propose these commands, because no replica could apply them.
+   * Rejects a submission permanently, because no replica could apply its commands.
    *
    * @param problem what is wrong with the commands
    */
   record Unusable(long incarnation, long id, String problem) implements Message {}
 
-  /** Asks for a read index that covers every slot chosen by now, for a whole batch of reads. */
+  /** Requests a read index for a batch of reads. The index covers every slot chosen so far. */
   record ReadIndexRequest(long incarnation, long id) implements Message {}
 
   /**
-   * Reads that arrived before the request may be answered by any replica that has applied this
-   * slot.
+   * The reply to a {@link ReadIndexRequest}. Any replica that has applied {@code slot} may serve
+   * the reads that arrived before the request was sent.
    */
   record ReadIndex(long incarnation, long id, long slot) implements Message {}
 

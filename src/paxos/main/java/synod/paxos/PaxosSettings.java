@@ -28,8 +28,8 @@ public record PaxosSettings(
     int partBytes) {
 
   /**
-   * A replica has caught up if it knows of at most this many chosen slots that it has not applied.
-   * A new leader recovers that many slots as fast as a single slot.
+   * Maximum number of chosen but unapplied slots for a replica to count as caught up. A new leader
+   * can recover this many slots as quickly as a single slot.
    */
   public static final int CAUGHT_UP_SLOTS = 32;
 
@@ -37,10 +37,10 @@ public record PaxosSettings(
   public static final int MAX_BACKOFF = 10;
 
   /**
-   * The longest delay before a leader notifies a learner of a chosen slot, even if no accept goes
-   * to that node and no client waits there. It is long enough that a busy client's next write comes
-   * first, so that the notice does not wake the node by itself. It is short enough to add little
-   * delay to stale reads and watches on other nodes.
+   * Maximum time that a leader waits before notifying a learner of a chosen slot. The delay is long
+   * enough for the notice to be sent along with a busy client's next write, which saves waking the
+   * node separately. It is short enough to add little latency to stale reads and watches on other
+   * nodes.
    */
   public static final Duration NOTICE_DELAY = Duration.ofMillis(10);
 

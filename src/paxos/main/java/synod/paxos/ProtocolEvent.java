@@ -4,15 +4,17 @@ import java.util.Set;
 
 /** An event in the protocol, for logs and metrics. */
 public sealed interface ProtocolEvent {
-  /** A proposer asks whether the acceptors have lost contact with the leader too. */
+  /**
+   * A proposer started asking the acceptors whether they have also lost contact with the leader.
+   */
   record PreCampaignStarted(String proposer) implements ProtocolEvent {}
 
   /** Phase 1 began: the round is durable and the prepares are sent. */
   record CampaignStarted(Ballot ballot, long from) implements ProtocolEvent {}
 
   /**
-   * Phase 1 is complete. A leader that had a long log to recover has already been leading for some
-   * time.
+   * Phase 1 completed. If there was a long log to recover, the leader began leading some time
+   * before this event.
    *
    * @param recoverUpTo the highest slot reported in the promises; all slots up to it are proposed
    *     again
@@ -20,7 +22,7 @@ public sealed interface ProtocolEvent {
   record LeaderElected(Ballot ballot, long from, long recoverUpTo, Set<String> promisedBy)
       implements ProtocolEvent {}
 
-  /** A leader or candidate gave up. */
+  /** A leader or candidate stepped down. */
   record SteppedDown(Ballot ballot, String reason) implements ProtocolEvent {}
 
   /** A follower heard from a new leader. */
@@ -46,17 +48,18 @@ public sealed interface ProtocolEvent {
   /** An acceptor durably deleted every entry below a slot. */
   record EntriesTrimmed(long below) implements ProtocolEvent {}
 
-  /** An acceptor refused a lower ballot. */
+  /** An acceptor rejected a ballot that is lower than its promised ballot. */
   record BallotRejected(Ballot ballot, Ballot promised) implements ProtocolEvent {}
 
   /** A learner handed slots to the state machine. */
   record SlotsApplied(long from, long upTo) implements ProtocolEvent {}
 
-  /** A learner's own snapshot is durable. */
+  /** A snapshot taken by the local learner became durable. */
   record SnapshotTaken(long slot, long bytes) implements ProtocolEvent {}
 
   /**
-   * A learner fetches a snapshot, because its peer's log no longer has the values that it lacks.
+   * A learner started fetching a snapshot, because the peer's log no longer contains the missing
+   * values.
    *
    * @param kept how many bytes of the snapshot are already stored from an earlier attempt
    */

@@ -91,16 +91,16 @@ public class Quorums {
   }
 
   /**
-   * Whether these acceptors intersect every phase-1 quorum, so that no proposer can finish phase 1
-   * without one of them.
+   * Whether the given acceptors intersect every phase-1 quorum, so that no proposer can finish
+   * phase 1 without at least one of them.
    */
   public boolean blocksPhase1(Set<String> votes) {
     return count(votes) >= size() - phase1 + 1;
   }
 
   /**
-   * The highest value reached by all acceptors of some set that {@linkplain #blocksPhase1 blocks
-   * phase 1}.
+   * Returns the highest value such that the acceptors that have reached it {@linkplain
+   * #blocksPhase1 block phase 1}.
    *
    * @param values the value of each acceptor; a missing acceptor counts as 0, and other names are
    *     ignored

@@ -3,11 +3,11 @@ package synod.paxos;
 import java.util.Objects;
 
 /**
- * Identifies a durable copy of a learner's state, a single sequence of bytes.
+ * Identifies a durable copy of a learner's state, stored as a single sequence of bytes.
  *
- * @param slot the last slot applied in it
- * @param name identifies its content: snapshots with the same name have the same bytes
- * @param bytes its size
+ * @param slot the last slot applied in the snapshot
+ * @param name identifies the content; snapshots with the same name have the same bytes
+ * @param bytes the size of the snapshot
  */
 public record Snapshot(long slot, String name, long bytes) {
   public Snapshot {

@@ -1,8 +1,8 @@
 package synod.paxos;
 
 /**
- * Answers the only two questions that the roles have about values: which values end an epoch, and
- * whether their order matters. Otherwise values are opaque bytes.
+ * Determines which values end an epoch and whether the order of values matters. Apart from these
+ * two properties, the roles treat values as opaque bytes.
  */
 @FunctionalInterface
 public interface ValueInspector {
@@ -15,15 +15,16 @@ public interface ValueInspector {
   boolean endsEpoch(byte[] value, long epoch);
 
   /**
-   * Whether a value from an earlier leader must never be chosen at a slot after a new value from a
-   * later leader ("primary order"). Plain Paxos allows this: a third leader may recover a value
-   * that the first leader had in flight and the second leader never saw.
+   * Whether primary order is required, meaning that a value from an earlier leader must never be
+   * chosen at a slot after a new value from a later leader. Plain Paxos does not guarantee primary
+   * order: a third leader may recover a value that the first leader had in flight and the second
+   * leader never saw.
    */
   default boolean needPrimaryOrder() {
     return false;
   }
 
-  /** Returns the same inspector, but requiring {@linkplain #needPrimaryOrder primary order}. */
+  /** Wraps an inspector so that it requires {@linkplain #needPrimaryOrder primary order}. */
   static ValueInspector inPrimaryOrder(ValueInspector values) {
     return new ValueInspector() {
       @Override

@@ -10,10 +10,13 @@ import java.util.stream.Stream;
 
 /** Selects a role's effects by kind, for assertions. */
 public final class Effects {
-  /** Settings in round numbers: timeouts from 100 to 200 ms, retransmission after 10 ms. */
+  /**
+   * Test settings with simple values: election timeouts of 100 to 200 ms and retransmission after
+   * 10 ms.
+   */
   public static final PaxosSettings SETTINGS = settings(2, 100, 1_000);
 
-  /** The text {@code end 3} ends epoch 3. */
+  /** A value inspector for tests, in which a value such as {@code end 3} ends epoch 3. */
   public static final ValueInspector VALUES =
       (value, epoch) -> Arrays.equals(value, value("end " + epoch));
 
@@ -42,12 +45,12 @@ public final class Effects {
     return new Ballot(round, proposer, 7);
   }
 
-  /** The messages to be sent at once, without waiting for any write. */
+  /** Returns the messages that are sent immediately, without waiting for a write. */
   public static List<Effect.Send> sends(List<? extends Effect> effects) {
     return only(effects, Effect.Send.class);
   }
 
-  /** The messages of one kind that are to be sent at once. */
+  /** Returns the messages of the given type that are sent immediately. */
   public static <M extends Message> List<M> messages(
       List<? extends Effect> effects, Class<M> kind) {
     return sends(effects).stream()
@@ -56,7 +59,7 @@ public final class Effects {
         .toList();
   }
 
-  /** The receivers of messages of a kind that are to be sent at once. */
+  /** Returns the recipients of the messages of the given type that are sent immediately. */
   public static List<String> receivers(
       List<? extends Effect> effects, Class<? extends Message> kind) {
     return sends(effects).stream()
@@ -65,7 +68,7 @@ public final class Effects {
         .toList();
   }
 
-  /** The only write among the effects. */
+  /** Returns the single {@link Effect.Persist} among the effects. */
   public static Effect.Persist persist(List<Effect> effects) {
     List<Effect.Persist> writes = only(effects, Effect.Persist.class);
     assertThat(writes).as("writes in %s", effects).hasSize(1);

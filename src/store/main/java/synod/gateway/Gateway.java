@@ -34,16 +34,18 @@ public final class Gateway {
     /** Sends a message to the proposer of the presumed leader. */
     void send(String node, Message message);
 
-    /** Has queries answered from a view of this node's replica. */
+    /** Requests that queries be answered from a view of this node's replica. */
     void read(LocalRead read);
 
     /** Answers the request that was passed to {@link #request} with this handle. */
     void reply(long handle, Outcome outcome);
 
-    /** Reports that a batch of this many requests was sent for the first time. For metrics only. */
+    /**
+     * Reports the number of requests in a batch that was sent for the first time. For metrics only.
+     */
     default void batched(boolean writes, int requests) {}
 
-    /** Reports that this many messages were sent again. For metrics only. */
+    /** Reports the number of messages that were retransmitted. For metrics only. */
     default void repeated(int messages) {}
   }
 
@@ -103,8 +105,8 @@ public final class Gateway {
   }
 
   /**
-   * Sets the nodes whose disk quota is exhausted, in the order in which errors list them. While
-   * there are any, writes that add data are refused.
+   * Sets the nodes that have exceeded their disk quota, in the order in which error messages list
+   * them. While the set is not empty, writes that add data are refused.
    */
   public void overQuota(Set<String> nodes) {
     overQuota = nodes;
@@ -157,7 +159,10 @@ public final class Gateway {
     return Optional.empty();
   }
 
-  /** Whether a command adds data to the store. Its log entry does not count: the log is trimmed. */
+  /**
+   * Whether a command adds data to the store. The command's log entry does not count, because the
+   * log is eventually trimmed.
+   */
   private static boolean adds(Command command) {
     return command instanceof Command.Put
         || command instanceof Command.GrantLease
@@ -205,7 +210,7 @@ public final class Gateway {
     }
   }
 
-  // Answers
+  // Responses
 
   /** Handles a message from a proposer or from this node's learner. */
   public void receive(String from, Message message, long now) {
@@ -251,8 +256,8 @@ public final class Gateway {
   }
 
   /**
-   * Resubmits all commands in flight after this gateway has missed results. Commands that were
-   * already applied get the results that their sessions have stored.
+   * Resubmits all in-flight commands after this gateway has missed results. Commands that were
+   * already applied receive the results stored in their sessions.
    */
   public void resultsLost() {
     writes.resubmitAll();

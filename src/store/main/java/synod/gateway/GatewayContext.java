@@ -47,7 +47,7 @@ final class GatewayContext {
     this.output = output;
   }
 
-  /** Returns a number that is unique within this incarnation, for a command or a message. */
+  /** Returns a command or message ID that is unique within the gateway's current incarnation. */
   long nextId() {
     return ++lastId;
   }
@@ -68,7 +68,7 @@ final class GatewayContext {
     return unanswered.size();
   }
 
-  /** Replies to the request's client, unless it has had its reply or the request is internal. */
+  /** Replies to a request, unless it has already been answered or is internal. */
   void reply(Accepted request, Outcome outcome) {
     if (unanswered.remove(request)) {
       output.reply(request.handle, outcome);

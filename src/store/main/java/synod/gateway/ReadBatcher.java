@@ -17,12 +17,12 @@ import synod.paxos.Message;
  * stale read is a round of its own that needs no read index.
  */
 final class ReadBatcher {
-  /** Maximum number of rounds that wait for a read index. */
+  /** Maximum number of read rounds that may wait for a read index at the same time. */
   static final int MAX_ROUNDS = 2;
 
   private final GatewayContext context;
 
-  /** Linearizable reads that are not in a round yet. */
+  /** Linearizable reads that have not been assigned to a round yet. */
   private final Deque<Read> queued = new ArrayDeque<>();
 
   private final TreeMap<Long, Round> rounds = new TreeMap<>();
@@ -53,9 +53,9 @@ final class ReadBatcher {
     final RetryTimer retry;
 
     /**
-     * The queries that were sent to the learner; null until the leader has answered. They are not
-     * retried: within a process, a message is lost only if its role has stopped, and a learner
-     * announces its restart. Retries would only make a slow learner slower.
+     * The queries sent to the learner; null until the leader has returned a read index. They are
+     * not retried, because a message within a process is lost only if the receiving role has
+     * stopped, and a learner announces its restart. Retries would only add load to a slow learner.
      */
     @Nullable LocalRead local;
 
@@ -86,7 +86,10 @@ final class ReadBatcher {
     return queued.size();
   }
 
-  /** Rounds that wait for the learner, possibly for a long time, do not count towards the limit. */
+  /**
+   * Whether a new read round can start. Rounds that wait for the learner, possibly for a long time,
+   * do not count towards {@link #MAX_ROUNDS}.
+   */
   boolean wantsFlush() {
     return !queued.isEmpty() && awaitingLeader().count() < MAX_ROUNDS;
   }

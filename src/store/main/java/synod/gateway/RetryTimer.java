@@ -11,7 +11,7 @@ final class RetryTimer {
   RetryTimer(PaxosSettings settings, long now) {
     long retransmit = settings.retransmitInterval().toNanos();
     maxInterval = PaxosSettings.MAX_BACKOFF * retransmit;
-    // Well above a typical round trip, so that load alone causes no retries.
+    // Start well above a typical round-trip time, so that load alone causes no retries.
     interval = 4 * retransmit;
     dueAt = now + interval;
   }

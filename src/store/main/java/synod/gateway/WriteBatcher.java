@@ -38,7 +38,7 @@ final class WriteBatcher {
   private final GatewayContext context;
   private final String node;
 
-  /** Queued writes that have their client's session, or that open a session. */
+  /** Queued writes that carry a client's session or that open a session. */
   private final Deque<Write> stamped = new ArrayDeque<>();
 
   /** Queued writes that need the gateway's session. */
@@ -63,7 +63,10 @@ final class WriteBatcher {
     final Command command;
     final boolean inOwnSession;
 
-    /** The client's stamp, or the gateway's stamp once the write is submitted. */
+    /**
+     * The write's session and sequence number. Supplied by the client, or assigned by the gateway
+     * on submission.
+     */
     Request.@Nullable Stamp stamp;
 
     /** Identifies the command's result; 0 until the write is submitted. */
@@ -115,7 +118,7 @@ final class WriteBatcher {
     this.node = node;
   }
 
-  /** Queues a client's write. The stamp is null if the client has no session. */
+  /** Queues a client's write. {@code stamp} is null if the client has no session. */
   void add(long handle, long deadline, Command command, Request.@Nullable Stamp stamp) {
     Write write = new Write(handle, deadline, command, stamp);
     context.add(write);
@@ -169,7 +172,10 @@ final class WriteBatcher {
     return batch;
   }
 
-  /** Dequeues and stamps the next write that may be sent; returns null if there is none. */
+  /**
+   * Dequeues the next write that may be sent and assigns its sequence number if needed; returns
+   * null if there is none.
+   */
   private @Nullable Write nextWrite(long now) {
     Write write = stamped.poll();
     if (write != null || unstamped.isEmpty() || session == null || !hasRoom()) {
@@ -260,10 +266,10 @@ final class WriteBatcher {
   }
 
   /**
-   * Answers the clients of a batch that the leader refused. The outcome is unknown, because a
-   * leader running an older program, with fewer checks, may have accepted an earlier attempt. The
-   * gateway's internal commands are still retried with backoff, because replacements would be
-   * refused immediately too.
+   * Replies to the clients of a batch that the leader refused. The outcome is reported as unknown,
+   * because a leader running an older version with fewer checks may have accepted an earlier
+   * attempt. The gateway's internal commands are still retried with backoff, because new commands
+   * to replace them would also be refused immediately.
    */
   void refused(long id, String problem) {
     Submission submission = submissions.get(id);

@@ -23,9 +23,9 @@ import synod.store.mvcc.TransactionPath;
  */
 final class CommandExecutor implements Command.Visitor<Result> {
   /**
-   * The number of a lease's keys for which write permission is checked when a client renews the
-   * lease or attaches a key to it. A client that may not revoke a lease must not fill it either.
-   * Checking some keys is enough, because each key passed the same check when it was attached.
+   * Maximum number of a lease's keys that are checked for write permission when a client renews the
+   * lease or attaches a key to it. A client that may not revoke a lease must not attach keys to it
+   * either. A sample is sufficient, because each key passed the same check when it was attached.
    */
   private static final int KEYS_CHECKED = 16;
 
@@ -151,7 +151,7 @@ final class CommandExecutor implements Command.Visitor<Result> {
 
   // Leases
 
-  /** Ends the leases that have expired, as many as one entry may. */
+  /** Removes expired leases, up to the limit for one log entry. */
   void endExpiredLeases() {
     int deleted = 0;
     for (int ended = 0; ended < Leases.ENDED && deleted < Leases.ENDED; ended++) {
@@ -212,7 +212,10 @@ final class CommandExecutor implements Command.Visitor<Result> {
     return new Result.LeaseRevoked(keys.revision());
   }
 
-  /** Returns why a key cannot move from one lease to another (0 for none); null if it can. */
+  /**
+   * Checks whether a key may move between two leases (0 means no lease). Returns the error result,
+   * or null if the move is allowed.
+   */
   private Result leaseRefusal(long from, long to) {
     if (to != 0 && !leases.isOpen(to)) {
       return new Result.LeaseNotFound();
@@ -220,7 +223,10 @@ final class CommandExecutor implements Command.Visitor<Result> {
     return to == 0 || to == from ? null : writeRefusal(to, KEYS_CHECKED);
   }
 
-  /** Returns a refusal unless the sender may write the first {@code limit} keys of a lease. */
+  /**
+   * Returns an error result if the sender may not write the first {@code limit} keys of a lease;
+   * otherwise null.
+   */
   private Result writeRefusal(long lease, long limit) {
     if (!isRestricted()) {
       return null;
@@ -241,7 +247,7 @@ final class CommandExecutor implements Command.Visitor<Result> {
     return !access.isUnrestricted(principal);
   }
 
-  // The cluster
+  // Cluster administration
 
   @Override
   public Result setAccess(Command.SetAccess change) {

@@ -24,16 +24,23 @@ import synod.store.mvcc.Keys;
  * leases, and passes each command that is not a retry to the {@link CommandExecutor}.
  */
 final class EntryApplier {
-  /** A decoded result holds boxed numbers, which take up to this multiple of its expected size. */
+  /**
+   * Maximum ratio of a decoded result's heap usage to its expected size. The overhead comes from
+   * boxed numbers.
+   */
   private static final long HEAP_PER_RESULT_BYTE = 7;
 
   /**
-   * The number of compacted changes that every entry sweeps. An entry sweeps two more for each key
-   * that it may put, one for the put and one for a later delete, so the sweep cannot fall behind.
+   * Base number of compacted changes that each log entry deletes from the history. An entry deletes
+   * two more for each key that it may put (one for the put and one for a later delete), so that
+   * cleanup cannot fall behind.
    */
   private static final int SWEEP_PER_ENTRY = 128;
 
-  /** The additional changes that a {@link Command.Tick} sweeps, so that an idle store finishes. */
+  /**
+   * Additional number of compacted changes that a {@link Command.Tick} deletes, so that cleanup
+   * also completes on an idle store.
+   */
   private static final int SWEEP_PER_TICK = 2048;
 
   private final CommandExecutor executor;
@@ -82,7 +89,8 @@ final class EntryApplier {
     EntryCodec.Contents contents = EntryCodec.decode(entry);
     logTime = advance(logTime, contents.timestampMillis());
     if (keys.isSweeping()) {
-      // Before the commands, so that the view after a compaction still has what they read.
+      // Delete compacted history before running the commands, so that the view published after a
+      // compaction still contains the data that the commands read.
       keys.sweep(sweepLimit(contents));
     }
     sessions.beginEntry(logTime);
@@ -134,9 +142,11 @@ final class EntryApplier {
   }
 
   /**
-   * @param opened the id of the session that the command opens, if it opens one
-   * @param node the node whose gateway sent it
-   * @param results null if nobody on this node waits for the result
+   * Applies a command unless it is a retry, and returns its result.
+   *
+   * @param opened the session ID to use if the command opens a session
+   * @param node the node whose gateway sent the command
+   * @param results null if no caller on this node is waiting for the result
    * @return null for a retry whose stored result was not loaded
    */
   private Result applyOnce(SessionCommand sent, SessionId opened, String node, Results results) {

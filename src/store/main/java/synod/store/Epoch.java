@@ -24,7 +24,7 @@ public record Epoch(long number, long from, byte[] members) {
     Objects.requireNonNull(members, "members");
   }
 
-  /** Reads the epoch from a state. */
+  /** Reads the current epoch from the store. */
   public static Epoch load(StoreReader store) {
     byte[] stored = store.get(StoreKeys.epoch());
     if (stored == null) {

@@ -278,7 +278,7 @@ public final class KvStateMachine {
     return executor.epoch();
   }
 
-  /** Changes up to this revision are compacted: they can't be read any more. */
+  /** The compacted revision. Changes up to and including this revision can no longer be read. */
   public long compacted() {
     return history.compacted();
   }
@@ -288,26 +288,28 @@ public final class KvStateMachine {
     return history.bytes();
   }
 
-  /** Whether compacted changes are still to be deleted. */
+  /** Whether any compacted changes are still waiting to be deleted. */
   public boolean isSweeping() {
     return history.isSweeping();
   }
 
-  /** How this replica compares with the others. */
+  /** Returns the results of comparing this replica's state with the other replicas. */
   public ReplicaComparison agreement() {
     return agreement;
   }
 
-  /** This replica's report on its current state, for others to compare. */
+  /**
+   * Returns a report of this replica's current state, which other replicas compare with their own.
+   */
   public Command.ReportState report() {
     return new Command.ReportState(applied, fingerprint(state()));
   }
 
   /**
-   * Scans about this many more bytes of a scrub, which verifies that the store contains exactly the
-   * state that the log produced.
+   * Continues a scrub by scanning approximately {@code maxBytes} bytes. A scrub verifies that the
+   * store contains exactly the state that the log produced.
    *
-   * @return empty while the scrub is in progress; then whether the store is intact
+   * @return empty while the scrub is in progress; otherwise whether the store is intact
    */
   public Optional<Boolean> scrub(long maxBytes) {
     requireUsable();

@@ -48,7 +48,10 @@ public final class ReadView implements AutoCloseable {
     shared.pins().add(1);
   }
 
-  /** Returns another view of the same state, which is closed separately. This one must be open. */
+  /**
+   * Returns another view of the same state, which must be closed separately. This view must still
+   * be open.
+   */
   public ReadView pin() {
     return new ReadView(shared);
   }
@@ -62,7 +65,7 @@ public final class ReadView implements AutoCloseable {
     return keys().revision();
   }
 
-  /** Changes up to this revision are compacted. */
+  /** The revision up to which changes are compacted. */
   public long compacted() {
     return keys().compacted();
   }
@@ -78,9 +81,9 @@ public final class ReadView implements AutoCloseable {
   }
 
   /**
-   * Whether a revision below the current one never existed in this store. A client can only have
-   * obtained such a revision from the cluster that a backup came from, and may have seen changes
-   * there that are missing here. See {@link Renumbering}.
+   * Whether a past revision never existed in this store. A client can only have obtained such a
+   * revision from the cluster whose backup was restored, and may have seen changes there that this
+   * store lacks. See {@link Renumbering}.
    */
   public boolean neverHad(long aRevision) {
     return shared.restores().leftOut(aRevision);
@@ -120,7 +123,7 @@ public final class ReadView implements AutoCloseable {
   /**
    * Adds the previous value to the result of a put or delete.
    *
-   * @return empty if that value has been compacted and swept
+   * @return empty if the previous value has been deleted by compaction
    */
   public Optional<Result.Applied> withPrevious(Result.Applied result) {
     if (!keys().hasChanges(result.revision())) {

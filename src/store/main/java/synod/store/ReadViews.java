@@ -8,13 +8,13 @@ import java.util.Set;
 /**
  * Passes {@link ReadView}s from the state machine to readers. Thread-safe.
  *
- * <p>The response to a write, such as the ranges of a transaction, can be read from any later view
- * until a compaction has been swept. The state machine therefore publishes a view after each entry
- * that compacts, before the sweep begins, and that view is retained while a write that was
- * submitted earlier is waiting for its response.
+ * <p>The data for a write's response, such as the ranges that a transaction reads, is available in
+ * any later view until compacted history is deleted. The state machine therefore publishes a view
+ * after each compaction, before the deletion begins. That view is retained as long as an earlier
+ * write is waiting for its response.
  *
- * <p>Invariant: while a {@link Reservation} is open, the view that it returns for a slot applied
- * after it was made has everything that was readable at the start of that slot.
+ * <p>Invariant: for any slot applied after a {@link Reservation} was made, the open reservation
+ * returns a view with everything that was readable at the start of that slot.
  */
 public final class ReadViews implements AutoCloseable {
   private ReadView latest;
@@ -22,7 +22,7 @@ public final class ReadViews implements AutoCloseable {
   /** The number of compactions that have been published. */
   private long compactions;
 
-  /** The views after the latest compactions, oldest first. */
+  /** The views published directly after recent compactions, oldest first. */
   private final Deque<ReadView> retained = new ArrayDeque<>();
 
   /** The open reservations, oldest first. */
@@ -45,7 +45,7 @@ public final class ReadViews implements AutoCloseable {
     }
   }
 
-  /** Returns the latest view, which the caller must close; null if none is published. */
+  /** Returns the latest view, which the caller must close; null if no view has been published. */
   public synchronized ReadView pin() {
     return latest == null ? null : latest.pin();
   }
@@ -65,7 +65,10 @@ public final class ReadViews implements AutoCloseable {
     }
   }
 
-  /** Withdraws all views until the next is published. Pinned views stay usable. */
+  /**
+   * Withdraws all views until the next view is published. Views that readers have pinned remain
+   * usable.
+   */
   @Override
   public synchronized void close() {
     retained.forEach(ReadView::close);
@@ -76,7 +79,7 @@ public final class ReadViews implements AutoCloseable {
     }
   }
 
-  /** Protects the data for the response to one write from compaction, until it is closed. */
+  /** While open, prevents compaction from deleting the data needed for one write's response. */
   public final class Reservation implements AutoCloseable {
     private final long compactionsBefore;
 

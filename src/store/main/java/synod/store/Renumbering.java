@@ -30,14 +30,14 @@ import synod.store.backend.StoreKeys;
  * on.
  */
 public final class Renumbering {
-  /** The increase of the numbers if the clock cannot be used. */
+  /** The amount added to revisions and session IDs after a restore if the clock cannot be used. */
   static final long LEAST_GAP = 1_000_000_000;
 
   private static final byte[] REQUIRED = {1};
 
   private Renumbering() {}
 
-  /** Marks the state from a backup as needing new numbers. */
+  /** Marks a state that was restored from a backup as needing new revisions and session IDs. */
   public static void require(OrderedStore store) {
     store.commit(List.of(new OrderedStore.Change(StoreKeys.renumbering(), REQUIRED)));
   }

@@ -18,7 +18,7 @@ import synod.model.Command;
  * Reports for slots that are too old, or were applied before a restart, are ignored.
  */
 public final class ReplicaComparison {
-  /** The number of latest slots whose fingerprints are remembered. */
+  /** The number of recent slots for which state fingerprints are kept. */
   static final int REMEMBERED = 4096;
 
   private final long[] slots = new long[REMEMBERED];
@@ -56,7 +56,7 @@ public final class ReplicaComparison {
   }
 
   /**
-   * Returns the reason to consider this replica wrong, if there is one.
+   * Returns the reason why this replica is considered to have diverged; empty if it has not.
    *
    * @param replicas the names of all current replicas, including this one; reports from former
    *     members are ignored

@@ -8,8 +8,8 @@ import synod.store.backend.OrderedStore;
 import synod.store.backend.StoreKeys;
 
 /**
- * The restores from backups that a store has gone through: see {@link Renumbering}. Constant during
- * a cluster's lifetime.
+ * The history of a store's restores from backups. See {@link Renumbering}. The history does not
+ * change during a cluster's lifetime.
  */
 public final class Restores {
   private static final int VERSION = 1;
@@ -60,8 +60,8 @@ public final class Restores {
   }
 
   /**
-   * Whether a restore skipped this revision, so that it can only have existed in the cluster that
-   * the backup came from.
+   * Whether a restore skipped the given revision. Such a revision can only have existed in the
+   * cluster that the backup came from.
    */
   boolean leftOut(long revision) {
     return all.stream()

@@ -31,7 +31,7 @@ public final class StateDigest implements AutoCloseable {
     }
   }
 
-  /** Reads the whole store at once. */
+  /** Computes the digest of the whole store in a single call. */
   static byte[] of(OrderedStore store) {
     try (StateDigest digest = new StateDigest(store)) {
       return digest.step(Long.MAX_VALUE).orElseThrow();
@@ -39,7 +39,7 @@ public final class StateDigest implements AutoCloseable {
   }
 
   /**
-   * Reads about this many more bytes, and at least one record.
+   * Hashes approximately {@code maxBytes} more bytes, and at least one record.
    *
    * @return the digest once everything has been read; empty until then
    */
@@ -62,7 +62,10 @@ public final class StateDigest implements AutoCloseable {
     return Optional.of(sha256.digest());
   }
 
-  /** Includes the length, so that different lists of parts never produce the same input. */
+  /**
+   * Hashes a part together with its length, so that different lists of parts never produce the same
+   * hash input.
+   */
   private void add(byte[] part) {
     sha256.update(ByteBuffer.allocate(Integer.BYTES).putInt(part.length).flip());
     sha256.update(part);

@@ -1,5 +1,5 @@
 /**
- * The replicated state machine: it applies log entries and compares replicas.
+ * The replicated state machine, which applies log entries and compares replicas.
  *
  * <p>Internal API: may change in any release.
  */

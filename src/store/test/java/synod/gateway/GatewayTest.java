@@ -53,7 +53,7 @@ class GatewayTest {
   private long now = millis(5_000);
   private long lastHandle;
 
-  // Answers
+  // Responses
 
   @Test
   void aWriteIsAnsweredOnceFromWhatTheOwnLearnerApplied() {
@@ -285,7 +285,7 @@ class GatewayTest {
     assertThat(output.commands()).hasSize(2);
   }
 
-  // Repeats
+  // Retries
 
   @Test
   void aRepeatCarriesTheSameNumberAndTheSameBytesToWhoeverLeads() {
@@ -706,15 +706,15 @@ class GatewayTest {
     assertThat(output.outcomes(handle)).hasSize(1);
   }
 
-  // The shell's part
+  // Helpers that stand in for the gateway's actor
 
-  /** The leader is known and the gateway's session open. */
+  /** Brings the gateway into a state in which it knows the leader and has an open session. */
   private void serving() {
     leaderKnown(LEADER);
     put("opens the session", 1_000);
     gateway.flush(now);
     applied(output.lastCommand().tag(), new Result.SessionOpened(OWN, 1));
-    later(millis(1_000)); // the put that came first is refused: the session is unused
+    later(millis(1_000)); // Times out the initial put, so the session is unused.
     output.clear();
   }
 
@@ -774,7 +774,7 @@ class GatewayTest {
 
   private record Sent(String to, Message message) {}
 
-  /** The gateway's output. */
+  /** Records the gateway's output. */
   private static final class Recorder implements Gateway.Output {
     final List<Sent> sent = new ArrayList<>();
     final List<Gateway.LocalRead> localReads = new ArrayList<>();

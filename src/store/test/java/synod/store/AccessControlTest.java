@@ -67,7 +67,9 @@ class AccessControlTest {
     assertThat(replica.get("b").value()).isEqualTo(bytes("1"));
   }
 
-  /** A node that hasn't learnt yet that there are users sends commands without any. */
+  /**
+   * A node that has not yet learned that authentication is enabled sends commands without a user.
+   */
   @Test
   void whileItIsEnabledNothingIsAppliedThatNobodyHasSent() {
     begin();
@@ -77,7 +79,10 @@ class AccessControlTest {
     assertThat(client.apply(new Command.KeepAlive())).isEqualTo(new Result.Done());
   }
 
-  /** Else others' writes would be taken for repeats: answered, and never applied. */
+  /**
+   * If another sender could use the session, the node's writes would be mistaken for retries and
+   * answered without being applied.
+   */
   @Test
   void aNodesOwnSessionIsForThatNodeAlone() {
     begin(all("a", "c"));
@@ -187,7 +192,10 @@ class AccessControlTest {
         .isInstanceOf(Result.Compacted.class);
   }
 
-  /** The number of leases that ann gets when she asks from a new address each time. */
+  /**
+   * Returns the number of leases granted to the user "ann" when each request comes from a different
+   * address.
+   */
   private long leasesOfAnn(int requests) {
     return client
         .applyMany(

@@ -60,7 +60,7 @@ class CodecTest {
 
   @Example
   void aNumberHasOneFormOnly() {
-    // Two bytes where one would do, and more bits than a long has.
+    // An overlong two-byte encoding, and a value that does not fit in a long.
     for (String wrong : List.of("80 00", "ff ff ff ff ff ff ff ff ff 02")) {
       assertThatThrownBy(() -> new ByteReader(HEX.parseHex(wrong)).varint())
           .isInstanceOf(CodecException.class)
@@ -97,7 +97,10 @@ class CodecTest {
     }
   }
 
-  /** Later versions must be able to read stored and sent data: these bytes don't change. */
+  /**
+   * The encoding must not change, because later versions must be able to read stored and
+   * transmitted data.
+   */
   @Example
   void theFormatIsTheOneThatIsStored() {
     SessionId session = new SessionId(300, 2);
@@ -201,7 +204,7 @@ class CodecTest {
     readsOrRefuses(() -> CommandCodec.decode(damage.applyTo(batch)));
   }
 
-  /** Commands that a leader accepts for the log never stop a replica. */
+  /** Any command that passes the leader's validation can be applied without stopping a replica. */
   @Property(tries = 500)
   void whatIsApplicableCanBeApplied(
       @ForAll("sessionCommands") List<SessionCommand> commands, @ForAll("damages") Damage damage) {
@@ -325,7 +328,7 @@ class CodecTest {
     }
   }
 
-  /** A byte changed, bytes cut off, and some inserted. */
+  /** A corruption that changes one byte, truncates the input and inserts bytes. */
   record Damage(double place, int xor, double keep, byte[] inserted) {
     byte[] applyTo(byte[] bytes) {
       int at = (int) (place * bytes.length);
@@ -374,7 +377,10 @@ class CodecTest {
     return any.map(CodecTest::repeatSessions);
   }
 
-  /** Gives every second command its predecessor's session, as is usual. */
+  /**
+   * Gives every second command the same session as its predecessor, which is common in real
+   * batches.
+   */
   private static List<SessionCommand> repeatSessions(List<SessionCommand> commands) {
     List<SessionCommand> repeated = new ArrayList<>(commands);
     for (int i = 1; i < repeated.size(); i += 2) {
@@ -568,7 +574,7 @@ class CodecTest {
     return Arbitraries.bytes().array(byte[].class).ofMaxSize(300);
   }
 
-  /** Small and large ones, and the extremes often. */
+  /** Generates small and large longs, with a bias towards extreme values. */
   private static Arbitrary<Long> longs() {
     return Arbitraries.oneOf(
         Arbitraries.longs(),

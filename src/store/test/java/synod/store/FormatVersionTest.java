@@ -11,7 +11,7 @@ import synod.model.Result;
 import synod.store.log.SessionCommand;
 
 class FormatVersionTest {
-  /** A version that exists only in tests. */
+  /** A format version that exists only in tests. */
   private static final int NEXT = FormatVersion.LATEST + 1;
 
   private final Replica replica = new Replica();

@@ -37,7 +37,10 @@ import synod.store.backend.StoreKeys;
 import synod.store.log.AppliedCommand;
 import synod.store.log.SessionCommand;
 
-/** Properties of the state machine for every log, checked against a simple model. */
+/**
+ * Property-based tests that run the state machine on random logs and compare it with a simple
+ * model.
+ */
 @PropertyDefaults(tries = 400, edgeCases = EdgeCasesMode.NONE)
 @Tag("slow")
 class KvStateMachinePropertiesTest {
@@ -55,7 +58,7 @@ class KvStateMachinePropertiesTest {
     collect(script.expected);
   }
 
-  /** Long after it was applied, as a retry would. */
+  /** Repeats each transaction's reads long after the transaction was applied, as a retry would. */
   @Property
   void whatATransactionReadIsReadAgainUntilItIsCompacted(@ForAll("logs") List<Part> parts) {
     Script script = new Script(parts);
@@ -161,7 +164,10 @@ class KvStateMachinePropertiesTest {
     assertThatStateIs(script, crashing);
   }
 
-  /** The store may have the failed commit or not, and comes back without its unflushed end. */
+  /**
+   * A failed commit may or may not reach the store, and the reopened store loses its unflushed
+   * commits.
+   */
   @Property
   void aStoreThatIsOpenedAnewAfterFailedCommitsIsSound(
       @ForAll("logs") List<Part> parts, @ForAll Random random) {
@@ -208,8 +214,8 @@ class KvStateMachinePropertiesTest {
   }
 
   /**
-   * Three sessions send commands once; then the same log comes with copies of any of them at any
-   * later place.
+   * Applies a log in which three sessions send each command once, and then the same log with
+   * duplicates inserted at random later positions.
    */
   @Property
   void retriesAreAnsweredTheSameAndChangeNothing(
@@ -255,8 +261,8 @@ class KvStateMachinePropertiesTest {
   }
 
   /**
-   * The scrub continues between the entries, so that records change before, after and at its
-   * position.
+   * The scrub advances between log entries, so that records change before, after and at the scrub's
+   * current position.
    */
   @Property
   void theSumIsThatOfTheRecordsWhereverTheWalkStands(
@@ -286,7 +292,7 @@ class KvStateMachinePropertiesTest {
         }
       }
     }
-    // A log may leave no record that could be damaged.
+    // Skip logs that leave no record to corrupt.
     Assume.that(!records.isEmpty());
     OrderedStore.Change record = records.get(random.nextInt(records.size()));
     byte[] damaged = Arrays.copyOf(record.value(), Math.max(1, record.value().length));
@@ -375,7 +381,10 @@ class KvStateMachinePropertiesTest {
         .ofMaxSize(20);
   }
 
-  /** A stored result has no previous value, so only those of first attempts are compared. */
+  /**
+   * Compares results with the expected results. Previous values are compared only for first
+   * attempts, because stored results omit them.
+   */
   private static void assertResults(
       Replica replica, List<byte[]> entries, List<AppliedCommand> expected) {
     long revision = replica.machine.revision();

@@ -154,7 +154,7 @@ class KvStateMachineTest {
     assertThat(digestAfter(open, entry(0, sent(id, 1, 0, put("a", "1")), opening(5_000))))
         .as("sessions")
         .isNotEqualTo(base);
-    // The same command from another incarnation of the gateway under another tag: only the log
+    // Send the same command with a different gateway incarnation and tag, so that only the log
     // differs.
     byte[] elsewhere =
         EntryCodec.encode(
@@ -171,7 +171,7 @@ class KvStateMachineTest {
     return fresh.digest();
   }
 
-  /** Empty, and refuses to commit. */
+  /** An empty store whose commits always fail. */
   private static final class FailingStore extends MemoryStore {
     @Override
     public void commit(List<Change> changes) {

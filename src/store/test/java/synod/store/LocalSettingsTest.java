@@ -10,7 +10,7 @@ import net.jqwik.api.Provide;
 import net.jqwik.api.constraints.LongRange;
 import synod.store.backend.MemoryStore;
 
-/** Everything that a node may choose for its state machine leaves the state unchanged. */
+/** Tests that node-local settings of the state machine do not affect the replicated state. */
 class LocalSettingsTest {
   @Provide
   Arbitrary<List<Script.Part>> logs() {

@@ -12,7 +12,8 @@ import synod.paxos.learner.Snapshots;
 import synod.store.backend.MemoryStore;
 
 /**
- * The snapshots on a disk, in memory: a node's own ones, and the stored part of the one it fetches.
+ * An in-memory snapshot store. It holds the node's own snapshots and the downloaded part of a
+ * snapshot being fetched.
  */
 public final class MemorySnapshots implements Snapshots {
   private final TreeMap<Long, Own> own = new TreeMap<>();
@@ -22,7 +23,7 @@ public final class MemorySnapshots implements Snapshots {
 
   private record Own(Snapshot snapshot, byte[] bytes) {}
 
-  /** Offers a snapshot of a state from now on. */
+  /** Adds a snapshot of the given state and makes it available to peers. */
   public Snapshot add(MemoryStore state) {
     byte[] bytes = state.toBytes();
     long slot = new KvStateMachine(state).applied();
@@ -35,7 +36,7 @@ public final class MemorySnapshots implements Snapshots {
     own.values().removeIf(old -> unneeded.test(old.snapshot()));
   }
 
-  /** The last slot applied in its oldest own snapshot; 0 if there is none. */
+  /** The last slot applied in the node's oldest snapshot; 0 if there is none. */
   public long oldestSlot() {
     return own.isEmpty() ? 0 : own.firstKey();
   }
@@ -61,8 +62,9 @@ public final class MemorySnapshots implements Snapshots {
   }
 
   /**
-   * Returns the number of bytes stored so far; a part that doesn't continue them is ignored. The
-   * result is below the offset if parts of another snapshot came in between: an error to report.
+   * Appends a part and returns the number of bytes stored so far. A part that does not directly
+   * follow the stored bytes is ignored. If parts of another snapshot arrived in between, the result
+   * is below {@code offset}, which the caller must report as an error.
    */
   public long keep(Snapshot snapshot, long offset, byte[] bytes) {
     if (!snapshot.equals(incoming)) {
@@ -77,7 +79,10 @@ public final class MemorySnapshots implements Snapshots {
     return incomingKept;
   }
 
-  /** Whether it is complete and matches its name. If not, it is deleted. */
+  /**
+   * Whether the fetched snapshot is complete and its content matches its name. An invalid snapshot
+   * is deleted.
+   */
   public boolean verify(Snapshot snapshot) {
     boolean whole = kept(snapshot) == snapshot.bytes();
     if (whole && name(incomingBytes).equals(snapshot.name())) {

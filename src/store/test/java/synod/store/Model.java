@@ -23,8 +23,9 @@ import synod.model.Transaction;
 import synod.store.log.SessionCommand;
 
 /**
- * A reference model of the state machine, as simple as possible: maps in memory, everything
- * scanned, no store, no bytes. Shares only the types of commands and results with it.
+ * A minimal reference model of the state machine. It uses in-memory maps and full scans instead of
+ * a store and binary encodings. It shares only the command and result types with the real
+ * implementation.
  */
 final class Model {
   final TreeMap<String, KeyValue> keys = new TreeMap<>();
@@ -34,7 +35,7 @@ final class Model {
   final UsersModel users = new UsersModel();
   private Principal sender;
 
-  /** All keys after each revision. */
+  /** The complete set of keys as of each revision. */
   private final Map<Long, List<KeyValue>> past = new HashMap<>(Map.of(1L, List.of()));
 
   long revision = 1;
@@ -74,7 +75,7 @@ final class Model {
     slot++;
   }
 
-  /** Begins an entry; its commands follow through {@link #apply}. */
+  /** Begins a log entry. The entry's commands are then passed to {@link #apply}. */
   void beginEntry(long timestamp) {
     slot++;
     if (time == -1) {
@@ -111,7 +112,7 @@ final class Model {
     past.put(revision, allKeys());
   }
 
-  /** The answer to a query for all of a lease. */
+  /** Returns the expected answer to a query for a lease and all its keys. */
   Query.LeaseAnswer lease(long id) {
     OpenLease lease = leases.get(id);
     return new Query.LeaseAnswer(
@@ -432,7 +433,7 @@ final class Model {
     };
   }
 
-  /** The answer to a query in one part. */
+  /** Returns the expected answer to a range query, without paging. */
   Query.Answer read(Query.Range query) {
     long at = query.revision() == -1 ? revision : query.revision();
     long oldest = Math.max(1, compacted);

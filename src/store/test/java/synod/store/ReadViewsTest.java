@@ -20,7 +20,10 @@ import synod.store.backend.MemoryStore;
 import synod.store.mvcc.KeyVersion;
 import synod.store.mvcc.RangeScan;
 
-/** What readers see through views while entries are applied, compacted and interrupted. */
+/**
+ * Tests what readers see through views while entries are applied, history is compacted and commits
+ * are interrupted.
+ */
 class ReadViewsTest {
   private static final Query.Range ALL =
       new Query.Range(Selection.all(KeyRange.ALL), Query.Range.PRESENT);
@@ -137,7 +140,8 @@ class ReadViewsTest {
     List<Long> slots = new ArrayList<>();
     for (int i = 1; i <= 6; i++) {
       reservations.add(views.reserve());
-      // Compactions fall between a reservation and its write, into the write's entry, and after.
+      // Compact at three points: between a reservation and its write, in the write's entry, and
+      // after the write.
       if (i % 2 == 0) {
         compactAndSweep();
       }

@@ -15,7 +15,10 @@ import synod.model.Result;
 import synod.model.SessionId;
 import synod.store.backend.MemoryStore;
 
-/** Session ids and revisions from a cluster, used at one that was restored from its backup. */
+/**
+ * Tests how a cluster restored from a backup handles session IDs and revisions from the original
+ * cluster.
+ */
 class RenumberingTest {
   private static final long FORMED = 1_800_000_000_000L;
   private static final long TTL = 60_000;

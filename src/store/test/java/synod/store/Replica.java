@@ -23,7 +23,10 @@ import synod.store.log.CommandCodec;
 import synod.store.log.EntryCodec;
 import synod.store.log.SessionCommand;
 
-/** A state machine on a store of its own, for tests: applies one entry at a time and restarts. */
+/**
+ * A test fixture that runs a state machine on its own store. It applies one entry at a time and can
+ * be restarted.
+ */
 public final class Replica {
   public final MemoryStore store;
   public final ReadViews views = new ReadViews();
@@ -42,7 +45,7 @@ public final class Replica {
     restart();
   }
 
-  /** The results of the commands of an entry with a single batch. */
+  /** Applies the commands as one entry with a single batch, and returns their results. */
   public List<Result> apply(SessionCommand... commands) {
     return apply(entry(time, commands));
   }
@@ -93,7 +96,9 @@ public final class Replica {
     return ((Result.SessionOpened) applyOne(opening(ttlMillis))).session();
   }
 
-  /** A client with a session of its own that acknowledges each command before the next. */
+  /**
+   * Returns a client with its own session, which acknowledges each command before sending the next.
+   */
   public Client client() {
     return new Client(open(KvLimits.MAX_TTL_MILLIS));
   }
@@ -120,7 +125,7 @@ public final class Replica {
     }
   }
 
-  /** The answer to a query for a range, put together from its parts. */
+  /** Runs a range query and merges all parts of the answer. */
   public Query.Answer read(Query.Range query) {
     Selection selection = query.selection();
     List<KeyValue> entries = new ArrayList<>();
@@ -158,7 +163,10 @@ public final class Replica {
     }
   }
 
-  /** All available changes from a revision on, read in pages of at most this many. */
+  /**
+   * Returns all available changes starting at a revision, read in pages of at most {@code limit}
+   * changes.
+   */
   public List<KeyChange> changes(String prefix, long from, int limit) {
     List<KeyChange> all = new ArrayList<>();
     Query.ListChanges query = new Query.ListChanges(bytes(prefix), from, limit);
@@ -174,7 +182,7 @@ public final class Replica {
     return (Query.ChangesAnswer) machine.read(new Query.ListChanges(bytes(prefix), from, limit));
   }
 
-  /** Whether a complete scrub finds the store sound. */
+  /** Whether a complete scrub finds the store intact. */
   public boolean isSound(long stepBytes) {
     while (true) {
       Optional<Boolean> sound = machine.scrub(stepBytes);
@@ -205,7 +213,7 @@ public final class Replica {
       applyMany(keys, key -> Replica.put("many" + key, ""));
     }
 
-    /** The results of this many commands, a thousand with each entry. */
+    /** Applies {@code count} commands, 1,000 per entry, and returns their results. */
     public List<Result> applyMany(int count, IntFunction<Command> commands) {
       List<Result> results = new ArrayList<>();
       while (results.size() < count) {

@@ -78,7 +78,8 @@ class ReplicaComparisonTest {
     byte[] damaged = other.store.get(key);
     damaged[damaged.length - 1] ^= 1;
     other.store.commit(List.of(new OrderedStore.Change(key, damaged)));
-    other.restart(); // Until then, apply uses the intact version in the index.
+    // Restart, or the replica would keep using the intact version in its index.
+    other.restart();
     client.put("b", "1");
     other.apply(replica.lastEntry);
     assertThat(other.machine.report()).isEqualTo(replica.machine.report());

@@ -31,12 +31,12 @@ import synod.store.log.EntryCodec;
 import synod.store.log.SessionCommand;
 
 /**
- * A random log together with the {@link Model}'s results. The random part names sessions, sequences
- * and revisions relative to what the model holds at that point, so that most commands refer to
+ * A random log together with the results that the {@link Model} expects. Sessions, sequence numbers
+ * and revisions are generated relative to the model's current state, so that most commands refer to
  * something that exists.
  */
 final class Script {
-  /** Large enough to have a record of its own. */
+  /** A value that is large enough to be stored in a separate record. */
   private static final String LARGE = "large".repeat(256);
 
   private static final Transaction READS_THE_FUTURE =
@@ -45,7 +45,7 @@ final class Script {
           List.of(new Transaction.Read(Selection.all(KeyRange.of(Replica.bytes("a"))), 1_000)),
           List.of());
 
-  /** The beginning of every second log, so that enough happens to leases. */
+  /** The first entry of half of the logs, which ensures that leases are exercised often enough. */
   private static final Part LEASES =
       new Part(
           0,
@@ -57,7 +57,10 @@ final class Script {
                   .map(command -> new Step(0, 1, 0, command))
                   .toList()));
 
-  /** The beginning of some logs, so that enough is done by users. */
+  /**
+   * Returns the first entry of some logs, which ensures that enough commands are sent by
+   * authenticated users.
+   */
   private static Part withUsers(AccessControl access) {
     return new Part(
         0,
@@ -79,7 +82,10 @@ final class Script {
   /** For each entry, the results of its commands. */
   final List<List<AppliedCommand>> expected = new ArrayList<>();
 
-  /** The sequences that each session ever used; sessions that never were, too. */
+  /**
+   * The sequence numbers used with each session ID, including IDs of sessions that were never
+   * opened.
+   */
   final Map<SessionId, Set<Long>> used = new TreeMap<>();
 
   private final List<SessionId> sessions = new ArrayList<>();
@@ -88,22 +94,24 @@ final class Script {
   private long tag;
 
   /**
-   * A command to come.
+   * A template for a generated command.
    *
-   * @param session which of the sessions opened so far, counted from the newest
-   * @param ahead its sequence above the session's last: 1 for the next, less for a repeat
-   * @param unacknowledged how many sequences right below its own are not acknowledged
+   * @param session selects one of the sessions opened so far, counting from the newest
+   * @param ahead the offset from the session's last sequence number: 1 for a new command, less for
+   *     a retry
+   * @param unacknowledged the number of immediately preceding sequence numbers that are not
+   *     acknowledged
    */
   record Step(int session, int ahead, int unacknowledged, Command command) {}
 
   /**
-   * An entry to come, a no-op without batches.
+   * A template for a generated log entry. An entry without batches is a no-op.
    *
    * @param millisLater the change of the leader's clock since the last entry, which may be negative
    */
   record Part(long millisLater, List<List<Step>> batches) {}
 
-  /** Opens a few sessions before the random parts come. */
+  /** Builds a log that opens a few sessions and then continues with the given random entries. */
   Script(List<Part> parts) {
     Command open = new Command.OpenSession(600_000);
     add(new Part(0, List.of(Collections.nCopies(3, new Step(0, 1, 0, open)))));
@@ -121,7 +129,7 @@ final class Script {
     } else {
       model.beginEntry(clock);
       for (List<Step> batch : part.batches()) {
-        // Rarely another node's, since that one may not use the same sessions.
+        // Send a batch from the second node only rarely, because it may not use the same sessions.
         String origin = part.millisLater() < 0 && !batches.isEmpty() ? "n1" : "n0";
         batches.add(add(batch, origin, results));
       }
@@ -171,7 +179,7 @@ final class Script {
     if (command instanceof Command.Configure change && change.from() == CURRENT_EPOCH) {
       return new Command.Configure(model.epoch, change.members());
     }
-    // 0 means the next one.
+    // Revision 0 is a placeholder for the next access control revision.
     return command instanceof Command.SetAccess change && change.access().revision() == 0
         ? new Command.SetAccess(
             UsersModel.withRevision(change.access(), model.users.access.revision() + 1))
@@ -237,7 +245,7 @@ final class Script {
         .as(KeyRange::new);
   }
 
-  /** Those that a gateway lets pass. */
+  /** Generates transactions that pass the gateway's validation. */
   private static Arbitrary<Command> transactions() {
     return transactions(2)
         .<Command>map(Command.Transact::new)

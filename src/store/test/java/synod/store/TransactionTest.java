@@ -23,7 +23,7 @@ import synod.model.Transaction.Relation;
 import synod.model.Transaction.Step;
 import synod.model.Transaction.Target;
 
-/** etcd's rules for transactions. */
+/** Tests that transactions follow etcd's semantics. */
 class TransactionTest {
   private static final int MIB = 1024 * 1024;
 
@@ -96,7 +96,7 @@ class TransactionTest {
     }
   }
 
-  /** Mistake 49: comparisons must not see what the transaction itself does. */
+  /** Comparisons must not see the transaction's own changes. */
   @Test
   void nestedComparisonsAreMadeBeforeAnyStep() {
     Comparison isAbsent =

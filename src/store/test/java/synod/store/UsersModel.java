@@ -19,11 +19,16 @@ import synod.model.KeyRange;
 import synod.model.Principal;
 import synod.model.Transaction;
 
-/** The users and roles of {@link Model}: tries all keys at which a range could have a gap. */
+/**
+ * The users and roles of the reference {@link Model}. It checks a range permission by testing every
+ * key at which the granted ranges could have a gap.
+ */
 final class UsersModel {
   AccessControl access = AccessControl.NONE;
 
-  /** Whether somebody may send a command; the keys of leases are left to the caller. */
+  /**
+   * Checks whether a principal may send a command. The caller checks permissions on a lease's keys.
+   */
   Verdict judge(Principal who, Command command) {
     if (!access.isEnabled()
         || who.equals(Principal.NODE)
@@ -115,7 +120,10 @@ final class UsersModel {
                     .anyMatch(grant -> Model.contains(grant.range(), key.getBytes(UTF_8))));
   }
 
-  /** Some with a user named a, whose password is as old as that of {@link #principals}. */
+  /**
+   * Generates access control settings. Some include a user named "a", whose password revision
+   * matches that of {@link #principals}.
+   */
   static Arbitrary<AccessControl> some(Arbitrary<KeyRange> ranges, Arbitrary<Boolean> enabled) {
     Arbitrary<Boolean> may = Arbitraries.of(true, true, false);
     Arbitrary<Role> roles =

@@ -19,15 +19,15 @@ public final class ClientCodec {
   /** Maximum number of requests in a list. */
   public static final int MAX_REQUESTS = 4_096;
 
-  /** Maximum number of requests in a list, counting each of their {@linkplain #parts parts} too. */
+  /** Maximum total number of requests and their {@linkplain #parts parts} in a list. */
   public static final int MAX_PARTS = 32_768;
 
-  /** An upper bound on the size of all numbers in a step or a comparison of a transaction. */
+  /** Upper bound on the encoded size of the numeric fields in a transaction step or comparison. */
   public static final int STEP_BYTES = 64;
 
   private static final int VERSION = 1;
 
-  // The numbers are part of the format: never give one a new meaning.
+  // These type codes are part of the binary format and must never be reassigned.
   private static final int WRITE = 1;
   private static final int LINEARIZABLE_READ = 2;
   private static final int STALE_READ = 3;
@@ -39,7 +39,7 @@ public final class ClientCodec {
 
   private static final Outcome.Reason[] REASONS = Outcome.Reason.values();
 
-  /** An upper bound on the size of all numbers in a request or a reply. */
+  /** Upper bound on the encoded size of the numeric fields in a request or reply. */
   private static final int NUMBERS_BYTES = 96;
 
   private ClientCodec() {}
@@ -61,7 +61,10 @@ public final class ClientCodec {
     return decodeRequests(bytes, RequestLimits.DEFAULT);
   }
 
-  /** Like {@link #decodeRequests(byte[])}, but also accepts any one request within the limits. */
+  /**
+   * Like {@link #decodeRequests(byte[])}, but also accepts a single request of any size that the
+   * given limits allow.
+   */
   public static List<Request> decodeRequests(byte[] bytes, RequestLimits limits) {
     int parts = Math.max(MAX_PARTS, limits.maxSteps() + 1);
     List<Request> requests =
@@ -86,8 +89,8 @@ public final class ClientCodec {
   }
 
   /**
-   * An upper bound on the bytes that a request for this operation adds to an encoded list, for
-   * senders that fill a message up to a size.
+   * Returns an upper bound on the encoded size of a request for the given operation. Senders use it
+   * to keep a message within a size limit.
    */
   public static int sizeOf(Operation operation) {
     if (operation instanceof Operation.Write write) {

@@ -15,7 +15,7 @@ import synod.model.Transaction;
  * message provides one. Malformed input causes a {@link CodecException} and no other exception.
  */
 public final class KvCommandCodec {
-  // The numbers are part of the format: never give one a new meaning.
+  // These type codes are part of the binary format and must never be reassigned.
   private static final int PUT = 1;
   private static final int DELETE = 2;
   private static final int OPEN_SESSION = 3;
@@ -174,7 +174,7 @@ public final class KvCommandCodec {
   private static Command readAuthorized(ByteReader from) {
     Principal principal = new Principal(from.string(), from.varint());
     boolean choosesSession = from.bool();
-    // Deep nesting would overflow the stack.
+    // Reject nested Authorized commands, because deep nesting would overflow the stack.
     Command command = from.next() == AUTHORIZED ? null : readCommand(from);
     if (command == null || command instanceof Command.Internal) {
       throw from.malformed("an internal command cannot be sent on behalf of a user");

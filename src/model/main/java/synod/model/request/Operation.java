@@ -6,7 +6,7 @@ import synod.model.Query;
 
 /** An operation that a client requests from a gateway. */
 public sealed interface Operation {
-  /** A command for the log. */
+  /** A write, which is replicated through the log. */
   record Write(Command command) implements Operation {
     public Write {
       Objects.requireNonNull(command, "command");
@@ -26,8 +26,8 @@ public sealed interface Operation {
   }
 
   /**
-   * A read of the local replica's current state, which may be out of date. After a node has
-   * started, it answers only once it has caught up with a leader.
+   * A read of the local replica's current state, which may be out of date. A newly started node
+   * serves such reads only after it has caught up with a leader.
    *
    * @param minRevision the revision that the replica must reach before it answers; 0 to answer
    *     immediately

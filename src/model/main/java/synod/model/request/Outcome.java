@@ -13,6 +13,8 @@ public sealed interface Outcome {
   record Written(Result result, long slot) implements Outcome {}
 
   /**
+   * The query was answered.
+   *
    * @param appliedSlot the last slot applied in the state that was read
    */
   record Answered(Query.Answer answer, long appliedSlot) implements Outcome {}

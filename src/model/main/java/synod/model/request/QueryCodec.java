@@ -12,7 +12,7 @@ import synod.model.Query;
  * other exception.
  */
 public final class QueryCodec {
-  // The numbers are part of the format: never give one a new meaning.
+  // These type codes are part of the binary format and must never be reassigned.
   private static final int GET = 1;
   private static final int LIST_KEYS = 2;
   private static final int LIST_CHANGES = 3;

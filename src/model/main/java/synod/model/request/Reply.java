@@ -1,4 +1,4 @@
 package synod.model.request;
 
-/** The answer to the request with this id. */
+/** The reply to the request with the given ID. */
 public record Reply(long id, Outcome outcome) {}

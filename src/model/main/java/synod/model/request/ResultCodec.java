@@ -16,7 +16,7 @@ import synod.model.Result;
  * message provides one. Malformed input causes a {@link CodecException} and no other exception.
  */
 public final class ResultCodec {
-  // The numbers are part of the format: never give one a new meaning.
+  // These type codes are part of the binary format and must never be reassigned.
   private static final int APPLIED = 1;
   private static final int CONDITION_FAILED = 3;
   private static final int SESSION_OPENED = 4;
@@ -31,7 +31,9 @@ public final class ResultCodec {
   private static final int CONFIGURED = 25;
   private static final int OTHER_EPOCH = 26;
 
-  /** The results without fields, by kind. The kind is their whole encoding. */
+  /**
+   * The results that have no fields, by type code. Such a result is encoded as its type code alone.
+   */
   private static final Map<Integer, Result> WITHOUT_FIELDS =
       Map.ofEntries(
           entry(2, new Result.NotFound()),

@@ -30,7 +30,10 @@ import synod.model.SessionId;
 import synod.model.Transaction;
 import synod.testkit.Allocation;
 
-/** Requests and replies come out of the codec as they went in, and nothing else comes out. */
+/**
+ * Tests that requests and replies survive an encoding round trip and that malformed input is
+ * rejected.
+ */
 class ClientCodecTest {
   @Property(tries = 300, edgeCases = EdgeCasesMode.NONE)
   void requestsComeOutAsTheyWentIn(@ForAll("requests") List<Request> requests) {
@@ -108,7 +111,7 @@ class ClientCodecTest {
     }
     byte[] nested = to.raw(new byte[300]).toBytes();
     Runnable decode = () -> assertReadOrRefused(nested, ClientCodec::decodeRequests);
-    decode.run(); // Loads the classes.
+    decode.run(); // Warm up, so that class loading is not measured.
 
     assertThat(Allocation.of(decode)).isLessThan(100 * 300 * Integer.BYTES / 2);
   }

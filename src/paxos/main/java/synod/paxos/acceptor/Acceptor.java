@@ -21,14 +21,14 @@ import synod.paxos.Role;
 /**
  * The acceptor ("Paxos Made Simple" §2.2), for all slots at once (§3).
  *
- * <p>Guarantees: it never promises or accepts a ballot below its promise (P1a); it sends no promise
- * or vote before that is durable (§2.5); a promise reports every untrimmed entry from the requested
- * slot on. It trims an entry only when the entry is chosen and durably applied on enough acceptor
- * nodes that every phase-1 quorum includes one of them.
+ * <p>The acceptor never promises or accepts a ballot below its current promise (P1a). It sends a
+ * promise or vote only after making it durable (§2.5). A promise reports every untrimmed entry from
+ * the requested slot on. An entry is trimmed only when it is chosen and durably applied on at least
+ * one node of every phase-1 quorum.
  *
- * <p>It answers only ballots of its node's current epoch, and only if that epoch admits its disk.
- * It does not answer ballots of later epochs, because a proposer that relies on its promise also
- * relies on its node to hold the log before that epoch, possibly as the last remaining copy.
+ * <p>The acceptor answers only ballots of its node's current epoch, and only if that epoch admits
+ * its disk. It ignores ballots of later epochs, because the proposer would rely on this node to
+ * hold the log before that epoch, possibly as the last remaining copy.
  *
  * <p>Not thread-safe. The caller supplies the time, in nanoseconds of any monotonic clock.
  */
@@ -45,15 +45,21 @@ public final class Acceptor {
   /** Whether the configuration admits this disk. */
   private boolean admitted;
 
-  /** The highest prepare of a later epoch, to be answered in that epoch; null if there is none. */
+  /**
+   * The highest prepare received for a future epoch, deferred until that epoch begins; null if
+   * there is none.
+   */
   private Message.@Nullable Prepare early;
 
-  /** Invariant: never decreases, and is at least the ballot of every accepted entry. */
+  /**
+   * The promised ballot. Invariant: never decreases, and is at least the ballot of every accepted
+   * entry.
+   */
   private Ballot promised;
 
   /**
-   * Invariant: never decreases, and is at least the durable trim point. Every slot below it is
-   * chosen, which remains true if a crash loses a trim in flight.
+   * The trim point. Invariant: never decreases, and is at least the durable trim point. Every slot
+   * below it is chosen, even if a crash loses a trim that is still being written.
    */
   private long trimmedBelow;
 
@@ -67,8 +73,8 @@ public final class Acceptor {
   private long lastWrite;
 
   /**
-   * Invariant: counts every vote and promise, new or repeated, that is not yet durable. A message
-   * that does not fit is ignored, as if it had been lost.
+   * Tracks the size of all votes and promises, new or repeated, that are not yet durable. A message
+   * that would exceed the limit is ignored, as if it had been lost.
    */
   private final PendingBytes pendingBytes = new PendingBytes();
 
@@ -96,8 +102,8 @@ public final class Acceptor {
     this.promised = log.promised();
     this.trimmedBelow = log.trimmedBelow();
     this.entries = new LogOverlay(log, Math.max(log.lastSlot(), trimmedBelow - 1));
-    // A restarted acceptor can't know when it last heard the leader: it must not help to depose a
-    // healthy one.
+    // A restarted acceptor does not know when it last heard from the leader. Assume recent
+    // contact, so that it does not help to depose a healthy leader.
     this.leaderHeardAt = now;
   }
 
@@ -136,14 +142,14 @@ public final class Acceptor {
     return trimmedBelow;
   }
 
-  /** The highest slot accepted, durably or not yet; 0 if there is none. */
+  /** The highest accepted slot, including entries that are not yet durable; 0 if there is none. */
   public long lastSlot() {
     return entries.lastSlot();
   }
 
   /**
-   * While disk space is low, accepts of new entries go unanswered. Other messages are handled as
-   * usual.
+   * Sets whether disk space is low. While it is, the acceptor ignores requests to accept new
+   * entries but handles other messages as usual.
    */
   public void setLowSpace(boolean low) {
     lowSpace = low;
@@ -156,8 +162,8 @@ public final class Acceptor {
   }
 
   /**
-   * Whether {@link #receive} may read the log for this message, and so block on the disk. In the
-   * common case, an accept of a new slot, it doesn't.
+   * Whether {@link #receive} may read the log, and thus block on the disk, for the given message.
+   * The common case, an accept request for a new slot, needs no read.
    */
   public boolean readsLog(Message message) {
     return message instanceof Message.Prepare
@@ -208,8 +214,8 @@ public final class Acceptor {
   }
 
   /**
-   * Keeps a prepare of a later epoch. It also shows the local learner that every slot below {@code
-   * prepare.from()} is chosen, since the sender's node has applied them.
+   * Defers a prepare for a future epoch. Also notifies the local learner that every slot below
+   * {@code prepare.from()} is chosen, since the sender's node has applied those slots.
    */
   private void keep(Message.Prepare prepare, List<Effect> effects) {
     if (early == null || !prepare.ballot().isBelow(early.ballot())) {
@@ -221,14 +227,14 @@ public final class Acceptor {
     }
   }
 
-  /** Whether {@link #flush} has anything to do. */
+  /** Whether {@link #flush} has pending work. */
   public boolean wantsFlush() {
     return !questions.isEmpty();
   }
 
   /**
-   * Answers the pre-campaign requests. This waits until all queued messages have been read, because
-   * after a pause of this node they may include the leader's heartbeats.
+   * Answers pending pre-campaign requests. Replies are deferred until all queued messages have been
+   * read, because after a pause the queue may contain heartbeats from the leader.
    */
   public List<Effect> flush(long now) {
     boolean misses = now - leaderHeardAt >= settings.electionTimeoutMin().toNanos();
@@ -273,8 +279,8 @@ public final class Acceptor {
     if (!pendingBytes.hasRoom(settings.partBytes())) {
       return;
     }
-    // A phase 1 with many parts may outlast the election timeouts of other proposers. If they
-    // campaigned against a candidate that is making progress, each would be deposed in turn.
+    // A multi-part phase 1 may outlast the election timeouts of other proposers. Treat the
+    // candidate as alive, or candidates would keep preempting each other.
     leaderHeardAt = now;
     List<DurableRecord> records = new ArrayList<>(1);
     List<Effect.Released> release = new ArrayList<>(2);
@@ -288,8 +294,8 @@ public final class Acceptor {
   }
 
   /**
-   * The part of the promise that starts at the requested slot. It may report entries and a trim
-   * that are still being written: it is sent only after they are durable.
+   * Builds the part of the promise that starts at the requested slot. The part may include entries
+   * and a trim point that are still being written, because it is sent only after they are durable.
    */
   private Message.Promise promise(Message.Prepare prepare) {
     LogOverlay.Part part = entries.read(prepare.from(), trimmedBelow, settings.partBytes());

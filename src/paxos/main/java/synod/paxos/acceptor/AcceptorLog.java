@@ -16,8 +16,8 @@ public interface AcceptorLog {
   Ballot promised();
 
   /**
-   * The last {@link DurableRecord.Trimmed#below()}, 1 if nothing was ever trimmed. No entry below
-   * it is left.
+   * The latest {@link DurableRecord.Trimmed#below()}, or 1 if nothing was ever trimmed. The log has
+   * no entries below this slot.
    */
   long trimmedBelow();
 

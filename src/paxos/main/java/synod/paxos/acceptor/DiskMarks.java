@@ -40,17 +40,18 @@ import synod.paxos.Quorums;
  */
 public final class DiskMarks {
   /**
-   * How long a starting acceptor waits for the remaining answers once it has enough. This suffices
-   * for a node that is up, since the nodes that have answered had to connect too.
+   * How long a starting acceptor waits for the remaining peers after enough peers have answered.
+   * This is sufficient for any running node, since the peers that answered also had to connect
+   * first.
    */
   static final Duration GRACE_PERIOD = Duration.ofMillis(500);
 
   /**
-   * The latest answer of another acceptor to this process. That acceptor knew of no later state of
-   * this disk.
+   * A peer acceptor's latest reply to this process. A reply implies that the peer knew of no newer
+   * state of the local disk.
    *
-   * @param votes whether that acceptor can be part of a quorum
-   * @param holdsMark whether it holds this disk's latest mark
+   * @param votes whether the peer can be part of a quorum
+   * @param holdsMark whether the peer has stored the local disk's latest mark
    */
   private record Reply(boolean votes, boolean holdsMark) {}
 
@@ -70,7 +71,7 @@ public final class DiskMarks {
 
   private final Map<String, Reply> replies = new HashMap<>();
 
-  /** When enough peers had answered; null until then. */
+  /** The time at which enough peers had answered to form a quorum; null until then. */
   private @Nullable Long enoughSince;
 
   private boolean setBack;
@@ -102,22 +103,23 @@ public final class DiskMarks {
     return setBack;
   }
 
-  /** The next mark of this node's disk. */
+  /** Returns a record with the next mark for this node's disk. */
   public DurableRecord next() {
     return new DurableRecord.Marked(node, of(node).markedBy(process));
   }
 
   /**
-   * Merges the histories that another node knows. The message may be arbitrarily old.
+   * Merges the disk histories received from another node. The message may be arbitrarily old.
    *
-   * @return records for the new information
+   * @return the records to persist for any new information
    */
   public List<DurableRecord> heard(Map<String, DiskHistory> known) {
     List<DurableRecord> news = new ArrayList<>();
     for (String other : others) {
       DiskHistory history = known.getOrDefault(other, DiskHistory.NONE);
       DiskHistory before = heard.getOrDefault(other, DiskHistory.NONE);
-      // A history that does not continue the known one comes from an older copy, and is ignored.
+      // Ignore a history that does not extend the known history, because it comes from an older
+      // copy of the disk.
       if (!history.latest().equals(before.latest()) && history.continues(before)) {
         heard.put(other, history);
         news.add(new DurableRecord.Marked(other, history));
@@ -125,7 +127,8 @@ public final class DiskMarks {
     }
     if (!setBack && !of(node).continues(known.getOrDefault(node, DiskHistory.NONE))) {
       setBack = true;
-      // Erase the marks, so that after a restart any peer that knows a mark exposes the rollback.
+      // Erase the local marks, so that after a restart any peer that knows a mark reveals the
+      // rollback.
       news.add(new DurableRecord.Marked(node, DiskHistory.NONE));
     }
     return news;

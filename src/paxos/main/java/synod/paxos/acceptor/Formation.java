@@ -32,42 +32,45 @@ import synod.paxos.Configuration;
  * <p>Not thread-safe. Each step is made durable before it is reported to other nodes.
  */
 public final class Formation {
-  /** Whether a node has joined its cluster, and whether its acceptor may vote. */
+  /**
+   * A node's membership status: whether it has joined a cluster, and whether its acceptor may vote.
+   */
   public enum Standing {
-    /** In no cluster: the node has never run, or has lost its data. */
+    /** The node belongs to no cluster, because it has never run or has lost its data. */
     UNFORMED,
-    /**
-     * The founder, between generating the cluster ID and learning that all acceptors have joined.
-     */
+    /** The founder has generated the cluster ID and is waiting for all acceptors to join. */
     FORMING,
     /** An acceptor that has joined and waits for the founder to confirm the cluster. */
     JOINED,
     /** An acceptor that may vote. */
     MEMBER,
-    /** An acceptor that has lost its data: its node learns, but neither votes nor campaigns. */
+    /**
+     * An acceptor that has lost its data. Its node still learns chosen values, but does not vote or
+     * campaign.
+     */
     FORGOTTEN,
     /** A node that runs no acceptor and knows its cluster. */
     LEARNER;
 
-    /** Whether formation is over for a node of this standing. */
+    /** Whether a node with this status has completed cluster formation. */
     public boolean isSettled() {
       return this == MEMBER || this == FORGOTTEN || this == LEARNER;
     }
   }
 
   /**
-   * A node's report on itself.
+   * The formation status that a node reports to its peers.
    *
-   * @param clusterId null while it is {@link Standing#UNFORMED}
-   * @param restoredFrom the name of the snapshot that it was restored from, empty if it started
-   *     without data
+   * @param clusterId null while the node is {@link Standing#UNFORMED}
+   * @param restoredFrom the name of the snapshot that the node was restored from; empty if it
+   *     started without data
    */
   public record Report(Standing standing, @Nullable String clusterId, String restoredFrom) {
     public Report {
       Objects.requireNonNull(restoredFrom, "restoredFrom");
     }
 
-    /** The report of a node that started without data. */
+    /** Creates the report of a node that started without data. */
     public Report(Standing standing, @Nullable String clusterId) {
       this(standing, clusterId, "");
     }
@@ -81,7 +84,7 @@ public final class Formation {
   private final Map<String, Report> heard = new HashMap<>();
 
   /**
-   * @param self this node's durable standing
+   * @param self this node's persisted formation status
    */
   public Formation(String node, SortedSet<String> acceptors, Report self) {
     this.node = node;
@@ -99,7 +102,8 @@ public final class Formation {
   }
 
   /**
-   * The next step, if any. The caller makes it durable and then calls {@link #advanced}.
+   * Returns the next formation step, if any. The caller persists the step and then calls {@link
+   * #advanced}.
    *
    * @param newClusterId generates a new random ID
    */
@@ -144,12 +148,15 @@ public final class Formation {
         : Optional.empty();
   }
 
-  /** Reports that a step is durable. */
+  /** Records that a formation step has been persisted. */
   public void advanced(Report step) {
     self = step;
   }
 
-  /** The reason why formation isn't over, as a sentence for the operator; empty if it is. */
+  /**
+   * Describes, for the operator, what cluster formation is waiting for; empty if formation is
+   * complete.
+   */
   public String waitingFor() {
     if (self.standing().isSettled()) {
       return "";

@@ -6,9 +6,9 @@ import java.util.Deque;
 /** Bounds the memory held by writes that wait for the disk. */
 final class PendingBytes {
   /**
-   * Limit on bytes waiting to be written while the disk is stalled. A leader that needs this node's
-   * vote has far less in flight. A leader that does not need it keeps proposing, and would
-   * otherwise exhaust the memory.
+   * Maximum number of bytes waiting to be written while the disk is stalled. A leader that needs
+   * this node's vote stays far below the limit. A leader that has a quorum without this node keeps
+   * proposing, and would otherwise exhaust this node's memory.
    */
   static final long MAX = 16L << 20;
 
@@ -24,7 +24,10 @@ final class PendingBytes {
 
   private record Write(long id, long bytes) {}
 
-  /** Whether there is room for this many more bytes; there always is when nothing waits. */
+  /**
+   * Whether the given number of additional bytes fits within the limit. Always true if no write is
+   * pending.
+   */
   boolean hasRoom(int more) {
     return writes.isEmpty() || bytes + OVERHEAD + more <= MAX;
   }
@@ -34,7 +37,7 @@ final class PendingBytes {
     bytes += OVERHEAD + length;
   }
 
-  /** Records that all writes up to this one are durable. */
+  /** Records that all writes up to the given ID are durable. */
   void persisted(long id) {
     while (!writes.isEmpty() && writes.peek().id() <= id) {
       bytes -= writes.remove().bytes();

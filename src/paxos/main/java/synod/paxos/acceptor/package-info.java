@@ -1,5 +1,6 @@
 /**
- * The acceptor: it makes promises, accepts values, and decides whether its disk may vote.
+ * The acceptor role, which makes promises, accepts values, and decides whether the node may vote
+ * with its current disk.
  *
  * <p>Internal API: may change in any release.
  */

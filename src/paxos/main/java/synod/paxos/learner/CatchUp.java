@@ -25,7 +25,10 @@ import synod.paxos.Snapshot;
  * is applied. Invariant: unless a request has timed out, at most two answers are in flight.
  */
 final class CatchUp {
-  /** Consecutive answers from a peer's acceptor, after which the learners are tried again. */
+  /**
+   * Number of consecutive responses from a remote acceptor after which the learners are tried
+   * again.
+   */
   static final int ACCEPTOR_ANSWERS = 8;
 
   private final String node;
@@ -40,25 +43,28 @@ final class CatchUp {
   private int source;
 
   /**
-   * Whether the local acceptor is pushing its entries, so that a missing entry is worth a short
-   * wait.
+   * Whether the local acceptor is pushing its entries to the learner. If so, the learner waits
+   * briefly for a missing entry before fetching it.
    */
   private boolean acceptorPushes;
 
   /** When the fetch in flight times out; 0 if there is none. */
   private long fetchDeadline;
 
-  /** The last slot of the latest answer. Parts are expected while it is above {@code applied}. */
+  /**
+   * The last slot of the latest response. More parts are expected while this slot is above {@code
+   * applied}.
+   */
   private long expectedUpTo;
 
   private long applied;
 
-  /** When the next of those parts is considered lost. */
+  /** The time at which the next expected part of a response is considered lost. */
   private long partDeadline;
 
   private int acceptorAnswers;
 
-  /** The number of consecutive answers that brought nothing new. */
+  /** The number of consecutive responses that contained no new values. */
   private int uselessAnswers;
 
   /** When the next slot was first found missing; 0 if it is not missing. */
@@ -87,7 +93,7 @@ final class CatchUp {
 
   /**
    * Switches to the members of the next epoch. A learner that is still behind keeps its current
-   * source, because the members of that epoch may be gone by now.
+   * source, because the members of the next epoch may already have left the cluster.
    */
   void enter(Configuration next, boolean isBehind) {
     Optional<Source> kept =
@@ -97,8 +103,8 @@ final class CatchUp {
   }
 
   /**
-   * Switches to a learner that is ahead if it is unknown, which means that it belongs to a later
-   * epoch.
+   * Handles a report that a peer's learner is ahead. If the peer is not a known source, it belongs
+   * to a later epoch and becomes the current source.
    */
   void peerIsAhead(String peer) {
     Source sender = new Source(peer, Role.LEARNER);
@@ -126,7 +132,9 @@ final class CatchUp {
     return sources.get(Math.floorMod(source, sources.size()));
   }
 
-  /** Makes a source the current one. An unknown source is added until the epoch ends. */
+  /**
+   * Selects the source to fetch from. An unknown source is added to the list until the epoch ends.
+   */
   private void select(Source wanted) {
     if (!sources.contains(wanted)) {
       sources.add(wanted);
@@ -171,9 +179,9 @@ final class CatchUp {
   }
 
   /**
-   * Handles an acceptor's entries, which it has pushed or sent as an answer.
+   * Handles entries that an acceptor has pushed or sent in response to a fetch.
    *
-   * @param helped whether the learner could apply more slots
+   * @param helped whether the entries allowed the learner to apply more slots
    */
   void entriesArrived(String peer, boolean helped) {
     if (!helped) {
@@ -182,7 +190,7 @@ final class CatchUp {
     }
     uselessAnswers = 0;
     fetchDeadline = 0;
-    // An acceptor sends only one part per round trip, so it must not remain the source.
+    // An acceptor sends only one part per round trip, so periodically go back to the learners.
     if (!peer.equals(node) && ++acceptorAnswers % ACCEPTOR_ANSWERS == 0) {
       sources.stream().filter(s -> s.role() == Role.LEARNER).findFirst().ifPresent(this::select);
     }
@@ -211,19 +219,19 @@ final class CatchUp {
     }
     partDeadline = now + timeouts.of(peer);
     if (fetchDeadline != 0) {
-      fetchDeadline = partDeadline; // the next answer is queued after this one
+      fetchDeadline = partDeadline; // The next response follows the current one.
     }
   }
 
-  /** Selects the next source if the current source has nothing to offer. */
+  /** Selects the next source if the current source has none of the missing values. */
   private void refused(Source sender) {
     if (fetchDeadline != 0 && sender.equals(currentSource()) && ++uselessAnswers < sources.size()) {
       source++;
       fetchDeadline = 0;
-    } // Otherwise no source could help, and the next round starts when this fetch times out.
+    } // If all sources have been tried, the next round starts when this fetch times out.
   }
 
-  /** Records that the learner has applied every slot up to this one. */
+  /** Records that the learner has applied every slot up to the given slot. */
   void applied(long slot, List<Effect> effects) {
     if (transfer != null && transfer.snapshot().slot() <= slot) {
       drop("the log caught up first", effects);

@@ -5,7 +5,7 @@ import java.util.function.BiConsumer;
 
 /** Read access to the values that a node's log records as chosen. */
 public interface ChosenLog {
-  /** The size that each value counts in addition to its length, so that no-ops count too. */
+  /** Bytes added to the size of each value, so that no-ops also count towards size limits. */
   int VALUE_OVERHEAD = 16;
 
   /** The number of bytes that {@link #replay} reads at a time. */
@@ -20,7 +20,7 @@ public interface ChosenLog {
    */
   List<byte[]> values(long from, int maxBytes);
 
-  /** Whether so many values are waiting for the disk that the learner should add none for now. */
+  /** Whether the backlog of unwritten values is so large that the learner should pause. */
   default boolean isBacklogged() {
     return false;
   }

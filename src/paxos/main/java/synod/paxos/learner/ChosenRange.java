@@ -34,8 +34,9 @@ public record ChosenRange(long from, long upTo) {
   }
 
   /**
-   * Adds slots. After a gap the range starts anew. A learner skips slots only if its durable state
-   * already holds them: it has installed a snapshot, or a crash has lost the end of the log.
+   * Returns this range extended by the given slots, or a new range if there is a gap before them. A
+   * learner skips slots only if its durable state already includes them, either because it
+   * installed a snapshot or because a crash truncated the log.
    */
   public ChosenRange with(long first, long last) {
     return new ChosenRange(first > upTo + 1 ? first : from, Math.max(upTo, last));

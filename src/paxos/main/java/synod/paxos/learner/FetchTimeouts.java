@@ -5,9 +5,9 @@ import java.util.Map;
 import synod.paxos.PaxosSettings;
 
 /**
- * How long to wait for each peer's answer, in nanoseconds. The timeout follows the round trip,
- * because a request that is repeated too early fills a slow connection with duplicates. It is kept
- * per peer, so that a slow peer does not extend the wait for peers that are down.
+ * Per-peer fetch timeouts, in nanoseconds. A timeout adapts to the round-trip time, because
+ * retrying too early fills a slow connection with duplicates. Each peer has its own timeout, so
+ * that a slow peer does not extend the wait for peers that are down.
  */
 final class FetchTimeouts {
   private final long least;
@@ -31,7 +31,7 @@ final class FetchTimeouts {
   void answered(String peer, long now) {
     Long since = askedAt.remove(peer);
     if (since != null) {
-      // It at most doubles, so that a single late or lost message has little effect.
+      // The timeout at most doubles, so that a single late or lost message has little effect.
       long next = 2 * Math.min(now - since, of(peer));
       timeouts.put(peer, Math.max(least, Math.min(next, PaxosSettings.MAX_BACKOFF * least)));
     }

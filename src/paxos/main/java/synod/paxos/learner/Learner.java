@@ -30,7 +30,7 @@ public final class Learner {
   /** The maximum number of values in one {@link Effect.Apply}. */
   static final int MAX_RUN = 256;
 
-  /** How long the learner waits before it checks again whether the log is still backlogged. */
+  /** How long the learner waits before checking again whether the log still has a write backlog. */
   private static final long BACKLOG_PAUSE_NANOS = 2_000_000;
 
   private final String node;
@@ -42,10 +42,16 @@ public final class Learner {
   private final ValueBuffer buffer = new ValueBuffer();
   private final CatchUp catchUp;
 
-  /** The configuration that decides slot {@code applied + 1}, unless {@code isEpochOver}. */
+  /**
+   * The configuration that decides slot {@code applied + 1}. Out of date while {@code isEpochOver}
+   * is true.
+   */
   private Configuration configuration;
 
-  /** Invariant: every slot up to this one was handed to the state machine, once, in order. */
+  /**
+   * The last applied slot. Invariant: all slots up to it were passed to the state machine exactly
+   * once, in order.
+   */
   private long applied;
 
   /**
@@ -55,19 +61,24 @@ public final class Learner {
    */
   private boolean isEpochOver;
 
-  /** Invariant: state up to this slot is durable: it survives any crash except loss of the disk. */
+  /**
+   * The last durably applied slot. The state up to this slot survives any failure except loss of
+   * the disk.
+   */
   private long durable;
 
   private Ballot leader = Ballot.NONE;
 
   /**
-   * The highest slot that a leader or another learner reported as chosen. No notice need cover it,
-   * because a leader does not know the ballots of the slots below its first slot.
+   * The highest slot that a leader or another learner reported as chosen. The ballot at which it
+   * was chosen may be unknown, because a leader does not know the ballots of slots before its own
+   * first slot.
    */
   private long reportedUpTo;
 
   /**
-   * When to try applying again after the log was backlogged; {@link Long#MAX_VALUE} if it wasn't.
+   * When to resume applying after pausing for the log's write backlog; {@link Long#MAX_VALUE} if
+   * not paused.
    */
   private long resumeAt = Long.MAX_VALUE;
 
@@ -213,7 +224,7 @@ public final class Learner {
       effects.add(new Effect.Send(node, Role.GATEWAY, new Message.LeaderKnown(leader)));
     }
     reportToProposer(effects);
-    // Acceptors forget the durable slot only when they restart.
+    // Report infrequently, because acceptors forget the durable slot only when they restart.
     if (announcements++ % PaxosSettings.MAX_BACKOFF == 0) {
       reportDurable(effects);
       reportToPeers(effects);
@@ -228,9 +239,9 @@ public final class Learner {
   }
 
   /**
-   * Lets a learner that has missed the leader's notices find out that there is more to fetch, even
-   * if there is no leader or the leader does not know this node. A peer that is further ahead
-   * replies.
+   * Sends this learner's progress to its peers, which reply if they are further ahead. A learner
+   * that has missed the leader's notices thus discovers that it is behind, even if there is no
+   * leader or the leader does not know this node.
    */
   private void reportToPeers(List<Effect> effects) {
     configuration.learners().stream()
@@ -325,7 +336,7 @@ public final class Learner {
 
   /**
    * Reports that a snapshot taken by this node is durable. Acceptors may trim their entries up to
-   * its slot once enough learners have reported the same.
+   * the snapshot's slot once enough learners have reported that slot as durable.
    */
   public List<Effect> checkpointed(Snapshot snapshot) {
     Invariant.check(snapshot.slot() <= applied, "a %s, ahead of %d", snapshot, applied);
@@ -337,12 +348,12 @@ public final class Learner {
     return effects;
   }
 
-  /** Whether this incarnation of the learner is fetching this snapshot. */
+  /** Whether the current incarnation of the learner is fetching the given snapshot. */
   public boolean isFetching(Snapshot snapshot) {
     return catchUp.isFetching(snapshot);
   }
 
-  /** Reports that the snapshot being fetched is durable up to this byte. */
+  /** Reports that the snapshot being fetched is durable up to the given offset. */
   public List<Effect> snapshotKept(Snapshot snapshot, long upTo, long now) {
     return catchUp.snapshotKept(snapshot, upTo, now);
   }

@@ -16,7 +16,7 @@ import synod.paxos.Snapshot;
  * what is durable, so requests cannot outrun the disk. Lost parts are requested again.
  */
 final class SnapshotTransfer {
-  /** Limit on the parts requested beyond those that are durable. */
+  /** Maximum number of parts that have been requested but are not yet durable. */
   static final int WINDOW = 16;
 
   /** The number of consecutive unanswered requests after which the transfer is abandoned. */
@@ -33,7 +33,7 @@ final class SnapshotTransfer {
   private long received;
   private long asked;
 
-  /** Parts that arrived out of order. Invariant: they lie within the window. */
+  /** Parts that arrived out of order, by offset. Invariant: all lie within the request window. */
   private final TreeMap<Long, byte[]> early = new TreeMap<>();
 
   /** The offset of the part whose round trip is being measured; -1 if there is none. */
@@ -44,7 +44,7 @@ final class SnapshotTransfer {
   private boolean installing;
 
   /**
-   * @param kept the bytes that are durable from an earlier transfer
+   * @param kept the number of bytes already stored durably by an earlier transfer
    */
   SnapshotTransfer(
       String peer, Snapshot snapshot, long kept, PaxosSettings settings, FetchTimeouts timeouts) {
@@ -132,7 +132,7 @@ final class SnapshotTransfer {
     return effects;
   }
 
-  /** Records that the snapshot is durable up to this byte. */
+  /** Records that the snapshot is durable up to the given offset. */
   List<Effect> kept(long upTo, long now) {
     kept = Math.max(kept, Math.min(upTo, received));
     unanswered = 0;

@@ -9,13 +9,13 @@ import synod.paxos.Invariant;
 import synod.paxos.Message;
 
 /**
- * The values that a learner has received but not yet applied, and what it knows about which of them
- * are chosen ("Paxos Made Simple" §2.3).
+ * Buffers the values that a learner has received but not yet applied, and tracks which of them are
+ * chosen ("Paxos Made Simple" §2.3).
  */
 final class ValueBuffer {
   /**
-   * Limit on the bytes of buffered values. Beyond it, the highest slots are dropped and fetched
-   * again later.
+   * Maximum total size of the buffered values. When it is exceeded, the highest slots are dropped
+   * and fetched again later.
    */
   static final long MAX_BYTES = 12L << 20;
 

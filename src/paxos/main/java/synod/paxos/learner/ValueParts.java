@@ -10,12 +10,17 @@ import synod.paxos.PaxosSettings;
  * an answer covers, because only it knows the sizes of their values.
  */
 final class ValueParts {
-  /** The number of full parts in an answer, which is what a learner can fetch per round trip. */
+  /**
+   * The number of full parts in a response. This limits how much a learner can fetch per round
+   * trip.
+   */
   static final int PER_ANSWER = 12;
 
   private ValueParts() {}
 
-  /** The size at which an answer is closed. Its last value may exceed it. */
+  /**
+   * The target size of a response in bytes. The last value may take the response over this size.
+   */
   static int answerBytes(PaxosSettings settings) {
     return (int) Math.min((long) PER_ANSWER * settings.partBytes(), Integer.MAX_VALUE);
   }

@@ -5,7 +5,10 @@ import java.util.Map;
 import java.util.Set;
 import synod.paxos.PaxosSettings;
 
-/** What a leader has heard from each acceptor: when it last answered, and how far it has voted. */
+/**
+ * Tracks, for a leader, when each acceptor last responded and the highest slot that it has voted
+ * for.
+ */
 final class AcceptorContacts {
   private final PaxosSettings settings;
   private final ProposerTimeouts timeouts;

@@ -37,8 +37,8 @@ final class ChosenNotices {
   private final Map<String, Long> pending = new TreeMap<>();
 
   /**
-   * The nodes that wait for each chosen slot. An entry stays until all earlier slots are chosen
-   * too.
+   * For each chosen slot, the nodes that are waiting for it. An entry is kept until all earlier
+   * slots are also chosen.
    */
   private final TreeMap<Long, Set<String>> awaited = new TreeMap<>();
 
@@ -79,7 +79,8 @@ final class ChosenNotices {
   }
 
   /**
-   * Sends a learner's pending notice, if any. Called when another message goes to its node anyway.
+   * Sends a learner's pending notice, if any. Called when another message is being sent to the same
+   * node.
    */
   void sendPending(String learner, List<Effect> effects) {
     if (pending.remove(learner) != null) {
@@ -87,7 +88,7 @@ final class ChosenNotices {
     }
   }
 
-  /** Notices for the learners that have waited long enough. */
+  /** Returns notices for the learners whose notification deadline has passed. */
   List<Effect> overdue(long now) {
     List<Effect> notices = new ArrayList<>();
     for (String learner : learners) {

@@ -6,9 +6,9 @@ import synod.paxos.Effect;
 import synod.paxos.ProtocolEvent;
 
 /**
- * The phase in which a proposer leaves proposing to the leader ("Paxos Made Simple" §2.4). Each
- * heartbeat starts the phase again. If none arrives within the election timeout, a {@link
- * PreCampaign} begins.
+ * The phase in which a proposer follows the leader and proposes nothing itself ("Paxos Made Simple"
+ * §2.4). Each heartbeat restarts the phase. If no heartbeat arrives within the election timeout, a
+ * {@link PreCampaign} begins.
  */
 final class Following implements ProposerState {
   private final ProposerContext context;
@@ -16,7 +16,10 @@ final class Following implements ProposerState {
   /** When the election timeout expires. */
   private long deadline;
 
-  /** When to wake up only to detect a pause, which is impossible without a timer. */
+  /**
+   * The time of the next pause check. A process pause can only be detected by a timer that fires
+   * late.
+   */
   private long checkAt;
 
   Following(ProposerContext context, long now) {
@@ -25,7 +28,7 @@ final class Following implements ProposerState {
     this.checkAt = now + checkInterval();
   }
 
-  /** Abandons the ballot of a campaign or a leadership. */
+  /** Abandons the proposer's ballot as a candidate or leader, and returns to following. */
   static Following stepDown(
       ProposerContext context, Ballot ballot, String reason, long now, List<Effect> effects) {
     effects.add(new Effect.Publish(new ProtocolEvent.SteppedDown(ballot, reason)));
@@ -64,7 +67,8 @@ final class Following implements ProposerState {
   }
 
   /**
-   * Half of the shortest election timeout, so that enough of it remains after an undetected pause.
+   * The interval between pause checks. It is half the minimum election timeout, so that enough of
+   * the timeout remains after an undetected pause.
    */
   private long checkInterval() {
     return context.settings.electionTimeoutMin().toNanos() / 2;

@@ -11,9 +11,9 @@ import synod.paxos.Message;
 import synod.paxos.Role;
 
 /**
- * A leader's request that one other node take over. The leader keeps leading until a higher ballot
- * deposes it, so a successor that does not answer causes no outage. If the successor declines or
- * times out, the next best node is asked.
+ * A leadership transfer to another node. The leader keeps leading until a higher ballot deposes it,
+ * so an unresponsive successor causes no outage. If the successor declines or times out, the next
+ * best node is asked.
  */
 final class Handover {
   private final ProposerContext context;

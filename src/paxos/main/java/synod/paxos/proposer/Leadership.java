@@ -27,13 +27,18 @@ final class Leadership implements ProposerState {
   private final AcceptorContacts contacts;
   private long heartbeatAt;
 
-  /** Null once the last piece of the promises has been passed to phase 2. */
+  /**
+   * The state of log recovery; null once the last recovered entries have been passed to phase 2.
+   */
   private @Nullable Recovery recovery;
 
-  /** Null unless a successor has been asked to take over. */
+  /** The leadership transfer in progress; null if there is none. */
   private @Nullable Handover handover;
 
-  /** The rest of phase 1, when the promises report a log that is too long for one piece. */
+  /**
+   * The remainder of phase 1, used when the promises report a log that is too long to recover in
+   * one piece.
+   */
   private static final class Recovery {
     private final Phase1 phase1;
     private long repeatAt;
@@ -58,7 +63,7 @@ final class Leadership implements ProposerState {
         new AcceptorContacts(quorums.acceptors(), context.settings, context.timeouts, now);
   }
 
-  /** Starts to lead, once a phase-1 quorum has reported the first piece of its promises. */
+  /** Starts leading, once a phase-1 quorum has promised and reported the first piece of the log. */
   static ProposerState start(
       ProposerContext context, Phase1 phase1, long now, List<Effect> effects) {
     context.setLeader(phase1.ballot());
@@ -91,7 +96,7 @@ final class Leadership implements ProposerState {
       Set<String> promisedBy = phase1.promisedBy();
       Phase1.Piece next = phase1.take();
       if (next.from() > phase2.recoverUpTo() + 1) {
-        // The slots that this leader reports as chosen at its ballot must form one range.
+        // Step down, because the slots chosen at this leader's ballot must form a contiguous range.
         return stepDown(
             "slots up to " + (next.from() - 1) + " are chosen and trimmed", now, effects);
       }
@@ -110,8 +115,8 @@ final class Leadership implements ProposerState {
       if (accept.message() instanceof Message.Accept proposal) {
         context.timeouts.backoff.proposed(proposal.slot(), proposal.value());
       }
-      // Values that a silent acceptor does not read from its connection would pile up in this
-      // node's memory. If its vote turns out to be needed, Phase2.repeat asks for it.
+      // Skip unresponsive acceptors, because unread messages would pile up in this node's
+      // memory. Phase2.repeat resends the accept if the vote turns out to be needed.
       if (!contacts.isSilent(accept.node(), now)) {
         effects.add(accept);
         notices.sendPending(accept.node(), effects);
@@ -133,7 +138,8 @@ final class Leadership implements ProposerState {
     if (chosen == null) {
       return;
     }
-    context.timeouts.backoff.chosen(phase2.chosenUpTo()); // The local learner may be down.
+    // Update the backoff here, because the local learner may be down and not report progress.
+    context.timeouts.backoff.chosen(phase2.chosenUpTo());
     effects.add(
         new Effect.Send(
             context.node,
@@ -147,7 +153,8 @@ final class Leadership implements ProposerState {
                 chosen.votes(),
                 chosen.value().length,
                 (now - chosen.startedAt()) / 1_000)));
-    // The next epoch needs the other nodes, and this leader may be gone before its next notice.
+    // At the end of an epoch, notify all learners immediately: the next epoch needs them, and this
+    // leader may stop before sending its next notice.
     effects.addAll(
         phase2.isEpochOver()
             ? notices.all()
@@ -165,7 +172,10 @@ final class Leadership implements ProposerState {
 
   // Recovering a long log
 
-  /** Collects the next piece of the promises. The next {@link #flush} proposes it. */
+  /**
+   * Collects the next piece of the log from the promises. The next {@link #flush} proposes its
+   * entries.
+   */
   void promised(String acceptor, Message.Promise promise, List<Effect> effects) {
     if (recovery != null && recovery.phase1.promise(acceptor, promise)) {
       effects.addAll(recovery.phase1.prepares());
@@ -176,7 +186,10 @@ final class Leadership implements ProposerState {
     return recovery != null && recovery.phase1.isComplete() && phase2.wantsNextPiece();
   }
 
-  /** Requests the next piece while the given piece is proposed again, unless it is the last. */
+  /**
+   * Requests the next piece of the log, if there is one, while the given piece is being
+   * re-proposed.
+   */
   private void continuePhase1(
       Phase1 phase1, Phase1.Piece piece, Set<String> promisedBy, long now, List<Effect> effects) {
     if (piece.isLast()) {
@@ -207,7 +220,10 @@ final class Leadership implements ProposerState {
     return handover != null && handover.successor().equals(node);
   }
 
-  /** Asks the next node if the successor turns out to be far behind. */
+  /**
+   * Handles the successor's progress report. If the successor is far behind, another node is asked
+   * to take over.
+   */
   void successorReported(Message.Progress progress, long now, List<Effect> effects) {
     if (handover != null
         && ProposerContext.isFarBehind(progress.firstUnchosenSlot(), phase2.chosenUpTo())) {

@@ -31,21 +31,21 @@ final class Phase1 {
   private final ValueInspector values;
 
   /**
-   * The first slot of the current piece. Invariant: never decreases, and nothing has been proposed
-   * at this ballot from this slot on, so all reported entries have lower ballots.
+   * The first slot of the log piece being collected. Invariant: never decreases. Nothing has been
+   * proposed at this ballot for this slot or later ones, so all reported entries have lower
+   * ballots.
    */
   private long first;
 
   /**
-   * The first slot that acceptors are asked to report. It is above {@code first} only while a piece
-   * is being extended to find out whether it ends the epoch.
+   * The first slot that acceptors are asked to report. It is above {@code first} only while the
+   * current piece of the log is being extended to determine whether the epoch ends there.
    */
   private long from;
 
   /**
-   * The configured acceptors that have promised this ballot. Each has reported all its entries from
-   * {@code from} up to, but excluding, the slot stored here; {@link Long#MAX_VALUE} if it has no
-   * more.
+   * For each acceptor that has promised this ballot, the exclusive end of the slots that it has
+   * reported, starting at {@code from}; {@link Long#MAX_VALUE} if it has no more entries.
    */
   private final Map<String, Long> reported = new TreeMap<>();
 
@@ -80,17 +80,19 @@ final class Phase1 {
     return ballot;
   }
 
-  /** Whether a phase-1 quorum has reported the current piece. */
+  /** Whether a phase-1 quorum has reported the current piece of the log. */
   boolean isComplete() {
     return quorums.isPhase1(reported.keySet());
   }
 
-  /** The acceptors that have reported the current piece. */
+  /** The acceptors that have reported the current piece of the log. */
   Set<String> promisedBy() {
     return Set.copyOf(reported.keySet());
   }
 
-  /** The prepares for all acceptors that haven't reported the current piece. */
+  /**
+   * Returns prepare messages for the acceptors that have not reported the current piece of the log.
+   */
   List<Effect.Send> prepares() {
     List<Effect.Send> prepares = new ArrayList<>();
     for (String acceptor : quorums.acceptors()) {
@@ -102,7 +104,10 @@ final class Phase1 {
   }
 
   /**
-   * @return whether the piece has grown, so that there are new {@link #prepares}
+   * Records one part of an acceptor's promise.
+   *
+   * @return whether the current piece was extended, in which case new {@link #prepares} must be
+   *     sent
    */
   boolean promise(String acceptor, Message.Promise promise) {
     if (!quorums.acceptors().contains(acceptor)
@@ -122,10 +127,11 @@ final class Phase1 {
   }
 
   /**
-   * Extends a piece that contains an epoch-ending value, because whether that value takes effect
-   * depends on the entries after it. The piece stays small. If the value takes effect, only the
-   * slots that earlier leaders left in flight follow it. If it does not, the values of the leader
-   * that went past it begin within the same number of slots.
+   * Extends the current piece of the log if it contains an epoch-ending value, because the later
+   * entries determine whether that value takes effect. The extension is small. If the value takes
+   * effect, it is followed only by slots that earlier leaders left in flight. Otherwise, a later
+   * leader continued past the value, and that leader's entries begin within the same number of
+   * slots.
    */
   private boolean growIfInDoubt() {
     long end = reportedByAQuorum();
@@ -138,7 +144,7 @@ final class Phase1 {
     return true;
   }
 
-  /** The reported entries of the current piece, except for slots known to be chosen. */
+  /** The reported entries in the current piece of the log, excluding slots known to be chosen. */
   private NavigableMap<Long, Entry> reportedBelow(long end) {
     long start = Math.max(first, trimmedBelow);
     return new TreeMap<>(highest.subMap(start, Math.max(start, end)));
@@ -169,7 +175,9 @@ final class Phase1 {
     return last;
   }
 
-  /** Takes the current piece, which must be complete; the next piece begins after it. */
+  /**
+   * Returns the current piece of the log, which must be complete, and advances to the next piece.
+   */
   Piece take() {
     long end = reportedByAQuorum();
     boolean isLast = end == Long.MAX_VALUE;
@@ -186,7 +194,10 @@ final class Phase1 {
     return new Piece(start, Math.max(start - 1, upTo), entries, isLast);
   }
 
-  /** Every slot of the piece below this one was reported by a phase-1 quorum. */
+  /**
+   * Returns the exclusive end of the slots that a phase-1 quorum has reported for the current
+   * piece.
+   */
   private long reportedByAQuorum() {
     Set<String> furthest = new HashSet<>();
     List<Map.Entry<String, Long>> ends = new ArrayList<>(reported.entrySet());

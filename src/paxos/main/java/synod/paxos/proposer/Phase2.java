@@ -36,9 +36,9 @@ final class Phase2 {
   static final long MAX_QUEUED_BYTES = 16L << 20;
 
   /**
-   * After an election, this many recovered slots are re-proposed at a time, or fewer if their
-   * values reach {@link #RECOVERY_BYTES}. They can't be batched, and no client is served until they
-   * are chosen.
+   * Maximum number of recovered slots that are re-proposed concurrently after an election; {@link
+   * #RECOVERY_BYTES} also limits their total size. Recovered slots cannot be batched, and no client
+   * is served until they are chosen.
    */
   static final int RECOVERY_WINDOW = PaxosSettings.CAUGHT_UP_SLOTS;
 
@@ -53,10 +53,12 @@ final class Phase2 {
   private final Function<List<byte[]>, byte[]> assemble;
   private final ValueInspector values;
 
-  /** Reported entries that have not been proposed again yet; at most one piece of the promises. */
+  /**
+   * Recovered entries that have not been re-proposed yet. Holds at most one {@link Phase1.Piece}.
+   */
   private final NavigableMap<Long, Entry> recovered;
 
-  /** The last slot of the latest piece that the promises reported. */
+  /** The last slot that phase 1 has recovered so far. */
   private long recoverUpTo;
 
   /** Whether the promises report nothing above {@code recoverUpTo}. */
@@ -74,7 +76,10 @@ final class Phase2 {
   /** The total size of the values in flight. */
   private long bytesInFlight;
 
-  /** Invariant: no value was proposed at this ballot at this slot or above. */
+  /**
+   * The next slot to propose. Invariant: no value has been proposed at this ballot for this slot or
+   * any later slot.
+   */
   private long nextSlot;
 
   /**
@@ -113,7 +118,7 @@ final class Phase2 {
       long slot, byte[] value, Set<String> votes, Set<String> gateways, long startedAt) {}
 
   /**
-   * @param first the first piece that the promises reported
+   * @param first the first piece of the log recovered by phase 1
    */
   Phase2(
       Ballot ballot,
@@ -134,12 +139,12 @@ final class Phase2 {
     this.nextSlot = from;
   }
 
-  /** Whether the whole current piece has been proposed and another piece follows. */
+  /** Whether all entries recovered so far have been re-proposed and phase 1 has more to recover. */
   boolean wantsNextPiece() {
     return !isAllReported && nextSlot > recoverUpTo;
   }
 
-  /** Adds the piece that directly follows the current piece. */
+  /** Adds the next piece of the recovered log, which must directly follow the current piece. */
   void recover(Phase1.Piece next) {
     Invariant.check(next.from() == recoverUpTo + 1, "slot %d after %d", next.from(), recoverUpTo);
     recovered.putAll(next.entries());
@@ -163,12 +168,14 @@ final class Phase2 {
     return inFlight.containsKey(slot);
   }
 
-  /** Every slot up to this one is chosen. */
+  /** Returns the highest slot up to which all slots are chosen. */
   long chosenUpTo() {
     return (inFlight.isEmpty() ? nextSlot : inFlight.firstKey()) - 1;
   }
 
-  /** Whether every slot that the promises reported is chosen. No read may be served before that. */
+  /**
+   * Whether every slot that the promises reported is chosen. Reads must not be served until then.
+   */
   boolean isRecovered() {
     return isAllReported && chosenUpTo() >= recoverUpTo;
   }
@@ -234,10 +241,10 @@ final class Phase2 {
   }
 
   /**
-   * Whether an earlier leader's value could still be chosen after this slot. A leader proposes a
-   * new value at most the pipeline depth beyond a chosen slot, and the promises have reported all
-   * slots that earlier leaders can get chosen. This assumes that no earlier leader had a deeper
-   * pipeline.
+   * Whether an earlier leader's value could still be chosen after the given slot. A leader proposes
+   * new values at most one pipeline depth beyond a chosen slot, and the promises report all slots
+   * that earlier leaders can still get chosen. This check assumes that no earlier leader had a
+   * deeper pipeline.
    */
   private boolean mayHaveEarlierValueAfter(long slot) {
     return slot < recoverUpTo + settings.pipelineDepth();
@@ -275,7 +282,7 @@ final class Phase2 {
   }
 
   /**
-   * @return the slot, if this vote made it chosen; null otherwise
+   * Counts a vote, and returns the slot if the vote completed its quorum; otherwise returns null.
    */
   @Nullable ChosenSlot vote(String acceptor, long slot) {
     InFlight proposal = inFlight.get(slot);

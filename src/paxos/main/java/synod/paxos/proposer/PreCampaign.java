@@ -9,11 +9,12 @@ import synod.paxos.ProtocolEvent;
 import synod.paxos.Role;
 
 /**
- * The phase in which a proposer asks the acceptors whether they have lost contact with the leader
- * too, and the learners how far the log is chosen. Asking writes nothing to disk and deposes no
- * leader. A {@link Campaign} begins only if a phase-1 quorum misses the leader.
+ * The phase in which a proposer asks the acceptors whether they have also lost contact with the
+ * leader, and asks the learners how far the log is chosen. These requests write nothing to disk and
+ * do not depose a leader. A {@link Campaign} begins only if a phase-1 quorum has lost contact with
+ * the leader.
  *
- * <p>"Paxos Made Simple" leaves the election open (§2.4). Raft calls this step pre-vote.
+ * <p>"Paxos Made Simple" does not specify the election (§2.4). Raft calls this step pre-vote.
  */
 final class PreCampaign implements ProposerState {
   private final ProposerContext context;
@@ -27,13 +28,16 @@ final class PreCampaign implements ProposerState {
   /** The acceptors that have answered. */
   private final Set<String> answered = new HashSet<>();
 
-  /** The acceptors that have answered that they miss the leader. */
+  /** The acceptors that reported having lost contact with the leader. */
   private final Set<String> missingLeader = new HashSet<>();
 
   /** The learners that have reported their progress. */
   private final Set<String> reported = new HashSet<>();
 
-  /** Whether enough time has passed that the nodes that have not answered may be down. */
+  /**
+   * Whether the wait for replies has expired, so that nodes that have not answered may be presumed
+   * down.
+   */
   private boolean hasWaited;
 
   private long deadline;
@@ -80,7 +84,7 @@ final class PreCampaign implements ProposerState {
       return this;
     }
     if (isNewRival && context.timeouts.backoff.factor() > 1) {
-      // Large promises may still be in flight to the rival, so give it a full timeout.
+      // Large promises may still be in flight to the rival candidate, so wait a full timeout.
       return new Following(context, now);
     }
     answered.add(acceptor);
@@ -96,10 +100,11 @@ final class PreCampaign implements ProposerState {
   }
 
   /**
-   * Campaigns if a phase-1 quorum misses the leader. A node that is far behind first tries to catch
-   * up, since as the leader it would have to recover a long log before serving clients. If it makes
-   * no progress between two pre-campaigns, no other node can help it. It then campaigns anyway,
-   * because the cluster might otherwise stay without a leader.
+   * Starts a campaign if a phase-1 quorum has lost contact with the leader. A node that is far
+   * behind first tries to catch up, since as the leader it would have to recover a long log before
+   * serving clients. If the node makes no progress between two pre-campaigns, it cannot catch up
+   * from its peers. It then campaigns anyway, because the cluster might otherwise stay without a
+   * leader.
    */
   private ProposerState campaignIfMissed(long now, List<Effect> effects) {
     if (context.firstUnchosen() == 0

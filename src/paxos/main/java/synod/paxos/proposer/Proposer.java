@@ -33,13 +33,13 @@ import synod.paxos.ValueInspector;
 public final class Proposer {
   /** What the proposer is currently doing. */
   public enum Phase {
-    /** It hears from a leader, or waits for its randomized election timeout. */
+    /** The proposer is following a leader, or waiting for its randomized election timeout. */
     FOLLOWING,
-    /** It asks the acceptors whether they have lost contact with the leader too. */
+    /** The proposer is asking the acceptors whether they have also lost contact with the leader. */
     ASKING,
-    /** It makes its round durable and then collects promises (phase 1). */
+    /** The proposer is persisting its round or collecting promises (phase 1). */
     PREPARING,
-    /** It proposes values (phase 2). */
+    /** The proposer is the leader and proposes values (phase 2). */
     LEADING
   }
 
@@ -52,7 +52,10 @@ public final class Proposer {
    */
   public record Contact(long slotsBehind, long silentNanos) {}
 
-  /** A tick that is later than this indicates a pause. The timers of a busy node are less late. */
+  /**
+   * A tick that is late by more than this duration indicates a process pause. Load alone causes
+   * shorter delays.
+   */
   private static final long TIMER_LATENESS = Duration.ofMillis(20).toNanos();
 
   private final ProposerContext context;
@@ -131,7 +134,7 @@ public final class Proposer {
     return effects;
   }
 
-  /** Whether {@link #flush} has anything to do. */
+  /** Whether {@link #flush} has pending work. */
   public boolean wantsFlush() {
     return state instanceof Leadership leadership && leadership.wantsFlush();
   }
@@ -253,7 +256,8 @@ public final class Proposer {
   }
 
   private void promised(String acceptor, Message.Promise promise, long now, List<Effect> effects) {
-    // Even a promise that is too late for its campaign shows how long the next campaign must wait.
+    // Even a promise that arrives too late for its campaign shows how long the timeouts of the next
+    // campaign must be.
     ProposerTimeouts timeouts = context.timeouts;
     if (timeouts.growFor(promise)) {
       state.restartTimers(now + timeouts.electionTimeout(), now + timeouts.prepareInterval());
@@ -274,9 +278,8 @@ public final class Proposer {
   }
 
   /**
-   * Steps down if a slot that is still in flight here is already chosen and trimmed. Only this
-   * leader announces the slots chosen at its ballot, so the learners must have heard of that slot
-   * from a later leader.
+   * Steps down if an acceptor has trimmed a slot that this leader still has in flight. This leader
+   * has not announced the slot as chosen, so a later leader must have announced it.
    */
   private void trimmed(String acceptor, Message.Trimmed trimmed, long now, List<Effect> effects) {
     if (state instanceof Leadership leadership
@@ -305,7 +308,7 @@ public final class Proposer {
     } else if (state instanceof Leadership leadership && leadership.isSuccessor(learner)) {
       leadership.successorReported(progress, now, effects);
     } else if (progress.highestChosen() >= context.firstUnchosen()) {
-      // The local learner then fetches the slots that it lacks.
+      // Forward the progress report, so that the local learner fetches the missing slots.
       effects.add(new Effect.Send(context.node, Role.LEARNER, progress));
     }
     context.chosen(progress.highestChosen());

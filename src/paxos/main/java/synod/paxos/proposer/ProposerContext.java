@@ -11,8 +11,8 @@ import synod.paxos.PaxosSettings;
 import synod.paxos.ValueInspector;
 
 /**
- * What a {@link Proposer} keeps across its phases: its identity, its counters, and what it knows
- * about ballots and the log.
+ * The state that a {@link Proposer} keeps across its phases: its identity, its counters, and its
+ * knowledge of ballots and the log.
  */
 final class ProposerContext {
   final String node;
@@ -23,8 +23,8 @@ final class ProposerContext {
   private final long incarnation;
 
   /**
-   * Invariant: at least every round that this node has ever used. A round is durable before it is
-   * used.
+   * The highest round used. Invariant: no round that this node has ever used is higher. A round is
+   * made durable before it is used.
    */
   private long round;
 
@@ -35,21 +35,21 @@ final class ProposerContext {
   private Ballot highestSeen = Ballot.NONE;
 
   /**
-   * The local learner has applied every slot below this one; 0 until it has reported. Invariant:
-   * never decreases.
+   * The first slot that the local learner has not applied; 0 until the learner has reported.
+   * Invariant: never decreases.
    */
   private long firstUnchosen;
 
   /**
-   * Invariant: the configuration that decides slot {@code firstUnchosen}; the local learner reports
-   * both together. A ballot uses a single configuration throughout, so a leader whose epoch is over
-   * proposes nothing more and needs a new ballot to continue.
+   * The configuration that decides slot {@code firstUnchosen}; the local learner reports both
+   * together. A ballot uses a single configuration, so a leader whose epoch has ended needs a new
+   * ballot before it can propose again.
    */
   private Configuration configuration;
 
   /**
-   * Every slot up to this one is chosen, although this node may lack the values. Invariant: never
-   * decreases.
+   * The highest slot up to which all slots are known to be chosen, although this node may lack
+   * their values. Invariant: never decreases.
    */
   private long chosenUpTo;
 
@@ -124,13 +124,13 @@ final class ProposerContext {
     return firstUnchosen;
   }
 
-  /** Records that the local learner has applied every slot below this one. */
+  /** Records that the local learner has applied every slot below the given slot. */
   void appliedBelow(long slot) {
     firstUnchosen = Math.max(firstUnchosen, slot);
     timeouts.backoff.chosen(firstUnchosen - 1);
   }
 
-  /** Records that every slot up to this one is chosen. */
+  /** Records that every slot up to the given slot is chosen. */
   void chosen(long upTo) {
     chosenUpTo = Math.max(chosenUpTo, upTo);
   }

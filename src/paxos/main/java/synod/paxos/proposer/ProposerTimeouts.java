@@ -5,8 +5,8 @@ import synod.paxos.Message;
 import synod.paxos.PaxosSettings;
 
 /**
- * Computes a proposer's timeouts, in nanoseconds. They affect only progress, never safety ("Paxos
- * Made Simple" §2.4).
+ * Computes a proposer's timeouts, in nanoseconds. Timeouts affect only liveness, never safety
+ * ("Paxos Made Simple" §2.4).
  */
 final class ProposerTimeouts {
   final TimeoutBackoff backoff = new TimeoutBackoff();
@@ -37,7 +37,8 @@ final class ProposerTimeouts {
   }
 
   /**
-   * Allows for the sizes of the values in a promise, and returns whether the timeouts have grown.
+   * Extends the timeouts according to the sizes of the values in a promise, and returns whether
+   * they increased.
    */
   boolean growFor(Message.Promise promise) {
     int before = backoff.factor();
@@ -46,15 +47,15 @@ final class ProposerTimeouts {
   }
 
   /**
-   * Returns a deadline extended for a pause of the proposer, which shows as a late tick.
+   * Extends a deadline to compensate for a process pause, which is detected as a late tick.
    *
-   * <p>A paused proposer hears nothing: messages wait in its queue, and if the whole machine is
-   * paused, none are sent. The pause must therefore not count as silence of other nodes. The
-   * deadline moves by the length of the pause, but to at most one heartbeat interval from now,
-   * which is enough to hear from a live leader or acceptor.
+   * <p>A paused proposer receives nothing: messages wait in its queue, and if the whole machine is
+   * paused, none are sent. The pause must therefore not count against other nodes. The deadline
+   * moves by the length of the pause, but to at most one heartbeat interval from now, which is
+   * enough to hear from a live leader or acceptor.
    *
-   * <p>The time until the tick was due always counts, so a proposer that is paused repeatedly still
-   * times out.
+   * <p>The time before the tick was due still counts towards the timeout, so a proposer that is
+   * paused repeatedly eventually times out.
    */
   long afterPause(long deadline, long pause, long now) {
     long latest = now + settings.heartbeatInterval().toNanos();

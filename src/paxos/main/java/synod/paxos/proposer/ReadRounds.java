@@ -27,7 +27,10 @@ final class ReadRounds {
   private final Set<Reader> waiting = new LinkedHashSet<>();
   private final Set<Reader> confirming = new LinkedHashSet<>();
 
-  /** Invariant: acceptors that answered the current nonce with a promise not above the ballot. */
+  /**
+   * The acceptors that acknowledged the current nonce and have not promised a ballot above the
+   * leader's.
+   */
   private final Set<String> confirmedBy = new HashSet<>();
 
   private long nonce;
@@ -58,8 +61,10 @@ final class ReadRounds {
   }
 
   /**
-   * @param chosenUpTo every slot up to this one is chosen, and no slot that the promises reported
-   *     is above it
+   * Starts a round that confirms leadership for the waiting reads.
+   *
+   * @param chosenUpTo the slot up to which all slots are chosen; at least the highest slot that the
+   *     promises reported
    */
   List<Effect> start(long newNonce, long chosenUpTo, long repeatRoundAt) {
     confirming.addAll(waiting);
@@ -70,7 +75,7 @@ final class ReadRounds {
     return repeat(repeatRoundAt);
   }
 
-  /** The round's heartbeat, for the acceptors that haven't answered. */
+  /** Resends the current round's heartbeat to the acceptors that have not answered. */
   List<Effect> repeat(long repeatRoundAt) {
     repeatAt = repeatRoundAt;
     List<Effect> questions = new ArrayList<>();
@@ -83,9 +88,7 @@ final class ReadRounds {
     return questions;
   }
 
-  /**
-   * @return the answers to the readers, if this confirms the round
-   */
+  /** Counts an acknowledgment, and returns the read index replies if it confirms the round. */
   List<Effect.Send> acknowledge(String acceptor, Message.HeartbeatAck ack) {
     if (confirming.isEmpty() || ack.nonce() != nonce || ack.promised().isAbove(ballot)) {
       return List.of();

@@ -3,14 +3,14 @@ package synod.paxos.proposer;
 import java.util.TreeMap;
 
 /**
- * The factor by which a proposer extends its timeouts while large values are undecided. Each
- * promise and each accept carries such a value in full, and heartbeats queue up after it. If the
- * transfer takes longer than an election timeout, every campaign times out or is preempted before
- * its promises arrive, and the next campaign asks for the same value again. This is the endless
- * duel of "Paxos Made Simple" §2.4.
+ * Computes the factor by which a proposer extends its timeouts while large values are undecided.
+ * Each promise and each accept carries such a value in full, which delays the heartbeats behind it.
+ * If the transfer takes longer than an election timeout, every campaign times out or is preempted
+ * before its promises arrive, and the next campaign requests the same value again. This is the
+ * dueling-proposers livelock of "Paxos Made Simple" §2.4.
  *
- * <p>Invariant: small values and slots known to be chosen extend no timeout. Only progress depends
- * on this class, not safety.
+ * <p>Invariant: small values and slots known to be chosen never extend a timeout. This class
+ * affects only liveness, not safety.
  */
 final class TimeoutBackoff {
   /**
@@ -18,17 +18,17 @@ final class TimeoutBackoff {
    */
   static final int BYTES_PER_TIMEOUT = 128 << 10;
 
-  /** Factors above 1, by slot. */
+  /** The timeout multiplier for each undecided slot whose value needs a multiplier above 1. */
   private final TreeMap<Long, Integer> factors = new TreeMap<>();
 
   private long chosenUpTo;
 
-  /** The factor for a message that carries this value. */
+  /** Returns the timeout multiplier for a message that carries the given value. */
   static int factor(byte[] value) {
     return 1 + value.length / BYTES_PER_TIMEOUT;
   }
 
-  /** The factor for the largest undecided value; 1 if there is none. */
+  /** Returns the timeout multiplier for the largest undecided value; 1 if there is none. */
   int factor() {
     int largest = 1;
     for (int factor : factors.values()) {
@@ -44,7 +44,7 @@ final class TimeoutBackoff {
     }
   }
 
-  /** Records that every slot up to this one is chosen. */
+  /** Records that every slot up to the given slot is chosen. */
   void chosen(long upTo) {
     chosenUpTo = Math.max(chosenUpTo, upTo);
     factors.headMap(chosenUpTo, true).clear();

@@ -131,7 +131,7 @@ class DiskMarksTest {
     assertThat(world.isSetBack("a")).as("c was away, and has it from b").isTrue();
   }
 
-  /** Judged by its mark numbers alone, the old copy would soon look like the latest disk. */
+  /** If only mark numbers were compared, the old copy would soon look like the current disk. */
   @Test
   void anOlderCopyIsNoticedHoweverOftenItWasUsed() {
     World world = new World(3);
@@ -216,9 +216,9 @@ class DiskMarksTest {
 
   /**
    * Interleaves starts, marks, slow writes and crashes with messages that are lost, duplicated,
-   * delayed and reordered. A current disk is never mistaken for a copy, even after a copy was
-   * started. A copy is detected before its acceptor votes, provided that too few peers lack a later
-   * mark to let it start.
+   * delayed and reordered. A current disk is never mistaken for an old copy, even after a copy was
+   * started. An old copy is detected before its acceptor votes, provided that every set of peers
+   * that would let it start includes a peer that knows a later mark.
    */
   @Property(tries = 2_000)
   void exactlyTheRolledBackDisksAreDetectedInAnyInterleaving(
@@ -256,7 +256,7 @@ class DiskMarksTest {
     }
   }
 
-  /** Acceptors that query each other as real nodes do. */
+  /** A simulated cluster of acceptors that query each other as real nodes do. */
   private static final class World {
     private final List<String> names;
     private final Quorums quorums;
@@ -365,7 +365,7 @@ class DiskMarksTest {
       return running.get(name).marks.isSetBack();
     }
 
-    /** One acceptor queries another and receives the answer. */
+    /** Delivers a query from one acceptor to another, and then the reply. */
     void ask(String one, String other) {
       endWrites(one);
       deliver(report(one, other, 0));
@@ -389,7 +389,8 @@ class DiskMarksTest {
     }
 
     /**
-     * Whether every set of peers that suffices for a start includes a peer that knows a later mark.
+     * Whether every set of peers that is large enough to let the acceptor start includes a peer
+     * that knows a later mark than the copy.
      */
     boolean isBetterKnown(String name, MemoryAcceptorLog copy) {
       long last = latest(copy, name);

@@ -190,9 +190,9 @@ class FormationTest {
   }
 
   /**
-   * Queries, answers, crashes and lost disks in any order. An answer reaches only the incarnation
-   * that asked for it, as the node guarantees. As long as one member has its data, no member that
-   * lost its disk becomes a member again, and there is only one cluster.
+   * Interleaves queries, replies, crashes and disk losses at random. As on a real node, a reply
+   * reaches only the incarnation that sent the query. As long as one member has its data, a member
+   * that lost its disk never becomes a member again, and only one cluster is formed.
    */
   @Property(tries = 2_000)
   void anAcceptorThatLostItsDataNeverVotesAgainInAnyInterleaving(
@@ -236,7 +236,7 @@ class FormationTest {
     }
   }
 
-  /** Nodes that ask each other, with answers that are in flight for any time. */
+  /** A simulated cluster of nodes that query each other. Replies may be delayed arbitrarily. */
   private static final class World {
     private final SortedSet<String> acceptors;
     private final List<String> nodes;
@@ -273,7 +273,9 @@ class FormationTest {
       incarnations.merge(node, 1, Integer::sum);
     }
 
-    /** A node asks, an answer arrives, or a node takes its next step. */
+    /**
+     * Performs one random action: sends a query, delivers a reply, or advances a node's formation.
+     */
     void step(Random random) {
       String node = any(random);
       switch (random.nextInt(3)) {

@@ -13,8 +13,8 @@ import synod.paxos.learner.ChosenLog;
 import synod.paxos.learner.ChosenRange;
 
 /**
- * A node's log in memory. It stores each batch given to {@link #write} atomically, and checks
- * nothing, like a disk.
+ * An in-memory log. Like a disk, it performs no validation. Each batch passed to {@link #write} is
+ * stored atomically.
  */
 public final class MemoryAcceptorLog implements AcceptorLog, ChosenLog {
   private final TreeMap<Long, Entry> entries = new TreeMap<>();
@@ -51,7 +51,7 @@ public final class MemoryAcceptorLog implements AcceptorLog, ChosenLog {
     learned.headMap(chosen.from()).clear();
   }
 
-  /** Everything as it is now. */
+  /** Returns a copy of the log's current contents. */
   public MemoryAcceptorLog copy() {
     MemoryAcceptorLog copy = new MemoryAcceptorLog();
     copy.entries.putAll(entries);

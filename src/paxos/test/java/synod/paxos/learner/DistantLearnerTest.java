@@ -20,8 +20,8 @@ import synod.paxos.Quorums;
 import synod.paxos.Role;
 
 /**
- * Learner b fetches 100 answers' worth of values from learner a, over a connection with a delay.
- * The retransmit interval is 10 ms.
+ * Tests a learner that fetches 100 responses' worth of values from a peer over a high-latency
+ * connection. The retransmit interval is 10 ms.
  */
 class DistantLearnerTest {
   private static final Configuration MEMBERS =

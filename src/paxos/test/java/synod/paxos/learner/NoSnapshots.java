@@ -3,7 +3,7 @@ package synod.paxos.learner;
 import java.util.Optional;
 import synod.paxos.Snapshot;
 
-/** The snapshots of a learner that has never taken or fetched one. */
+/** An empty snapshot store, for a learner that has never taken or fetched a snapshot. */
 public final class NoSnapshots implements Snapshots {
   @Override
   public Optional<Snapshot> newest() {

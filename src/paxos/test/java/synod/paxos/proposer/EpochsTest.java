@@ -32,7 +32,7 @@ import synod.paxos.acceptor.MemoryAcceptorLog;
 import synod.paxos.learner.Learner;
 import synod.paxos.learner.NoSnapshots;
 
-/** The roles during a membership change. */
+/** Tests the Paxos roles during a membership change. */
 class EpochsTest {
   private static final Configuration FIRST =
       Configuration.first(
@@ -294,7 +294,7 @@ class EpochsTest {
   void aBallotDoesNotOutliveItsEpoch() {
     lead();
 
-    reached(SECOND); // Another leader of the first epoch caused the change.
+    reached(SECOND); // The membership change was made by another leader of the first epoch.
 
     assertThat(proposer.phase()).isEqualTo(Proposer.Phase.FOLLOWING);
   }
@@ -394,7 +394,7 @@ class EpochsTest {
     return proposer.receive("a", new Message.Progress(next.from(), 0, next), now);
   }
 
-  /** Makes the proposer lead from slot 4 on. */
+  /** Makes the proposer the leader, starting at slot 4. */
   private void lead() {
     proposer.receive("a", new Message.Progress(4, 3, FIRST), now);
     proposer.receive("b", new Message.Handover(Ballot.NONE), now);

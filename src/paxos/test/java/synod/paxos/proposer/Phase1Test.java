@@ -125,7 +125,7 @@ class Phase1Test {
     assertThat(phase1.promisedBy()).isEmpty();
   }
 
-  /** This holds for any length of the log and any number of acceptors. */
+  /** The memory bound holds for any log length and any number of acceptors. */
   @Test
   void atMostOnePartOfEachPromiseIsHeldInMemory() {
     Phase1 campaign = new Phase1(MINE, 1, THREE, Effects.VALUES);

@@ -288,7 +288,7 @@ class Phase2Test {
     return joined.toByteArray();
   }
 
-  /** The proposals, as {@code slot=value}, once for all acceptors. */
+  /** Returns the distinct proposals in the effects, formatted as {@code slot=value}. */
   private static List<String> proposals(List<? extends Effect> effects) {
     return messages(effects, Message.Accept.class).stream()
         .peek(accept -> assertThat(accept.ballot()).isEqualTo(MINE))

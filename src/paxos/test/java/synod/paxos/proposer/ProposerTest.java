@@ -38,7 +38,7 @@ class ProposerTest {
   private final Quorums quorums = Quorums.majority(List.of("a", "b", "c"));
   private Proposer proposer = started(0);
 
-  // Following and asking
+  // Following and pre-campaigns
 
   @Test
   void aFollowerThatHearsTheLeaderDoesNotCampaign() {
@@ -153,7 +153,7 @@ class ProposerTest {
     assertThat(proposer.phase()).isEqualTo(Phase.ASKING);
   }
 
-  // Large values: four times the timeouts
+  // Large values, which quadruple the timeouts
 
   private static final byte[] LARGE = new byte[3 * TimeoutBackoff.BYTES_PER_TIMEOUT];
 
@@ -459,7 +459,8 @@ class ProposerTest {
   }
 
   /**
-   * Otherwise there might never be a leader: the nodes that are ahead may be unable to campaign.
+   * If the node kept waiting, there might never be a leader, because the nodes that are ahead may
+   * be unable to campaign.
    */
   @Test
   void aNodeThatIsFarBehindCampaignsIfItMakesNoProgress() {
@@ -528,7 +529,7 @@ class ProposerTest {
     assertThat(receivers(proposer.tick(now), Message.Prepare.class)).containsExactly("b", "c");
   }
 
-  /** The slots that a leader reports as chosen at its ballot are one range without gaps. */
+  /** The slots that a leader reports as chosen at its ballot must form a contiguous range. */
   @Test
   void aLeaderStepsDownIfSlotsAreTrimmedThatItHasNotRecovered() {
     Ballot mine = prepared(1);
@@ -608,7 +609,7 @@ class ProposerTest {
     assertThat(proposer.phase()).isEqualTo(Phase.LEADING);
     assertThat(events(effects, ProtocolEvent.LeaderElected.class))
         .containsExactly(new ProtocolEvent.LeaderElected(mine, 5, 4, Set.of("a", "c")));
-    // "a", "b" and "c" as acceptors, then "b" and "c" as proposers
+    // Heartbeats go to the acceptors "a", "b" and "c", and to the proposers "b" and "c".
     assertThat(receivers(effects, Message.Heartbeat.class))
         .containsExactlyInAnyOrder("a", "b", "c", "b", "c");
     assertThat(receivers(effects, Message.Chosen.class)).containsExactly("a", "b", "c", "d");
@@ -668,7 +669,7 @@ class ProposerTest {
     assertThat(proposer.wakeUpAt()).isGreaterThan(now);
   }
 
-  /** The previous leader may have died before announcing these slots. */
+  /** The previous leader may have crashed before announcing the recovered slots. */
   @Test
   void allLearnersAreNotifiedImmediatelyOfRecoveredSlots() {
     Ballot mine = prepared(5);
@@ -961,7 +962,7 @@ class ProposerTest {
         .containsExactly(new Message.NotLeader(1, 7, Ballot.NONE));
   }
 
-  // Handing over
+  // Leadership transfer
 
   @Test
   void aLeaderHandsOverToTheMostUpToDateNodeAndLeadsUntilThatTakesOver() {

@@ -1,11 +1,12 @@
 package synod.store.backend;
 
 /**
- * The replicated records: those in {@link StoreKeys#replicated}. Every change to them goes through
- * this class, which keeps their checksum and size up to date without reading the store.
+ * Provides access to the replicated records, as defined by {@link StoreKeys#replicated}. All
+ * changes to these records go through this class, which keeps their checksum and size up to date
+ * without reading the store.
  *
  * <p>Invariant: {@link #sum} is the sum of {@link RecordHash} over all these records, modulo 2^64.
- * Replicas with the same records therefore have the same sum, in whatever order they were written.
+ * Replicas with the same records therefore have the same sum, regardless of the order of writes.
  */
 public final class ChecksummedStore implements StoreReader {
   private final Changes changes;
@@ -40,7 +41,9 @@ public final class ChecksummedStore implements StoreReader {
   }
 
   /**
-   * @param old the present record; null if there is none
+   * Writes a record.
+   *
+   * @param old the record being replaced; null if there is none
    * @param value must not be modified afterwards
    */
   public void put(byte[] key, byte[] old, byte[] value) {
@@ -51,7 +54,7 @@ public final class ChecksummedStore implements StoreReader {
   }
 
   /**
-   * Puts a record under a key that has none.
+   * Writes a record under a key that does not exist yet.
    *
    * @return the record's hash, for {@link #deleteUnread}
    */
@@ -63,13 +66,15 @@ public final class ChecksummedStore implements StoreReader {
   }
 
   /**
-   * @param old the present record
+   * Deletes a record.
+   *
+   * @param old the record's current contents
    */
   public void delete(byte[] key, byte[] old) {
     deleteUnread(key, RecordHash.of(key, old), old.length);
   }
 
-  /** Deletes a record of which only the hash and the length are known. */
+  /** Deletes a record without reading it, given its hash and length. */
   public void deleteUnread(byte[] key, long hash, int length) {
     count(key, -hash, -key.length - length);
     changes.delete(key);

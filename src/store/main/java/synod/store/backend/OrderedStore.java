@@ -4,43 +4,48 @@ import java.util.List;
 import java.util.Objects;
 
 /**
- * The ordered map of bytes that holds the replicated state. A crash may lose the latest commits,
- * but never a part of a commit and never an earlier commit alone.
+ * The ordered map of bytes that holds the replicated state. A crash may lose the most recent
+ * commits, but commits are atomic, and a commit is never lost while a later commit survives.
  *
- * <p>It has one owner at a time; only its snapshots are for other threads. After a failure between
- * {@link #stage} and {@link #commit} the store must be reopened, which discards the staged steps.
+ * <p>The store has one owner at a time; other threads may use only its snapshots. After a failure
+ * between {@link #stage} and {@link #commit}, the store must be reopened, which discards the staged
+ * changes.
  */
 public interface OrderedStore extends StoreReader {
   /**
-   * Adds a step to the next commit, so that a large commit need not be held on the heap. {@link
-   * #get} and {@link #scan} see it at once. It survives a crash only if that commit does.
+   * Stages changes for the next commit, so that a large commit need not be held on the heap. Staged
+   * changes are immediately visible to {@link #get} and {@link #scan}, but survive a crash only if
+   * the commit does.
    */
   void stage(List<Change> changes);
 
   /**
-   * Completes the staged steps with these changes, atomically. Does not wait for the disk: the
-   * commit is not durable before {@link #flush()}.
+   * Atomically commits the given changes together with all staged changes. Does not wait for the
+   * disk; the commit is guaranteed to be durable only after {@link #flush()}.
    */
   void commit(List<Change> changes);
 
-  /** The current contents, which later commits do not change. Cheap. Only between commits. */
+  /**
+   * Returns a snapshot of the current contents, which later commits do not affect. This operation
+   * is cheap. Must not be called while changes are staged.
+   */
   Snapshot snapshot();
 
-  /** Whether it is time for a {@link #write()}. Does not block. */
+  /** Whether the caller should now call {@link #write()}. Does not block. */
   default boolean wantsWrite() {
     return false;
   }
 
   /**
-   * Starts writing the commits that are only in memory. Blocks while the disk lags. Only between
-   * commits.
+   * Starts writing in-memory commits to disk. Blocks if the disk is falling behind. Must not be
+   * called while changes are staged.
    */
   default void write() {}
 
-  /** On return every earlier commit is durable. Only between commits. */
+  /** Blocks until all earlier commits are durable. Must not be called while changes are staged. */
   void flush();
 
-  /** The contents of a store after one commit. Any thread may read and close it. */
+  /** The contents of a store after a commit. Any thread may read and close a snapshot. */
   interface Snapshot extends StoreReader, AutoCloseable {
     @Override
     void close();

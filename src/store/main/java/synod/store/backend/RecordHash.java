@@ -6,19 +6,21 @@ import java.nio.ByteOrder;
 import java.util.zip.CRC32C;
 
 /**
- * A fast, non-cryptographic 64-bit hash of a record: it detects accidental damage, not forgery. The
- * stored state depends on it, so it never changes.
+ * A fast, non-cryptographic 64-bit hash of a record. It detects accidental corruption, but not
+ * tampering. The algorithm must never change, because the stored state depends on it.
  */
 public final class RecordHash {
   private static final VarHandle LONGS =
       MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
 
-  // Odd numbers without a pattern, the golden ratio's fraction for one.
+  // Odd constants with irregular bit patterns. The seed is the fractional part of the golden
+  // ratio.
   private static final long SEED = 0x9e3779b97f4a7c15L;
   private static final long FACTOR = 0xd6e8feb86659fd93L;
 
   /**
-   * Longer values are reduced with CRC-32C first, which processors compute several times faster.
+   * Values longer than this are first reduced with CRC-32C, which processors compute several times
+   * faster than this hash.
    */
   private static final int MAX_MIXED_BYTES = 256;
 
@@ -34,7 +36,10 @@ public final class RecordHash {
     return finish(mix(mix(add(SEED, key), value.length), crc.getValue()));
   }
 
-  /** With the length, so that no two lists of parts look the same. */
+  /**
+   * Hashes a part together with its length, so that different lists of parts never produce the same
+   * hash input.
+   */
   private static long add(long before, byte[] part) {
     long hash = mix(before, part.length);
     int at = 0;
@@ -48,7 +53,10 @@ public final class RecordHash {
     return mix(hash, rest);
   }
 
-  /** Each step can be undone when either input is known: no information is lost on the way. */
+  /**
+   * Mixes a word into the hash. The operation is invertible given either input, so it loses no
+   * information.
+   */
   private static long mix(long hash, long word) {
     return Long.rotateLeft((hash ^ word) * FACTOR, 29) + SEED;
   }

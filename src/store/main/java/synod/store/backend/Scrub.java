@@ -4,17 +4,20 @@ import java.util.Arrays;
 import java.util.Optional;
 
 /**
- * Verifies the stored records against the running sum of all changes: it reads all common records
- * in small steps, between which the state goes on changing. Changes to records that were read
- * already are added to their sum, so that at the end both sums must be equal: if they aren't,
- * something other than the log has changed a record.
+ * Verifies the stored records against the running checksum of all changes. A scrub reads all
+ * replicated records in small steps, and the state may change between steps. Changes to records
+ * that were already read are added to the scrub's own sum, so both sums must be equal at the end. A
+ * difference means that something other than the log has changed a record.
  *
- * <p>Local to a replica: nothing in the state depends on it.
+ * <p>A scrub is local to a replica and does not affect the replicated state.
  */
 public final class Scrub {
   private final OrderedStore store;
 
-  /** Invariant: {@code counted} is the sum of the records whose key is not above this one. */
+  /**
+   * The last key scanned. Invariant: {@code counted} is the checksum of all records up to and
+   * including this key.
+   */
   private byte[] position = {};
 
   private long counted;
@@ -23,7 +26,7 @@ public final class Scrub {
     this.store = store;
   }
 
-  /** A record was replaced, which changes the sum by this difference. */
+  /** Accounts for a replaced record, which changes the checksum by {@code difference}. */
   void replaced(byte[] key, long difference) {
     if (position.length > 0 && Arrays.compareUnsigned(key, position) <= 0) {
       counted += difference;
@@ -31,11 +34,11 @@ public final class Scrub {
   }
 
   /**
-   * Continues by about this many bytes of records, at least by one record. All changes must be
+   * Scans approximately {@code maxBytes} more bytes, and at least one record. All changes must be
    * committed.
    *
-   * @param sum of all records, as the changes have it
-   * @return empty while in progress; at the end, whether the records are sound
+   * @param sum the expected checksum of all records, as computed from the changes
+   * @return empty while the scrub is in progress; otherwise whether the records are intact
    */
   public Optional<Boolean> step(long maxBytes, long sum) {
     long bytes = 0;

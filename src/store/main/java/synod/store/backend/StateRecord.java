@@ -33,7 +33,7 @@ public record StateRecord(
 
   private static final int VERSION = 1;
 
-  /** The record of a store to which nothing was applied yet. */
+  /** The state record of an empty store, before any entry is applied. */
   static final StateRecord FRESH =
       new StateRecord(0, 1, NO_TIME, FormatVersion.INITIAL, 0, 1, 0, 0, 0, 0);
 
@@ -61,9 +61,10 @@ public record StateRecord(
   }
 
   /**
-   * The state after a restore: no watch from before it can continue.
+   * Returns the state record after a restore from a backup. Watches from before the restore cannot
+   * be resumed.
    *
-   * @param base the revision from which the store goes on
+   * @param base the revision from which the store continues
    */
   public StateRecord restored(long base, ChecksummedStore records) {
     return new StateRecord(

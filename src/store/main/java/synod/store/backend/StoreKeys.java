@@ -45,7 +45,10 @@ public final class StoreKeys {
 
   private StoreKeys() {}
 
-  /** The spaces that are the same on all replicas at the same slot, in key order. */
+  /**
+   * Returns the prefixes of the key spaces that are identical on all replicas at the same slot, in
+   * key order.
+   */
   public static byte[] replicated() {
     return new byte[] {
       LEASED, EPOCH, LEASES, HISTORY, KEYS, RESTORES, SESSIONS, RESULTS, ACCESS, VALUES
@@ -72,7 +75,7 @@ public final class StoreKeys {
         .array();
   }
 
-  /** The key that the client knows. */
+  /** Extracts the client-visible key from a store key. */
   public static byte[] clientKey(byte[] storeKey) {
     return Arrays.copyOfRange(storeKey, 1, storeKey.length);
   }
@@ -117,17 +120,17 @@ public final class StoreKeys {
         .array();
   }
 
-  /** The exclusive upper bound of a lease's keys. */
+  /** Returns the exclusive upper bound of the store keys that list a lease's attached keys. */
   public static byte[] endOfLeased(long lease) {
     return leased(lease + 1, new byte[0]);
   }
 
-  /** The id in the key of a lease, or of a key that belongs to it. */
+  /** Extracts the lease ID from the store key of a lease or of a key attachment. */
   public static long leaseId(byte[] storeKey) {
     return ByteBuffer.wrap(storeKey).getLong(1);
   }
 
-  /** The key that belongs to the lease. */
+  /** Extracts the client-visible key from the store key that attaches it to a lease. */
   public static byte[] leasedKey(byte[] storeKey) {
     return Arrays.copyOfRange(storeKey, LEASE_BYTES, storeKey.length);
   }
@@ -145,7 +148,7 @@ public final class StoreKeys {
         .array();
   }
 
-  /** The id in the key of a session, or of its results. */
+  /** Extracts the session ID from the store key of a session or of its results. */
   public static SessionId sessionId(byte[] sessionKey) {
     ByteBuffer key = ByteBuffer.wrap(sessionKey);
     return new SessionId(key.getLong(1), key.getInt(1 + Long.BYTES));
@@ -155,12 +158,12 @@ public final class StoreKeys {
     return ByteBuffer.wrap(resultKey).getLong(SESSION_BYTES);
   }
 
-  /** The lowest key of a space, to scan from. */
+  /** Returns the inclusive lower bound for scanning a key space. */
   public static byte[] start(byte space) {
     return new byte[] {space};
   }
 
-  /** The exclusive upper bound of a space, to scan to. */
+  /** Returns the exclusive upper bound for scanning a key space. */
   public static byte[] end(byte space) {
     return new byte[] {(byte) (space + 1)};
   }

@@ -5,16 +5,22 @@ package synod.store.backend;
  * the disk.
  */
 public interface StoreReader {
-  /** The value of a key, or null. The caller must not modify it. */
+  /**
+   * Returns the value of a key, or null if the key does not exist. The caller must not modify the
+   * value.
+   */
   byte[] get(byte[] key);
 
   /**
-   * A cursor over the keys in {@code [from, to)}, in order. It does not see later changes. The
-   * caller must close it.
+   * Returns a cursor over the keys in {@code [from, to)}, in order. The cursor does not see later
+   * changes, and the caller must close it.
    */
   Cursor scan(byte[] from, byte[] to);
 
-  /** Positioned on an entry after each {@link #next()} that returned true. */
+  /**
+   * Iterates over a range of entries. The cursor is positioned on an entry whenever {@link #next()}
+   * has returned true.
+   */
   interface Cursor extends AutoCloseable {
     boolean next();
 

@@ -1,5 +1,5 @@
 /**
- * The ordered byte map under the state machine, with its buffers and checksums.
+ * The ordered byte map that stores the state machine's data, with its write buffers and checksums.
  *
  * <p>Internal API: may change in any release.
  */

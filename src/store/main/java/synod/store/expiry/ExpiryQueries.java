@@ -10,11 +10,11 @@ import synod.store.backend.StoreKeys;
 import synod.store.backend.StoreReader;
 
 /**
- * Answers queries about leases and sessions from the stored records, with one page each.
+ * Answers queries about leases and sessions from the stored records, one page per query.
  * Out-of-range limits are clamped.
  *
- * @param logTime the log time of that state, in milliseconds
- * @param revision its revision, to include in the answers
+ * @param logTime the log time of the stored state, in milliseconds
+ * @param revision the revision of the stored state, which is included in the answers
  */
 public record ExpiryQueries(StoreReader store, long logTime, long revision) {
   /** Whether a lease exists and has not expired. */
@@ -62,7 +62,10 @@ public record ExpiryQueries(StoreReader store, long logTime, long revision) {
     return new Query.LeasesAnswer(page, more, revision);
   }
 
-  /** Returns null if the lease has expired and only waits for its keys to be deleted. */
+  /**
+   * Converts a lease for a query response. Returns null if the lease has expired and its keys are
+   * awaiting deletion.
+   */
   private Query.OpenLease show(LeaseRecord lease) {
     return lease.deadline() < logTime
         ? null

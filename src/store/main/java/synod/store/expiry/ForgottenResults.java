@@ -18,18 +18,21 @@ import synod.store.backend.StoreKeys;
  * no open session or have been acknowledged.
  */
 final class ForgottenResults {
-  /** Limits on the number of records that an entry deletes, and approximately on their bytes. */
+  /**
+   * Maximum number of result records that one log entry deletes. Their total size has an
+   * approximate limit too.
+   */
   static final int RECORDS = 256;
 
   static final int BYTES = 1024 * 1024;
 
   /**
-   * An entry may delete this many extra records for each record that it adds, so that the backlog
-   * cannot grow without bound.
+   * Number of extra records that a log entry may delete for each record that it adds, so that the
+   * backlog cannot grow without bound.
    */
   private static final int PER_ADDED = 2;
 
-  /** The number of consecutive sequences whose records are tracked in one bit set. */
+  /** The number of consecutive sequence numbers whose records are tracked in one bit set. */
   private static final int GROUP = 1024;
 
   private final ChecksummedStore records;
@@ -50,13 +53,18 @@ final class ForgottenResults {
     bytesAllowed = BYTES;
   }
 
-  /** Raises the current entry's allowance after it has added a record of this size. */
+  /**
+   * Raises the current log entry's deletion budget after the entry has added a record of the given
+   * size.
+   */
   void added(int bytes) {
     recordsAllowed += PER_ADDED;
     bytesAllowed += (long) PER_ADDED * bytes;
   }
 
-  /** Deletes a stored record now, or later if the current entry has used up its allowance. */
+  /**
+   * Deletes a stored record now, or later if the current log entry has used up its deletion budget.
+   */
   void delete(SessionId session, long sequence) {
     if (mayDelete()) {
       deleteNow(session, sequence);
@@ -70,7 +78,9 @@ final class ForgottenResults {
         .set((int) (sequence % GROUP));
   }
 
-  /** Deletes records left by earlier entries, within the current entry's allowance. */
+  /**
+   * Deletes records left over from earlier log entries, within the current entry's deletion budget.
+   */
   void endEntry() {
     var groups = left.entrySet().iterator();
     while (mayDelete() && groups.hasNext()) {

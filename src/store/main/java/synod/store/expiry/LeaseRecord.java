@@ -26,7 +26,8 @@ record LeaseRecord(long id, long ttlMillis, long renewedAt, String client) {
   static LeaseRecord decode(long id, byte[] stored) {
     ByteReader from = new ByteReader(stored);
     from.version(VERSION, "a stored lease");
-    // A client's leases share one copy of its name, which would otherwise dominate their memory.
+    // Share one copy of the client name among its leases, because the names would otherwise
+    // dominate memory use.
     LeaseRecord lease = new LeaseRecord(id, from.varint(), from.varint(), from.string().intern());
     from.end();
     return lease;

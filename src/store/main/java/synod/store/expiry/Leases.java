@@ -28,14 +28,15 @@ import synod.store.backend.StoreReader;
  * lease.
  */
 public final class Leases {
-  /** Limit on open leases. Each takes some 150 bytes of memory. */
+  /** Maximum number of open leases. Each lease uses about 150 bytes of memory. */
   public static final int MAX_OPEN = 120_000;
 
-  /** Limit on the open leases of one client. */
+  /** Maximum number of open leases per client. */
   static final int MAX_OF_CLIENT = 100_000;
 
   /**
-   * An entry ends no further expired leases once it has ended this many, or deleted this many keys.
+   * A log entry stops removing expired leases once it has removed this many leases or deleted this
+   * many keys.
    */
   public static final int ENDED = 1_000;
 
@@ -58,7 +59,7 @@ public final class Leases {
   /** The log time of the current entry. */
   private long logTime;
 
-  /** The current entry's number, and how many ids it has generated. */
+  /** The current log entry's number, and the number of lease IDs generated for that entry. */
   private long entry;
 
   private int chosen;
@@ -87,7 +88,7 @@ public final class Leases {
   }
 
   /**
-   * Begins an entry.
+   * Starts processing a log entry.
    *
    * @param number unique among the entries of this store and of any store that it was restored from
    */
@@ -129,7 +130,7 @@ public final class Leases {
     return clients.getOrDefault(client, 0);
   }
 
-  /** The number of further leases that all clients together may get. */
+  /** The number of additional leases that can be granted across all clients. */
   public int free() {
     return MAX_OPEN - open.size();
   }

@@ -13,11 +13,11 @@ import synod.model.Result;
 import synod.model.SessionId;
 
 /**
- * An open session: when it was last used, what it has acknowledged, and which of its results are
- * retained. The results themselves are in the store, except for those of the current entry.
+ * An open session, which tracks its last use, its acknowledged sequence number and its retained
+ * results. The results themselves are in the store, except for those of the current log entry.
  *
  * <p>Invariant: every retained result's sequence number is within {@link KvLimits#SESSION_WINDOW}
- * after {@code acknowledged}, so no two results share a bit.
+ * after {@code acknowledged}, so no two results map to the same position in the bit sets.
  *
  * <p>Invariant: a stored record contains results with consecutive sequence numbers, so a result is
  * in the first record that ends at or after its number.
@@ -30,7 +30,7 @@ public final class Session {
   private final Holder holder;
   private final long[] kept = new long[KvLimits.SESSION_WINDOW / Long.SIZE];
 
-  /** The retained results that are the last in their records. */
+  /** A bit set that marks each retained result that is the last one in its stored record. */
   private final long[] last = new long[KvLimits.SESSION_WINDOW / Long.SIZE];
 
   /**
@@ -54,7 +54,8 @@ public final class Session {
    *
    * @param client see {@link Command.OpenSession}
    * @param node the node whose gateway opened the session
-   * @param user the user who opened it; {@link Principal#NOBODY} if there were no users
+   * @param user the user who opened the session; {@link Principal#NOBODY} if authentication was
+   *     disabled
    */
   public record Holder(String client, String node, Principal user) {
 
@@ -108,8 +109,9 @@ public final class Session {
   }
 
   /**
-   * Whether a command may use this session. Otherwise one client could use up another's sequence
-   * numbers, so that the other's commands would be answered as retries and never applied.
+   * Whether a command may use this session. Without this check, one client could use up the
+   * sequence numbers of a second client, whose commands would then be treated as retries and never
+   * applied.
    *
    * @param node the node whose gateway sent the command
    */
@@ -122,7 +124,7 @@ public final class Session {
     return access.isUnrestricted(sender) || holder.user().equals(sender);
   }
 
-  /** The session as queries show it. */
+  /** Converts the session for a query response. */
   Query.OpenSession show(long logTime) {
     return new Query.OpenSession(
         id, holder.client(), holder.node(), ttlMillis, Math.max(0, logTime - lastUsed));
@@ -149,17 +151,20 @@ public final class Session {
     lastUsed = logTime;
   }
 
-  /** Every command up to this sequence was answered. */
+  /** The sequence number up to which the client has received all results. */
   long acknowledged() {
     return acknowledged;
   }
 
-  /** The caller must first have discarded the results up to this sequence number. */
+  /**
+   * Advances the acknowledged sequence number. The caller must first discard the results up to that
+   * number.
+   */
   void acknowledge(long sequence) {
     acknowledged = sequence;
   }
 
-  /** The highest sequence whose result may be kept now. */
+  /** The highest sequence number within the session's current window. */
   long windowEnd() {
     return acknowledged > Long.MAX_VALUE - KvLimits.SESSION_WINDOW
         ? Long.MAX_VALUE
@@ -172,7 +177,10 @@ public final class Session {
         && (kept[word(sequence)] & bit(sequence)) != 0;
   }
 
-  /** Notes that the store has a record with this many results, ending at this sequence number. */
+  /**
+   * Records that the given number of results, ending at {@code sequence}, were stored as one
+   * record.
+   */
   void stored(long sequence, int results) {
     for (long each = sequence; each > Math.max(acknowledged, sequence - results); each--) {
       kept[word(each)] |= bit(each);
@@ -189,7 +197,7 @@ public final class Session {
     return end;
   }
 
-  /** Whether a kept result is the last of a stored record. */
+  /** Whether a retained result is the last one in its stored record. */
   boolean endsRecord(long sequence) {
     return (last[word(sequence)] & bit(sequence)) != 0;
   }
@@ -197,7 +205,7 @@ public final class Session {
   /**
    * Discards a result that is being acknowledged.
    *
-   * @return whether it was the last in a stored record, which can then be deleted
+   * @return whether the result was the last one in a stored record, which can then be deleted
    */
   boolean forget(long sequence) {
     boolean isLast = endsRecord(sequence);

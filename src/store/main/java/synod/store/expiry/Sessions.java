@@ -27,7 +27,7 @@ import synod.store.backend.StoreReader;
  */
 public final class Sessions {
 
-  /** Limit on open sessions. */
+  /** Maximum number of open sessions. */
   public static final int MAX_OPEN = 10_000;
 
   /**
@@ -36,7 +36,7 @@ public final class Sessions {
    */
   public static final int RESERVED = 1_000;
 
-  /** Limit on the open sessions of one client. */
+  /** Maximum number of open sessions per client. */
   public static final int MAX_OF_CLIENT = 2_000;
 
   /**
@@ -45,7 +45,7 @@ public final class Sessions {
    */
   static final int RECORD_BYTES = 16 * 1024;
 
-  /** The version of a record of results, which holds their number and then each result. */
+  /** The format version of a result record, which contains a count followed by the results. */
   private static final int VERSION = 1;
 
   private final ChecksummedStore records;
@@ -124,7 +124,10 @@ public final class Sessions {
         : new Result.TooManySessions();
   }
 
-  /** The keys by which a session is counted: its user, and its address and user together. */
+  /**
+   * Returns the groups in which a session counts towards limits: one for its user, and one for the
+   * combination of address and user.
+   */
   private static List<List<String>> groups(Session.Holder holder) {
     String user = holder.user().user();
     return List.of(List.of("", user), List.of(holder.client(), user));
@@ -160,7 +163,7 @@ public final class Sessions {
     }
   }
 
-  /** Forgets the results up to a sequence. */
+  /** Discards the session's results up to the given sequence number. */
   public void acknowledge(Session session, long upTo) {
     if (upTo > session.acknowledged()) {
       forgetResults(session, Math.min(upTo, session.windowEnd()));
@@ -169,7 +172,7 @@ public final class Sessions {
     }
   }
 
-  /** The answer to a repeated command; empty if the command is new. */
+  /** Returns the result for a retried command; empty if the command is new. */
   public Optional<Result> answer(Session session, long sequence) {
     if (sequence <= session.acknowledged()) {
       return Optional.of(new Result.AlreadyAcknowledged());
@@ -238,8 +241,8 @@ public final class Sessions {
   }
 
   /**
-   * Stores each session that the entry used, once, together with its new results, and deletes some
-   * obsolete results.
+   * Finishes a log entry. Writes each session that the entry used, together with its new results,
+   * and deletes some obsolete results.
    */
   public void endEntry() {
     for (Session session : unsaved) {

@@ -20,8 +20,8 @@ public final class CommandCodec {
   private static final int VERSION = 1;
 
   /**
-   * The version of a batch that contains a {@link Command.Configure}, so that the first byte
-   * identifies such a batch.
+   * The format version of a batch that contains a {@link Command.Configure}. A separate version
+   * lets the first byte identify such a batch.
    */
   private static final int VERSION_WITH_CHANGE = 2;
 
@@ -103,7 +103,7 @@ public final class CommandCodec {
       to.oneByte(SESSION);
       FieldCodec.writeSessionId(to, command.session());
     }
-    // The difference is always small, while the acknowledged sequence number may be large.
+    // Encode the acknowledged number as a difference, which is always small.
     to.varint(command.sequence()).varint(command.sequence() - command.acknowledged());
     KvCommandCodec.writeCommand(to, command.command());
   }

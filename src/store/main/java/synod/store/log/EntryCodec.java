@@ -16,7 +16,7 @@ public final class EntryCodec {
 
   private static final int VERSION = 1;
 
-  /** The version of an entry that contains a batch which may end an epoch. */
+  /** The format version of an entry that contains a batch that may end an epoch. */
   private static final int VERSION_WITH_CHANGE = 2;
 
   private EntryCodec() {}
@@ -55,9 +55,9 @@ public final class EntryCodec {
   }
 
   /**
-   * Whether an entry that is chosen in an epoch ends that epoch, that is, whether it contains a
-   * {@link Command.Configure} for it. This depends on nothing else, such as the command's session,
-   * so a leader can decide it before applying the entry.
+   * Whether an entry chosen in the given epoch ends that epoch, that is, whether it contains a
+   * {@link Command.Configure} for the epoch. The result does not depend on any state, such as the
+   * command's session, so a leader can compute it before applying the entry.
    */
   public static boolean endsEpoch(byte[] entry, long epoch) {
     if (isNoOp(entry) || entry[0] != VERSION_WITH_CHANGE) {

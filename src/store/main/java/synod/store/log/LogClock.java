@@ -18,8 +18,8 @@ import java.util.function.LongSupplier;
  */
 public final class LogClock {
   /**
-   * Limit on how far one entry advances the log's time, so that a single wrong timestamp cannot
-   * expire sessions and leases with a longer TTL.
+   * Maximum amount by which one entry advances the log time. A single wrong timestamp therefore
+   * cannot expire sessions and leases whose TTL exceeds this limit.
    */
   public static final long MAX_STEP_MILLIS = 10_000;
 
@@ -29,7 +29,7 @@ public final class LogClock {
   /** The log time at the latest known entry. Never decreases. */
   private long time;
 
-  /** The monotonic clock's time at that moment. */
+  /** The monotonic clock's reading when {@code time} was last updated. */
   private long measuredAt;
 
   /**
@@ -49,8 +49,8 @@ public final class LogClock {
     long passed = (nanoTime.getAsLong() - measuredAt) / 1_000_000;
     measuredAt += passed * 1_000_000;
     time += Math.min(passed, MAX_STEP_MILLIS);
-    // The replica may only now have applied entries of earlier leaders. This leader's own entries
-    // have lower timestamps, so they have no effect here.
+    // The replica may have just applied entries from earlier leaders, so catch up with its time.
+    // This leader's own entries never have timestamps ahead of this clock.
     time = Math.max(time, logTime.getAsLong());
     return time;
   }

@@ -4,11 +4,11 @@ import synod.bytes.ByteReader;
 import synod.bytes.ByteWriter;
 
 /**
- * One put or delete, as the history stores it. It refers to the old and the new value, and contains
- * neither.
+ * A put or delete as stored in the history. It references the old and new values but does not
+ * contain them.
  *
  * @param version the version that the change created; a tombstone for a delete
- * @param ended the version or tombstone that it replaced; null if there was none
+ * @param ended the version or tombstone that the change replaced; null if there was none
  */
 public record Change(KeyVersion version, KeyVersion ended) {
   private static final int FORMAT = 1;
@@ -18,7 +18,9 @@ public record Change(KeyVersion version, KeyVersion ended) {
     return ended == null || ended.isDeleted() ? null : ended;
   }
 
-  /** Whether no later version uses the value of the previous version. */
+  /**
+   * Whether this change makes the previous value obsolete, because no later version references it.
+   */
   boolean endsValue() {
     return previous() != null
         && (version.valueRevision() != ended.valueRevision()

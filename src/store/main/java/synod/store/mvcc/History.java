@@ -7,16 +7,16 @@ import synod.store.backend.StoreKeys;
 import synod.store.backend.StoreReader;
 
 /**
- * Writes the history: one record for each {@link Change}, under its revision and position. Watches
- * read these records in order, and reads of the past find earlier versions in them.
+ * Writes the history, which has one record for each {@link Change}, keyed by revision and position.
+ * Watches read these records in order, and historical reads use them to find earlier versions.
  *
- * <p>A compaction takes effect at once. The records that it makes obsolete are swept afterwards, a
- * bounded number with each entry, together with the values that their changes ended. Like the rest
- * of the state, the sweep depends only on the log.
+ * <p>A compaction takes effect immediately. A sweep then deletes the obsolete records, together
+ * with the values that those changes replaced, a bounded number per log entry. Like the rest of the
+ * state, the sweep depends only on the log.
  *
  * <p>Invariants: every change from {@code (oldestRevision, oldestPosition)} on has a record; a
- * value is stored until the change that ended it is swept; {@code bytes} is the size of the records
- * and of the ended values.
+ * value is stored until the change that replaced it is swept; {@code bytes} is the size of the
+ * records and of the replaced values.
  */
 public final class History {
   private final ChecksummedStore records;
@@ -33,22 +33,25 @@ public final class History {
     this.bytes = state.historyBytes();
   }
 
-  /** Changes up to this revision are compacted: new requests cannot read them. */
+  /** The compacted revision. New requests cannot read changes up to and including this revision. */
   public long compacted() {
     return compacted;
   }
 
-  /** Whether compacted changes are still to be deleted. */
+  /** Whether any compacted changes are still waiting to be deleted. */
   public boolean isSweeping() {
     return oldestRevision <= compacted;
   }
 
-  /** The revision at which the sweep continues. */
+  /** The revision at which the deletion of compacted changes continues. */
   public long oldestRevision() {
     return oldestRevision;
   }
 
-  /** The position within {@link #oldestRevision} at which the sweep continues. */
+  /**
+   * The position within {@link #oldestRevision} at which the deletion of compacted changes
+   * continues.
+   */
   public int oldestPosition() {
     return oldestPosition;
   }
@@ -58,13 +61,15 @@ public final class History {
     return bytes;
   }
 
-  /** The latest revision of which the sweep may have deleted a change. */
+  /** The latest revision in which compacted changes may already have been deleted. */
   long swept() {
     return oldestPosition == 0 ? oldestRevision - 1 : oldestRevision;
   }
 
   /**
-   * @param revision at most the store's revision
+   * Compacts the history up to a revision.
+   *
+   * @param revision must not exceed the store's revision
    */
   public void compact(long revision) {
     compacted = Math.max(compacted, revision);

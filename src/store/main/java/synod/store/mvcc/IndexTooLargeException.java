@@ -1,6 +1,6 @@
 package synod.store.mvcc;
 
-/** Thrown instead of loading a key index that would take more heap than the caller has. */
+/** Thrown if the key index would need more heap than is available for it. */
 public final class IndexTooLargeException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
@@ -11,7 +11,7 @@ public final class IndexTooLargeException extends RuntimeException {
     this.bytes = bytes;
   }
 
-  /** The size of the whole index. */
+  /** The heap size that the whole index would need, in bytes. */
   public long bytes() {
     return bytes;
   }

@@ -25,7 +25,7 @@ final class KeyIndex {
 
   static final KeyIndex EMPTY = new KeyIndex(new Object[0], new byte[0][], 0, 0);
 
-  /** In key order: versions in a leaf, and otherwise nodes. */
+  /** The node's items in key order: key versions in a leaf, or child nodes in an inner node. */
   private final Object[] items;
 
   /** The lowest key of each item, so that a search need not load the items. */
@@ -65,13 +65,16 @@ final class KeyIndex {
     return Arrays.equals(keys[at], key) ? (KeyVersion) items[at] : null;
   }
 
-  /** Returns an index in which this version is its key's latest. */
+  /** Returns a copy of this index in which the given version is the latest version of its key. */
   KeyIndex put(KeyVersion version) {
     KeyIndex root = insert(version);
     return root.items.length > FANOUT ? EMPTY.splice(0, 0, root.halves()) : root;
   }
 
-  /** The result may have one item too many, in which case the caller splits it. */
+  /**
+   * Returns a copy of this node with the version inserted. The copy may exceed the maximum size by
+   * one item, in which case the caller splits it.
+   */
   private KeyIndex insert(KeyVersion version) {
     int at = floor(version.key());
     int nearest = Math.max(at, 0);
@@ -92,7 +95,7 @@ final class KeyIndex {
     return new Object[] {of(all.subList(0, half)), of(all.subList(half, items.length))};
   }
 
-  /** Returns an index without a key, which must be in this index. */
+  /** Returns a copy of this index without the given key, which must be present. */
   KeyIndex remove(byte[] key) {
     KeyIndex root = delete(key);
     while (root.items.length == 1 && root.items[0] instanceof KeyIndex only) {
@@ -125,7 +128,7 @@ final class KeyIndex {
     return new KeyIndex(nextItems, nextKeys, nextLive, nextNewest);
   }
 
-  /** Copies an array, with room for {@code added} elements in place of {@code removed} ones. */
+  /** Copies an array, replacing {@code removed} elements with a gap for {@code added} elements. */
   private static <T> T[] withGap(T[] array, int at, int removed, int added) {
     T[] copy = Arrays.copyOf(array, array.length - removed + added);
     System.arraycopy(array, at + removed, copy, at + added, array.length - at - removed);
@@ -133,10 +136,12 @@ final class KeyIndex {
   }
 
   /**
-   * Counts the keys in {@code [from, to)} that existed at some moment. A null bound is open.
+   * Counts the keys in {@code [from, to)} that existed at a given point in history. A null bound
+   * means unbounded.
    *
-   * @param completed the latest revision that was complete at that moment
-   * @param existed decides for a key's latest version, where the counts of the nodes cannot
+   * @param completed the latest revision that was complete at that point
+   * @param existed tests whether a key existed, given its latest version; used where the per-node
+   *     counts do not apply
    */
   long count(byte[] from, byte[] to, long completed, Predicate<KeyVersion> existed) {
     if (from == null && to == null && newest <= completed) {
@@ -186,12 +191,15 @@ final class KeyIndex {
     return true;
   }
 
-  /** The exclusive upper bound of a range, as {@link #visit} and {@link #count} take it. */
+  /**
+   * Returns the exclusive upper bound of a range, in the form that {@link #visit} and {@link
+   * #count} expect.
+   */
   static byte[] end(KeyRange range) {
     return range.isOneKey() ? successor(range.key()) : range.isOpen() ? null : range.end();
   }
 
-  /** The lowest key above this one. */
+  /** Returns the smallest key that is greater than the given key. */
   static byte[] successor(byte[] key) {
     return Arrays.copyOf(key, key.length + 1);
   }

@@ -11,7 +11,7 @@ import synod.model.KvLimits;
 import synod.model.Query;
 import synod.model.Selection;
 
-/** Answers queries about keys with one page each. Out-of-range limits are clamped. */
+/** Answers queries about keys, one page per query. Out-of-range limits are clamped. */
 public final class KeyQueries {
   /** Added to each entry's size, so that a page of small entries is bounded too. */
   private static final int ENTRY_OVERHEAD_BYTES = 100;
@@ -56,10 +56,11 @@ public final class KeyQueries {
     return Arrays.compareUnsigned(one, other) < 0 ? other : one;
   }
 
-  /** Answers for the whole range if that fits in a page, and otherwise for its first keys. */
+  /** Returns the whole range if it fits in one page; otherwise returns the first page. */
   public static Query.Answer range(KeySpace keys, Query.Range query) {
     long at = query.revision() == Query.Range.PRESENT ? keys.revision() : query.revision();
-    // Reading inside a transaction needs the changes of its revision, which a compaction discards.
+    // A read within a transaction needs the changes of the transaction's own revision, which
+    // compacting that revision discards.
     long oldest = keys.oldestReadable() + (query.changes() == Query.Range.ALL_CHANGES ? 0 : 1);
     if (at < oldest || at > keys.revision()) {
       return new Query.Unreadable(oldest, keys.revision());
@@ -109,7 +110,10 @@ public final class KeyQueries {
         part, of.limit(), of.order(), of.descending(), of.modified(), of.created(), of.content());
   }
 
-  /** Returns a page of changes, which may end inside a revision. Its first change always fits. */
+  /**
+   * Returns a page of changes, which may end inside a revision. The first change is included
+   * regardless of its size.
+   */
   public static Query.ChangesAnswer changes(KeySpace keys, Query.ListChanges query) {
     long from = Math.max(1, query.from());
     List<KeyChange> changes = new ArrayList<>();

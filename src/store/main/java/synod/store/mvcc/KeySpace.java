@@ -22,7 +22,7 @@ public final class KeySpace {
   private final long swept;
 
   /**
-   * @param swept all changes after this revision are stored; at most {@code compacted}
+   * @param swept the revision after which all changes are still stored; at most {@code compacted}
    */
   KeySpace(StoreReader store, KeyIndex index, long revision, long compacted, long swept) {
     this.store = store;
@@ -36,7 +36,7 @@ public final class KeySpace {
     return revision;
   }
 
-  /** Changes up to this revision are compacted. */
+  /** The revision up to which changes are compacted. */
   public long compacted() {
     return compacted;
   }
@@ -46,16 +46,19 @@ public final class KeySpace {
     return Math.max(compacted, 1);
   }
 
-  /** Whether the data for a query is stored. It may be, even though its revision is compacted. */
+  /**
+   * Whether the data for a query is still stored. Data may remain available for a while after its
+   * revision is compacted.
+   */
   public boolean has(Query.Range query) {
     Moment moment = moment(query);
     return moment.completed() >= swept && moment.revision() <= revision;
   }
 
   /**
-   * Prepares to read a range.
+   * Returns a scan of the queried range.
    *
-   * @throws IllegalArgumentException unless this {@link #has} the data
+   * @throws IllegalArgumentException if the data is no longer stored; see {@link #has}
    */
   public RangeScan range(Query.Range query) {
     if (!has(query)) {
@@ -69,7 +72,7 @@ public final class KeySpace {
     return new Moment(at, query.changes());
   }
 
-  /** Returns a key's present version; null if the key does not exist. Does not block. */
+  /** Returns a key's current version; null if the key does not exist. Does not block. */
   public KeyVersion get(byte[] key) {
     KeyVersion latest = index.get(key);
     return latest == null || latest.isDeleted() ? null : latest;
@@ -90,7 +93,7 @@ public final class KeySpace {
     return version.with(value(version));
   }
 
-  /** Describes the change that made a version which was found in this key space. */
+  /** Returns the change that created the given version, which must come from this key space. */
   public KeyChange keyChange(KeyVersion made) {
     return made.isDeleted()
         ? new KeyChange(made.modRevision(), made.key(), null, 0, 0)
@@ -107,7 +110,8 @@ public final class KeySpace {
    * Returns the version that the first change of a revision replaced; empty if that change created
    * its key.
    *
-   * @throws IllegalArgumentException unless this {@link #hasChanges} of that revision
+   * @throws IllegalArgumentException if the revision's changes are no longer stored; see {@link
+   *     #hasChanges}
    */
   public Optional<KeyVersion> replacedBy(long aRevision) {
     if (!hasChanges(aRevision)) {
@@ -122,9 +126,10 @@ public final class KeySpace {
   }
 
   /**
-   * Reads the changes from a position in a revision on. The caller must close the result.
+   * Returns a cursor over the changes, starting at the given revision and position. The caller must
+   * close the cursor.
    *
-   * @throws IllegalArgumentException if changes of that revision have been swept
+   * @throws IllegalArgumentException if compaction has deleted changes of that revision
    */
   public ChangeCursor changes(long from, int position) {
     if (from <= swept) {
@@ -134,7 +139,10 @@ public final class KeySpace {
         store.scan(StoreKeys.history(from, position), StoreKeys.end(StoreKeys.HISTORY)));
   }
 
-  /** Returns a key's version at a moment, given its latest; null if the key did not exist then. */
+  /**
+   * Returns a key's version at a point in history, given its latest version; null if the key did
+   * not exist then.
+   */
   KeyVersion at(KeyVersion latest, Moment moment) {
     KeyVersion version = latest;
     while (version != null && !moment.includes(version)) {
@@ -146,7 +154,10 @@ public final class KeySpace {
     return version == null || version.isDeleted() ? null : version;
   }
 
-  /** Like {@link #at}, but needs the disk only if the key was created after the moment. */
+  /**
+   * Whether a key existed at a point in history. Unlike {@link #at}, reads from disk only if the
+   * key was created after that point.
+   */
   boolean existed(KeyVersion latest, Moment moment) {
     return (!moment.includes(latest) && latest.createRevision() <= moment.completed())
         || at(latest, moment) != null;

@@ -36,7 +36,9 @@ public record KeyVersion(
     byte[] earlier) {
   private static final int FORMAT = 1;
 
-  /** Whether this is a tombstone: the key does not exist since {@link #modRevision}. */
+  /**
+   * Whether this version is a tombstone, meaning that the key was deleted at {@link #modRevision}.
+   */
   public boolean isDeleted() {
     return version == 0;
   }
@@ -51,7 +53,7 @@ public record KeyVersion(
     return new KeyVersion(key, createRevision, modRevision, position, 0, 0, 0, 0, 0, 0, earlier);
   }
 
-  /** The key of the value's record. */
+  /** The store key under which this version's value is stored. */
   byte[] valueKey() {
     return StoreKeys.value(valueRevision, valuePosition);
   }

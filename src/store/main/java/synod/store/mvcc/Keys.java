@@ -9,15 +9,16 @@ import synod.store.backend.StoreReader;
 import synod.store.expiry.Leases;
 
 /**
- * Changes the keys. Each change writes the key's new {@link KeyVersion} to the index and the store,
- * its value under the change's revision and position, and a record in the {@link History}. No
- * change reads or copies an old value.
+ * Applies changes to keys. Each change writes the key's new {@link KeyVersion} to the index and the
+ * store, stores the value under the change's revision and position, and adds a record to the {@link
+ * History}. No change reads or copies an old value.
  *
  * <p>Invariant: the index holds exactly the versions that are stored under the keys.
  */
 public final class Keys {
   /**
-   * The heap that a key takes in the index beyond its length: the version and its share of nodes.
+   * The heap overhead of a key in the index, in addition to the key's length. It covers the version
+   * object and a share of the tree nodes.
    */
   public static final int INDEX_OVERHEAD_BYTES = 150;
 
@@ -30,7 +31,7 @@ public final class Keys {
   /** The latest complete revision. */
   private long revision;
 
-  /** The number of changes that the next revision has so far. */
+  /** The number of changes made so far in the revision being built. */
   private int changes;
 
   /**
@@ -71,15 +72,16 @@ public final class Keys {
   }
 
   /**
-   * Returns the keys as they are now.
+   * Returns a read-only view of the current keys.
    *
-   * @param snapshot has every change so far; a view of the live store is valid until the next one
+   * @param snapshot must contain every change so far. If it is the live store, the view is valid
+   *     only until the next change
    */
   public KeySpace view(StoreReader snapshot) {
     return new KeySpace(snapshot, index, revision, history.compacted(), history.swept());
   }
 
-  /** Returns the key's present version; null if the key does not exist. */
+  /** Returns the key's current version; null if the key does not exist. */
   public KeyVersion get(byte[] key) {
     KeyVersion latest = index.get(key);
     return latest == null || latest.isDeleted() ? null : latest;
@@ -88,7 +90,7 @@ public final class Keys {
   /**
    * Sets a key, as part of the next revision.
    *
-   * @param value null to keep the present value, which must exist
+   * @param value null to keep the current value, which must exist
    * @param lease 0 for none
    * @return the key's new version number
    */
@@ -115,7 +117,7 @@ public final class Keys {
     return created.version();
   }
 
-  /** Deletes a key, given its present version, as part of the next revision. */
+  /** Deletes a key, given its current version, as part of the next revision. */
   public void delete(KeyVersion present) {
     long next = revision + 1;
     leases.move(present.key(), present.lease(), 0);
@@ -149,9 +151,9 @@ public final class Keys {
   }
 
   /**
-   * Completes the next revision if it has any change.
+   * Completes the revision being built, if it has any changes.
    *
-   * @return the number of its changes
+   * @return the number of changes in the revision
    */
   public int endRevision() {
     int made = changes;
@@ -160,17 +162,20 @@ public final class Keys {
     return made;
   }
 
-  /** Whether compacted changes are still to be deleted. */
+  /** Whether any compacted changes are still waiting to be deleted. */
   public boolean isSweeping() {
     return history.isSweeping();
   }
 
-  /** Deletes up to this many compacted changes, with their tombstones and ended values. */
+  /**
+   * Deletes up to {@code limit} compacted changes, along with their tombstones and the values that
+   * they replaced.
+   */
   public void sweep(long limit) {
     history.sweep(limit, this::dropTombstone);
   }
 
-  /** The tombstone is already gone if the key has been created again. */
+  /** Removes a tombstone, unless the key has since been recreated. */
   private void dropTombstone(KeyVersion tombstone) {
     byte[] key = tombstone.key();
     if (index.get(key).modRevision() == tombstone.modRevision()) {

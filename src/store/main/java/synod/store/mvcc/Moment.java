@@ -9,7 +9,7 @@ import synod.model.Query;
  *     Query.Range#ALL_CHANGES} for all
  */
 record Moment(long revision, int changes) {
-  /** Whether a change has taken place at this moment. */
+  /** Whether the given change happened at or before this point in history. */
   boolean includes(long changeRevision, int position) {
     return changeRevision < revision || (changeRevision == revision && position < changes);
   }
@@ -18,7 +18,7 @@ record Moment(long revision, int changes) {
     return includes(version.modRevision(), version.position());
   }
 
-  /** The latest revision that is complete at this moment. */
+  /** The latest revision that is complete at this point in history. */
   long completed() {
     return changes == Query.Range.ALL_CHANGES ? revision : revision - 1;
   }

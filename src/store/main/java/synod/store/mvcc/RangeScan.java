@@ -26,7 +26,10 @@ public final class RangeScan implements Iterable<KeyVersion> {
   private static final int PAGE_IN_KEY_ORDER = 1024;
   private static final int SORTED_PAGE = 8192;
 
-  /** Sorting by value keeps this much of each value, and reads the rest again if that is a tie. */
+  /**
+   * Number of leading bytes of each value that are kept in memory when sorting by value. The full
+   * values are read again to break ties.
+   */
   private static final int VALUE_PREFIX_BYTES = 128;
 
   private static final byte[] NO_PREFIX = {};
@@ -39,7 +42,10 @@ public final class RangeScan implements Iterable<KeyVersion> {
   private final byte[] to;
   private final long limit;
 
-  /** Most ranges have only this page, so it is kept for the next iteration. Null until needed. */
+  /**
+   * The first page, cached for later iterations because most ranges fit in one page. Null until it
+   * is needed.
+   */
   private List<KeyVersion> firstPage;
 
   private long count = -1;
@@ -112,6 +118,8 @@ public final class RangeScan implements Iterable<KeyVersion> {
   }
 
   /**
+   * Returns the next page of keys.
+   *
    * @param last the last key of the preceding page; null for the first page
    */
   private List<KeyVersion> page(KeyVersion last, long left) {
@@ -160,7 +168,10 @@ public final class RangeScan implements Iterable<KeyVersion> {
     return new Candidate(version, Arrays.copyOf(keys.value(version), length));
   }
 
-  /** The same order as {@link Selection#comparator}: ties are in ascending key order. */
+  /**
+   * Compares keys in the same order as {@link Selection#comparator}. Ties are broken by ascending
+   * key order.
+   */
   private int compare(Candidate one, Candidate other) {
     KeyVersion a = one.version();
     KeyVersion b = other.version();
@@ -181,7 +192,7 @@ public final class RangeScan implements Iterable<KeyVersion> {
     return selection.descending() ? -order : order;
   }
 
-  /** Visits the versions at the moment that are within the revision bounds. */
+  /** Visits the key versions at the scan's point in history that are within the revision bounds. */
   private boolean visit(
       byte[] low, byte[] high, boolean descending, Predicate<KeyVersion> visitor) {
     return index.visit(

@@ -11,15 +11,17 @@ import synod.store.backend.StoreKeys;
  *
  * <p>The changes of a key are numbered from 1. For each power of two, a version links to the latest
  * change whose number is a multiple of that power. For example, change 13 links to changes 12 (for
- * 2 and 4) and 8. A search follows the earliest link that is still later than the wanted moment,
- * and continues at the version which that change ended.
+ * 2 and 4) and 8. A search follows the earliest link that is still later than the target moment,
+ * and continues at the version that the linked change replaced.
  *
- * <p>The encoding is the change's own number, followed by the links from the latest to the
- * earliest. Each link is the distance to the preceding link's revision, and a position. Powers of
- * which the own number is a multiple have no link.
+ * <p>The encoding is the change's number, followed by the links from latest to earliest. Each link
+ * consists of the distance to the preceding link's revision, and a position. No link is stored for
+ * powers of two that divide the change's number.
  */
 final class RevisionSkipList {
-  /** The list of a key's first change. Most keys have this one, so they share the array. */
+  /**
+   * The skip list of a key's first change. Most keys have only this list, so they share the array.
+   */
   private static final byte[] FIRST = {1};
 
   private RevisionSkipList() {}
@@ -28,7 +30,7 @@ final class RevisionSkipList {
     return Arrays.equals(list, FIRST) ? FIRST : list;
   }
 
-  /** Whether the key had no version, and no tombstone, before this one. */
+  /** Whether the given version is the key's first, with no earlier version or tombstone. */
   static boolean isFirst(KeyVersion version) {
     return Arrays.equals(version.earlier(), FIRST);
   }
@@ -67,9 +69,10 @@ final class RevisionSkipList {
   }
 
   /**
-   * Returns the history key of the earliest linked change after a moment.
+   * Returns the history key of the earliest linked change after the given moment, or of the
+   * version's own change if no link qualifies.
    *
-   * @param version must be later than the moment; its own change is returned if no link is
+   * @param version must be later than the moment
    */
   static byte[] earliestAfter(KeyVersion version, Moment moment) {
     ByteReader from = new ByteReader(version.earlier());

@@ -6,8 +6,8 @@ import synod.model.Result;
 import synod.model.Transaction;
 
 /**
- * A transaction while it is applied. The comparisons are evaluated first, then all steps of the
- * chosen branches are checked, and only then are the steps taken, none of which can fail.
+ * Executes a transaction. The comparisons are evaluated first, and then all steps of the selected
+ * branches are validated. Only then are the steps applied, so no step can fail.
  */
 public final class RunningTransaction {
   private final Keys keys;
@@ -15,7 +15,7 @@ public final class RunningTransaction {
 
   /** Decides whether the sender may move a key from one lease to another (0 for none). */
   public interface LeaseCheck {
-    /** Returns the refusal; null if the key may move. */
+    /** Returns the error result, or null if the key may move to the new lease. */
     Result refusal(long from, long to);
   }
 
@@ -24,7 +24,7 @@ public final class RunningTransaction {
     this.leaseCheck = leaseCheck;
   }
 
-  /** Applies a transaction, given its path in the present state. */
+  /** Applies a transaction, given the branches that it takes in the current state. */
   public Result apply(TransactionPath path) {
     for (Transaction.Step step : path.steps()) {
       Result refusal = step instanceof Transaction.Put put ? refusal(put) : null;

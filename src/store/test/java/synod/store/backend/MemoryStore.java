@@ -12,9 +12,9 @@ import java.util.TreeMap;
 import java.util.random.RandomGenerator;
 
 /**
- * An {@link OrderedStore} in memory that simulates crashes: commits since the last flush may be
- * lost, the newest first, each as a whole. It keeps undo records for them, so it grows until it is
- * flushed.
+ * An in-memory {@link OrderedStore} that simulates crashes. A crash may lose whole commits made
+ * since the last flush, newest first. The store keeps undo records for these commits, so its memory
+ * use grows until it is flushed.
  */
 public class MemoryStore implements OrderedStore {
   private final TreeMap<byte[], byte[]> contents = new TreeMap<>(Arrays::compareUnsigned);
@@ -25,7 +25,9 @@ public class MemoryStore implements OrderedStore {
   /** The changes that undo the staged steps, newest first; null between commits. */
   private Deque<Change> staged;
 
-  /** The end of the list of replaced values. Only snapshots refer to its earlier links. */
+  /**
+   * The tail of the linked list of replaced values. Only snapshots reference the earlier elements.
+   */
   private Replaced latest = new Replaced(null);
 
   private long writeBytes = Long.MAX_VALUE;
@@ -98,7 +100,10 @@ public class MemoryStore implements OrderedStore {
     return new Frozen();
   }
 
-  /** Makes it ask for a write whenever more than this many bytes were committed. */
+  /**
+   * Makes the store request a write whenever more than the given number of bytes have been
+   * committed.
+   */
   public void wantWriteAfter(long bytes) {
     writeBytes = bytes;
   }
@@ -120,14 +125,14 @@ public class MemoryStore implements OrderedStore {
     undo.clear();
   }
 
-  /** A copy of its contents, durable or not. */
+  /** Returns a copy of the store's contents, including commits that are not durable. */
   public MemoryStore copy() {
     MemoryStore copy = new MemoryStore();
     copy.contents.putAll(contents);
     return copy;
   }
 
-  /** Replaces its contents with those of another store, durably. */
+  /** Durably replaces this store's contents with those of another store. */
   public synchronized void become(MemoryStore other) {
     staged = null;
     List.copyOf(contents.keySet()).forEach(key -> apply(new Change(key, null)));
@@ -135,7 +140,7 @@ public class MemoryStore implements OrderedStore {
     undo.clear();
   }
 
-  /** Its contents as bytes, for {@link #read}. */
+  /** Serializes the store's contents in the format that {@link #read} accepts. */
   public byte[] toBytes() {
     ByteArrayOutputStream bytes = new ByteArrayOutputStream();
     contents.forEach(
@@ -159,12 +164,15 @@ public class MemoryStore implements OrderedStore {
     return store;
   }
 
-  /** Loses between none and all of the commits since the last flush; the others are durable now. */
+  /**
+   * Simulates a crash that loses a random number of the latest unflushed commits. The remaining
+   * commits become durable.
+   */
   public void crash(RandomGenerator random) {
     crash(random.nextInt(undo.size() + 1));
   }
 
-  /** Loses exactly this many of the latest commits since the last flush. */
+  /** Simulates a crash that loses exactly the given number of the latest unflushed commits. */
   public synchronized void crash(int lostCommits) {
     rollBack();
     for (int i = 0; i < lostCommits; i++) {
@@ -178,7 +186,7 @@ public class MemoryStore implements OrderedStore {
     return undo.size();
   }
 
-  /** Returns the change that undoes this one. */
+  /** Applies a change and returns the change that undoes it. */
   private Change apply(Change change) {
     Change before = new Change(change.key(), apply(change, contents));
     latest.next = new Replaced(before);
@@ -192,11 +200,16 @@ public class MemoryStore implements OrderedStore {
         : map.put(change.key(), change.value());
   }
 
-  /** Reads the current contents, except for the keys that have changed since it was taken. */
+  /**
+   * A snapshot that reads the store's current contents, but uses the saved values for keys that
+   * have changed since the snapshot was taken.
+   */
   private final class Frozen implements Snapshot {
     private final TreeMap<byte[], Change> before = new TreeMap<>(Arrays::compareUnsigned);
 
-    /** Null once closed. */
+    /**
+     * The last replaced value that this snapshot has processed; null once the snapshot is closed.
+     */
     private Replaced seen = latest;
 
     private void catchUp() {

@@ -95,7 +95,7 @@ class MemoryStoreTest {
     assertThat(seen).containsExactly("0", "1", "2");
   }
 
-  /** Keys and values in turn; a null value deletes. */
+  /** Commits the given alternating keys and values. A null value deletes its key. */
   private void commit(String... keysAndValues) {
     List<Change> changes = new ArrayList<>();
     for (int i = 0; i < keysAndValues.length; i += 2) {

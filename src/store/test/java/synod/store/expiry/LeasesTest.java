@@ -28,7 +28,7 @@ import synod.store.backend.OrderedStore;
 import synod.store.backend.StoreKeys;
 import synod.store.log.LogClock;
 
-/** Keys that are deleted when nobody renews their lease. */
+/** Tests leases, whose keys are deleted if the lease is not renewed. */
 class LeasesTest {
   private static final long TTL = 5_000;
   private static final Result NOT_FOUND = new Result.LeaseNotFound();
@@ -73,7 +73,7 @@ class LeasesTest {
     assertThat(replica.machine.revision()).isEqualTo(before);
   }
 
-  /** Mistake 47: every replica judges a lease before the commands of an entry. */
+  /** Every replica checks for expired leases before it applies an entry's commands. */
   @Test
   void aRenewalInTheEntryThatEndsTheLeaseComesTooLate() {
     grant(7, TTL);
@@ -90,7 +90,7 @@ class LeasesTest {
     assertThat(put(7, "a")).isEqualTo(NOT_FOUND);
   }
 
-  /** Mistake 47: the end must not depend on what a replica has in memory. */
+  /** Lease expiry must not depend on a replica's in-memory state. */
   @Test
   void aReplicaThatRestartsBeforeTheEndComesToTheSame() {
     grant(7, TTL);
@@ -113,7 +113,10 @@ class LeasesTest {
     assertThat(replica.isSound(100)).isTrue();
   }
 
-  /** Mistake 44: only the time measured by leaders counts, whatever their clocks say. */
+  /**
+   * Only the elapsed time that leaders measure counts towards a TTL, regardless of their wall
+   * clocks.
+   */
   @Test
   void aChangeOfLeadersNeitherProlongsNorShortensALease() {
     grant(7, TTL);

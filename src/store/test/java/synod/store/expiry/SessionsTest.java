@@ -173,7 +173,7 @@ class SessionsTest {
     SessionCommand outside = sent(id, window + 1, 0, put("a", "2"));
     assertThat(replica.applyOne(outside)).isEqualTo(OUTSIDE);
     replica.applyOne(sent(id, window + 2, window, put("a", "3")));
-    // Had the table a say, the copy would fit by now.
+    // If the check depended on the session's state, the retry would now be inside the window.
     assertThat(replica.applyOne(outside)).isEqualTo(OUTSIDE);
     assertThat(replica.get("a").version()).isEqualTo(2);
   }
@@ -304,7 +304,7 @@ class SessionsTest {
     SessionId id = replica.open(LogClock.MAX_STEP_MILLIS);
     replica.time = 1_000_000_000;
     replica.apply();
-    // The second step is bounded although the first time was 0.
+    // The jump in log time is capped even though the first timestamp was 0.
     assertThat(replica.machine.lookup(id, 1)).isEmpty();
   }
 
@@ -406,7 +406,7 @@ class SessionsTest {
       SessionId acknowledging = each.open(TTL);
       for (SessionId id : List.of(expiring, closing, acknowledging)) {
         SessionCommand[] writes = new SessionCommand[results];
-        // In descending order, so that each result has a record of its own.
+        // Use descending sequence numbers, so that each result is stored in a separate record.
         Arrays.setAll(writes, i -> sent(id, results - i, 0, put("a", "1")));
         each.apply(writes);
       }
@@ -474,7 +474,7 @@ class SessionsTest {
             new Result.Applied(5, 4, null));
   }
 
-  /** A retry reads all of a record. */
+  /** Stored results must stay small, because a retry reads the whole result record. */
   @Test
   void previousValuesAreNotStoredWithResults() {
     SessionId id = replica.open(TTL);
@@ -506,7 +506,7 @@ class SessionsTest {
     assertThat(sessionRecords() - before).isEqualTo(listed / Sessions.RECORD_BYTES + 1);
   }
 
-  /** Puts of one key, with the sequences from the first to the last. */
+  /** Returns puts of the same key, with sequence numbers from {@code first} to {@code last}. */
   private static SessionCommand[] puts(SessionId id, int first, int last, long acknowledged) {
     SessionCommand[] puts = new SessionCommand[last - first + 1];
     Arrays.setAll(puts, i -> sent(id, first + i, acknowledged, put("a", "1")));
@@ -532,7 +532,7 @@ class SessionsTest {
     assertThat(replica.machine.lookup(id, 3)).isEmpty();
     assertThat(replica.machine.lookup(id, 2 + KvLimits.SESSION_WINDOW)).isEmpty();
     assertThat(replica.machine.lookup(new SessionId(1, 1), 1)).contains(EXPIRED);
-    // That session may be opened by an entry that this replica hasn't seen.
+    // The session might still be opened by an entry that this replica has not applied yet.
     assertThat(replica.machine.lookup(new SessionId(3, 0), 1)).isEmpty();
   }
 

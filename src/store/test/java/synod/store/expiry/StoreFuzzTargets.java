@@ -23,7 +23,7 @@ public final class StoreFuzzTargets {
   private static final int MAX_EXPANDED = 4096;
   private static final int REPETITIONS = 100;
 
-  /** The records in a backup. The first byte of an input selects the kind. */
+  /** Parsers for the record types in a backup. The first byte of an input selects the parser. */
   private static final List<FuzzTarget.Parser> RECORDS =
       List.of(
           record -> KeyVersion.decode(record, record),
@@ -55,8 +55,8 @@ public final class StoreFuzzTargets {
   }
 
   /**
-   * Repeats the parts of an input that are between two tildes, and cuts the result off at {@link
-   * #MAX_EXPANDED} bytes. One mutation then changes every level of a deeply nested request.
+   * Repeats the parts of an input that are enclosed in tildes, and truncates the result to {@link
+   * #MAX_EXPANDED} bytes. A single mutation can then change every level of a deeply nested request.
    */
   private static byte[] expanded(byte[] input) {
     ByteBuffer result = ByteBuffer.allocate(MAX_EXPANDED);

@@ -12,7 +12,9 @@ import synod.model.Result;
 import synod.store.Replica;
 import synod.testkit.Allocation;
 
-/** Small retries with large stored results don't exhaust a replica's memory. */
+/**
+ * Tests that small retries of commands with large stored results do not exhaust a replica's memory.
+ */
 class LargeResultsTest {
   private static final int RETRIES = 40;
 

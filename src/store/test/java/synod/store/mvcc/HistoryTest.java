@@ -244,7 +244,7 @@ class HistoryTest {
     assertThat(records(StoreKeys.KEYS)).isZero();
   }
 
-  /** Applies an entry without commands, which sweeps 128 changes. */
+  /** Applies an empty entry, which deletes 128 compacted changes. */
   private void sweep() {
     replica.apply();
   }

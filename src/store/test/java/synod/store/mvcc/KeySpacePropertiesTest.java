@@ -33,7 +33,10 @@ import synod.store.expiry.Leases;
 class KeySpacePropertiesTest {
   private static final Selection.Order[] ORDERS = Selection.Order.values();
 
-  /** Values with this prefix are ordered by bytes that a sorted page does not keep. */
+  /**
+   * A prefix longer than the part of a value that is kept for sorting, so that sorting must read
+   * the full values.
+   */
   private static final String LONG_PREFIX = "p".repeat(130);
 
   private final MemoryStore store = new MemoryStore();
@@ -48,13 +51,13 @@ class KeySpacePropertiesTest {
    */
   private record Version(long revision, int position, KeyValue value) {}
 
-  /** Few keys, so that each has a long history and is often deleted and created again. */
+  /** Uses few keys, so that each key has a long history and is often deleted and recreated. */
   @Property(tries = 5, shrinking = ShrinkingMode.OFF, edgeCases = EdgeCasesMode.NONE)
   void longHistoriesReadLikeTheModel(@ForAll long seed) {
     new KeySpacePropertiesTest().run(seed, 40, 300, 4);
   }
 
-  /** Enough keys for an index of three levels and for several pages in every order. */
+  /** Uses enough keys for a three-level index and for several pages in every sort order. */
   @Property(tries = 1, shrinking = ShrinkingMode.OFF, edgeCases = EdgeCasesMode.NONE)
   void largeRangesReadLikeTheModel(@ForAll long seed) {
     new KeySpacePropertiesTest().run(seed, 12_000, 12, 2_000);
@@ -155,7 +158,10 @@ class KeySpacePropertiesTest {
     return versions == null ? null : versions.get(versions.size() - 1).value();
   }
 
-  /** Reads at any moment that a view still stores, and at least at every one not compacted. */
+  /**
+   * Checks a read at a random point in history. The view may still store a compacted revision, and
+   * must store every uncompacted revision.
+   */
   private void checkAtRandom(KeySpace view, int maxChanges) {
     long revision = 1 + random.nextLong(view.revision());
     revision = random.nextBoolean() ? revision : Math.max(revision, view.compacted());

@@ -36,7 +36,7 @@ class KeysTest {
     assertThat(replica.machine.revision()).isEqualTo(4);
   }
 
-  /** Each of these versions is found in a record of half a mebibyte. */
+  /** Each listed key was changed together with half a mebibyte of other keys. */
   @Test
   void aPageOfThePastIsCompleteHoweverManyOtherKeysHaveChanged() {
 

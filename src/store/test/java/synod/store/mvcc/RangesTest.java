@@ -69,7 +69,7 @@ class RangesTest {
     assertThat(second.next()).isEqualTo(bytes("c"));
   }
 
-  /** Locks rely on it: whoever created his key first. */
+  /** Locks rely on this query to find the key that was created first. */
   @Test
   void theFirstOfAnOrderIsFoundAmongLargeOnes() {
     String half = "x".repeat(KvLimits.MAX_PAGE_BYTES / 2);
