@@ -333,11 +333,11 @@ class SecureClusterTest {
     assertThat(
             run("", "get", "k", "--http", address("127.0.0.1"), "--ca", strangers.ca().toString()))
         .isEqualTo(1);
-    assertThat(err.toString()).contains("is not trusted at https://127.0.0.1:");
+    assertThat(err.toString()).contains("node 127.0.0.1:", "its certificate is not trusted");
     err.getBuffer().setLength(0);
     assertThat(run("", "get", "k", "--http", address("localhost"), "--ca", lab.ca().toString()))
         .isEqualTo(1);
-    assertThat(err.toString()).contains("is not trusted at https://localhost:", "localhost");
+    assertThat(err.toString()).contains("node localhost:", "its certificate is not trusted");
     err.getBuffer().setLength(0);
     assertThat(run("", "get", "k", "--http", address("127.0.0.1"), "--timeout", "300ms"))
         .isEqualTo(1);
