@@ -130,7 +130,7 @@ public record Transaction(List<Comparison> comparisons, List<Step> success, List
     }
   }
 
-  /** Deletes all keys of a range. */
+  /** Deletes all keys in a range. */
   public record Delete(KeyRange range, boolean wantPrevious) implements Step {
     public Delete {
       Objects.requireNonNull(range, "range");

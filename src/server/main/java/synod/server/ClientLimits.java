@@ -94,7 +94,7 @@ public record ClientLimits(long connectionBytes, long streamBytes, long descript
     return (int) (minorBytes() / STREAM_BYTES);
   }
 
-  /** Memory for the unfinished HTTP requests of authenticated clients, without their bodies. */
+  /** Memory for the unfinished HTTP requests of authenticated clients, excluding request bodies. */
   public long httpRequestBytes() {
     return streamBytes / 4;
   }

@@ -173,8 +173,8 @@ final class Leadership implements ProposerState {
   // Recovering a long log
 
   /**
-   * Collects the next piece of the log from the promises. The next {@link #flush} proposes its
-   * entries.
+   * Handles a promise that reports further accepted entries. Once a quorum has reported them, the
+   * next {@link #flush} proposes them.
    */
   void promised(String acceptor, Message.Promise promise, List<Effect> effects) {
     if (recovery != null && recovery.phase1.promise(acceptor, promise)) {

@@ -19,7 +19,7 @@ import synod.model.Result;
 import synod.model.request.Outcome;
 import synod.node.service.ClientGateway;
 
-/** Manages leases, whose keys are deleted unless a client renews them: {@code /v1/leases}. */
+/** Serves {@code /v1/leases}. A lease's keys are deleted unless a client renews the lease. */
 public final class LeaseHandler {
 
   /** Memory needed per lease in a list, including its JSON. */

@@ -52,10 +52,12 @@ final class EventCollector implements AutoCloseable {
   private volatile boolean watched;
   private long number;
 
-  // Counts of accepted, chosen and applied slots, since the last drain() and the last rates()
-
+  /** The numbers of accepted, chosen and applied slots since the last {@code drain()}. */
   private long[] slotsNow = new long[3];
+
+  /** The same numbers since the last {@code rates()}. */
   private final long[] slots = new long[3];
+
   private long leftOut;
 
   /**
