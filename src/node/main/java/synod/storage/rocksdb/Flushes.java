@@ -47,15 +47,25 @@ final class Flushes {
               + " changes, expected at least "
               + mark.sequence());
     }
-    // RocksDB checks the tables, but notices a missing blob file only when it reads a value.
-    for (Path file : LiveFiles.of(handle).data()) {
-      if (!Files.exists(file)) {
-        throw new StorageRefusedException(
-            "database " + handle.directory + " has lost the file " + file.getFileName());
-      }
-    }
+    requireAllFiles();
     acknowledge();
     mark.sync();
+  }
+
+  /** RocksDB checks the tables, but would not notice a missing blob file until it reads a value. */
+  private void requireAllFiles() {
+    // Compaction starts when the database is opened, and could delete a file that was just listed.
+    handle.run("read", handle.rocks::disableFileDeletions);
+    try {
+      for (Path file : LiveFiles.of(handle).data()) {
+        if (!Files.exists(file)) {
+          throw new StorageRefusedException(
+              "database " + handle.directory + " has lost the file " + file.getFileName());
+        }
+      }
+    } finally {
+      handle.run("read", handle.rocks::enableFileDeletions);
+    }
   }
 
   /**
