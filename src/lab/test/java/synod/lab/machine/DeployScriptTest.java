@@ -271,6 +271,7 @@ class DeployScriptTest {
   }
 
   @Test
+  @Tag("nightly")
   void membersAreReplacedRemovedAndAddedByOneCommandEach() throws IOException {
     assertThat(deploy(hosts, secured()).exitCode()).isZero();
     assertThat(deploy(hosts, "start").exitCode()).isZero();
