@@ -22,6 +22,7 @@ import synod.cli.local.LocalNode;
 import synod.cli.local.NodeLauncher;
 
 /** Tests the output and exit codes of {@code synod cluster}. */
+@Tag("slow")
 class ClusterCommandTest {
   private static final NodeLauncher FAKE = new NodeLauncher(FakeNode.class.getName(), List.of());
 

@@ -18,6 +18,7 @@ import synod.sim.mutant.Mutant;
  */
 class SimulationTest {
   @Test
+  @Tag("slow")
   void noRuleIsBrokenOnFreshSchedules() {
     simulate(250);
   }
@@ -80,6 +81,7 @@ class SimulationTest {
   }
 
   @Test
+  @Tag("slow")
   void theSameSeedGivesTheSameRunInAnotherProcess() throws Exception {
     List<Long> seeds = List.of(11L, 12L, 13L, 14L, 15L);
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.nio.file.Path;
 import java.util.Collections;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import synod.model.Command;
@@ -15,6 +16,7 @@ import synod.model.request.Outcome;
 import synod.node.status.MemberHeaps;
 import synod.paxos.Role;
 
+@Tag("slow")
 class AdmissionClusterTest {
   private static final String LONG = "k".repeat(1_000_000);
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import synod.model.Command;
@@ -15,6 +16,7 @@ import synod.model.request.Outcome;
 import synod.paxos.Role;
 
 /** Tests leases in a cluster that receives no client writes. */
+@Tag("slow")
 class LeaseClusterTest {
   private static final long TTL = 2_000;
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import synod.model.Command;
@@ -15,6 +16,7 @@ import synod.model.request.Outcome;
 import synod.paxos.Role;
 
 /** Tests a cluster whose nodes support different format versions. */
+@Tag("slow")
 class RollingUpgradeTest {
   private static final List<String> NAMES = List.of("n1", "n2", "n3");
 

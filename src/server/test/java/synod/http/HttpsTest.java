@@ -26,6 +26,7 @@ import synod.node.security.Tls;
 import synod.testkit.Certificates;
 
 /** TLS on the client ports, including certificate files that change while the server runs. */
+@Tag("slow")
 class HttpsTest {
   @TempDir private Path directory;
 

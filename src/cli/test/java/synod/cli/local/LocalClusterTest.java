@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.OptionalLong;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import synod.cli.io.CommandFailedException;
@@ -21,6 +22,7 @@ import synod.node.config.Ports;
  * Tests starting, finding, signalling and stopping node processes, and checks that other processes
  * are not affected.
  */
+@Tag("slow")
 class LocalClusterTest {
   private static final NodeLauncher FAKE = new NodeLauncher(FakeNode.class.getName(), List.of());
   private static final Duration TIMEOUT = Duration.ofSeconds(30);

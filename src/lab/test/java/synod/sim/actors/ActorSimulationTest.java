@@ -25,6 +25,7 @@ import synod.sim.SimulationFailure;
  * trace to target/simulation. {@code -Dsynod.sim.actors.schedules=N} sets the number of schedules;
  * the default number takes a few seconds.
  */
+@Tag("slow")
 class ActorSimulationTest {
   private static final Logger LOG = (Logger) LoggerFactory.getLogger(Logger.ROOT_LOGGER_NAME);
   private static final Level LEVEL = LOG.getLevel();

@@ -20,6 +20,7 @@ import org.slf4j.LoggerFactory;
  * Checks that the simulation of real actors finds bugs: each of these deliberate mistakes in an
  * actor is caught within its budget of schedules.
  */
+@Tag("slow")
 class BrokenShellsTest {
   private static final Logger LOG = (Logger) LoggerFactory.getLogger(Logger.ROOT_LOGGER_NAME);
   private static final Level LEVEL = LOG.getLevel();

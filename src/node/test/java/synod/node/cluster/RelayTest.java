@@ -11,6 +11,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -22,6 +23,7 @@ import synod.node.service.NodeServices;
 
 /** A node sends reports to another node only while a user is watching that node's live page. */
 @Timeout(60)
+@Tag("slow")
 class RelayTest {
   @TempDir private Path directory;
 

@@ -10,6 +10,7 @@ import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import synod.paxos.Ballot;
@@ -30,6 +31,7 @@ import synod.storage.file.StorageRefusedException;
  * writes is tested both up to date, as after a killed process, and outdated, as is possible after a
  * power failure.
  */
+@Tag("slow")
 class AcceptorDamageTest {
   private static final Ballot BALLOT = new Ballot(1, "n1", 7);
   private static final String LOG = "[0-9]+\\.log";
