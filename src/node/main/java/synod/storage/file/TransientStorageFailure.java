@@ -44,11 +44,13 @@ public final class TransientStorageFailure extends RuntimeException {
     }
     if (error instanceof RocksDBException rocks) {
       Status status = rocks.getStatus();
-      // RocksDB writes only flushes and compactions. If one fails, the earlier files stay valid.
+      String message = String.valueOf(rocks.getMessage());
+      // RocksDB writes only new files, so a full disk leaves the earlier files valid. When it fails
+      // to write its options file, only the message has the cause, in RocksDB's own fixed words.
       return status != null
           && (status.getSubCode() == Status.SubCode.NoSpace
-              || (status.getSubCode() == Status.SubCode.None
-                  && OPENING.matcher(String.valueOf(rocks.getMessage())).find()));
+              || message.contains("IO error: No space left on device")
+              || (status.getSubCode() == Status.SubCode.None && OPENING.matcher(message).find()));
     }
     // Subclasses of FileSystemException mean a missing or forbidden file. Callers that can get a
     // FileNotFoundException have checked that the file exists. Failed writes and fsyncs throw

@@ -2,10 +2,12 @@ package synod.storage.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assumptions.abort;
 
 import java.io.IOException;
 import java.io.OutputStream;
+import java.io.RandomAccessFile;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -19,8 +21,11 @@ import synod.paxos.Ballot;
 import synod.paxos.DurableRecord;
 import synod.paxos.Entry;
 import synod.paxos.Snapshot;
+import synod.storage.file.StorageRefusedException;
 import synod.storage.file.TransientStorageFailure;
 import synod.storage.rocksdb.StateNode;
+import synod.storage.rocksdb.StateStorage;
+import synod.store.StoredPosition;
 
 /**
  * Tests snapshots and an acceptor's log on a small RAM disk that fills up. Creating the disk
@@ -133,6 +138,37 @@ class FullDiskTest {
     try (AcceptorStorage log = AcceptorStorage.open(directory)) {
       assertThat(log.entries(1, Integer.MAX_VALUE)).hasSize(written + 1);
     }
+  }
+
+  @Test
+  void aStateThatCannotBeOpenedOnAFullDiskIsOpenedOnceThereIsRoom() throws Exception {
+    applyMore();
+    node.state.close();
+    Path filler = fill(64 << 10);
+    assertThatThrownBy(() -> Files.write(disk.resolve("rest"), new byte[MEBIBYTE]))
+        .isInstanceOf(IOException.class);
+    Path state = node.path.resolve(StateStorage.DIRECTORY);
+
+    StorageRefusedException refusal =
+        assertThrows(StorageRefusedException.class, () -> StateStorage.open(state));
+    assertThat(TransientStorageFailure.or("", refusal)).isInstanceOf(TransientStorageFailure.class);
+    // With a little more room, RocksDB fails later, at its options file.
+    for (int free = 4 << 10; free <= 16 << 10; free += 4 << 10) {
+      try (RandomAccessFile file = new RandomAccessFile(filler.toFile(), "rw")) {
+        file.setLength(file.length() - (4 << 10));
+      }
+      try (StateStorage opened = StateStorage.open(state)) {
+        assertThat(StoredPosition.read(opened).applied()).isEqualTo(6);
+      } catch (StorageRefusedException e) {
+        assertThat(TransientStorageFailure.or("", e))
+            .as(e.getMessage())
+            .isInstanceOf(TransientStorageFailure.class);
+      }
+    }
+
+    Files.delete(filler);
+    node.reopen();
+    assertThat(node.applied()).isEqualTo(6);
   }
 
   private void applyMore() {
