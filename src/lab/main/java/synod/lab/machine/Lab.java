@@ -180,6 +180,7 @@ public final class Lab implements AutoCloseable {
     # The final audit looks for every acknowledged write in the history.
     synod.history.max-revisions = off
     synod.history.max-bytes = off
+    synod.history.compact-when-full = off
     synod.chaos {
       roles = [%s]
       mean-time-between-failures = 60 s
