@@ -29,26 +29,8 @@ public record NodeLauncher(
   /** Starts a node as {@code scripts/synod node} does. */
   public static final NodeLauncher REAL = new NodeLauncher("synod.cli.Main", List.of());
 
-  /**
-   * A launcher for nodes that share one machine. A starting JVM spends much of its time optimizing
-   * code that runs only once, so this launcher raises the JIT compilation thresholds sixfold. Five
-   * nodes on two cores then become available after 9.8 s instead of 12.4 s. In exchange, the nodes
-   * take longer to reach full speed under load.
-   */
-  public static final NodeLauncher BESIDE_OTHERS =
-      new NodeLauncher(
-          REAL.mainClass(),
-          small(
-              512,
-              "-XX:Tier4InvocationThreshold=30000",
-              "-XX:Tier4MinInvocationThreshold=6000",
-              "-XX:Tier4CompileThreshold=100000",
-              "-XX:Tier4BackEdgeThreshold=200000",
-              // Reduced inlining speeds up the first minute under load, but lowers the later speed
-              // by a quarter.
-              "-XX:FreqInlineSize=60",
-              "-XX:InlineSmallCode=500",
-              "-XX:MaxInlineLevel=6"));
+  /** A launcher for nodes that share one machine: it limits their heaps. */
+  public static final NodeLauncher BESIDE_OTHERS = new NodeLauncher(REAL.mainClass(), small(512));
 
   private static final String FLAGS = "node.jvmopts";
   private static final Path SETSID = Path.of("/usr/bin/setsid");
