@@ -132,10 +132,25 @@ final class TestCluster implements AutoCloseable {
   void reset() {
     nodes.values().forEach(SynodNode::reconnect);
     startAll();
-    if (!tryWipe(leader().replica())) {
+    if (tryWipe(leader().replica())) {
+      // Watches and serializable reads use a node's own replica, which may still lag.
+      nodes.values().forEach(TestCluster::catchUp);
+    } else {
       stopAll();
       deleteFiles();
       startAll();
+    }
+  }
+
+  /** Waits until the node has applied every write that was acknowledged before this call. */
+  private static void catchUp(SynodNode node) {
+    try (SynodClient store = node.replica().client()) {
+      await(
+          () ->
+              Optional.of(
+                      submit(store, new Operation.LinearizableRead(new Query.Revisions())).join())
+                  .filter(Outcome.Answered.class::isInstance),
+          "a node did not catch up with the leader");
     }
   }
 

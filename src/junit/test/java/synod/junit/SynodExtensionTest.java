@@ -21,6 +21,8 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import synod.client.SynodClient;
+import synod.store.ReadView;
 
 class SynodExtensionTest {
   private static final ByteSequence KEY = bytes("door");
@@ -97,6 +99,29 @@ class SynodExtensionTest {
       assertThat(done(etcd.getKVClient().get(KEY)).getHeader().getRevision()).isGreaterThan(1);
       assertThat(done(etcd.getKVClient().get(KEY)).getKvs()).isEmpty();
       assertThat(done(etcd.getKVClient().get(bytes("window"))).getKvs()).isEmpty();
+    }
+  }
+
+  @Test
+  void aNodeThatWasCutOffHasCaughtUpBeforeTheNextTest() {
+    SynodNode behind =
+        synod.nodes().stream().filter(node -> node != synod.leader()).findFirst().orElseThrow();
+    behind.cutOff();
+    long before = revision(behind);
+    try (SynodClient store = synod.leader().replica().client()) {
+      store.put("door", "shut").toCompletableFuture().join();
+    }
+
+    synod.beforeEach(null);
+    synod.afterEach(null);
+
+    // One revision for the put, and one for its deletion.
+    assertThat(revision(behind)).isEqualTo(before + 2);
+  }
+
+  private static long revision(SynodNode node) {
+    try (ReadView view = node.replica().services().views().pin()) {
+      return view.revision();
     }
   }
 
