@@ -121,6 +121,7 @@ public final class MessageCodec {
         Message.Handover.class,
         (to, m) -> ballot(to, m.ballot()).varint(m.epoch()),
         from -> new Message.Handover(ballot(from), from.varint()));
+    kind(40, Message.ProposerDown.class, (to, m) -> {}, from -> new Message.ProposerDown());
     kind(
         25,
         Message.LeaderKnown.class,

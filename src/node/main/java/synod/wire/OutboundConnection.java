@@ -11,6 +11,7 @@ import io.netty.channel.socket.SocketChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.handler.timeout.ReadTimeoutHandler;
 import io.netty.util.concurrent.ScheduledFuture;
+import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetSocketAddress;
 import java.util.concurrent.TimeUnit;
@@ -131,6 +132,7 @@ final class OutboundConnection {
                 if (isRefused(done.cause()) && port == address.getPort()) {
                   // The port is closed; the peer will announce its new port after it restarts.
                   port = 0;
+                  channels.reportDown(name);
                 }
                 retry(RETRY_MILLIS);
               }
@@ -158,6 +160,9 @@ final class OutboundConnection {
     private ScheduledFuture<?> pings;
     private long retryMillis = RETRY_MILLIS;
 
+    /** Whether the peer has answered, or this node has stopped waiting for an answer. */
+    private boolean isDecided;
+
     @Override
     public void channelActive(ChannelHandlerContext context) {
       context.writeAndFlush(channels.hello(name).toBytes());
@@ -175,9 +180,12 @@ final class OutboundConnection {
     protected void channelRead0(ChannelHandlerContext context, byte[] frame) {
       ByteReader reader = new ByteReader(frame);
       int kind = reader.oneByte();
+      isDecided = true;
       if (kind == Frame.WELCOME) {
         LOG.debug("the channel to {} is up", name);
         channel = context.channel();
+        // When this connection ends, an immediate attempt shows whether the peer is down.
+        retryMillis = 0;
       } else if (kind == Frame.REFUSED) {
         LOG.info("{} refused the channel: {}", name, reader.string());
         retryMillis = REFUSED_RETRY_MILLIS;
@@ -191,12 +199,16 @@ final class OutboundConnection {
       if (pings != null) {
         pings.cancel(false);
       }
+      if (!isDecided) {
+        channels.reportDown(name);
+      }
       retry(retryMillis);
     }
 
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
       LOG.debug("the channel to {} ends", name, cause);
+      isDecided |= !(cause instanceof IOException);
       context.close();
     }
   }

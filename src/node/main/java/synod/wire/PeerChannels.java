@@ -187,6 +187,16 @@ public final class PeerChannels {
     }
   }
 
+  /**
+   * Reports that a peer's process is gone, so that a leader is replaced without waiting for a
+   * timeout. Only a connection attempt that the peer refuses or closes is evidence: a timeout is
+   * not, and a live peer may close an established connection.
+   */
+  void reportDown(String peer) {
+    local.receive(peer, Role.ACCEPTOR, new Message.ProposerDown());
+    local.receive(peer, Role.PROPOSER, new Message.ProposerDown());
+  }
+
   NodeLoop loop() {
     return loop;
   }

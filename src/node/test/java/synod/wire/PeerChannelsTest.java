@@ -79,7 +79,9 @@ class PeerChannelsTest {
 
     @Override
     public void receive(String from, Role role, Message message) {
-      received.add(message);
+      if (!(message instanceof Message.ProposerDown)) {
+        received.add(message);
+      }
     }
 
     boolean reaches(String to) {

@@ -64,6 +64,13 @@ public sealed interface Message {
   record HeartbeatAck(Ballot ballot, long nonce, Ballot promised) implements Message {}
 
   /**
+   * Evidence that the sender's proposer does not lead. The proposer sends this message when it
+   * stops or gives up, and the transport delivers it on behalf of a node that refuses connections.
+   * The evidence may be wrong or outdated; the next heartbeat overrides it.
+   */
+  record ProposerDown() implements Message {}
+
+  /**
    * Asks an acceptor whether it has also lost contact with the leader. A proposer sends this
    * request before raising its round.
    */

@@ -198,7 +198,7 @@ public final class Acceptor {
       effects.add(new Effect.Send(from, Role.LEARNER, new Message.AcceptedEntries(durable)));
     } else if (message instanceof Message.Durable report) {
       durable(from, report, effects);
-    } else {
+    } else if (!(message instanceof Message.ProposerDown)) {
       throw new IllegalArgumentException("not for an acceptor: " + message);
     }
     return effects;

@@ -212,7 +212,7 @@ public final class Proposer {
       reported(from, progress, now, effects);
     } else if (message instanceof Message.Handover handover) {
       takeOver(from, handover, now, effects);
-    } else {
+    } else if (!(message instanceof Message.ProposerDown)) {
       throw new IllegalArgumentException("not for a proposer: " + message);
     }
     return effects;
