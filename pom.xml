@@ -34,6 +34,7 @@
     <module>src/cli</module>
     <module>src/lab</module>
     <module>src/bench</module>
+    <module>src/dist</module>
   </modules>
 
   <properties>
@@ -112,6 +113,9 @@
 
     <!-- Everything that javac knows to warn about is an error. -->
     <lint>all</lint>
+    <!-- Flags for the short-lived JVMs of the build, as in scripts/lib.sh. The optimizing compiler and the verification of bytecode take
+         a large share of their processor time. -->
+    <short.lived.flags>-XX:TieredStopAtLevel=1 -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote</short.lived.flags>
     <!-- JVM flags of the test run that only newer JDKs know; see the profiles. -->
     <test.jvm.flags/>
     <!-- Set by the coverage profile. -->
@@ -121,8 +125,6 @@
     <test.excluded>slow,long,nightly</test.excluded>
     <test.long.groups>long &amp; !nightly</test.long.groups>
     <test.long.skipped>true</test.long.skipped>
-    <!-- Other tests in parallel would distort what most of the long ones measure. -->
-    <test.long.forks>1</test.long.forks>
   </properties>
 
   <dependencyManagement>
@@ -202,6 +204,11 @@
       <dependency>
         <groupId>${project.groupId}</groupId>
         <artifactId>synod-lab</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>${project.groupId}</groupId>
+        <artifactId>synod-bench</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
@@ -707,7 +714,7 @@ has passed). 2.8.6 is under the BSL until 2027-06-27, and from 2.8.8 on an actor
                 <include>scripts/*</include>
                 <include>Dockerfile</include>
                 <include>compose.yaml</include>
-                <include>src/lab/main/dist/*.xml</include>
+                <include>src/dist/main/*.xml</include>
                 <include>src/**/resources/**/*.xml</include>
                 <include>src/**/resources/**/*.conf</include>
                 <include>src/**/resources/**/*.properties</include>
@@ -731,11 +738,10 @@ has passed). 2.8.6 is under the BSL until 2027-06-27, and from 2.8.8 on an actor
           <reuseForks>true</reuseForks>
           <!-- What lies in no package below synod comes first: the rules of the source tree. -->
           <runOrder>alphabetical</runOrder>
-          <!-- Hardly a test runs for long enough to earn back what the optimizing compiler takes: half of the processor time. -->
-          <argLine>-Xmx1g -XX:+UseSerialGC -XX:TieredStopAtLevel=1 ${test.jvm.flags} ${test.jvm.agent}</argLine>
-          <!-- The same for nodes that tests start as processes. -->
+          <argLine>-Xmx1g -XX:+UseSerialGC ${short.lived.flags} ${test.jvm.flags} ${test.jvm.agent}</argLine>
+          <!-- For nodes that tests start as processes. -->
           <environmentVariables>
-            <SYNOD_JAVA_OPTS>-XX:TieredStopAtLevel=1</SYNOD_JAVA_OPTS>
+            <SYNOD_JAVA_OPTS>${short.lived.flags}</SYNOD_JAVA_OPTS>
           </environmentVariables>
           <systemPropertyVariables>
             <!-- The working directory has no target directory in a fresh clone, and jqwik does not create one. -->
@@ -756,13 +762,14 @@ has passed). 2.8.6 is under the BSL until 2027-06-27, and from 2.8.8 on an actor
               <excludedGroups combine.self="override"/>
               <!-- A class may have tests of both kinds. -->
               <reportNameSuffix>long</reportNameSuffix>
-              <forkCount>${test.long.forks}</forkCount>
+              <!-- Other tests in parallel would distort what these measure. -->
+              <forkCount>1</forkCount>
             </configuration>
           </execution>
         </executions>
       </plugin>
 
-      <!-- First: the server's module empties a directory that the next one fills. -->
+      <!-- The order matters: the module dist empties the directories that the next plugin fills. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-clean-plugin</artifactId>
@@ -804,6 +811,10 @@ has passed). 2.8.6 is under the BSL until 2027-06-27, and from 2.8.8 on an actor
           <!-- Not every method needs a comment, but a comment that Javadoc can't read fails the build. -->
           <doclint>all,-missing</doclint>
           <failOnWarnings>true</failOnWarnings>
+          <additionalJOptions>
+            <option>-J-XX:TieredStopAtLevel=1</option>
+            <option>-J-XX:+UseSerialGC</option>
+          </additionalJOptions>
           <!-- Use the class path, although the jars have module names. -->
           <legacyMode>true</legacyMode>
         </configuration>
@@ -915,42 +926,13 @@ has passed). 2.8.6 is under the BSL until 2027-06-27, and from 2.8.8 on an actor
       </build>
     </profile>
     <profile>
-      <!-- scripts/test uses this to check the Javadoc of internal packages too, which is not published. -->
-      <id>doclint</id>
-      <build>
-        <plugins>
-          <plugin>
-            <groupId>org.apache.maven.plugins</groupId>
-            <artifactId>maven-javadoc-plugin</artifactId>
-            <executions>
-              <execution>
-                <id>doclint</id>
-                <phase>verify</phase>
-                <goals>
-                  <goal>javadoc-no-fork</goal>
-                </goals>
-                <configuration>
-                  <outputDirectory>${project.build.directory}/doclint</outputDirectory>
-                  <staleDataPath>${project.build.directory}/doclint-stale-data.txt</staleDataPath>
-                </configuration>
-              </execution>
-            </executions>
-          </plugin>
-        </plugins>
-      </build>
-    </profile>
-    <profile>
       <!--
         Runs Error Prone while the main code is compiled, and NullAway in the packages that are @NullMarked. The flags in .mvn/jvm.config
         give Error Prone access to javac's internals. All checks that are errors by default are on. Its warnings are off, except for the
-        checks listed below: most concern style, and together they would double the time of the analysis.
+        checks listed below: most concern style, and together they would double the time of the analysis. It also checks the Javadoc
+        of internal packages, which is not published.
       -->
       <id>errorprone</id>
-      <activation>
-        <property>
-          <name>env.SYNOD_LINT</name>
-        </property>
-      </activation>
       <build>
         <plugins>
           <plugin>
@@ -973,6 +955,7 @@ has passed). 2.8.6 is under the BSL until 2027-06-27, and from 2.8.8 on an actor
                     </path>
                   </annotationProcessorPaths>
                   <compilerArgs combine.children="append">
+                    <arg>-Xdoclint:all/protected,-missing</arg>
                     <arg>-XDcompilePolicy=simple</arg>
                     <arg>--should-stop=ifError=FLOW</arg>
                     <arg>

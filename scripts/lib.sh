@@ -107,8 +107,10 @@ with_build_lock() {
   ) 9<"$SYNOD_ROOT"
 }
 
-# A build ends before an optimizing compiler would pay off.
-run_maven() { MAVEN_OPTS="-XX:TieredStopAtLevel=1 ${MAVEN_OPTS:-}" "$MAVEN" -B -ntp -f "$SYNOD_ROOT/pom.xml" "$@" 9<&-; }
+# In Maven and in the nodes of tests, the optimizing compiler and the verification of bytecode would take a large share of the time.
+SHORT_LIVED_FLAGS='-XX:TieredStopAtLevel=1 -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote'
+
+run_maven() { MAVEN_OPTS="$SHORT_LIVED_FLAGS ${MAVEN_OPTS:--XX:+UseSerialGC}" "$MAVEN" -B -ntp -f "$SYNOD_ROOT/pom.xml" "$@" 9<&-; }
 
 # maven_build MAVEN_ARGUMENTS...: a build that goes as far as the package; notes that it is up to date.
 maven_build() {

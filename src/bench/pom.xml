@@ -96,40 +96,6 @@
           </execution>
         </executions>
       </plugin>
-
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-dependency-plugin</artifactId>
-        <executions>
-          <!-- What scripts/bench, scripts/jmh and scripts/screenshots need beside the program; none of it is in the package. -->
-          <execution>
-            <id>tools</id>
-            <phase>package</phase>
-            <goals>
-              <goal>copy-dependencies</goal>
-            </goals>
-            <configuration>
-              <includeGroupIds>io.etcd,io.grpc,io.perfmark,com.google.code.gson,org.openjdk.jmh,net.sf.jopt-simple,org.apache.commons,org.seleniumhq.selenium,com.google.guava,io.opentelemetry,org.jspecify</includeGroupIds>
-              <silent>true</silent>
-              <outputDirectory>${project.basedir}/../../target/lib-lab</outputDirectory>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-jar-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>default-jar</id>
-            <configuration>
-              <finalName>synod-bench</finalName>
-              <outputDirectory>${project.basedir}/../../target/lib-lab</outputDirectory>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
     </plugins>
   </build>
 

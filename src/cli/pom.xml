@@ -114,49 +114,7 @@
     </resources>
 
     <plugins>
-      <!-- What an earlier build left there would go into the package. -->
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-clean-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>lib</id>
-            <phase>prepare-package</phase>
-            <goals>
-              <goal>clean</goal>
-            </goals>
-            <configuration>
-              <excludeDefaultDirectories>true</excludeDefaultDirectories>
-              <filesets>
-                <fileset>
-                  <directory>${project.basedir}/../../target/lib</directory>
-                </fileset>
-              </filesets>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-dependency-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>lib</id>
-            <phase>prepare-package</phase>
-            <goals>
-              <goal>copy-dependencies</goal>
-            </goals>
-            <configuration>
-              <includeScope>runtime</includeScope>
-              <silent>true</silent>
-              <outputDirectory>${project.basedir}/../../target/lib</outputDirectory>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-
-      <!-- The program: target/synod.jar at the top, with its libraries in lib/ beside it. -->
+      <!-- The manifest of the program, which the module dist installs as synod.jar with its libraries in lib/ beside it. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-jar-plugin</artifactId>
@@ -164,8 +122,6 @@
           <execution>
             <id>default-jar</id>
             <configuration>
-              <finalName>synod</finalName>
-              <outputDirectory>${project.basedir}/../../target</outputDirectory>
               <archive>
                 <manifest>
                   <mainClass>synod.cli.Main</mainClass>
@@ -185,35 +141,6 @@
   </build>
 
   <profiles>
-    <!-- Lists the libraries of the package in target/synod-VERSION.cdx.json, a software bill of materials in CycloneDX format. -->
-    <profile>
-      <id>sbom</id>
-      <build>
-        <plugins>
-          <plugin>
-            <groupId>org.cyclonedx</groupId>
-            <artifactId>cyclonedx-maven-plugin</artifactId>
-            <version>${cyclonedx.plugin.version}</version>
-            <executions>
-              <execution>
-                <phase>package</phase>
-                <goals>
-                  <goal>makeBom</goal>
-                </goals>
-                <configuration>
-                  <projectType>application</projectType>
-                  <includeProvidedScope>false</includeProvidedScope>
-                  <outputFormat>json</outputFormat>
-                  <outputName>synod-${project.version}.cdx</outputName>
-                  <outputDirectory>${project.basedir}/../../target</outputDirectory>
-                  <skipNotDeployed>false</skipNotDeployed>
-                </configuration>
-              </execution>
-            </executions>
-          </plugin>
-        </plugins>
-      </build>
-    </profile>
     <!-- Only scripts/fuzz has Jazzer's agent on its class path, so that it can't instrument other tests. -->
     <profile>
       <id>fuzz</id>

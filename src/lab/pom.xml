@@ -68,123 +68,15 @@
     <plugins>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-dependency-plugin</artifactId>
-        <executions>
-          <!-- RocksDB's jar has its library for 14 systems. The package is for two: Linux with glibc on x86-64 and arm64. -->
-          <execution>
-            <id>rocksdb-for-linux</id>
-            <phase>prepare-package</phase>
-            <goals>
-              <goal>unpack</goal>
-            </goals>
-            <configuration>
-              <silent>true</silent>
-              <artifactItems>
-                <artifactItem>
-                  <groupId>org.rocksdb</groupId>
-                  <artifactId>rocksdbjni</artifactId>
-                  <version>${rocksdb.version}</version>
-                  <includes>org/**,librocksdbjni-linux64.so,librocksdbjni-linux-aarch64.so</includes>
-                </artifactItem>
-              </artifactItems>
-              <outputDirectory>${project.build.directory}/rocksdb</outputDirectory>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-
-      <!-- Long tests that measure nothing are also tagged "parallel", and run two at a time. -->
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
+          <!-- The simulators take longest and use one core each, so they start first. -->
+          <runOrder>reversealphabetical</runOrder>
           <systemPropertyVariables>
             <!-- EmbeddingTest starts Maven, which is not on the PATH if the wrapper downloaded it. -->
             <maven.command>${maven.home}/bin/mvn</maven.command>
           </systemPropertyVariables>
         </configuration>
-        <executions>
-          <execution>
-            <id>long-tests</id>
-            <configuration>
-              <groups>(${test.long.groups}) &amp; !parallel</groups>
-            </configuration>
-          </execution>
-          <execution>
-            <id>parallel-long-tests</id>
-            <goals>
-              <goal>test</goal>
-            </goals>
-            <configuration>
-              <skipTests>${test.long.skipped}</skipTests>
-              <groups>(${test.long.groups}) &amp; parallel</groups>
-              <excludedGroups combine.self="override"/>
-              <reportNameSuffix>parallel</reportNameSuffix>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-
-      <!-- Beside the program's libraries, where scripts/synod finds it. -->
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-jar-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>default-jar</id>
-            <configuration>
-              <finalName>synod-lab</finalName>
-              <outputDirectory>${project.basedir}/../../target/lib</outputDirectory>
-            </configuration>
-          </execution>
-          <execution>
-            <id>rocksdb-for-linux</id>
-            <phase>package</phase>
-            <goals>
-              <goal>jar</goal>
-            </goals>
-            <configuration>
-              <classesDirectory>${project.build.directory}/rocksdb</classesDirectory>
-              <classifier>rocksdb</classifier>
-              <archive>
-                <manifestEntries>
-                  <Automatic-Module-Name>rocksdbjni</Automatic-Module-Name>
-                </manifestEntries>
-              </archive>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-
-      <!-- The package for machines that don't build: target/synod-VERSION.tar.gz. -->
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-assembly-plugin</artifactId>
-        <version>${maven.assembly.plugin.version}</version>
-        <executions>
-          <execution>
-            <id>package</id>
-            <phase>package</phase>
-            <goals>
-              <goal>single</goal>
-            </goals>
-            <configuration>
-              <descriptors>
-                <descriptor>${project.basedir}/main/dist/package.xml</descriptor>
-              </descriptors>
-              <finalName>synod-${project.version}</finalName>
-              <outputDirectory>${project.basedir}/../../target</outputDirectory>
-              <appendAssemblyId>false</appendAssemblyId>
-              <attach>false</attach>
-              <tarLongFileMode>posix</tarLongFileMode>
-              <!-- Fixed ownership keeps the archive reproducible. -->
-              <overrideUid>0</overrideUid>
-              <overrideUserName>root</overrideUserName>
-              <overrideGid>0</overrideGid>
-              <overrideGroupName>root</overrideGroupName>
-            </configuration>
-          </execution>
-        </executions>
       </plugin>
     </plugins>
   </build>

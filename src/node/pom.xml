@@ -17,8 +17,6 @@
 
   <properties>
     <module.name>synod.node</module.name>
-    <!-- None of them measures anything. -->
-    <test.long.forks>2</test.long.forks>
   </properties>
 
   <dependencies>

@@ -10,17 +10,17 @@
   <baseDirectory>synod-${project.version}</baseDirectory>
   <files>
     <file>
-      <source>${project.basedir}/../../target/synod.jar</source>
+      <source>${dist.directory}/synod.jar</source>
     </file>
     <file>
-      <source>${project.build.directory}/synod-lab-${project.version}-rocksdb.jar</source>
+      <source>${project.build.directory}/synod-dist-${project.version}-rocksdb.jar</source>
       <outputDirectory>lib</outputDirectory>
       <destName>rocksdbjni-${rocksdb.version}.jar</destName>
     </file>
   </files>
   <fileSets>
     <fileSet>
-      <directory>${project.basedir}/../../target/lib</directory>
+      <directory>${dist.directory}/lib</directory>
       <outputDirectory>lib</outputDirectory>
       <excludes>
         <exclude>rocksdbjni-*.jar</exclude>
@@ -41,7 +41,7 @@
       </includes>
     </fileSet>
     <fileSet>
-      <directory>${project.basedir}/main/dist/licences</directory>
+      <directory>${project.basedir}/main/licences</directory>
       <outputDirectory>licences</outputDirectory>
     </fileSet>
     <fileSet>
