@@ -15,8 +15,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Installs the package from {@code scripts/deb} with dpkg, in separate namespaces. Needs root. */
-@Tag("long")
-@Tag("parallel")
+@Tag("slow")
 @Timeout(240)
 class DebianPackageTest {
   private static final String UNSHARE = "unshare --mount --net --pid --kill-child ";

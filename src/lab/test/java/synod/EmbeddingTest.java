@@ -35,8 +35,7 @@ import synod.node.config.Ports;
  * Builds the examples with Maven as external projects, which know only Synod's Maven coordinates
  * and use the artifacts that a release would contain.
  */
-@Tag("long")
-@Tag("parallel")
+@Tag("slow")
 @Timeout(300)
 class EmbeddingTest {
   private static final Pattern GROUP = Pattern.compile("<groupId>(.+?)</groupId>");

@@ -100,7 +100,6 @@ class ClusterCommandTest {
     assertThat(json.at("/nodes/1/status").isNull()).isTrue();
   }
 
-  @Tag("long")
   @Test
   void aRollingRestartRestartsTheLeaderLast() {
     run("start", "--nodes", "3", "--free-ports");

@@ -26,7 +26,7 @@ import synod.node.config.Ports;
 import synod.testkit.PackagedNodes;
 
 /** Tests the live page of a node that requires tokens, with each kind of permission. */
-@Tag("long")
+@Tag("slow")
 @Timeout(120)
 class LivePageTokensTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(20);

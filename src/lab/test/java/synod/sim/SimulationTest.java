@@ -25,7 +25,6 @@ class SimulationTest {
 
   @Test
   @Tag("nightly")
-  @Tag("parallel")
   void noRuleIsBrokenOnManyFreshSchedules() {
     simulate(500);
   }

@@ -20,7 +20,7 @@ class AgreementClusterTest {
 
   @TempDir Path directory;
 
-  @Tag("long")
+  @Tag("slow")
   @Test
   void aDivergedReplicaIsDetectedAndStopsServing() throws Exception {
     try (TestCluster cluster =
@@ -54,7 +54,7 @@ class AgreementClusterTest {
     }
   }
 
-  @Tag("long")
+  @Tag("slow")
   @Test
   void damageToARecordThatIsNeverRewrittenIsDetected() throws Exception {
     try (TestCluster cluster = new TestCluster(directory, 3, "").startAll()) {

@@ -12,7 +12,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A node works under default locales that have other digits or other rules for lower case. */
-@Tag("long")
+@Tag("slow")
 @Timeout(60)
 class DefaultLocaleTest {
   private final Locale before = Locale.getDefault();

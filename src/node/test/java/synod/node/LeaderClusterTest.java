@@ -60,7 +60,7 @@ class LeaderClusterTest {
     }
   }
 
-  @Tag("long")
+  @Tag("slow")
   @Test
   void aLeaderKeepsLeadingIfItsSuccessorIsDown() throws Exception {
     try (TestCluster cluster = new TestCluster(directory, 3, PATIENT).startAll()) {

@@ -86,7 +86,6 @@ class MembersClusterTest {
     }
   }
 
-  @Tag("long")
   @Test
   void aNodeThatLostItsDiskGetsItsVoteBack() throws Exception {
     try (TestCluster cluster =

@@ -55,7 +55,6 @@ class NodeClusterTest {
     }
   }
 
-  @Tag("long")
   @Test
   void aLargeValueTravelsAsSafelyAsASmallOne() throws Exception {
     try (TestCluster cluster = new TestCluster(directory, 3, "").startAll()) {
@@ -200,7 +199,6 @@ class NodeClusterTest {
     }
   }
 
-  @Tag("long")
   @Test
   void anAcceptorThatLostItsDiskLearnsButNeverVotesAgain() throws Exception {
     try (TestCluster cluster =
@@ -282,7 +280,6 @@ class NodeClusterTest {
     }
   }
 
-  @Tag("long")
   @Test
   void anAcceptorWithAnOlderCopyOfItsDiskStopsWhenAPeerReportsALaterState() throws Exception {
     try (TestCluster cluster = new TestCluster(directory, 3, "").startAll()) {

@@ -17,7 +17,7 @@ class QuotaClusterTest {
   @TempDir private Path directory;
 
   /** Deletes alone must trigger compaction. */
-  @Tag("long")
+  @Tag("slow")
   @Test
   void putsAreRefusedAtAllNodesAndAcceptedAgainAfterDeletesAlone() throws Exception {
     String value = "v".repeat(1_000_000);

@@ -24,7 +24,7 @@ import synod.testkit.Programs;
 class StrangersTest {
   @TempDir Path temporary;
 
-  @Tag("long")
+  @Tag("slow")
   @Test
   void aNodeSurvivesArbitraryInputAndItsPeersCanConnect() throws Exception {
     Process process = Programs.start(Victim.class, temporary.toString());

@@ -33,7 +33,7 @@ class FullFileTableStateTest {
 
   @TempDir Path temporary;
 
-  @Tag("long")
+  @Tag("slow")
   @Test
   void theStateIsSoundHoweverOftenItWasOpenedAnew() throws Exception {
     Process process = Programs.startWithOpenFiles(MOST, Writer.class, temporary.toString());

@@ -614,7 +614,6 @@ class EtcdServerTest {
   }
 
   @Test
-  @Tag("long")
   void aSilentConnectionIsClosed() throws IOException {
     silent.setSoTimeout(30_000);
     assertThat(silent.getInputStream().read()).isEqualTo(-1);
@@ -666,7 +665,6 @@ class EtcdServerTest {
   }
 
   @Test
-  @Tag("long")
   void jsonResponsesMatchEtcd() throws Exception {
     Process suite;
     try {

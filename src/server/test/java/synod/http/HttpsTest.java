@@ -112,7 +112,6 @@ class HttpsTest {
     }
   }
 
-  @Tag("long")
   @Test
   void aReplacedCaLocksItsClientsOutAndLetsThoseOfTheNewCaIn() throws Exception {
     Certificates lab = Certificates.make(directory.resolve("lab"), "n1=127.0.0.1", "--user", "ann");
@@ -142,7 +141,6 @@ class HttpsTest {
     }
   }
 
-  @Tag("long")
   @ParameterizedTest
   @CsvSource(
       delimiter = '|',

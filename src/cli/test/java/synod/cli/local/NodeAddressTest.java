@@ -94,7 +94,7 @@ class NodeAddressTest {
   }
 
   /** Simulates a machine that boots before its DNS server, in a locale with non-ASCII digits. */
-  @Tag("long")
+  @Tag("slow")
   @Test
   void nodesWaitForNamesThatAreNotKnownYet() throws Exception {
     PackagedNodes.use();

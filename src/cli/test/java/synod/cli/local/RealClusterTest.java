@@ -86,7 +86,6 @@ class RealClusterTest {
     assertThat(status(leader).at("/revision").asLong()).isEqualTo(revision + 3);
   }
 
-  @Tag("long")
   @Test
   void aWholeClusterThatWasKilledComesBackWithWhatItAcknowledged() throws Exception {
     cluster = create(3);
@@ -100,7 +99,6 @@ class RealClusterTest {
     assertThat(cluster.stop(Duration.ofSeconds(20))).isEmpty();
   }
 
-  @Tag("long")
   @Test
   void aPermanentlyLostNodeIsReplacedByOneCommand() throws Exception {
     cluster = create(3);
@@ -130,7 +128,6 @@ class RealClusterTest {
     assertThat(get(cluster.node("n4"), "k")).isEqualTo("still there");
   }
 
-  @Tag("long")
   @Test
   void aNodeSurvivesGarbageInputAndExitsWithZeroWhenStopped() throws Exception {
     cluster = create(1);

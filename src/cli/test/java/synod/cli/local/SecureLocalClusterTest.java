@@ -21,7 +21,7 @@ import synod.testkit.Certificates;
 import synod.testkit.PackagedNodes;
 
 /** {@code synod cluster} uses the TLS and token settings of its nodes' configuration. */
-@Tag("long")
+@Tag("slow")
 @Timeout(120)
 class SecureLocalClusterTest {
   @TempDir private Path directory;

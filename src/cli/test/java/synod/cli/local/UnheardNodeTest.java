@@ -42,7 +42,7 @@ class UnheardNodeTest {
   private final Ports leaders = ports.get(0);
   private final Ports others = ports.get(1);
 
-  @Tag("long")
+  @Tag("slow")
   @Test
   void isNotReady() throws IOException {
     Synod leader = start("n1", "127.0.0.1");

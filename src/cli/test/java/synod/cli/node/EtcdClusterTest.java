@@ -79,7 +79,7 @@ class EtcdClusterTest {
     }
   }
 
-  @Tag("long")
+  @Tag("slow")
   @Test
   void anAddedMemberFindsItsClusterAndGetsItsVote() throws Exception {
     String[] flags = {

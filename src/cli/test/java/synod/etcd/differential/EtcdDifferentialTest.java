@@ -51,7 +51,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Sends the same requests to Synod and to etcd 3.5, which run as separate processes, and compares
  * the responses field by field. docs/verification.md describes the system properties.
  */
-@Tag("long")
+@Tag("slow")
 class EtcdDifferentialTest {
   private static final long SEED = Long.getLong("differential.seed", 1);
   private static final int STEPS = Integer.getInteger("differential.steps", 1_500);

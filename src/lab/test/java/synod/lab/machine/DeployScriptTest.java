@@ -38,8 +38,7 @@ import synod.testkit.PackagedNodes;
  * script installs, runs and removes a cluster, and reports the result for each machine. The
  * machines share one file system, so each node has its own directory.
  */
-@Tag("long")
-@Tag("parallel")
+@Tag("slow")
 @Timeout(400)
 class DeployScriptTest {
   private static final List<String> NODES = List.of("n1", "n2", "n3");

@@ -26,7 +26,7 @@ import synod.page.Browser;
 import synod.testkit.PackagedNodes;
 
 /** Tests the sandbox and playback pages in a real browser. */
-@Tag("long")
+@Tag("slow")
 @Timeout(120)
 class PagesWithoutClusterTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(20);

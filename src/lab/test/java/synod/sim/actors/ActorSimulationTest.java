@@ -48,7 +48,6 @@ class ActorSimulationTest {
 
   @Test
   @Tag("nightly")
-  @Tag("parallel")
   void noRuleIsBrokenOnManyFreshSchedules() {
     simulate(25);
   }
@@ -112,8 +111,6 @@ class ActorSimulationTest {
   }
 
   @Test
-  @Tag("long")
-  @Tag("parallel")
   void theSameSeedGivesTheSameRunWhicheverItIs() {
     repeat(4, 8);
   }

@@ -123,8 +123,6 @@ class BrokenShellsTest {
         .hasValueSatisfying(first -> assertThat(first).containsPattern("^(" + rule + ")"));
   }
 
-  @Tag("long")
-  @Tag("parallel")
   @ParameterizedTest(name = "{0}")
   @MethodSource("rareMistakes")
   void aRareMistakeIsCaughtWithinItsBudget(

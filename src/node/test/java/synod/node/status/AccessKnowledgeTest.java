@@ -25,7 +25,7 @@ import synod.paxos.Role;
  * Tests when a node trusts its replica for user data and for stale reads. Node n2 is only an
  * acceptor.
  */
-@Tag("long")
+@Tag("slow")
 class AccessKnowledgeTest {
   @TempDir Path directory;
 

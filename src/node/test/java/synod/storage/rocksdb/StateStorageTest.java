@@ -148,7 +148,7 @@ class StateStorageTest {
   }
 
   /** Mimics the history of changes, where new keys are appended and the oldest keys are deleted. */
-  @Tag("long")
+  @Tag("slow")
   @Test
   void shortLivedKeysDoNotPileUp() {
     String change = "v".repeat(60_000);
