@@ -111,6 +111,7 @@ class ActorSimulationTest {
   }
 
   @Test
+  @Tag("nightly")
   void theSameSeedGivesTheSameRunWhicheverItIs() {
     repeat(4, 8);
   }

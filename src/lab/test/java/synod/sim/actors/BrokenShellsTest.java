@@ -123,6 +123,7 @@ class BrokenShellsTest {
         .hasValueSatisfying(first -> assertThat(first).containsPattern("^(" + rule + ")"));
   }
 
+  @Tag("nightly")
   @ParameterizedTest(name = "{0}")
   @MethodSource("rareMistakes")
   void aRareMistakeIsCaughtWithinItsBudget(
