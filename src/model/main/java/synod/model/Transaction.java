@@ -210,11 +210,6 @@ public record Transaction(List<Comparison> comparisons, List<Step> success, List
                 || (step instanceof Delete delete && delete.wantPrevious()));
   }
 
-  /** Whether any branch may attach a key to a lease. */
-  public boolean mayJoinLease() {
-    return mayTake(step -> step instanceof Put put && put.lease() > 0);
-  }
-
   /** Whether any path through the transaction changes a key twice, which makes it invalid. */
   public boolean changesKeyTwice() {
     return TransactionCheck.changesKeyTwice(this);

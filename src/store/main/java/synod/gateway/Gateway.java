@@ -89,11 +89,6 @@ public final class Gateway {
     reads = new ReadBatcher(context);
   }
 
-  /** The highest ballot of a leader that this gateway knows of. */
-  public Ballot leader() {
-    return context.leader;
-  }
-
   /** The number of requests that have not been answered yet. */
   public int inFlight() {
     return context.inFlight();

@@ -21,10 +21,6 @@ final class ClientSession {
     this.heardAt = now;
   }
 
-  SessionId id() {
-    return id;
-  }
-
   /** Whether another write fits into the store's deduplication window. */
   boolean hasRoom() {
     return next - acknowledged() <= KvLimits.SESSION_WINDOW;
@@ -39,10 +35,6 @@ final class ClientSession {
   /** Marks the write with this sequence number as finished; it is not sent again. */
   void end(long sequence) {
     outstanding.remove(sequence);
-  }
-
-  boolean isIdle() {
-    return outstanding.isEmpty();
   }
 
   Request.Stamp stamp(long sequence) {
