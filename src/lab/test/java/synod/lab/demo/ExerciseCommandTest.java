@@ -99,7 +99,7 @@ class ExerciseCommandTest {
     assertThat(err.toString()).contains("n2 and n3 also vote in this cluster");
   }
 
-  @Tag("long")
+  @Tag("slow")
   @Test
   void onlyPreexistingDataRemainsAfterTheExercise(@TempDir Path directory) throws Exception {
     PackagedNodes.use();
