@@ -2,6 +2,8 @@ package synod.storage.rocksdb;
 
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Objects;
+import java.util.Properties;
 import org.rocksdb.AbstractEventListener;
 import org.rocksdb.BackgroundErrorReason;
 import org.rocksdb.BlockBasedTableConfig;
@@ -37,6 +39,15 @@ final class DatabaseOptions implements AutoCloseable {
 
   private static final long ARENA_BLOCK_BYTES = 256 << 10;
   private static final long CACHE_BYTES = 16 << 20;
+
+  /**
+   * The size of the cache for values in blob files: an eighth of the heap's size, up to 128 MiB.
+   * The operating system caches the files too, but every read from a file verifies a CRC-32C, which
+   * RocksDB's portable library computes in software at about 1 GB/s.
+   */
+  private static final long BLOB_CACHE_BYTES =
+      Math.min(128 << 20, Runtime.getRuntime().maxMemory() / 8);
+
   private static final long LOG_BYTES = 1 << 20;
   private static final int LOG_FILES = 3;
 
@@ -111,18 +122,28 @@ final class DatabaseOptions implements AutoCloseable {
         .setKeepLogFileNum(LOG_FILES)
         .setStatsDumpPeriodSec(0)
         .setStatsPersistPeriodSec(0);
-    records = family();
+    records = family(new ColumnFamilyOptions());
     // SpaceReclaimer switches blob files and their garbage collection on and off.
     values =
-        family()
+        family(withBlobCache())
             .setMinBlobSize(MIN_BLOB_BYTES)
             .setBlobFileSize(2 * FILE_BYTES)
             .setBlobGarbageCollectionAgeCutoff(0.5)
             .setBlobGarbageCollectionForceThreshold(0);
   }
 
-  private ColumnFamilyOptions family() {
-    try (Options options = new Options()) {
+  /** The Java binding has no setter for the blob cache. */
+  private static ColumnFamilyOptions withBlobCache() {
+    Properties settings = new Properties();
+    // With more shards, a shard would be too small for the largest values.
+    settings.setProperty("blob_cache", "{capacity=" + BLOB_CACHE_BYTES + ";num_shard_bits=1}");
+    return Objects.requireNonNull(ColumnFamilyOptions.getColumnFamilyOptionsFromProps(settings));
+  }
+
+  /** Returns a copy of {@code base} with the options that all families share, and closes it. */
+  private ColumnFamilyOptions family(ColumnFamilyOptions base) {
+    try (base;
+        Options options = new Options(database, base)) {
       // Tombstones are too small to trigger a merge by size, so the possibly large values that
       // they delete would stay in lower levels. Only Options has this setter.
       options.setTablePropertiesCollectorFactory(List.of(deletions));

@@ -36,9 +36,11 @@ final class RocksCursor implements Cursor, Handle.Resource {
     this.handle = handle;
     target = from.clone();
     upper = new Slice(to);
-    read = new ReadOptions().setSnapshot(snapshot).setIterateUpperBound(upper);
-    first = handle.rocks.newIterator(handle.familyOf(from), read);
     boolean spans = !Handle.isValue(from) && Arrays.compareUnsigned(to, Handle.FIRST_VALUE) > 0;
+    read = new ReadOptions().setSnapshot(snapshot).setIterateUpperBound(upper);
+    // Values are scanned only to verify them, which must not evict those that clients read.
+    read.setFillCache(!spans && !Handle.isValue(from));
+    first = handle.rocks.newIterator(handle.familyOf(from), read);
     last = spans ? handle.rocks.newIterator(handle.values(), read) : first;
   }
 

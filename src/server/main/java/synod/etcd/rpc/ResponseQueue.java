@@ -22,7 +22,7 @@ import synod.server.Receiver;
  */
 final class ResponseQueue {
   /** Maximum number of bytes passed to the connection in one write. */
-  private static final int PART_BYTES = 16 << 10;
+  private static final int PART_BYTES = 64 << 10;
 
   /** Heap size of a queued response, excluding its bytes. */
   private static final int ANSWER_OVERHEAD_BYTES = 200;
