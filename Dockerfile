@@ -2,9 +2,9 @@
 FROM debian:bookworm-slim
 RUN apt-get update && apt-get install -y --no-install-recommends openjdk-17-jre-headless && rm -rf /var/lib/apt/lists/*
 ADD target/synod-0.1.0.tar.gz /opt/
-# What makes starts fast is made once, in the image.
+# The class data archive, which shortens every start, is part of the image.
 ENV SYNOD_CACHE=/var/cache/synod
-RUN mv /opt/synod-0.1.0 /opt/synod && /opt/synod/scripts/node --help >/dev/null && mkdir /data && chown 1000:1000 /data
+RUN mv /opt/synod-0.1.0 /opt/synod && bash -c '. /opt/synod/scripts/lib.sh && ensure_archive' && mkdir /data && chown 1000:1000 /data
 USER 1000:1000
 WORKDIR /etc/synod
 # The node's name follows.

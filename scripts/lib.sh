@@ -36,8 +36,8 @@ fi
 # A short command ends before an optimizing compiler would pay off, and before most of what it runs is worth compiling at all.
 SHORT_JVM_FLAGS=(-Xms16m -Xmx128m -Xss512k -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:CompileThresholdScaling=3 -Xshare:auto
   -XX:-UsePerfData '-Xlog:cds*=off' -Dsynod.log.target=System.err -Dsynod.log.level=WARN
-  # Use the archive where it lies, instead of adapting all 70 MB to a random address at each start.
-  -XX:+IgnoreUnrecognizedVMOptions -XX:+UnlockDiagnosticVMOptions -XX:ArchiveRelocationMode=0)
+  # See node.jvmopts.
+  -XX:+UnlockDiagnosticVMOptions -XX:ArchiveRelocationMode=0)
 # A load generator has to be as fast as what it measures.
 BENCH_JVM_FLAGS=(-Xms256m -Xmx1g -XX:+UseSerialGC -Xshare:auto -XX:-UsePerfData '-Xlog:cds*=off' -Dsynod.log.target=System.err
   -Dsynod.log.level=WARN)
@@ -165,6 +165,14 @@ version_flags() {
   if [[ "$JAVA_MAJOR" -ge 24 ]]; then echo --sun-misc-unsafe-memory-access=allow; fi
 }
 
+# Prints the flags of SYNOD_JAVA_OPTS, one per line. If they choose a collector, ours is turned off first, because Java refuses two.
+user_flags() {
+  local flags
+  read -r -d '' -a flags <<<"${SYNOD_JAVA_OPTS:-}" || true
+  if [[ "${SYNOD_JAVA_OPTS:-}" =~ -XX:\+Use(Serial|Parallel|G1|Z|Shenandoah|Epsilon)GC($|[[:space:]]) ]]; then printf '%s\n' -XX:-UseG1GC -XX:-UseSerialGC; fi
+  if [[ ${#flags[@]} -gt 0 ]]; then printf '%s\n' "${flags[@]}"; fi
+}
+
 # Whether the archive is younger than every jar that nodes use: Java takes no other.
 has_archive() {
   [[ -f "$SYNOD_ARCHIVE" ]] &&
@@ -216,11 +224,12 @@ run_synod() {
   esac
   mapfile -t -O "${#flags[@]}" flags < <(version_flags)
   if [[ -f "$SYNOD_ARCHIVE" ]]; then flags+=(-XX:SharedArchiveFile="$SYNOD_ARCHIVE"); fi
-  # shellcheck disable=SC2206 # split at spaces: that is its format
-  local more=(${SYNOD_JAVA_OPTS:-})
+  mapfile -t -O "${#flags[@]}" flags < <(user_flags)
+  # A node starts faster with fewer jars to search.
+  case "${1-}" in node | etcd) SYNOD_CLASS_PATH="$SYNOD_JAR" ;; esac
   # The data directory keeps other users out. With this, its files also stay private when they are copied elsewhere.
   case "${1-}" in node | etcd | restore | cluster) umask 077 ;; esac
-  exec "$JAVA" "${flags[@]}" ${more[@]+"${more[@]}"} -cp "$SYNOD_CLASS_PATH" synod.cli.Main "$@"
+  exec "$JAVA" "${flags[@]}" -cp "$SYNOD_CLASS_PATH" synod.cli.Main "$@"
 }
 
 build_tests_if_needed() {
@@ -241,9 +250,8 @@ run_test_tool() {
   find_build_tools
   with_build_lock build_tests_if_needed || exit 1
   mapfile -t flags < <(version_flags)
-  # shellcheck disable=SC2206 # split at spaces: that is its format
-  local more=(${SYNOD_JAVA_OPTS:-})
+  mapfile -t -O "${#flags[@]}" flags < <(user_flags)
   # Scripts read their reports, so numbers must look the same in every locale.
-  exec "$JAVA" -Duser.language=en -XX:+UseSerialGC -XX:-UsePerfData ${flags[@]+"${flags[@]}"} ${more[@]+"${more[@]}"} \
+  exec "$JAVA" -Duser.language=en -XX:+UseSerialGC -XX:-UsePerfData ${flags[@]+"${flags[@]}"} \
     -cp "$(printf '%s:' "$SYNOD_ROOT"/src/{testkit,paxos,store,client,node,server,cli,lab,bench}/target/test-classes)$SYNOD_CLASS_PATH" "$@"
 }

@@ -27,6 +27,7 @@ class PackageScriptsTest {
         case "$flag" in
           -XX:ArchiveClassesAtExit=*) echo classes >"${flag#*=}" ;;
           -XX:SharedArchiveFile=*) echo "starts with ${flag#*=}" ;;
+          -XX:?Use*GC) [ -z "$SYNOD_JAVA_OPTS" ] || echo "$flag" ;;
           node) echo "runs a node" ;;
         esac
       done
@@ -73,6 +74,19 @@ class PackageScriptsTest {
             "runs a node");
   }
 
+  @Test
+  void helpAndVersionDoNotWaitForTheArchive() throws Exception {
+    for (String option : List.of("--help", "--version")) {
+      assertThat(runNode(directory.resolve("home"), option, "")).doesNotContain("preparing");
+    }
+  }
+
+  @Test
+  void theUsersCollectorReplacesTheDefaultOne() throws Exception {
+    assertThat(runNode(directory.resolve("home"), "--help", "-Xmx1g -XX:+UseZGC").lines())
+        .containsSubsequence("-XX:+UseG1GC", "-XX:-UseG1GC", "-XX:+UseZGC");
+  }
+
   private static List<Path> files(Path tree) throws IOException {
     try (Stream<Path> files = Files.walk(tree)) {
       return files.sorted().toList();
@@ -80,10 +94,15 @@ class PackageScriptsTest {
   }
 
   private String startNode(Path home) throws Exception {
+    return runNode(home, "n1", "");
+  }
+
+  private String runNode(Path home, String argument, String jvmFlags) throws Exception {
     ProcessBuilder builder =
-        new ProcessBuilder(unpacked.resolve("scripts/node").toString(), "n1")
+        new ProcessBuilder(unpacked.resolve("scripts/node").toString(), argument)
             .redirectErrorStream(true);
     builder.environment().keySet().removeIf(name -> name.matches("SYNOD_.*|XDG_.*"));
+    builder.environment().put("SYNOD_JAVA_OPTS", jvmFlags);
     builder.environment().put("HOME", home.toString());
     builder.environment().put("JAVA_HOME", directory.resolve("jdk").toString());
     Process process = builder.start();

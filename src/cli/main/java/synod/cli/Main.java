@@ -1,6 +1,7 @@
 package synod.cli;
 
 import java.io.PrintWriter;
+import java.util.List;
 import java.util.Locale;
 import java.util.ServiceLoader;
 import java.util.Set;
@@ -37,8 +38,6 @@ import synod.cli.remote.StoreCommand;
     description = "A strongly consistent key-value store replicated by Multi-Paxos.",
     synopsisSubcommandLabel = "COMMAND")
 public final class Main {
-  private static final String LOG = "logback.configurationFile";
-
   private Main() {}
 
   /** Returns a new command line with all commands. */
@@ -138,13 +137,13 @@ public final class Main {
   }
 
   public static void main(String[] args) {
-    // The logging configuration file has a non-default name, so that it does not affect
-    // applications that embed Synod.
-    if (System.getProperty(LOG) == null) {
-      System.setProperty(LOG, "synod/logback.xml");
-    }
+    Logging.enable();
     // Some locales format numbers with non-ASCII digits, which would corrupt addresses and files.
     Locale.setDefault(Locale.ROOT);
+    if (args.length > 0 && args[0].equals("etcd")) {
+      // This command reads its own flags, and picocli's classes can't be archived.
+      System.exit(EtcdCommand.execute(List.of(args).subList(1, args.length)));
+    }
     CommandLine synod = commandLineFor(args);
     int exitCode = synod.execute(args);
     // Stop the HTTP clients only after client commands. Other commands may still need HTTP in their

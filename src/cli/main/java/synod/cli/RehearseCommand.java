@@ -30,6 +30,7 @@ import synod.cli.local.LocalCluster;
 import synod.cli.local.LocalFiles;
 import synod.cli.local.LocalNode;
 import synod.cli.local.NodeLauncher;
+import synod.cli.node.EtcdCommand;
 import synod.etcd.EtcdServer;
 import synod.etcd.messages.PutRequest;
 import synod.http.HttpEndpoint;
@@ -65,6 +66,7 @@ final class RehearseCommand implements Runnable {
   public void run() {
     Path directory = temporaryDirectory();
     try {
+      EtcdCommand.rehearse(List.of("--data-dir", directory.resolve("etcd").toString()));
       List<Ports> ports = Ports.free(NODES);
       rehearse(LocalCluster.create(directory, ports, "", NodeLauncher.REAL), ports.get(0).etcd());
     } finally {

@@ -12,7 +12,7 @@ import synod.server.SharedResources;
 /** A replica's HTTP API and live page. Each replica has its own instance. */
 public final class HttpEndpoint implements Endpoint {
   /** The metrics are created before the replica, so that they miss no event. */
-  private final Metrics metrics = new Metrics();
+  private final Metrics metrics;
 
   private final Function<SharedResources, CompletionStage<?>> next;
 
@@ -25,6 +25,12 @@ public final class HttpEndpoint implements Endpoint {
    *     EtcdServer::start}
    */
   public HttpEndpoint(Function<SharedResources, CompletionStage<?>> next) {
+    this(new Metrics(), next);
+  }
+
+  /** Uses metrics that were created in advance, for this endpoint only. */
+  public HttpEndpoint(Metrics metrics, Function<SharedResources, CompletionStage<?>> next) {
+    this.metrics = metrics;
     this.next = next;
   }
 

@@ -18,7 +18,11 @@ public final class Failures implements IExecutionExceptionHandler {
   @Override
   public int handleExecutionException(Exception failure, CommandLine command, ParseResult arguments)
       throws Exception {
-    PrintWriter err = command.getErr();
+    return report(failure, command.getErr());
+  }
+
+  /** Prints the failure and returns the exit code; rethrows a failure that indicates a bug. */
+  public static <E extends Exception> int report(E failure, PrintWriter err) throws E {
     if (failure instanceof ConfigurationException configuration) {
       configuration.problems().forEach(problem -> err.println("synod: " + problem));
       return ExitCode.USAGE;

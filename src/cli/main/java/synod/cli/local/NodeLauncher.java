@@ -30,9 +30,11 @@ public record NodeLauncher(
   public static final NodeLauncher REAL = new NodeLauncher("synod.cli.Main", List.of());
 
   /** A launcher for nodes that share one machine: it limits their heaps. */
-  public static final NodeLauncher BESIDE_OTHERS = new NodeLauncher(REAL.mainClass(), small(512));
+  public static final NodeLauncher BESIDE_OTHERS =
+      new NodeLauncher(REAL.mainClass(), List.of("-Xmx512m"));
 
   private static final String FLAGS = "node.jvmopts";
+  private static final String COLLECTOR = "-XX:\\+Use(Serial|Parallel|G1|Z|Shenandoah|Epsilon)GC";
   private static final Path SETSID = Path.of("/usr/bin/setsid");
 
   public NodeLauncher {
@@ -100,7 +102,7 @@ public record NodeLauncher(
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
     command.addAll(standardFlags());
     command.addAll(jvmFlags);
-    command.addAll(flagsFromEnvironment());
+    command.addAll(userFlags(System.getenv().getOrDefault("SYNOD_JAVA_OPTS", "")));
     command.add("-cp");
     command.add(classPath());
     command.add(mainClass);
@@ -127,9 +129,14 @@ public record NodeLauncher(
     return flags;
   }
 
-  private static List<String> flagsFromEnvironment() {
-    String flags = System.getenv("SYNOD_JAVA_OPTS");
-    return flags == null || flags.isBlank() ? List.of() : List.of(flags.strip().split("\\s+"));
+  /** If the user's flags choose a collector, ours is turned off first, because Java refuses two. */
+  private static List<String> userFlags(String text) {
+    List<String> flags =
+        new ArrayList<>(text.isBlank() ? List.of() : List.of(text.strip().split("\\s+")));
+    if (flags.stream().anyMatch(flag -> flag.matches(COLLECTOR))) {
+      flags.addAll(0, List.of("-XX:-UseG1GC", "-XX:-UseSerialGC"));
+    }
+    return flags;
   }
 
   /**

@@ -4,14 +4,18 @@ import com.typesafe.config.Config;
 import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
 import picocli.CommandLine.Unmatched;
+import synod.cli.io.Failures;
 import synod.cli.io.Version;
 import synod.etcd.EtcdServer;
 import synod.etcd.admin.EtcdOptions;
 import synod.http.HttpEndpoint;
+import synod.http.admin.Metrics;
 import synod.node.config.ConfigReader;
 import synod.node.config.NodeConfig;
 
@@ -64,7 +68,33 @@ public final class EtcdCommand implements Runnable {
 
   @Override
   public void run() {
-    PrintWriter out = spec.commandLine().getOut();
+    run(flags, spec.commandLine().getOut(), spec.commandLine().getErr());
+  }
+
+  /** Runs the command without picocli, and returns the exit code. */
+  public static int execute(List<String> flags) {
+    PrintWriter err = new PrintWriter(System.err, true);
+    try {
+      run(flags, new PrintWriter(System.out, true), err);
+      return 0;
+    } catch (RuntimeException e) {
+      try {
+        return Failures.report(e, err);
+      } catch (RuntimeException bug) {
+        // The caller must still end the process, which may have threads that are not daemons.
+        bug.printStackTrace(err);
+        return 1;
+      }
+    }
+  }
+
+  /** Reads the flags as a start does, so that the class data archive has the classes for that. */
+  public static void rehearse(List<String> flags) {
+    EtcdSettings settings = new EtcdSettings(EtcdFlags.read(flags, Map.of()));
+    settings.options().announcedIn(settings.config());
+  }
+
+  private static void run(List<String> flags, PrintWriter out, PrintWriter err) {
     if (flags.contains("--help") || flags.contains("-help") || flags.contains("-h")) {
       out.print(HELP);
       out.flush();
@@ -76,8 +106,8 @@ public final class EtcdCommand implements Runnable {
       out.flush();
       return;
     }
+    CompletableFuture<Metrics> metrics = NodeProcess.prepare();
     EtcdFlags given = EtcdFlags.read(flags, System.getenv());
-    PrintWriter err = spec.commandLine().getErr();
     if (!given.ignored().isEmpty()) {
       err.println("synod: these flags have no effect:  " + String.join(", ", given.ignored()));
       err.flush();
@@ -91,7 +121,7 @@ public final class EtcdCommand implements Runnable {
     NodeProcess.run(
         node,
         options.announcedIn(ConfigReader.akkaConfig(config, node)),
-        new HttpEndpoint(resources -> EtcdServer.start(resources, options)),
+        new HttpEndpoint(metrics.join(), resources -> EtcdServer.start(resources, options)),
         () -> {
           settings.cluster().keep(config);
           out.println(

@@ -2,6 +2,7 @@ package synod.cli.node;
 
 import com.typesafe.config.Config;
 import java.io.PrintWriter;
+import java.util.concurrent.CompletableFuture;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -9,6 +10,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 import synod.etcd.EtcdServer;
 import synod.http.HttpEndpoint;
+import synod.http.admin.Metrics;
 import synod.node.config.ConfigReader;
 import synod.node.config.NodeConfig;
 
@@ -41,6 +43,7 @@ public final class NodeCommand implements Runnable {
 
   @Override
   public void run() {
+    CompletableFuture<Metrics> metrics = NodeProcess.prepare();
     if (member != null) {
       options.join(member);
     }
@@ -50,7 +53,7 @@ public final class NodeCommand implements Runnable {
     NodeProcess.run(
         node,
         ConfigReader.akkaConfig(config, node),
-        new HttpEndpoint(EtcdServer::start),
+        new HttpEndpoint(metrics.join(), EtcdServer::start),
         () -> {
           PrintWriter out = spec.commandLine().getOut();
           out.println(

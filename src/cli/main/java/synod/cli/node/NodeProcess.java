@@ -1,11 +1,16 @@
 package synod.cli.node;
 
+import com.fasterxml.jackson.databind.ObjectMapper;
 import com.typesafe.config.Config;
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 import org.jline.utils.Signals;
+import org.slf4j.LoggerFactory;
 import synod.cli.io.CommandFailedException;
 import synod.cli.io.Waiting;
+import synod.etcd.messages.PutRequest;
 import synod.http.HttpEndpoint;
+import synod.http.admin.Metrics;
 import synod.node.Synod;
 import synod.node.config.NodeConfig;
 
@@ -24,6 +29,22 @@ final class NodeProcess {
   private NodeProcess(Synod node, Duration timeout) {
     this.node = node;
     this.timeout = timeout;
+  }
+
+  /**
+   * Initializes the libraries that don't depend on the configuration, on another thread, while the
+   * caller reads the configuration. The caller must wait for the result before it starts the node,
+   * because two threads that initialize the same classes in different orders can deadlock.
+   */
+  static CompletableFuture<Metrics> prepare() {
+    // Done first, because SLF4J gives other threads placeholder loggers while it initializes.
+    LoggerFactory.getILoggerFactory();
+    return CompletableFuture.supplyAsync(
+        () -> {
+          PutRequest.getDescriptor();
+          new ObjectMapper().createObjectNode();
+          return new Metrics();
+        });
   }
 
   /**

@@ -1,7 +1,7 @@
 package synod.etcd.admin;
 
 import akka.actor.typed.javadsl.AskPattern;
-import akka.cluster.typed.Cluster;
+import akka.cluster.Cluster;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.time.Duration;

@@ -16,7 +16,7 @@ import synod.http.io.RequestTarget;
 
 /**
  * Shows and changes the log levels of this process: {@code /v1/log-level}. Changes last until the
- * process ends; the initial levels come from {@code logback.xml}.
+ * process ends; the initial levels come from Logback's configuration.
  */
 public final class LogLevelHandler {
 

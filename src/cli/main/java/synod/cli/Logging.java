@@ -1,0 +1,99 @@
+package synod.cli;
+
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.LoggerContext;
+import ch.qos.logback.classic.spi.Configurator;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.classic.spi.ThrowableProxyUtil;
+import ch.qos.logback.core.ConsoleAppender;
+import ch.qos.logback.core.LayoutBase;
+import ch.qos.logback.core.encoder.LayoutWrappingEncoder;
+import ch.qos.logback.core.spi.ContextAwareBase;
+import ch.qos.logback.core.status.NopStatusListener;
+import java.nio.charset.StandardCharsets;
+import java.time.ZoneId;
+import java.time.format.DateTimeFormatter;
+
+/**
+ * Configures Logback for the command line and its nodes. This is code because reading an XML file
+ * loads 500 more classes at every start. Logback finds this class as a service.
+ *
+ * <p>System properties: {@code synod.log.level} (INFO), {@code synod.log.akka} for Akka's loggers
+ * (WARN), and {@code synod.log.target} (System.out or System.err). {@code
+ * logback.configurationFile} replaces this configuration.
+ */
+public final class Logging extends ContextAwareBase implements Configurator {
+  private static volatile boolean enabled;
+
+  /** Must be called before anything is logged. Other programs keep their own configuration. */
+  static void enable() {
+    enabled = System.getProperty("logback.configurationFile") == null;
+  }
+
+  @Override
+  public ExecutionStatus configure(LoggerContext logs) {
+    if (!enabled) {
+      return ExecutionStatus.INVOKE_NEXT_IF_ANY;
+    }
+    logs.getStatusManager().add(new NopStatusListener());
+    Level level = Level.toLevel(System.getProperty("synod.log.level"), Level.INFO);
+    Logger root = logs.getLogger(Logger.ROOT_LOGGER_NAME);
+    root.setLevel(level);
+    root.addAppender(console(logs));
+    // From Akka, log only membership changes and problems.
+    logs.getLogger("akka")
+        .setLevel(Level.toLevel(System.getProperty("synod.log.akka"), Level.WARN));
+    logs.getLogger("akka.cluster.Cluster").setLevel(level);
+    // This logger would report a down node every second; the membership log reports it once.
+    logs.getLogger("akka.stream.Materializer").setLevel(Level.ERROR);
+    // Warns if it finds no network card to derive connection ids from, which is harmless.
+    logs.getLogger("io.netty.util.internal.MacAddressUtil").setLevel(Level.ERROR);
+    logs.getLogger("io.netty.synod.util.internal.MacAddressUtil").setLevel(Level.ERROR);
+    // Logs every malformed first HTTP/2 frame, which any client can send.
+    logs.getLogger("io.vertx.core.net.impl.ConnectionBase").setLevel(Level.OFF);
+    // Any client can make it log stack traces by flooding it with HTTP/2 frames.
+    logs.getLogger("io.netty.handler.codec.http2").setLevel(Level.WARN);
+    return ExecutionStatus.DO_NOT_INVOKE_NEXT_IF_ANY;
+  }
+
+  private static ConsoleAppender<ILoggingEvent> console(LoggerContext logs) {
+    LayoutWrappingEncoder<ILoggingEvent> encoder = new LayoutWrappingEncoder<>();
+    encoder.setContext(logs);
+    encoder.setCharset(StandardCharsets.UTF_8);
+    encoder.setLayout(new Line());
+    encoder.start();
+    ConsoleAppender<ILoggingEvent> console = new ConsoleAppender<>();
+    console.setContext(logs);
+    console.setName("console");
+    console.setTarget(System.getProperty("synod.log.target", "System.out"));
+    console.setEncoder(encoder);
+    console.start();
+    return console;
+  }
+
+  /** One line per event: time, level, node, logger and message, followed by any stack trace. */
+  static final class Line extends LayoutBase<ILoggingEvent> {
+    private final DateTimeFormatter time =
+        DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm:ss.SSS").withZone(ZoneId.systemDefault());
+
+    @Override
+    public String doLayout(ILoggingEvent event) {
+      String level = event.getLevel().toString();
+      String logger = event.getLoggerName();
+      return new StringBuilder(time.format(event.getInstant()))
+          .append(' ')
+          .append(level)
+          .append(" ".repeat(6 - level.length()))
+          // Read for each line, because the log may begin before the node's name is known.
+          .append(System.getProperty("synod.node", "-"))
+          .append(' ')
+          .append(logger.substring(logger.lastIndexOf('.') + 1))
+          .append(" - ")
+          .append(event.getFormattedMessage())
+          .append(System.lineSeparator())
+          .append(ThrowableProxyUtil.asString(event.getThrowableProxy()))
+          .toString();
+    }
+  }
+}
