@@ -22,6 +22,9 @@ final class Authorship {
    */
   private static final int MAX_FAILURES = 20;
 
+  /** Time for a node to answer a write after applying it. */
+  private static final long ANSWER_NANOS = 1_000_000_000;
+
   private final BitSet acknowledged = new BitSet();
   private final List<Observation> unknown = new ArrayList<>();
 
@@ -70,6 +73,26 @@ final class Authorship {
     }
     assigned.forEach(
         (index, revision) -> findings.count("writes with unknown outcome that were applied"));
+  }
+
+  /**
+   * Counts the applied writes that timed out although their node had served a read at their
+   * revision at least a second earlier. These are not violations: a node that catches up from a
+   * snapshot has no results for the entries in it, and a fault can stop a node before it answers.
+   *
+   * @param readAtNode the revisions that reads have returned, by node
+   */
+  void countLostAnswers(Map<String, Knowledge.HighWater> readAtNode) {
+    assigned.forEach(
+        (index, revision) -> {
+          Observation write = unknown.get(index);
+          Knowledge.HighWater read = readAtNode.get(write.node());
+          boolean timedOut =
+              write.error().startsWith("DEADLINE_EXCEEDED") || write.error().endsWith("timed out");
+          boolean lost =
+              timedOut && read != null && read.reached(revision) <= write.end() - ANSWER_NANOS;
+          findings.count("applied writes whose answer was lost", lost ? 1 : 0);
+        });
   }
 
   /**

@@ -52,6 +52,7 @@ final class EtcdChecker {
     if (checker.findings.problems().isEmpty()) {
       ObservationLog.read(history, checker::check);
       checker.authors.check(checker.leases);
+      checker.authors.countLostAnswers(checker.readAtNode);
     }
     return checker.findings;
   }

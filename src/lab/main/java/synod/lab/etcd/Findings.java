@@ -19,7 +19,11 @@ public final class Findings {
   Findings() {}
 
   void count(String what) {
-    checked.merge(what, 1L, Long::sum);
+    count(what, 1);
+  }
+
+  void count(String what, long number) {
+    checked.merge(what, number, Long::sum);
   }
 
   /**

@@ -8,8 +8,10 @@ import synod.lab.fault.Fault.Effect;
  * @param startNanos the time when the fault started
  * @param healNanos the time when the fault ended
  * @param backNanos the time when all nodes were available again
+ * @param elections the number of elections that were won between the start and the recovery
  */
-public record Event(Fault fault, Effect effect, long startNanos, long healNanos, long backNanos) {
+public record Event(
+    Fault fault, Effect effect, long startNanos, long healNanos, long backNanos, int elections) {
   public long backMillis() {
     return (backNanos - healNanos) / 1_000_000;
   }

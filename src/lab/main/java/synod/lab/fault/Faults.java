@@ -1,10 +1,13 @@
 package synod.lab.fault;
 
+import static synod.lab.machine.FaultKind.BANDWIDTH;
 import static synod.lab.machine.FaultKind.CLOCK;
+import static synod.lab.machine.FaultKind.CPU;
 import static synod.lab.machine.FaultKind.DISK_FULL;
 import static synod.lab.machine.FaultKind.FILE_TABLE;
 import static synod.lab.machine.FaultKind.HOSTILE;
 import static synod.lab.machine.FaultKind.KILL;
+import static synod.lab.machine.FaultKind.LATENCY;
 import static synod.lab.machine.FaultKind.LOSS;
 import static synod.lab.machine.FaultKind.MEMBERS;
 import static synod.lab.machine.FaultKind.PARTITION;
@@ -14,14 +17,18 @@ import static synod.lab.machine.FaultKind.ROLLING_RESTART;
 import static synod.lab.machine.FaultKind.SLOW_READERS;
 import static synod.lab.machine.FaultKind.TURNOVER;
 import static synod.lab.machine.FaultKind.TURNOVER_KILL;
+import static synod.lab.machine.FaultKind.VANISH;
 
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
+import synod.cli.io.CommandFailedException;
 import synod.lab.fault.DiskFaults.Depth;
 import synod.lab.fault.Fault.Effect;
+import synod.lab.machine.CpuLimits;
+import synod.lab.machine.DelayLine;
 import synod.lab.machine.FaultKind;
 import synod.lab.machine.Lab;
 import synod.lab.machine.Machines;
@@ -48,6 +55,7 @@ public final class Faults {
     faults.add(PAUSE, "leader", ProcessFaults::pause);
     Machines machines = lab.machines();
     machines.network().ifPresent(network -> faults.addNetwork(lab, network, wanted, missing));
+    machines.cpuLimits().ifPresent(faults::addCpu);
     machines.disks().ifPresent(disks -> faults.addDisks(new DiskFaults(lab, disks), lab.size()));
     faults.add(FILE_TABLE, "", ProcessFaults::exhaustFileTable);
     if (wanted.contains(FILE_TABLE) && Shell.find(ProcessFaults.PRLIMIT).isEmpty()) {
@@ -81,12 +89,27 @@ public final class Faults {
     add(PARTITION, "clients", fault -> new DropFaults(fault, network).clients());
     add(LOSS, "", fault -> new DropFaults(fault, network).loss());
     String probed = lab.nodes().get(0).name();
-    for (ShapeFault shape : List.of(ShapeFault.BANDWIDTH, ShapeFault.LATENCY)) {
-      if (wanted.contains(shape.kind())) {
-        add(shape.kind(), "", fault -> shape.apply(fault, network));
-        shape.whyUnsupported(network, probed).ifPresent(why -> missing.put(shape.kind(), why));
+    add(BANDWIDTH, "", fault -> BandwidthFault.apply(fault, network));
+    add(LATENCY, "steady", fault -> SlowFaults.latency(fault, network, false));
+    add(LATENCY, "leader killed", fault -> SlowFaults.latency(fault, network, true));
+    add(VANISH, "one node", fault -> VanishFault.apply(fault, network, false));
+    add(VANISH, "all nodes", fault -> VanishFault.apply(fault, network, true));
+    Map<FaultKind, Runnable> probes =
+        Map.of(
+            BANDWIDTH, () -> BandwidthFault.probe(network, probed),
+            LATENCY, () -> new DelayLine(network, probed, List.of(), 0).end());
+    for (FaultKind kind : wanted) {
+      try {
+        probes.getOrDefault(kind, () -> {}).run();
+      } catch (CommandFailedException e) {
+        missing.put(kind, e.getMessage());
       }
     }
+  }
+
+  private void addCpu(CpuLimits limits) {
+    add(CPU, "leader", fault -> SlowFaults.starve(fault, limits, false));
+    add(CPU, "all nodes", fault -> SlowFaults.starve(fault, limits, true));
   }
 
   private void addDisks(DiskFaults disks, int nodes) {

@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
@@ -27,10 +28,12 @@ import synod.lab.workload.Poll;
  * Used by one thread.
  *
  * @param narration receives the fault's description when it has started
+ * @param problems receives each missed time limit; the run continues, and fails at its end
  */
-record Injection(Lab lab, Random random, Consumer<String> narration) {
+record Injection(Lab lab, Random random, Consumer<String> narration, Consumer<String> problems) {
   private static final long WATCH_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
   private static final Duration ELECTION_TIMEOUT = Duration.ofSeconds(5);
+  private static final Duration WRITE_TIMEOUT = Duration.ofSeconds(5);
 
   /** A request to a node. */
   interface Question<T> {
@@ -73,6 +76,10 @@ record Injection(Lab lab, Random random, Consumer<String> narration) {
     return lab.nodes().stream().filter(node -> node != excluded).toList();
   }
 
+  List<LocalNode> nodesExcept(List<LocalNode> excluded) {
+    return lab.nodes().stream().filter(node -> !excluded.contains(node)).toList();
+  }
+
   static String names(Collection<LocalNode> nodes) {
     return nodes.stream().map(LocalNode::name).sorted().collect(Collectors.joining(" "));
   }
@@ -110,6 +117,27 @@ record Injection(Lab lab, Random random, Consumer<String> narration) {
   HttpAnswer send(LocalNode node, String method, String path, Duration timeout) throws IOException {
     String url = Http.withTimeout(node.url() + path, timeout);
     return lab.http().ask(Http.request(method, url, null).timeout(timeout.plus(Lab.HTTP_TIMEOUT)));
+  }
+
+  /**
+   * Tries to write through the nodes in turn, and reports a problem if no write is acknowledged in
+   * time. Returns a description of the outcome.
+   */
+  String requireWrite(List<LocalNode> nodes, Duration timeout) {
+    long start = System.nanoTime();
+    String last = "";
+    for (int i = 0; System.nanoTime() - start < timeout.toNanos(); i++) {
+      try {
+        send(nodes.get(i % nodes.size()), "PUT", "/v1/kv/probe", WRITE_TIMEOUT).requireOk();
+        return String.format(Locale.ROOT, "a write took %.1f s", (System.nanoTime() - start) / 1e9);
+      } catch (IOException e) {
+        last = e.getMessage();
+        Poll.pause(Poll.INTERVAL_MILLIS);
+      }
+    }
+    String problem = "no write succeeded within %d s (%s)".formatted(timeout.toSeconds(), last);
+    problems.accept(problem);
+    return problem;
   }
 
   /** Transfers leadership to the given node. */

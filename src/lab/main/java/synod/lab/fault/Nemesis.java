@@ -36,6 +36,10 @@ public final class Nemesis {
   private final Availability availability;
   private final List<Event> events = new ArrayList<>();
   private final Map<String, Long> lastStops = new HashMap<>();
+  private final Elections elections = new Elections();
+  private final List<String> electionsWithoutFault = new ArrayList<>();
+  private final List<String> problems = new ArrayList<>();
+  private int electionsAtStart;
   private long roleStops;
 
   public Nemesis(
@@ -58,29 +62,45 @@ public final class Nemesis {
    * @throws CommandFailedException if a node doesn't recover
    */
   public void run(long endNanos) {
+    electionsAtStart = elections.readNew(lab.logs()).size();
+    if (electionsAtStart == 0) {
+      problems.add("elections can't be counted, because no log shows the first one");
+    }
     while (System.nanoTime() - endNanos < 0 || events.size() < kinds) {
       Fault fault = schedule.next();
       apply(fault, new Random(random.nextLong()));
       rest(random.nextInt(SHORTEST_REST_MILLIS, LONGEST_REST_MILLIS));
+      for (String line : elections.readNew(lab.logs())) {
+        narration.accept("  ELECTION WITHOUT A FAULT: " + line);
+        electionsWithoutFault.add("after " + fault.label() + ": " + line);
+      }
     }
   }
 
   private void apply(Fault fault, Random draws) {
     long start = System.nanoTime();
     Consumer<String> announce = what -> narration.accept(fault.label() + ": " + what);
-    Effect effect = fault.action().apply(new Injection(lab, draws, announce));
+    Consumer<String> problem =
+        what -> {
+          narration.accept("  PROBLEM: " + what);
+          problems.add(fault.label() + ": " + what);
+        };
+    Effect effect = fault.action().apply(new Injection(lab, draws, announce, problem));
     long healed = System.nanoTime();
     awaitHealthy(fault.label());
-    Event event = new Event(fault, effect, start, healed, System.nanoTime());
+    Event event =
+        new Event(
+            fault, effect, start, healed, System.nanoTime(), elections.readNew(lab.logs()).size());
     events.add(event);
     narration.accept(
         String.format(
             Locale.ROOT,
-            "  %s: %s; no writes for %.1f s, all nodes back after %.1f s",
+            "  %s: %s; no writes for %.1f s, all nodes back after %.1f s, elections: %d",
             effect.occurred() ? "had an effect" : "HAD NO EFFECT",
             effect.evidence(),
             availability.longestGapNanos(start, event.backNanos()) / 1e9,
-            event.backMillis() / 1e3));
+            event.backMillis() / 1e3,
+            event.elections()));
   }
 
   private void awaitHealthy(String after) {
@@ -141,6 +161,23 @@ public final class Nemesis {
 
   public List<Event> events() {
     return List.copyOf(events);
+  }
+
+  /** Returns the time limits that the cluster missed during faults. */
+  public List<String> problems() {
+    return List.copyOf(problems);
+  }
+
+  /** Returns the number of elections that were won, including those before the first fault. */
+  public int leaderships() {
+    return electionsAtStart
+        + events.stream().mapToInt(Event::elections).sum()
+        + electionsWithoutFault.size();
+  }
+
+  /** Describes each election between the recovery from one fault and the start of the next. */
+  public List<String> electionsWithoutFault() {
+    return List.copyOf(electionsWithoutFault);
   }
 
   /** Returns how many times fault injection has stopped a role. */

@@ -10,8 +10,10 @@ import java.util.stream.Collectors;
 public enum FaultKind {
   KILL,
   POWER_LOSS,
+  VANISH,
   ROLLING_RESTART,
   PAUSE,
+  CPU,
   PARTITION,
   LATENCY,
   LOSS,

@@ -46,6 +46,7 @@ public final class Lab implements AutoCloseable {
   /** Timeout of administrative requests. */
   public static final Duration HTTP_TIMEOUT = Duration.ofSeconds(2);
 
+  private static final int ROLE_DOWNTIME_MILLIS = 1_500;
   private static final long DISK_BYTES = 128L << 20;
   private static final long DISK_BYTES_PER_SECOND = 512 << 10;
 
@@ -170,6 +171,27 @@ public final class Lab implements AutoCloseable {
     machines.remove(former.name());
   }
 
+  /**
+   * Gives nodes that are not running new addresses, which their host names then resolve to. The old
+   * addresses stop responding.
+   */
+  public synchronized void move(List<LocalNode> nodes) {
+    requireOpen();
+    nodes.forEach(node -> machines.move(node.name()));
+    // Let the old addresses expire in this program's cache.
+    Poll.pause(HostNames.CACHE_SECONDS * 1_000L);
+  }
+
+  /** The longest time for which chaos stops a role; zero without role chaos. */
+  public Duration roleDowntime() {
+    return Duration.ofMillis(roleChaos ? ROLE_DOWNTIME_MILLIS : 0);
+  }
+
+  /** The log files of all nodes that were ever started. */
+  public synchronized List<Path> logs() {
+    return started.stream().map(LocalNode::log).distinct().toList();
+  }
+
   private static String settings(long seed, boolean chaos) {
     return """
     # The nodes are on a private network.
@@ -185,11 +207,15 @@ public final class Lab implements AutoCloseable {
       roles = [%s]
       mean-time-between-failures = 60 s
       downtime-min = 300 ms
-      downtime-max = 1500 ms
+      downtime-max = %d ms
       seed = %d
     }
     """
-        .formatted(LOW_SPACE_BYTES, chaos ? "acceptor, proposer, learner, gateway" : "", seed);
+        .formatted(
+            LOW_SPACE_BYTES,
+            chaos ? "acceptor, proposer, learner, gateway" : "",
+            ROLE_DOWNTIME_MILLIS,
+            seed);
   }
 
   public Machines machines() {
@@ -228,7 +254,7 @@ public final class Lab implements AutoCloseable {
         .filter(node -> !node.isAlive())
         .forEach(
             node -> crashes.add(node.name() + " is not running at the end; see " + node.log()));
-    for (Path log : started.stream().map(LocalNode::log).distinct().toList()) {
+    for (Path log : logs()) {
       try (Stream<String> lines = Files.lines(log, StandardCharsets.ISO_8859_1)) {
         lines
             .filter(line -> line.contains("OutOfMemoryError"))
@@ -331,6 +357,7 @@ public final class Lab implements AutoCloseable {
     closed = true;
     List<String> problems = new ArrayList<>();
     started.forEach(node -> attempt(node::kill, problems));
+    machines.cpuLimits().ifPresent(limits -> attempt(limits::close, problems));
     machines.disks().ifPresent(disks -> attempt(disks::close, problems));
     machines.network().ifPresent(network -> attempt(network::close, problems));
     if (!problems.isEmpty()) {

@@ -39,6 +39,8 @@ public final class Machines {
   private final Map<String, List<String>> wrappers = new HashMap<>();
 
   private Network network;
+  private HostNames names;
+  private CpuLimits cpuLimits;
   private Disks disks;
   private Clocks clocks;
   private CertificateAuthority ca;
@@ -54,13 +56,22 @@ public final class Machines {
   void create(Path directory, List<String> nodes, boolean tls) {
     Set<FaultKind> onNetwork =
         EnumSet.of(
+            FaultKind.VANISH,
             FaultKind.PARTITION,
             FaultKind.LATENCY,
             FaultKind.LOSS,
             FaultKind.BANDWIDTH,
             FaultKind.TURNOVER,
             FaultKind.TURNOVER_KILL);
+    // The names come first, because the JVM chooses its resolver when it first uses the network.
+    names =
+        tryFor(
+            "host names",
+            Set.of(FaultKind.VANISH),
+            () -> new HostNames(directory.resolve("hosts")));
     network = tryFor("network namespaces", onNetwork, () -> Network.create(runName, nodes));
+    cpuLimits = tryFor("control groups", Set.of(FaultKind.CPU), () -> new CpuLimits(runName));
+    nodes.forEach(this::publishAddress);
     clocks =
         tryFor(
             "clocks that can be set",
@@ -108,6 +119,7 @@ public final class Machines {
   /** Sets up the machine of one more node. */
   void add(String node, Path dataDirectory) {
     network().ifPresent(all -> all.add(node));
+    publishAddress(node);
     clocks().ifPresent(all -> all.set(node, 0));
     disks().ifPresent(all -> all.mount(node, dataDirectory));
     ca().ifPresent(issuer -> issuer.certify(node + "=" + host(node)));
@@ -120,6 +132,19 @@ public final class Machines {
     network().ifPresent(all -> all.remove(node));
   }
 
+  /** Gives a node that is not running a new network namespace and a new address. */
+  void move(String node) {
+    network.remove(node);
+    network.add(node);
+    publishAddress(node);
+  }
+
+  private void publishAddress(String node) {
+    if (names != null && network != null) {
+      names.set(node, network.address(node));
+    }
+  }
+
   private void wrap(String node) {
     List<String> words = new ArrayList<>();
     network().ifPresent(all -> words.addAll(all.enter(node)));
@@ -129,11 +154,18 @@ public final class Machines {
 
   /** Returns a launcher that starts each node on its simulated machine. */
   NodeLauncher launcher() {
-    return new NodeLauncher(NodeLauncher.REAL.mainClass(), JVM_FLAGS, wrappers);
+    List<String> flags = new ArrayList<>(JVM_FLAGS);
+    if (names != null) {
+      flags.add(names.jvmFlag());
+    }
+    return new NodeLauncher(NodeLauncher.REAL.mainClass(), flags, wrappers);
   }
 
   String host(String node) {
-    return network == null ? "127.0.0.1" : network.address(node);
+    if (network == null) {
+      return "127.0.0.1";
+    }
+    return names == null ? network.address(node) : HostNames.of(node);
   }
 
   /** Returns the ports for the given number of new nodes. */
@@ -163,6 +195,10 @@ public final class Machines {
 
   public Optional<Network> network() {
     return Optional.ofNullable(network);
+  }
+
+  public Optional<CpuLimits> cpuLimits() {
+    return Optional.ofNullable(cpuLimits);
   }
 
   public Optional<Disks> disks() {

@@ -32,7 +32,7 @@ import synod.cli.io.CommandFailedException;
  * network. Requires root.
  */
 public final class Network implements AutoCloseable {
-  private static final String INSIDE = "eth0";
+  static final String INSIDE = "eth0";
   private static final String BRIDGE = "br0";
   private static final int CLIENTS = 254;
   private static final int TRIES = 50;
@@ -79,7 +79,7 @@ public final class Network implements AutoCloseable {
    * @throws CommandFailedException with the reason for a failure
    */
   public static Network create(String name, List<String> nodes) {
-    for (String tool : List.of("ip", "tc", "iptables-restore", "iptables-save", "nsenter")) {
+    for (String tool : List.of("ip", "ss", "tc", "iptables-restore", "iptables-save", "nsenter")) {
       if (Shell.find(tool).isEmpty()) {
         throw new CommandFailedException(
             tool + " is not installed (Debian: apt install iproute2 iptables util-linux)");
@@ -111,6 +111,8 @@ public final class Network implements AutoCloseable {
    * is switched off.
    */
   void remove(String node) {
+    // Sockets that are still closing keep the namespace alive, and with it the interface.
+    ip("-n", bridgeNamespace(), "link", "del", node);
     ip("netns", "del", namespace(node));
     unused.add(numbers.remove(node));
   }
@@ -293,6 +295,11 @@ public final class Network implements AutoCloseable {
     Matcher matcher =
         number.matcher(in(node, "", "tc", "-s", "qdisc", "show", "dev", INSIDE, "root"));
     return matcher.find() ? Long.parseLong(matcher.group(1)) : 0;
+  }
+
+  /** Returns the number of a node's established TCP connections to other machines. */
+  public long connections(String node) {
+    return in(node, "", "ss", "-Htn", "state", "established", "src", address(node)).lines().count();
   }
 
   /** Disconnects a node from the network completely, as if its cable were unplugged. */

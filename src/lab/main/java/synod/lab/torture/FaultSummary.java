@@ -15,11 +15,13 @@ import synod.lab.workload.Availability;
  * Summary of all faults of one type. The durations cover only faults that had an effect.
  *
  * @param effective the number of faults that had an effect
+ * @param elections the number of elections that were won during these faults and the recovery
  * @param unavailable the longest time without an acknowledged write between the start of a fault
  *     and the next fault
  * @param back the time until all nodes were available again
  */
-record FaultSummary(String fault, int count, int effective, Millis unavailable, Millis back) {
+record FaultSummary(
+    String fault, int count, int effective, int elections, Millis unavailable, Millis back) {
   /** The median and maximum of some durations, in milliseconds; 0 if there were none. */
   record Millis(long median, long max) {
     static Millis of(Stream<Long> millis) {
@@ -55,6 +57,7 @@ record FaultSummary(String fault, int count, int effective, Millis unavailable, 
         label,
         events.size(),
         effective.size(),
+        events.stream().mapToInt(Event::elections).sum(),
         Millis.of(effective.stream().map(gaps::get)),
         Millis.of(effective.stream().map(Event::backMillis)));
   }
@@ -63,13 +66,21 @@ record FaultSummary(String fault, int count, int effective, Millis unavailable, 
     List<List<String>> rows = new ArrayList<>();
     rows.add(
         List.of(
-            "fault", "count", "effective", "no writes: median", "max", "all back: median", "max"));
+            "fault",
+            "count",
+            "effective",
+            "elections",
+            "no writes: median",
+            "max",
+            "all back: median",
+            "max"));
     for (FaultSummary line : faults) {
       rows.add(
           List.of(
               line.fault,
               Integer.toString(line.count),
               Integer.toString(line.effective),
+              Integer.toString(line.elections),
               seconds(line.unavailable.median),
               seconds(line.unavailable.max),
               seconds(line.back.median),

@@ -157,6 +157,14 @@ final class TortureRun {
     faults.stream()
         .filter(line -> line.effective() == 0)
         .forEach(line -> report.problem("\"" + line.fault() + "\" never had an effect"));
+    nemesis.problems().forEach(report::problem);
+    List<String> unprovoked = nemesis.electionsWithoutFault();
+    report.line(
+        "leaderships: %d, of which %d began between faults",
+        nemesis.leaderships(), unprovoked.size());
+    unprovoked.forEach(election -> report.line("  %s", election));
+    report.field("leaderships", nemesis.leaderships());
+    report.field("electionsWithoutFault", unprovoked);
     report.field("roleStops", nemesis.roleStops());
     if (options.wanted().contains(FaultKind.ROLES)) {
       report.line("roles: chaos stopped " + nemesis.roleStops());

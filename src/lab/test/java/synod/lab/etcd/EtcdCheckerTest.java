@@ -88,6 +88,16 @@ class EtcdCheckerTest {
         .containsEntry("writes with unknown outcome that were applied", 3L);
   }
 
+  @Test
+  void aTimeoutCountsAsALostAnswerOnlyIfItsNodeHadServedTheRevision() throws Exception {
+    String lost = "applied writes whose answer was lost";
+    String timedOut = plant(CORRECT, "lost", "no leader", "request timed out");
+
+    assertThat(check(timedOut).checked()).containsEntry(lost, 0L);
+    assertThat(check(plant(CORRECT, "lost", "7 8", "7 12")).checked()).containsEntry(lost, 0L);
+    assertThat(check(plant(timedOut, "lost", "7 8", "7 12")).checked()).containsEntry(lost, 1L);
+  }
+
   @ParameterizedTest(name = "{0}")
   @CsvSource(
       delimiter = ';',

@@ -3,12 +3,15 @@ package synod.lab.machine;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.abort;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.SocketTimeoutException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -67,6 +70,29 @@ class NetworkTest {
     assertThat(network.tried(hardlyAny)).singleElement().satisfies(n -> assertThat(n).isPositive());
 
     network.heal();
+    assertThatThrownBy(() -> knock("n1")).isInstanceOf(ConnectException.class);
+  }
+
+  @Test
+  void aDelayLineDelaysPacketsUntilItEnds() {
+    assumeTrue(Files.exists(Path.of("/dev/net/tun")), "no TUN devices here");
+    DelayLine line = new DelayLine(network, "n1", List.of(network.clients()), 200);
+
+    long start = System.nanoTime();
+    assertThatThrownBy(() -> knock("n1")).isInstanceOf(ConnectException.class);
+    assertThat(System.nanoTime() - start).isGreaterThanOrEqualTo(200_000_000);
+
+    assertThat(line.end()).isPositive();
+    assertThatThrownBy(() -> knock("n1")).isInstanceOf(ConnectException.class);
+  }
+
+  @Test
+  void aMachineThatIsAddedAgainHasANewAddress() {
+    String before = network.address("n1");
+    network.remove("n1");
+    network.add("n1");
+
+    assertThat(network.address("n1")).isNotEqualTo(before);
     assertThatThrownBy(() -> knock("n1")).isInstanceOf(ConnectException.class);
   }
 

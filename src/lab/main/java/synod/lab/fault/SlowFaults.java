@@ -1,0 +1,80 @@
+package synod.lab.fault;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import synod.cli.local.LocalNode;
+import synod.lab.fault.Fault.Effect;
+import synod.lab.machine.CpuLimits;
+import synod.lab.machine.DelayLine;
+import synod.lab.machine.Network;
+
+/**
+ * Faults that make the network or the processors slow. The cluster must acknowledge a write before
+ * the fault ends.
+ */
+final class SlowFaults {
+  private static final int LONGEST_ROUND_TRIP_MILLIS = 500;
+  private static final int SHORTEST_MILLIS = 6_000;
+  private static final int LONGEST_MILLIS = 12_000;
+
+  /** Time for an election and a write, at the longest round trip or the lowest CPU limit. */
+  private static final Duration WRITE_TIMEOUT = Duration.ofSeconds(15);
+
+  private SlowFaults() {}
+
+  /**
+   * Delays all packets between nodes.
+   *
+   * @param killsLeader whether a new leader must be elected, at the longest round trip
+   */
+  static Effect latency(Injection fault, Network network, boolean killsLeader) {
+    int roundTrip =
+        killsLeader
+            ? LONGEST_ROUND_TRIP_MILLIS
+            : fault.random().nextInt(50, LONGEST_ROUND_TRIP_MILLIS + 1);
+    List<LocalNode> running = new ArrayList<>(fault.lab().nodes());
+    List<DelayLine> lines = new ArrayList<>();
+    for (LocalNode node : running) {
+      List<String> peers =
+          fault.nodesExcept(node).stream().map(peer -> network.address(peer.name())).toList();
+      lines.add(new DelayLine(network, node.name(), peers, roundTrip / 2));
+    }
+    fault.hold(roundTrip + " ms round trip between all nodes", duration(fault));
+    String killed = "";
+    if (killsLeader) {
+      LocalNode leader = fault.awaitLeader().orElse(fault.anyNode());
+      leader.kill();
+      running.remove(leader);
+      killed = leader.name() + " was killed, ";
+    }
+    String write = fault.requireWrite(running, WRITE_TIMEOUT);
+    List<Long> delayed = lines.stream().map(DelayLine::end).toList();
+    fault.nodesExcept(running).forEach(fault.lab()::start);
+    return new Effect(
+        !delayed.contains(0L),
+        "%d packets were late, %s%s"
+            .formatted(delayed.stream().mapToLong(Long::longValue).sum(), killed, write));
+  }
+
+  /** Limits the leader to at most a quarter of a core, or each node to at most half a core. */
+  static Effect starve(Injection fault, CpuLimits limits, boolean all) {
+    int percent = all ? fault.random().nextInt(20, 51) : fault.random().nextInt(10, 26);
+    List<LocalNode> victims =
+        all ? fault.lab().nodes() : List.of(fault.awaitLeader().orElse(fault.anyNode()));
+    List<Long> pids = victims.stream().flatMap(node -> node.pid().stream().boxed()).toList();
+    try (limits) {
+      pids.forEach(pid -> limits.limit(pid, percent));
+      fault.hold(
+          "%d %% of a core for %s".formatted(percent, Injection.names(victims)), duration(fault));
+      String write = fault.requireWrite(fault.lab().nodes(), WRITE_TIMEOUT);
+      long throttled = pids.stream().mapToLong(limits::throttled).sum();
+      return new Effect(
+          throttled > 0, "throttled in %d periods of 100 ms, %s".formatted(throttled, write));
+    }
+  }
+
+  private static int duration(Injection fault) {
+    return fault.random().nextInt(SHORTEST_MILLIS, LONGEST_MILLIS);
+  }
+}

@@ -1,0 +1,60 @@
+package synod.lab.fault;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Locale;
+import synod.cli.local.LocalNode;
+import synod.lab.fault.Fault.Effect;
+import synod.lab.machine.Lab;
+import synod.lab.machine.Network;
+
+/**
+ * Machines vanish without closing their connections, and their addresses stop responding. Their
+ * nodes return with the same disks and host names at new addresses, as the pods of a StatefulSet
+ * do.
+ */
+final class VanishFault {
+  /**
+   * Time limit for the nodes to serve once they answer HTTP requests. It excludes the start of the
+   * JVM, whose duration depends on the cores that the clients and the other nodes leave free.
+   */
+  private static final Duration SERVING_TIMEOUT = Duration.ofSeconds(5);
+
+  private VanishFault() {}
+
+  /** Moves all nodes, or one node, which is the leader at least half of the time. */
+  static Effect apply(Injection fault, Network network, boolean all) {
+    Lab lab = fault.lab();
+    LocalNode any = fault.anyNode();
+    LocalNode one = fault.random().nextBoolean() ? fault.awaitLeader().orElse(any) : any;
+    List<LocalNode> victims = all ? lab.nodes() : List.of(one);
+    long abandoned = victims.stream().mapToLong(node -> network.connections(node.name())).sum();
+    victims.forEach(node -> network.unplug(node.name()));
+    victims.parallelStream().forEach(LocalNode::kill);
+    fault.hold(Injection.names(victims), fault.random().nextInt(500, 3_000));
+    lab.move(victims);
+    long started = System.nanoTime();
+    victims.forEach(lab::start);
+    for (LocalNode node : victims) {
+      Injection.ask(node.name() + " answers", List.of(node), asked -> answer(lab, asked));
+    }
+    long answered = System.nanoTime();
+    lab.awaitServing(victims);
+    long served = System.nanoTime();
+    String times =
+        String.format(
+            Locale.ROOT,
+            "answered %.1f s and served %.1f s after the start",
+            (answered - started) / 1e9,
+            (served - started) / 1e9);
+    if (served - answered > SERVING_TIMEOUT.plus(lab.roleDowntime()).toNanos()) {
+      fault.problems().accept(Injection.names(victims) + " " + times);
+    }
+    return new Effect(abandoned > 0, abandoned + " connections were abandoned, " + times);
+  }
+
+  private static Object answer(Lab lab, LocalNode node) throws IOException {
+    return lab.http().get(node.url() + "/health/live");
+  }
+}
