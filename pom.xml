@@ -890,7 +890,7 @@ has passed). 2.8.6 is under the BSL until 2027-06-27, and from 2.8.8 on an actor
       <!-- scripts/coverage: the tests of all modules record into one file. -->
       <id>coverage</id>
       <properties>
-        <test.jvm.agent>-javaagent:target/coverage/agent.jar=destfile=target/coverage/jacoco.exec,includes=synod.*:akka.remote.artery.tcp.TcpFraming*</test.jvm.agent>
+        <test.jvm.agent>-javaagent:target/coverage/agent.jar=destfile=target/coverage/jacoco.exec,includes=synod.*</test.jvm.agent>
       </properties>
       <build>
         <plugins>

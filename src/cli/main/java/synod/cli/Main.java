@@ -1,6 +1,7 @@
 package synod.cli;
 
 import java.io.PrintWriter;
+import java.security.Security;
 import java.util.List;
 import java.util.Locale;
 import java.util.ServiceLoader;
@@ -137,6 +138,9 @@ public final class Main {
   }
 
   public static void main(String[] args) {
+    // A node may return at a new address. By default, the JVM would keep the old one for 30 s.
+    Security.setProperty("networkaddress.cache.ttl", "1");
+    Security.setProperty("networkaddress.cache.negative.ttl", "1");
     Logging.enable();
     // Some locales format numbers with non-ASCII digits, which would corrupt addresses and files.
     Locale.setDefault(Locale.ROOT);

@@ -8,12 +8,8 @@ import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.Props;
 import akka.actor.typed.javadsl.AskPattern;
-import akka.remote.artery.tcp.TcpFraming;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigValueFactory;
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.net.InetSocketAddress;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.List;
@@ -34,15 +30,13 @@ import synod.node.cluster.RelayActor;
 import synod.node.config.ConfigReader;
 import synod.node.config.Members;
 import synod.node.config.NodeConfig;
-import synod.node.framing.FrameReader;
 import synod.node.message.ChaosMessage;
 import synod.node.message.GatewayMessage;
 import synod.node.message.ProposerMessage;
-import synod.node.message.RoleMessage;
+import synod.node.runtime.ChannelTransport;
 import synod.node.runtime.LocalRoles;
 import synod.node.runtime.NetworkFaults;
 import synod.node.runtime.NodeContext;
-import synod.node.runtime.NodeDispatchers;
 import synod.node.runtime.Participation;
 import synod.node.runtime.Peers;
 import synod.node.runtime.Supervision;
@@ -51,14 +45,11 @@ import synod.node.status.EventLogger;
 import synod.node.status.NodeEvent;
 import synod.node.status.NodeEvents;
 import synod.node.status.NodeStatus;
-import synod.paxos.Message;
-import synod.paxos.Role;
 import synod.storage.DiskStorage;
 import synod.storage.file.StorageFailure;
 import synod.storage.log.AcceptorLogWriter;
 import synod.store.StoredPosition;
 import synod.wire.NodeLoop;
-import synod.wire.PeerChannels;
 
 /**
  * A running node. Each node has its own actor system, so several nodes may run in one process.
@@ -87,11 +78,13 @@ public final class Node {
     warnOfOutdatedNodes();
     observe(storage, loop);
     CompletableFuture<NodeGuardian.Started> spawned = new CompletableFuture<>();
+    ChannelTransport transport = ChannelTransport.open(node, roles, participation, loop);
+    peers = new Peers(node, roles, participation, transport);
     system = createSystem(akka, loop, spawned);
+    transport.attach(system);
     storage.onFailure(cause -> system.tell(new NodeGuardian.StorageFailed(storageFailure(cause))));
     NodeGuardian.Started started = spawned.join();
-    peers = started.peers();
-    peers.use(openChannels(loop));
+
     addShutdownTasks();
     CredentialRenewal.begin(system, node.config().security());
     services = startServices(storage, started.chaos());
@@ -106,7 +99,7 @@ public final class Node {
    * @param akka the actor system's complete configuration, from {@link ConfigReader}
    * @param listener receives every event from startup; see {@link NodeEvents}
    * @throws synod.storage.file.StorageRefusedException if the data directory can't be used
-   * @throws RuntimeException if the Akka port can't be bound
+   * @throws synod.node.config.StartException if the peer port can't be bound
    */
   public static Node start(NodeConfig config, Config akka, Consumer<NodeEvent> listener) {
     return start(config, akka, listener, FormatVersion.LATEST);
@@ -121,7 +114,6 @@ public final class Node {
     DiskStorage storage = new DiskStorage(config);
     NodeLoop loop = new NodeLoop("synod-" + config.self().name());
     try {
-      warnOfUnpatchedFraming();
       NodeContext node =
           new NodeContext(
               config,
@@ -142,14 +134,6 @@ public final class Node {
   private static void close(NodeLoop loop, DiskStorage storage) {
     loop.stop();
     storage.close();
-  }
-
-  private static void warnOfUnpatchedFraming() {
-    if (!FrameReader.class.isAssignableFrom(TcpFraming.class)) {
-      LOG.warn(
-          "synod-node isn't before akka-remote on the class path: anyone who reaches the Akka port"
-              + " can stop this node with a few bytes");
-    }
   }
 
   private void warnOfOutdatedNodes() {
@@ -203,7 +187,7 @@ public final class Node {
     String cluster = node.config().clusterName();
     var membership = AkkaMembershipListener.create(node, participation::members);
     return ActorSystem.create(
-        NodeGuardian.create(node, roles, participation, membership, started),
+        NodeGuardian.create(node, roles, participation, peers, membership, started),
         cluster,
         BootstrapSetup.create(withSeeds(akka, cluster, participation.members()))
             .withDefaultExecutionContext(ExecutionContext.fromExecutor(loop)));
@@ -242,39 +226,6 @@ public final class Node {
             .map(seed -> seed.akkaAddress(cluster))
             .toList();
     return akka.withValue("akka.cluster.seed-nodes", ConfigValueFactory.fromIterable(seeds));
-  }
-
-  /** Listens for peer connections. Peers learn the port from this node's first messages. */
-  private PeerChannels openChannels(NodeLoop loop) {
-    NodeConfig config = node.config();
-    InetSocketAddress address =
-        new InetSocketAddress(config.listening().host(), config.channelPort());
-    try {
-      return new PeerChannels(
-          loop,
-          node.name(),
-          config.fingerprint(),
-          address,
-          peers.hosts(),
-          config.security().tls().map(tls -> tls),
-          system.dispatchers().lookup(NodeDispatchers.STORAGE),
-          new PeerChannels.Local() {
-            @Override
-            public String clusterId() {
-              return participation.standing().standing().isSettled()
-                  ? participation.clusterId()
-                  : "";
-            }
-
-            @Override
-            public void receive(String from, Role role, Message message) {
-              roles.get(role).tell(new RoleMessage.FromPeer(from, message));
-            }
-          });
-    } catch (IOException e) {
-      throw new UncheckedIOException(
-          "can't listen on " + address + ", synod.listen.channel-port: " + e.getMessage(), e);
-    }
   }
 
   /**

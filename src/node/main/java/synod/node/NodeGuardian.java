@@ -59,7 +59,7 @@ final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
   }
 
   /** The objects that the guardian creates for use by non-actor code. */
-  record Started(ActorRef<ChaosMessage> chaos, Peers peers, CompletionStage<Done> rolesEnded) {}
+  record Started(ActorRef<ChaosMessage> chaos, CompletionStage<Done> rolesEnded) {}
 
   private final NodeContext node;
   private final LocalRoles roles;
@@ -84,6 +84,7 @@ final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
       NodeContext node,
       LocalRoles roles,
       Participation participation,
+      Peers peers,
       Behavior<AkkaMembershipListener.Command> membership,
       CompletableFuture<Started> started) {
     return Behaviors.setup(
@@ -91,16 +92,18 @@ final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
             Behaviors.withTimers(
                 timers -> {
                   NodeGuardian guardian = new NodeGuardian(context, node, roles);
-                  started.complete(guardian.spawnAll(participation, membership));
+                  started.complete(guardian.spawnAll(participation, peers, membership));
                   timers.startTimerWithFixedDelay(Timer.CHECK_SPACE, SPACE_INTERVAL);
                   return guardian;
                 }));
   }
 
   private Started spawnAll(
-      Participation participation, Behavior<AkkaMembershipListener.Command> membership) {
+      Participation participation,
+      Peers peers,
+      Behavior<AkkaMembershipListener.Command> membership) {
     ActorContext<Command> context = getContext();
-    Peers peers = new Peers(context.getSystem(), node, roles, participation);
+
     RoleEnvironment env = new RoleEnvironment(node, roles, participation, peers);
     // The learner advances the log's time; the proposer and housekeeping read it.
     AtomicReference<LogTime> logTime = new AtomicReference<>(LogTime.INITIAL);
@@ -109,16 +112,16 @@ final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
     spawn(Role.PROPOSER, ProposerActor.create(env, logTime::get), roles.proposer());
     spawn(Role.GATEWAY, GatewayActor.create(env), roles.gateway());
     context.spawn(
-        Supervision.restarting(FormationActor.create(node, roles, participation)),
+        Supervision.restarting(FormationActor.create(env)),
         FormationActor.NAME,
         NodeDispatchers.STORAGE);
     context.spawn(Supervision.restarting(membership), "membership");
     context.spawn(
-        Supervision.restarting(HousekeepingActor.create(node, roles, participation, logTime::get)),
+        Supervision.restarting(HousekeepingActor.create(env, logTime::get)),
         HousekeepingActor.NAME);
     ActorRef<ChaosMessage> chaos =
         context.spawn(Supervision.resuming(ChaosActor.create(node, roles)), "chaos");
-    return new Started(chaos, peers, rolesEnded);
+    return new Started(chaos, rolesEnded);
   }
 
   private <M> void spawn(Role role, Behavior<M> behavior, RoleRef<M> address) {

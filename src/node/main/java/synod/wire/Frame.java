@@ -6,7 +6,7 @@ import synod.bytes.ByteWriter;
 final class Frame {
   static final int HELLO = 1;
 
-  /** Accepts a {@link #HELLO}; messages may follow. */
+  /** Accepts a {@link #HELLO}, with the receiver's incarnation; messages may follow. */
   static final int WELCOME = 2;
 
   /** Rejects a {@link #HELLO}, with the reason as text; the connection is then closed. */
@@ -18,7 +18,14 @@ final class Frame {
   /** Asks for a {@link #PONG}, so that a dead connection is noticed. */
   static final int PING = 5;
 
+  /** Confirms that bytes have arrived. */
   static final int PONG = 6;
+
+  /** The id of the cluster to which the following {@link #MESSAGE}s belong. */
+  static final int CLUSTER = 7;
+
+  /** A {@link PeerChannels.ActorMessage}. */
+  static final int ACTOR_MESSAGE = 8;
 
   private Frame() {}
 
@@ -27,7 +34,12 @@ final class Frame {
     return new byte[] {(byte) kind};
   }
 
-  static byte[] refused(String reason) {
-    return new ByteWriter().oneByte(REFUSED).string(reason).toBytes();
+  /** A frame that contains one string. */
+  static byte[] of(int kind, String text) {
+    return new ByteWriter().oneByte(kind).string(text).toBytes();
+  }
+
+  static byte[] welcome(long incarnation) {
+    return new ByteWriter().oneByte(WELCOME).varint(incarnation).toBytes();
   }
 }

@@ -20,14 +20,23 @@ import synod.paxos.Role;
 final class InboundConnection extends SimpleChannelInboundHandler<byte[]> {
   private static final Logger LOG = LoggerFactory.getLogger(InboundConnection.class);
   private static final int MAX_HELLO_BYTES = 1 << 10;
-  private static final long HELLO_SECONDS = 3;
 
-  /** The read timeout, which spans several of the peer's ping intervals. */
-  private static final long SILENCE_SECONDS = 3;
+  /** The peer notices a dead connection sooner; this timeout only frees the resources. */
+  private static final long READ_TIMEOUT_SECONDS = 30;
+
+  /** Minimum time between two confirmations, which is shorter than the peer's ping interval. */
+  private static final long PONG_NANOS =
+      TimeUnit.MILLISECONDS.toNanos(OutboundConnection.PING_MILLIS / 2);
+
+  /** Maximum age of a heartbeat that is redelivered. */
+  private static final long REDELIVERY_SECONDS = 3;
 
   private final PeerChannels channels;
   private final FrameCodec frames;
   private String from;
+  private String cluster = "";
+  private boolean isRefused;
+  private long pongAt = System.nanoTime();
 
   /** The last heartbeat received for this node's proposer, or null. */
   private Message.Heartbeat heartbeat;
@@ -44,31 +53,38 @@ final class InboundConnection extends SimpleChannelInboundHandler<byte[]> {
     InboundConnection inbound = new InboundConnection(channels, frames);
     channel
         .pipeline()
-        .addLast(new ReadTimeoutHandler(SILENCE_SECONDS, TimeUnit.SECONDS))
+        .addLast(new ReadTimeoutHandler(READ_TIMEOUT_SECONDS, TimeUnit.SECONDS))
         .addLast(frames)
         .addLast(inbound);
-    channels.accepted(channel);
-    channels
-        .loop()
-        .schedule(() -> inbound.closeIfUnidentified(channel), HELLO_SECONDS, TimeUnit.SECONDS);
-  }
-
-  private void closeIfUnidentified(Channel channel) {
-    if (from == null) {
-      channel.close();
-    }
   }
 
   @Override
   protected void channelRead0(ChannelHandlerContext context, byte[] frame) {
     ByteReader reader = new ByteReader(frame);
     int kind = reader.oneByte();
-    if (from == null) {
+    if (isRefused) {
+      return;
+    } else if (from == null) {
       onHello(context, kind, reader);
     } else if (kind == Frame.MESSAGE) {
       onMessage(reader);
-    } else if (kind == Frame.PING) {
-      channels.loop().write(context.channel(), Frame.of(Frame.PONG));
+    } else if (kind == Frame.CLUSTER) {
+      cluster = reader.string();
+    } else if (kind == Frame.ACTOR_MESSAGE
+        && frame.length <= PeerChannels.MAX_ACTOR_MESSAGE_BYTES) {
+      channels
+          .local()
+          .receive(
+              from, new PeerChannels.ActorMessage(reader.string(), reader.string(), reader.rest()));
+    }
+  }
+
+  /** Answers any bytes, not only pings, which may be queued after megabytes on a slow link. */
+  private void confirmProgress(Channel channel) {
+    long now = System.nanoTime();
+    if (from != null && now - pongAt >= PONG_NANOS && channel.isWritable()) {
+      pongAt = now;
+      channels.loop().write(channel, Frame.of(Frame.PONG));
     }
   }
 
@@ -81,9 +97,10 @@ final class InboundConnection extends SimpleChannelInboundHandler<byte[]> {
   public void channelReadComplete(ChannelHandlerContext context) {
     if (frames.isIncomplete()
         && heartbeat != null
-        && System.nanoTime() - heartbeatAt < TimeUnit.SECONDS.toNanos(SILENCE_SECONDS)) {
+        && System.nanoTime() - heartbeatAt < TimeUnit.SECONDS.toNanos(REDELIVERY_SECONDS)) {
       channels.local().receive(from, Role.PROPOSER, heartbeat);
     }
+    confirmProgress(context.channel());
     context.fireChannelReadComplete();
   }
 
@@ -104,21 +121,30 @@ final class InboundConnection extends SimpleChannelInboundHandler<byte[]> {
     Hello hello = Hello.read(reader);
     Optional<String> refusal = channels.refusal(hello);
     if (refusal.isPresent()) {
+      channels.local().refused(hello.from(), refusal.get());
       refuse(context, refusal.get());
       return;
     }
     from = hello.from();
     frames.maxBytes(PeerChannels.MAX_FRAME_BYTES);
-    channels.loop().write(context.channel(), Frame.of(Frame.WELCOME));
+    channels.loop().write(context.channel(), Frame.welcome(channels.incarnation()));
     channels.known(hello, context.channel());
   }
 
-  private static void refuse(ChannelHandlerContext context, String reason) {
-    context.writeAndFlush(Frame.refused(reason)).addListener(sent -> context.close());
+  private void refuse(ChannelHandlerContext context, String reason) {
+    isRefused = true;
+    context.writeAndFlush(Frame.of(Frame.REFUSED, reason)).addListener(sent -> context.close());
   }
 
-  /** Drops messages of unknown kinds, which a newer version may send. */
+  /** Drops messages of other clusters, and of unknown kinds, which a newer version may send. */
   private void onMessage(ByteReader reader) {
+    String own = channels.local().clusterId();
+    if (own.isEmpty() || cluster.isEmpty()) {
+      return;
+    } else if (!cluster.equals(own)) {
+      channels.local().refused(from, "it belongs to the cluster " + cluster);
+      return;
+    }
     try {
       MessageCodec.Addressed message = MessageCodec.read(reader);
       if (message.role() == Role.PROPOSER && message.message() instanceof Message.Heartbeat beat) {

@@ -236,26 +236,11 @@ public final class MessageCodec {
     BY_NUMBER.put(number, kind);
   }
 
-  /** Encodes a message without a destination, for Akka, which addresses the role's actor. */
-  public static byte[] encode(Message message) {
-    ByteWriter to = new ByteWriter((int) sizeOf(message));
-    write(to, message);
-    return to.toBytes();
-  }
-
-  /** Decodes the result of {@link #encode}. */
-  public static Message decode(byte[] bytes) {
-    return readMessage(new ByteReader(bytes));
-  }
-
   /** Appends a message and its destination role to the writer. */
   static void write(ByteWriter to, Role role, Message message) {
-    write(to.oneByte(ROLES.indexOf(role)), message);
-  }
 
-  private static void write(ByteWriter to, Message message) {
     Kind kind = BY_TYPE.get(message.getClass());
-    kind.write().accept(to.oneByte(kind.number()), message);
+    kind.write().accept(to.oneByte(ROLES.indexOf(role)).oneByte(kind.number()), message);
   }
 
   /** Reads a destination role and a message, which must consume all remaining bytes. */

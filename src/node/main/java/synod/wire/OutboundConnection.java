@@ -1,16 +1,12 @@
 package synod.wire;
 
-import io.netty.bootstrap.Bootstrap;
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
-import io.netty.channel.ChannelInitializer;
-import io.netty.channel.ChannelOption;
 import io.netty.channel.ConnectTimeoutException;
 import io.netty.channel.SimpleChannelInboundHandler;
-import io.netty.channel.socket.SocketChannel;
-import io.netty.channel.socket.nio.NioSocketChannel;
-import io.netty.handler.timeout.ReadTimeoutHandler;
-import io.netty.util.concurrent.ScheduledFuture;
+import io.netty.handler.ssl.SslHandler;
+import io.netty.util.concurrent.Future;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetSocketAddress;
@@ -18,198 +14,275 @@ import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import synod.bytes.ByteReader;
+import synod.bytes.ByteWriter;
 
 /**
- * The connection on which this node sends to one peer. It reconnects after a failure as long as the
- * peer's port is open. All state changes happen on the loop's thread.
+ * The connection on which this node sends to one peer. Every attempt looks up the peer's host name
+ * again. All state changes happen on the loop's thread.
+ *
+ * <p>TCP would take minutes to detect a machine that has vanished, so a silent connection is
+ * replaced. A slow connection is not silent, because the peer answers whenever any bytes arrive.
+ * Silence is counted in ping intervals, so that a pause of this process does not count.
  */
 final class OutboundConnection {
   private static final Logger LOG = LoggerFactory.getLogger(OutboundConnection.class);
-  private static final int MAX_ANSWER_BYTES = 1 << 10;
-  private static final int CONNECT_MILLIS = 1_000;
-  private static final long RETRY_MILLIS = 250;
+  private static final int MAX_ANSWER_BYTES = 4 << 10;
 
   /**
-   * The retry delay after a refusal. It is longer than the normal delay because a refusal persists
-   * until the peer's state changes.
+   * The queue size in bytes above which messages are dropped, until the queue has shrunk by half.
+   * The limit leaves room for votes and heartbeats in addition to a gateway's four batches of 1.5
+   * MiB, or to two catch-up responses for a learner.
    */
+  private static final int MAX_WAITING_BYTES = 8 << 20;
+
+  private static final long RETRY_MILLIS = 250;
+
+  /** A refusal persists until the peer's state changes, so it is retried less often. */
   private static final long REFUSED_RETRY_MILLIS = 2_000;
 
-  private static final long PING_MILLIS = 500;
+  static final long PING_MILLIS = 500;
+  private static final int MAX_SILENT_PINGS = 6;
 
-  /** The read timeout. TCP alone would take minutes to detect a dead connection. */
-  private static final long SILENCE_MILLIS = 1_500;
+  /** The limit on silence once another process has connected under the peer's name. */
+  private static final int MAX_SILENT_PINGS_IF_REPLACED = 2;
+
+  private static final long MAX_HANDSHAKE_PINGS = PeerPort.HANDSHAKE_SECONDS * 1000 / PING_MILLIS;
 
   private final PeerChannels channels;
   private final String name;
-  private final String host;
 
-  /** The peer's port; 0 if it is unknown or no longer open. */
-  private volatile int port;
+  /** Null once the peer has moved or is no longer known. */
+  private PeerChannels.Peer peer;
 
-  /** Null until the peer has accepted the hello. */
-  private volatile Channel channel;
+  /** The current attempt or connection; null during the delay before a retry, and when idle. */
+  private Attempt attempt;
 
-  /** Whether a connection is open, opening or scheduled for a retry. */
-  private boolean busy;
+  private Future<?> retry;
+  private volatile boolean isUp;
 
-  OutboundConnection(PeerChannels channels, String name, String host) {
+  /** Whether a connection was needed since the last attempt began. */
+  private volatile boolean isRequested;
+
+  /** The incarnation of the process that last connected to this node under the peer's name. */
+  private long heardIncarnation;
+
+  private String lastRefusal = "";
+
+  OutboundConnection(PeerChannels channels, String name, PeerChannels.Peer peer) {
     this.channels = channels;
     this.name = name;
-    this.host = host;
+    this.peer = peer;
   }
 
   String name() {
     return name;
   }
 
-  String host() {
-    return host;
-  }
-
-  int port() {
-    return port;
-  }
-
-  Channel channel() {
-    return channel;
-  }
-
   /**
-   * @param newPort the peer's port; 0 to disconnect
+   * @param next the peer's new record; null if it is no longer known
+   * @return false if this connection has ended permanently, because the address has changed
    */
-  void listensAt(int newPort) {
-    port = newPort;
-    if (channel != null) {
-      // The open connection belongs to the peer's previous process.
-      channel.close();
+  boolean update(PeerChannels.Peer next) {
+    boolean stays = next != null && next.host().equals(peer.host()) && next.port() == peer.port();
+    peer = stays ? next : null;
+    if (!stays && attempt != null) {
+      attempt.end(0);
+    }
+    return stays;
+  }
+
+  /** Returns whether the connection is up, and requests it otherwise. Any thread may call this. */
+  boolean request() {
+    if (!isUp && !isRequested) {
+      isRequested = true;
+      if (!channels.loop().isShuttingDown()) {
+        channels.loop().execute(this::connect);
+      }
+    }
+    return isUp;
+  }
+
+  void write(ByteWriter frame) {
+    if (isUp) {
+      attempt.write(frame);
+    }
+  }
+
+  /** Reacts to a connection from the peer, which shows that it is up, perhaps at a new address. */
+  void heardFrom(long incarnation) {
+    boolean isNewProcess = heardIncarnation != incarnation;
+    heardIncarnation = incarnation;
+    isRequested = true;
+    if (isUp) {
+      attempt.checkSilence();
+    } else if (attempt != null && isNewProcess && attempt.isDialing()) {
+      attempt.end(0);
+    } else if (retry != null) {
+      retry.cancel(false);
+      retry = null;
     }
     connect();
   }
 
-  private void connect() {
-    if (busy || port == 0) {
-      return;
+  /** Starts an attempt, unless one is running, scheduled or not needed. */
+  void connect() {
+    if (attempt == null && retry == null && peer != null && (peer.isMember() || isRequested)) {
+      isRequested = false;
+      attempt = new Attempt();
+      channels.resolve(peer, attempt::dial);
     }
-    busy = true;
-    int target = port;
-    channels
-        .blocking()
-        .execute(
-            () -> {
-              InetSocketAddress address = new InetSocketAddress(host, target);
-              channels.loop().execute(() -> connect(address));
-            });
   }
 
-  private void connect(InetSocketAddress address) {
-    if (address.isUnresolved()) {
-      retry(REFUSED_RETRY_MILLIS);
-      return;
+  private void retryAfter(long millis) {
+    Runnable again =
+        () -> {
+          retry = null;
+          connect();
+        };
+    if (!channels.loop().isShuttingDown()) {
+      retry = channels.loop().schedule(again, millis, TimeUnit.MILLISECONDS);
     }
-    new Bootstrap()
-        .group(channels.loop())
-        .channel(NioSocketChannel.class)
-        .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_MILLIS)
-        .option(ChannelOption.TCP_NODELAY, true)
-        .option(ChannelOption.WRITE_BUFFER_WATER_MARK, PeerChannels.waterMark())
-        .handler(
-            new ChannelInitializer<SocketChannel>() {
-              @Override
-              protected void initChannel(SocketChannel opened) {
-                channels.secure(opened, host, address.getPort(), true);
-                opened
-                    .pipeline()
-                    .addLast(new ReadTimeoutHandler(SILENCE_MILLIS, TimeUnit.MILLISECONDS))
-                    .addLast(new FrameCodec(MAX_ANSWER_BYTES))
-                    .addLast(new Handler());
-              }
-            })
-        .connect(address)
-        .addListener(
-            done -> {
-              if (!done.isSuccess()) {
-                if (isRefused(done.cause()) && port == address.getPort()) {
-                  // The port is closed; the peer will announce its new port after it restarts.
-                  port = 0;
-                  channels.reportDown(name);
-                }
-                retry(RETRY_MILLIS);
-              }
-            });
   }
 
-  private static boolean isRefused(Throwable failure) {
-    return failure instanceof ConnectException && !(failure instanceof ConnectTimeoutException);
-  }
+  /** One connection, from the lookup of the address to its end. */
+  private final class Attempt extends SimpleChannelInboundHandler<byte[]> {
+    private ChannelFuture dialed;
+    private Future<?> pings;
+    private int silentPings;
+    private long peerIncarnation;
+    private String announcedCluster = "";
 
-  private void retry(long millis) {
-    channels
-        .loop()
-        .schedule(
-            () -> {
-              busy = false;
-              connect();
-            },
-            millis,
-            TimeUnit.MILLISECONDS);
-  }
+    void dial(InetSocketAddress address) {
+      if (attempt != this) {
+        return;
+      } else if (address.isUnresolved()) {
+        end(RETRY_MILLIS);
+        return;
+      }
+      FrameCodec frames = new FrameCodec(MAX_ANSWER_BYTES);
+      dialed = channels.port().connect(address, MAX_WAITING_BYTES, frames, this);
+      dialed.addListener(this::onDialed);
+    }
 
-  /** Handles the client side of the connection. */
-  private final class Handler extends SimpleChannelInboundHandler<byte[]> {
-    private ScheduledFuture<?> pings;
-    private long retryMillis = RETRY_MILLIS;
+    boolean isDialing() {
+      return dialed != null && !dialed.isDone();
+    }
 
-    /** Whether the peer has answered, or this node has stopped waiting for an answer. */
-    private boolean isDecided;
+    private void onDialed(Future<?> done) {
+      Throwable cause = done.cause();
+      if (cause == null) {
+        pings =
+            channels
+                .loop()
+                .scheduleWithFixedDelay(
+                    this::ping, PING_MILLIS, PING_MILLIS, TimeUnit.MILLISECONDS);
+      } else if (cause instanceof ConnectException && !(cause instanceof ConnectTimeoutException)) {
+        onClosedByPeer();
+      } else {
+        end(RETRY_MILLIS);
+      }
+    }
 
     @Override
     public void channelActive(ChannelHandlerContext context) {
       context.writeAndFlush(channels.hello(name).toBytes());
-      pings =
-          channels
-              .loop()
-              .scheduleWithFixedDelay(
-                  () -> context.writeAndFlush(Frame.of(Frame.PING)),
-                  PING_MILLIS,
-                  PING_MILLIS,
-                  TimeUnit.MILLISECONDS);
+    }
+
+    private void ping() {
+      silentPings++;
+      if (isUp) {
+        channels.loop().write(dialed.channel(), Frame.of(Frame.PING));
+      }
+      checkSilence();
+    }
+
+    void checkSilence() {
+      boolean isReplaced = heardIncarnation != 0 && heardIncarnation != peerIncarnation;
+      if (!isUp && silentPings > MAX_HANDSHAKE_PINGS) {
+        end(RETRY_MILLIS);
+      } else if (isUp
+          && silentPings > (isReplaced ? MAX_SILENT_PINGS_IF_REPLACED : MAX_SILENT_PINGS)) {
+        LOG.info("{} does not answer at {}: reconnecting", name, dialed.channel().remoteAddress());
+        end(0);
+        channels.local().vanished(name);
+      }
+    }
+
+    void write(ByteWriter frame) {
+      Channel channel = dialed.channel();
+      if (channel.isWritable()) {
+        String cluster = channels.local().clusterId();
+        if (!cluster.equals(announcedCluster)) {
+          announcedCluster = cluster;
+          channels.loop().write(channel, Frame.of(Frame.CLUSTER, cluster));
+        }
+        channels.loop().write(channel, FrameCodec.encoded(frame, channel.alloc()));
+      }
     }
 
     @Override
     protected void channelRead0(ChannelHandlerContext context, byte[] frame) {
+      if (attempt != this) {
+        return;
+      }
+      silentPings = 0;
       ByteReader reader = new ByteReader(frame);
       int kind = reader.oneByte();
-      isDecided = true;
       if (kind == Frame.WELCOME) {
         LOG.debug("the channel to {} is up", name);
-        channel = context.channel();
-        // When this connection ends, an immediate attempt shows whether the peer is down.
-        retryMillis = 0;
+        peerIncarnation = reader.varint();
+        lastRefusal = "";
+        isUp = true;
       } else if (kind == Frame.REFUSED) {
-        LOG.info("{} refused the channel: {}", name, reader.string());
-        retryMillis = REFUSED_RETRY_MILLIS;
-        context.close();
+        String reason = reader.string();
+        if (!reason.equals(lastRefusal)) {
+          LOG.info("{} refused the channel: {}", name, reason);
+          lastRefusal = reason;
+        }
+        end(REFUSED_RETRY_MILLIS);
       }
     }
 
     @Override
     public void channelInactive(ChannelHandlerContext context) {
-      channel = null;
-      if (pings != null) {
-        pings.cancel(false);
-      }
-      if (!isDecided) {
-        channels.reportDown(name);
-      }
-      retry(retryMillis);
+      onClosedByPeer();
     }
 
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
-      LOG.debug("the channel to {} ends", name, cause);
-      isDecided |= !(cause instanceof IOException);
-      context.close();
+      LOG.debug("the channel to {} failed", name, cause);
+      if (cause instanceof IOException) {
+        onClosedByPeer();
+      } else {
+        end(RETRY_MILLIS);
+      }
+    }
+
+    private void onClosedByPeer() {
+      if (attempt == this && isUp) {
+        // An immediate attempt shows whether the peer is down.
+        end(0);
+      } else if (attempt == this) {
+        end(RETRY_MILLIS);
+        channels.reportDown(name);
+      }
+    }
+
+    void end(long retryMillis) {
+      if (attempt != this) {
+        return;
+      }
+      attempt = null;
+      isUp = false;
+      if (pings != null) {
+        pings.cancel(false);
+      }
+      if (dialed != null) {
+        // Closing below TLS frees the queue at once, instead of waiting for a dead peer to read it.
+        ChannelHandlerContext tls = dialed.channel().pipeline().context(SslHandler.class);
+        (tls == null ? dialed.channel() : tls).close();
+      }
+      retryAfter(retryMillis);
     }
   }
 }

@@ -1,189 +1,156 @@
 package synod.wire;
 
-import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
-import io.netty.channel.ChannelFuture;
-import io.netty.channel.ChannelInitializer;
-import io.netty.channel.ChannelOption;
-import io.netty.channel.WriteBufferWaterMark;
-import io.netty.channel.socket.SocketChannel;
-import io.netty.channel.socket.nio.NioServerSocketChannel;
-import io.netty.handler.ssl.SslHandler;
-import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.HashMap;
-import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import synod.bytes.ByteWriter;
 import synod.model.RequestLimits;
 import synod.paxos.Message;
 import synod.paxos.Role;
 
 /**
- * A node's peer connections for Paxos messages. Each node connects to every peer as soon as it
- * learns the peer's port, and sends only on that connection. It receives on the connections that
- * its peers opened.
+ * A node's channels, which carry all messages that it needs to serve requests. Each node connects
+ * to the {@link PeerPort} of every peer, and sends only on that connection. It receives on the
+ * connections that its peers opened.
  *
  * <p>A message may be lost, but it never arrives truncated, twice, or at a process other than the
- * connected peer. Messages to a slow peer are dropped above a buffer limit, so that it delays no
- * other peer. Thread-safe.
+ * connected peer. Messages are dropped while there is no connection. Messages to a slow peer are
+ * dropped above a buffer limit, so that it delays no other peer. Thread-safe.
  */
 public final class PeerChannels {
-  /** Maximum size of a message: a full batch plus the largest command that any node admits. */
-  private static final int MAX_MESSAGE_BYTES = 2 * RequestLimits.HIGHEST.maxBytes();
-
-  /** Maximum size of a frame from a node that has identified itself. */
-  static final int MAX_FRAME_BYTES = MAX_MESSAGE_BYTES + (1 << 20);
+  private static final Logger LOG = LoggerFactory.getLogger(PeerChannels.class);
 
   /**
-   * The queue size in bytes above which messages to a peer are dropped, until the queue has shrunk
-   * by half. The limit leaves room for votes and heartbeats in addition to a gateway's four batches
-   * of 1.5 MiB, or to two catch-up responses for a learner.
+   * Maximum size of a frame from a node that has identified itself: a full batch plus the largest
+   * command that any node admits.
    */
-  private static final int MAX_WAITING_BYTES = 8 << 20;
+  static final int MAX_FRAME_BYTES = 2 * RequestLimits.HIGHEST.maxBytes() + (1 << 20);
+
+  /** Maximum size of an {@link ActorMessage}'s content. */
+  static final int MAX_ACTOR_MESSAGE_BYTES = 256 << 10;
 
   /**
-   * Maximum number of connections that have not sent a {@link Hello} yet. Above this limit, the
-   * oldest is closed.
+   * The second connection keeps a stray process with a peer's name from displacing that peer, for
+   * example a node of an earlier cluster.
    */
-  private static final int MAX_UNKNOWN = 64;
+  private static final int MAX_INBOUND_PER_PEER = 2;
 
-  /** This node's side of the connections. */
+  /**
+   * Where a peer listens.
+   *
+   * @param isMember whether to stay connected. Other nodes are dialed only when there is a message
+   *     for them, or when they connect to this node
+   */
+  public record Peer(String host, int port, boolean isMember) {}
+
+  /**
+   * A serialized message for an actor other than a role. Unlike Paxos messages, it is delivered
+   * whatever the sender's cluster id, so that nodes can form a cluster.
+   */
+  public record ActorMessage(String actor, String type, byte[] content) {}
+
+  /** This node's side of the connections. Called on the loop's thread. */
   public interface Local {
     /** Returns this node's cluster id, or an empty string while it is unknown. */
     String clusterId();
 
-    /** Delivers a peer's message to a local role. Called on the loop's thread. */
+    /** Delivers a message from a node of the same cluster to a local role. */
     void receive(String from, Role role, Message message);
+
+    void receive(String from, ActorMessage message);
+
+    /** Reports a refused connection or message. The name may be a stranger's invention. */
+    void refused(String from, String reason);
+
+    /** Reports that a connection was given up although the peer never closed it. */
+    void vanished(String peer);
   }
 
+  private final PeerPort port;
   private final NodeLoop loop;
   private final String self;
+  private final long incarnation;
   private final String fingerprint;
-  private final Optional<Encryption> encryption;
-  private final Executor blocking;
   private final Local local;
+  private final Executor lookups = PeerPort.threads("synod-dns", 8);
   private final Map<String, OutboundConnection> links = new ConcurrentHashMap<>();
-  private final Channel server;
 
   /** Inbound connections by peer name. Confined to the loop's thread. */
-  private final Map<String, Channel> inbound = new HashMap<>();
+  private final Map<String, ConnectionLimit> inbound = new HashMap<>();
 
   /**
-   * Connections that have not sent a {@link Hello} yet, oldest first. Confined to the loop's
-   * thread.
-   */
-  private final Set<Channel> unknown = new LinkedHashSet<>();
-
-  /**
-   * Binds the address and starts listening.
-   *
-   * @param address the bind address; port 0 for any free port
-   * @param hosts the peers' hosts by node name
-   * @param blocking runs DNS lookups and the computations of TLS handshakes
-   * @throws IOException if the address cannot be bound
+   * @param incarnation identifies this process
+   * @param fingerprint the hash of the configuration that all nodes must share
    */
   public PeerChannels(
-      NodeLoop loop,
-      String self,
-      String fingerprint,
-      InetSocketAddress address,
-      Map<String, String> hosts,
-      Optional<Encryption> encryption,
-      Executor blocking,
-      Local local)
-      throws IOException {
-    this.loop = loop;
+      PeerPort port, String self, long incarnation, String fingerprint, Local local) {
+    this.port = port;
+    this.loop = port.loop();
     this.self = self;
+    this.incarnation = incarnation;
     this.fingerprint = fingerprint;
-    this.encryption = encryption;
-    this.blocking = blocking;
     this.local = local;
-    connectTo(hosts);
-    ChannelFuture bound =
-        new ServerBootstrap()
-            .group(loop)
-            .channel(NioServerSocketChannel.class)
-            .childOption(ChannelOption.TCP_NODELAY, true)
-            .childHandler(
-                new ChannelInitializer<SocketChannel>() {
-                  @Override
-                  protected void initChannel(SocketChannel channel) {
-                    secure(channel, address.getHostString(), address.getPort(), false);
-                    InboundConnection.begin(channel, PeerChannels.this);
-                  }
-                })
-            .bind(address)
-            .awaitUninterruptibly();
-    if (!bound.isSuccess()) {
-      throw new IOException(bound.cause().getMessage(), bound.cause());
-    }
-    server = bound.channel();
   }
 
-  /**
-   * Sets the peers. A connection is opened once its peer has announced a port.
-   *
-   * @param hosts the hosts by node name. Connections to peers that are absent or have moved are
-   *     closed
-   */
-  public void connectTo(Map<String, String> hosts) {
-    for (OutboundConnection link : links.values()) {
-      if (!link.host().equals(hosts.get(link.name())) && links.remove(link.name(), link)) {
-        loop.execute(() -> link.listensAt(0));
-      }
-    }
-    hosts.forEach(
-        (name, host) ->
-            links.computeIfAbsent(name, same -> new OutboundConnection(this, same, host)));
+  /** Takes over a connection from {@link PeerPort#listen}. */
+  public void accept(Channel connection) {
+    InboundConnection.begin(connection, this);
   }
 
-  /** Returns the port on which this node listens, to be announced to its peers. */
-  public int port() {
-    return ((InetSocketAddress) server.localAddress()).getPort();
+  /** Sets the peers by name. Connections to peers that are absent or have moved are closed. */
+  public void connectTo(Map<String, Peer> peers) {
+    loop.execute(
+        () -> {
+          links.values().removeIf(link -> !link.update(peers.get(link.name())));
+          peers.forEach(
+              (name, peer) ->
+                  links
+                      .computeIfAbsent(name, same -> new OutboundConnection(this, same, peer))
+                      .connect());
+        });
   }
 
-  /**
-   * Sets the port on which another node listens.
-   *
-   * @param port 0 if the node has not announced a port
-   */
-  public void listens(String node, int port) {
-    OutboundConnection link = links.get(node);
-    if (link != null && port != 0 && link.port() != port && !local.clusterId().isEmpty()) {
-      loop.execute(() -> link.listensAt(port));
+  /** Sends a Paxos message, which may be lost. */
+  public void send(String to, Role role, Message message) {
+    OutboundConnection link = connected(to);
+    if (link != null) {
+      long size = MessageCodec.sizeOf(message);
+      ByteWriter frame = ByteWriter.sharing((int) Math.min(size, 2 * ByteWriter.SHARED_BYTES));
+      MessageCodec.write(frame.oneByte(Frame.MESSAGE), role, message);
+      write(link, frame, MAX_FRAME_BYTES);
     }
   }
 
-  /**
-   * Sends a message, which may be lost.
-   *
-   * @return false, without sending, if there is no connection or the message is too large
-   */
-  public boolean send(String to, Role role, Message message) {
-    OutboundConnection link = links.get(to);
-    Channel channel = link == null ? null : link.channel();
-    long size = MessageCodec.sizeOf(message);
-    if (channel == null || size > MAX_MESSAGE_BYTES) {
-      return false;
+  /** Sends a message to an actor. The message may be lost. */
+  public void send(String to, ActorMessage message) {
+    OutboundConnection link = connected(to);
+    if (link != null) {
+      ByteWriter frame = new ByteWriter().oneByte(Frame.ACTOR_MESSAGE);
+      frame.string(message.actor()).string(message.type()).raw(message.content());
+      write(link, frame, MAX_ACTOR_MESSAGE_BYTES);
     }
-    ByteWriter frame = ByteWriter.sharing((int) Math.min(size, 2 * ByteWriter.SHARED_BYTES));
-    MessageCodec.write(frame.oneByte(Frame.MESSAGE), role, message);
-    if (loop.inEventLoop()) {
-      write(channel, frame);
+  }
+
+  /** Returns the connection to a peer if it is up; otherwise requests it and returns null. */
+  private OutboundConnection connected(String peer) {
+    OutboundConnection link = links.get(peer);
+    return link != null && link.request() ? link : null;
+  }
+
+  private void write(OutboundConnection link, ByteWriter frame, int maxBytes) {
+    if (frame.size() > maxBytes) {
+      LOG.error("a message of {} bytes is too large to send to {}", frame.size(), link.name());
+    } else if (loop.inEventLoop()) {
+      link.write(frame);
     } else {
-      loop.execute(() -> write(channel, frame));
-    }
-    return true;
-  }
-
-  private void write(Channel channel, ByteWriter frame) {
-    if (channel.isWritable()) {
-      loop.write(channel, FrameCodec.encoded(frame, channel.alloc()));
+      loop.execute(() -> link.write(frame));
     }
   }
 
@@ -197,20 +164,35 @@ public final class PeerChannels {
     local.receive(peer, Role.PROPOSER, new Message.ProposerDown());
   }
 
-  NodeLoop loop() {
-    return loop;
+  /** Looks up a peer's address on another thread, and passes it on on the loop's thread. */
+  void resolve(Peer peer, Consumer<InetSocketAddress> then) {
+    lookups.execute(
+        () -> {
+          InetSocketAddress address = new InetSocketAddress(peer.host(), peer.port());
+          if (!loop.isShuttingDown()) {
+            loop.execute(() -> then.accept(address));
+          }
+        });
   }
 
-  Executor blocking() {
-    return blocking;
+  PeerPort port() {
+    return port;
+  }
+
+  NodeLoop loop() {
+    return loop;
   }
 
   Local local() {
     return local;
   }
 
+  long incarnation() {
+    return incarnation;
+  }
+
   Hello hello(String to) {
-    return new Hello(fingerprint, local.clusterId(), self, to, port());
+    return new Hello(fingerprint, self, to, incarnation);
   }
 
   /** The reason to refuse a node that opened a connection; empty to accept it. */
@@ -218,46 +200,27 @@ public final class PeerChannels {
     if (!hello.to().equals(self)) {
       return Optional.of("this is " + self + ", not " + hello.to());
     } else if (!links.containsKey(hello.from())) {
-      return Optional.of("no node named " + hello.from() + " is configured here");
+      return Optional.of("no node named " + hello.from() + " is known to " + self);
     } else if (!hello.fingerprint().equals(fingerprint)) {
-      return Optional.of("the nodes are configured differently");
+      return Optional.of(
+          hello.from()
+              + " has a different configuration (fingerprint "
+              + hello.fingerprint()
+              + ") from "
+              + self
+              + " ("
+              + fingerprint
+              + "): all nodes need the same cluster name, acceptors, quorums and message format");
     }
-    return hello.clusterId().equals(local.clusterId())
-        ? Optional.empty()
-        : Optional.of("it belongs to another cluster, or doesn't know its own yet");
+    return Optional.empty();
   }
 
-  /** Registers a new inbound connection. */
-  void accepted(Channel channel) {
-    unknown.add(channel);
-    channel.closeFuture().addListener(closed -> unknown.remove(channel));
-    if (unknown.size() > MAX_UNKNOWN) {
-      unknown.iterator().next().close();
-    }
-  }
-
-  /** Registers a peer's connection after its hello, and closes the peer's previous connection. */
-  void known(Hello hello, Channel channel) {
-    unknown.remove(channel);
-    Channel before = inbound.put(hello.from(), channel);
-    if (before != null) {
-      before.close();
-    }
-    channel.closeFuture().addListener(closed -> inbound.remove(hello.from(), channel));
-    listens(hello.from(), hello.port());
-  }
-
-  /** Adds TLS to a new connection, if this cluster uses it. */
-  void secure(Channel channel, String host, int port, boolean isClient) {
-    encryption.ifPresent(
-        tls ->
-            channel
-                .pipeline()
-                .addLast(new SslHandler(tls.engine(host, port, isClient), blocking))
-                .addLast(new PeerCheck(tls)));
-  }
-
-  static WriteBufferWaterMark waterMark() {
-    return new WriteBufferWaterMark(MAX_WAITING_BYTES / 2, MAX_WAITING_BYTES);
+  /** Registers a peer's connection after its hello. */
+  void known(Hello hello, Channel connection) {
+    port.identified(connection);
+    inbound
+        .computeIfAbsent(hello.from(), peer -> new ConnectionLimit(MAX_INBOUND_PER_PEER))
+        .add(connection);
+    links.get(hello.from()).heardFrom(hello.incarnation());
   }
 }

@@ -4,6 +4,7 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.ssl.SslHandshakeCompletionEvent;
+import io.netty.util.ReferenceCountUtil;
 import javax.net.ssl.SSLException;
 
 /**
@@ -12,6 +13,7 @@ import javax.net.ssl.SSLException;
  */
 final class PeerCheck extends ChannelInboundHandlerAdapter {
   private final Encryption encryption;
+  private boolean isVerified;
 
   PeerCheck(Encryption encryption) {
     this.encryption = encryption;
@@ -22,11 +24,22 @@ final class PeerCheck extends ChannelInboundHandlerAdapter {
     // This event is forwarded only after the handshake.
   }
 
+  /** Drops data that was decrypted together with the handshake of a peer that failed the check. */
+  @Override
+  public void channelRead(ChannelHandlerContext context, Object data) {
+    if (isVerified) {
+      context.fireChannelRead(data);
+    } else {
+      ReferenceCountUtil.release(data);
+    }
+  }
+
   @Override
   public void userEventTriggered(ChannelHandlerContext context, Object event) throws SSLException {
     if (event instanceof SslHandshakeCompletionEvent done) {
       if (done.isSuccess()) {
         encryption.check(context.pipeline().get(SslHandler.class).engine().getSession());
+        isVerified = true;
         context.fireChannelActive();
       }
     } else {

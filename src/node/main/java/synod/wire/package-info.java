@@ -1,7 +1,6 @@
 /**
- * The peer transport: binary Paxos messages over dedicated TCP connections, and the event loop that
- * serves them. Akka remoting carries infrequent messages, and all messages while no such connection
- * is open.
+ * The peer transport: the peer port, the channels that carry all messages needed to serve requests,
+ * and the event loop that serves them. Akka remoting shares the port.
  *
  * <p>Internal API: may change in any release.
  */

@@ -13,15 +13,14 @@ import com.typesafe.config.ConfigFactory;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
+import synod.node.cluster.HousekeepingActor;
 import synod.node.config.ConfigFiles;
 import synod.node.config.FreePorts;
 import synod.node.message.CborSerializable;
-import synod.node.message.Envelope;
-import synod.node.message.Fragment;
 
 /**
- * Messages sent to a role before its actor has started are lost, which happens whenever a node
- * restarts. All later messages must arrive.
+ * Messages sent to an actor before it has started are lost, which happens whenever a node restarts.
+ * All later messages must arrive.
  */
 class LateActorTest {
   @Test
@@ -70,14 +69,7 @@ class LateActorTest {
   }
 
   private static void send(ActorRef<CborSerializable> to, AtomicLong sent) {
-    to.tell(
-        new Envelope(
-            Envelope.VERSION,
-            "f",
-            "c",
-            "n1",
-            0,
-            new Fragment(1, sent.incrementAndGet(), 0, 1, new byte[1])));
+    to.tell(new HousekeepingActor.UsersState("f", sent.incrementAndGet(), true));
   }
 
   private static Behavior<CborSerializable> counting(AtomicLong heard) {

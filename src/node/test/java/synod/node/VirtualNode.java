@@ -18,20 +18,21 @@ import java.util.random.RandomGenerator;
 import synod.model.FormatVersion;
 import synod.model.request.Request;
 import synod.node.config.NodeConfig;
+import synod.node.message.CborSerializable;
 import synod.node.message.ChaosMessage;
-import synod.node.message.Envelope;
 import synod.node.message.GatewayMessage;
 import synod.node.message.ProposerMessage;
+import synod.node.message.RoleMessage;
 import synod.node.runtime.LocalRoles;
 import synod.node.runtime.NodeContext;
 import synod.node.runtime.Participation;
+import synod.node.runtime.Peers;
 import synod.node.status.NodeEvent;
 import synod.node.status.NodeStatus;
 import synod.paxos.Message;
 import synod.paxos.Role;
 import synod.storage.NodeStorage;
 import synod.storage.file.StorageFailure;
-import synod.wire.MessageCodec;
 
 /**
  * A complete node, started as in production but outside any Akka cluster. A simulation supplies its
@@ -63,12 +64,40 @@ public final class VirtualNode {
     node = new NodeContext(config, storage, nanoTime, wallMillis, random, FormatVersion.LATEST);
     roles = new LocalRoles(node);
     node.events().listen(listener);
+    Participation participation = new Participation(node, roles);
+    Peers peers = new Peers(node, roles, participation, new SimulatedTransport(participation));
     system =
         ActorSystem.create(
-            NodeGuardian.create(
-                node, roles, new Participation(node, roles), Behaviors.empty(), started),
+            NodeGuardian.create(node, roles, participation, peers, Behaviors.empty(), started),
             config.clusterName(),
             akka);
+  }
+
+  /** Sends to remote actor paths, which the simulation's actor provider resolves. */
+  private final class SimulatedTransport extends NoTransport {
+    private final Participation participation;
+
+    SimulatedTransport(Participation participation) {
+      this.participation = participation;
+    }
+
+    @Override
+    public void send(String to, Role role, Message message) {
+      tell(to, role.label(), new RoleMessage.FromPeer(node.name(), message));
+    }
+
+    @Override
+    public void send(String to, String actor, CborSerializable message) {
+      tell(to, actor, message);
+    }
+
+    private void tell(String to, String actor, Object message) {
+      participation
+          .members()
+          .known(to)
+          .map(peer -> peer.akkaAddress(system.name()) + "/user/" + actor)
+          .ifPresent(path -> ActorRefResolver.get(system).resolveActorRef(path).tell(message));
+    }
   }
 
   public NodeStatus.View view() {
@@ -123,12 +152,12 @@ public final class VirtualNode {
   }
 
   /**
-   * Extracts the protocol message from a message between nodes; empty if there is no complete
-   * protocol message.
+   * Extracts the protocol message from a message between nodes; empty if there is no protocol
+   * message.
    */
   public static Optional<Message> fromElsewhere(Object sent) {
-    return sent instanceof Envelope envelope && envelope.fragment().count() == 1
-        ? Optional.of(MessageCodec.decode(envelope.fragment().bytes()))
+    return sent instanceof RoleMessage.FromPeer fromPeer
+        ? Optional.of(fromPeer.message())
         : Optional.empty();
   }
 }

@@ -19,7 +19,13 @@ public final class ChannelFuzzTargets {
               CorruptedFrameException.class,
               32,
               FuzzTarget.SMALL,
-              ChannelFuzzTargets::frames));
+              ChannelFuzzTargets::frames),
+          new FuzzTarget(
+              "akka-frames",
+              CorruptedFrameException.class,
+              32,
+              FuzzTarget.SMALL,
+              ChannelFuzzTargets::akkaFrames));
 
   private ChannelFuzzTargets() {}
 
@@ -31,6 +37,15 @@ public final class ChannelFuzzTargets {
     } else {
       MessageCodec.read(from);
     }
+  }
+
+  private static void akkaFrames(byte[] input) {
+    ByteBuf from = Unpooled.wrappedBuffer(input);
+    int bytes;
+    do {
+      bytes = AkkaConnection.frameBytes(from, from.readerIndex() == 0, 256 << 10);
+      from.skipBytes(bytes);
+    } while (bytes > 0);
   }
 
   private static void frames(byte[] input) {

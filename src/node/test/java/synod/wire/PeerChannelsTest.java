@@ -4,8 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.DataInputStream;
 import java.io.IOException;
-import java.io.InputStream;
-import java.io.OutputStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
@@ -14,16 +12,14 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import synod.bytes.ByteReader;
@@ -36,68 +32,17 @@ import synod.testkit.Certificates;
 class PeerChannelsTest {
   private static final String HOST = "127.0.0.1";
 
-  /** A node that records the messages it receives. */
-  private final class Peer implements PeerChannels.Local {
-    final NodeLoop loop;
-    final PeerChannels channels;
-    final List<Message> received = new CopyOnWriteArrayList<>();
-    private final String cluster;
+  private final List<NodeLoop> running = new ArrayList<>();
 
-    Peer(String name, String cluster) throws IOException {
-      this(name, cluster, HOST);
-    }
-
-    Peer(String name, Optional<Encryption> encryption) throws IOException {
-      this(name, "cluster", HOST, encryption);
-    }
-
-    Peer(String name, String cluster, String othersHost) throws IOException {
-      this(name, cluster, othersHost, Optional.empty());
-    }
-
-    private Peer(String name, String cluster, String othersHost, Optional<Encryption> encryption)
-        throws IOException {
-      this.cluster = cluster;
-      loop = new NodeLoop(name);
-      running.add(loop);
-      channels =
-          new PeerChannels(
-              loop,
-              name,
-              "fingerprint",
-              new InetSocketAddress(HOST, 0),
-              Map.of("a", othersHost, "b", othersHost),
-              encryption,
-              Runnable::run,
-              this);
-    }
-
-    @Override
-    public String clusterId() {
-      return cluster;
-    }
-
-    @Override
-    public void receive(String from, Role role, Message message) {
-      if (!(message instanceof Message.ProposerDown)) {
-        received.add(message);
-      }
-    }
-
-    boolean reaches(String to) {
-      return channels.send(to, Role.ACCEPTOR, new Message.ProgressQuery());
-    }
-
-    /** Returns the slots of the accept messages that were received. */
-    List<Long> slots() {
-      return received.stream()
-          .filter(Message.Accept.class::isInstance)
-          .map(message -> ((Message.Accept) message).slot())
-          .toList();
-    }
+  private TestPeer peer(String name) throws IOException {
+    return peer(name, Optional.empty());
   }
 
-  private final List<NodeLoop> running = new ArrayList<>();
+  private TestPeer peer(String name, Optional<Encryption> encryption) throws IOException {
+    TestPeer peer = new TestPeer(name, encryption);
+    running.add(peer.loop);
+    return peer;
+  }
 
   @AfterEach
   void stop() {
@@ -130,69 +75,63 @@ class PeerChannelsTest {
   }
 
   @Test
-  void oneAnnouncementConnectsBothWays() throws IOException {
-    Peer a = new Peer("a", "cluster");
-    Peer b = new Peer("b", "cluster");
-    assertThat(a.reaches("b")).isFalse();
-
-    a.channels.listens("b", b.channels.port());
-
-    await(() -> a.reaches("b") && b.reaches("a"));
-    await(() -> !a.received.isEmpty() && !b.received.isEmpty());
-  }
-
-  @Test
   void messagesOfAllSizesArriveInTheirOrder() throws IOException {
-    Peer a = new Peer("a", "cluster");
-    Peer b = new Peer("b", "cluster");
-    a.channels.listens("b", b.channels.port());
-    await(() -> a.reaches("b"));
+    TestPeer a = peer("a");
+    TestPeer b = peer("b");
+    a.connectTo("b", b.port);
+    await(() -> a.reaches(b));
 
     for (int slot = 1; slot <= 200; slot++) {
-      assertThat(a.channels.send("b", Role.ACCEPTOR, accept(slot, slot * 50))).isTrue();
+      a.channels.send("b", Role.ACCEPTOR, accept(slot, slot * 50));
     }
     await(() -> b.slots().size() == 200);
     assertThat(b.slots()).isSorted().doesNotHaveDuplicates();
-    assertThat(a.channels.send("b", Role.ACCEPTOR, accept(201, PeerChannels.MAX_FRAME_BYTES)))
-        .as("too large for a frame")
-        .isFalse();
   }
 
   @Test
-  void aProcessAtANewPortIsFoundAgain() throws IOException {
-    Peer a = new Peer("a", "cluster");
-    Peer before = new Peer("b", "cluster");
-    a.channels.listens("b", before.channels.port());
-    await(() -> a.reaches("b"));
+  void aPeerThatHasEndedIsReportedAsDown() throws IOException {
+    TestPeer a = peer("a");
+    TestPeer b = peer("b");
+    a.connectTo("b", b.port);
+    await(() -> a.reaches(b));
+    a.down.clear();
 
-    before.loop.stop();
-    await(() -> !a.reaches("b"));
-    Peer after = new Peer("b", "cluster");
-    a.channels.listens("b", after.channels.port());
+    b.loop.stop();
 
-    await(() -> a.reaches("b") && !after.received.isEmpty());
+    await(() -> a.down.contains("b"));
+    assertThat(a.vanished).isEmpty();
   }
 
   @Test
-  void aNodeWithAnotherClusterOrNameIsRefused() throws IOException {
-    Peer a = new Peer("a", "cluster");
-    Peer stranger = new Peer("b", "another cluster");
-    a.channels.listens("b", stranger.channels.port());
-    Peer misled = new Peer("b", "cluster");
-    misled.channels.listens("a", stranger.channels.port());
+  void aNodeWithAnotherNameIsRefused() throws IOException {
+    TestPeer a = peer("a");
+    TestPeer b = peer("b");
+    a.connectTo("c", b.port);
 
-    // Both peers have retried several times by the time a third peer, created later, is connected.
-    Peer friend = new Peer("b", "cluster");
-    friend.channels.listens("a", a.channels.port());
-    await(() -> friend.reaches("a"));
-    assertThat(misled.reaches("a")).isFalse();
-    assertThat(stranger.received).isEmpty();
+    await(() -> b.refusals.contains("this is b, not c"));
+  }
+
+  @Test
+  void anotherClusterReachesActorsButNoRole() throws IOException {
+    TestPeer a = peer("a");
+    TestPeer b = peer("b");
+    a.cluster = "another";
+    a.connectTo("b", b.port);
+
+    await(() -> a.reaches(b));
+    a.channels.send("b", Role.ACCEPTOR, accept(1, 1));
+    await(() -> b.refusals.contains("it belongs to the cluster another"));
+    a.cluster = b.cluster;
+    a.channels.send("b", Role.ACCEPTOR, accept(2, 1));
+
+    await(() -> !b.slots().isEmpty());
+    assertThat(b.slots()).containsExactly(2L);
   }
 
   @Test
   void aPeerWithAnEarlierProtocolVersionIsRefusedWithBothVersions() throws IOException {
-    Peer b = new Peer("b", "cluster");
-    try (Socket socket = new Socket(HOST, b.channels.port())) {
+    TestPeer b = peer("b");
+    try (Socket socket = new Socket(HOST, b.port)) {
       socket.getOutputStream().write(new byte[] {0, 0, 0, 2, Frame.HELLO, Hello.VERSION - 1});
 
       DataInputStream in = new DataInputStream(socket.getInputStream());
@@ -210,18 +149,17 @@ class PeerChannelsTest {
   void withTlsOnlyNodesOfTheSameCaConnect(@TempDir Path directory) throws IOException {
     Certificates lab = Certificates.make(directory.resolve("lab"), "a=" + HOST, "b=" + HOST);
     Certificates other = Certificates.make(directory.resolve("other"), "b=" + HOST);
-    Peer a = new Peer("a", Optional.of(tls(lab, "a")));
-    Peer foreign = new Peer("b", Optional.of(tls(other, "b")));
-    Peer plain = new Peer("b", Optional.empty());
-    foreign.channels.listens("a", a.channels.port());
-    plain.channels.listens("a", a.channels.port());
+    TestPeer a = peer("a", Optional.of(tls(lab, "a")));
+    TestPeer foreign = peer("b", Optional.of(tls(other, "b")));
+    TestPeer plain = peer("b");
+    foreign.connectTo("a", a.port);
+    plain.connectTo("a", a.port);
 
-    Peer b = new Peer("b", Optional.of(tls(lab, "b")));
-    b.channels.listens("a", a.channels.port());
-    await(() -> a.reaches("b") && b.reaches("a"));
-    await(() -> !a.received.isEmpty() && !b.received.isEmpty());
-    assertThat(foreign.reaches("a")).isFalse();
-    assertThat(plain.reaches("a")).isFalse();
+    TestPeer b = peer("b", Optional.of(tls(lab, "b")));
+    b.connectTo("a", a.port);
+    await(() -> b.reaches(a));
+    assertThat(foreign.reaches(a)).isFalse();
+    assertThat(plain.reaches(a)).isFalse();
   }
 
   private static Tls tls(Certificates files, String node) throws IOException {
@@ -234,12 +172,12 @@ class PeerChannelsTest {
    */
   @Test
   void aConnectionCutAtAnyByteDeliversWholeMessagesOnceOrNot() throws Exception {
-    Peer b = new Peer("b", "cluster");
+    TestPeer b = peer("b");
     byte[] stream = recorded();
     int whole = 0;
     for (int cut = 0; cut <= stream.length; cut++) {
       b.received.clear();
-      try (Socket socket = new Socket(HOST, b.channels.port())) {
+      try (Socket socket = new Socket(HOST, b.port)) {
         socket.getOutputStream().write(stream, 0, cut);
         socket.shutdownOutput();
         // The connection ends once the other side has read everything.
@@ -256,10 +194,10 @@ class PeerChannelsTest {
 
   @Test
   void aLeaderIsHeardWhileItsLargeValueArrives() throws IOException {
-    Peer a = new Peer("a", "cluster");
-    Peer b = new Peer("b", "cluster");
-    a.channels.listens("b", b.channels.port());
-    await(() -> a.reaches("b"));
+    TestPeer a = peer("a");
+    TestPeer b = peer("b");
+    a.connectTo("b", b.port);
+    await(() -> a.reaches(b));
     Message heartbeat = new Message.Heartbeat(new Ballot(1, "a", 1), 7);
 
     a.channels.send("b", Role.PROPOSER, heartbeat);
@@ -278,7 +216,8 @@ class PeerChannelsTest {
     var bytes = new java.io.ByteArrayOutputStream();
     var out = new java.io.DataOutputStream(bytes);
     List<byte[]> frames = new ArrayList<>();
-    frames.add(new Hello("fingerprint", "cluster", "a", "b", 1).toBytes());
+    frames.add(new Hello("fingerprint", "a", "b", 1).toBytes());
+    frames.add(Frame.of(Frame.CLUSTER, "cluster"));
     for (int slot = 1; slot <= 2; slot++) {
       var to = new synod.bytes.ByteWriter().oneByte(Frame.MESSAGE);
       MessageCodec.write(to, Role.ACCEPTOR, accept(slot, 20));
@@ -293,8 +232,8 @@ class PeerChannelsTest {
 
   @Test
   void unknownClientsAreDisconnectedAndDelayNoPeer() throws Exception {
-    Peer a = new Peer("a", "cluster");
-    Peer b = new Peer("b", "cluster");
+    TestPeer a = peer("a");
+    TestPeer b = peer("b");
     byte[][] openings = {
       {'A', 'K', 'K', 'A', 1, -1, -1, -1, 127},
       "GET / HTTP/1.1\r\n\r\n".getBytes(java.nio.charset.StandardCharsets.US_ASCII),
@@ -302,102 +241,92 @@ class PeerChannelsTest {
       {0, 0, 0, 1, Frame.HELLO},
     };
     for (byte[] opening : openings) {
-      try (Socket socket = new Socket(HOST, b.channels.port())) {
+      try (Socket socket = new Socket(HOST, b.port)) {
         socket.getOutputStream().write(opening);
         assertThat(socket.getInputStream().readAllBytes()).isEmpty();
       }
     }
     List<Socket> silent = new ArrayList<>();
     for (int i = 0; i < 500; i++) {
-      Socket socket = new Socket(HOST, b.channels.port());
+      Socket socket = new Socket(HOST, b.port);
       socket.getOutputStream().write(new byte[] {0, 0, 3});
       silent.add(socket);
     }
-    a.channels.listens("b", b.channels.port());
-    await(() -> a.reaches("b") && !b.received.isEmpty());
+    a.connectTo("b", b.port);
+    await(() -> a.reaches(b));
     for (Socket socket : silent) {
       assertThat(socket.getInputStream().read()).as("is closed").isNegative();
       socket.close();
     }
   }
 
-  /** A relay between two nodes that stops reading on request. */
-  private static final class Relay implements AutoCloseable {
-    final ServerSocket server = new ServerSocket(0, 10, InetAddress.getLoopbackAddress());
-    final AtomicInteger connections = new AtomicInteger();
-    volatile boolean stalled;
+  @Test
+  void aPeerThatStopsReadingLosesMessagesAndIsReconnected() throws IOException {
+    TestPeer a = peer("a");
+    TestPeer b = peer("b");
+    try (Relay relay = new Relay(b.port)) {
+      a.connectTo("b", relay.port());
+      await(() -> a.reaches(b));
+      relay.vanish(b.port);
 
-    Relay(int target) throws IOException {
-      Thread thread = new Thread(() -> accept(target), "relay");
-      thread.setDaemon(true);
-      thread.start();
-    }
-
-    private void accept(int target) {
-      try {
-        while (true) {
-          Socket near = server.accept();
-          Socket far = new Socket(HOST, target);
-          connections.incrementAndGet();
-          pump(near, far);
-          pump(far, near);
-        }
-      } catch (IOException closed) {
-        // The test is over.
+      // Queuing all of this would exceed the test's heap.
+      for (int slot = 1; slot <= 120; slot++) {
+        a.channels.send("b", Role.ACCEPTOR, accept(slot, 1 << 20));
       }
-    }
-
-    private void pump(Socket from, Socket to) {
-      Thread thread =
-          new Thread(
-              () -> {
-                byte[] buffer = new byte[1 << 16];
-                try (InputStream in = from.getInputStream();
-                    OutputStream out = to.getOutputStream()) {
-                  for (int read = in.read(buffer); read >= 0; read = in.read(buffer)) {
-                    while (stalled) {
-                      LockSupport.parkNanos(1_000_000);
-                    }
-                    out.write(buffer, 0, read);
-                  }
-                } catch (IOException broken) {
-                  // The opposite direction of the connection has been closed too.
-                }
-              },
-              "relay");
-      thread.setDaemon(true);
-      thread.start();
-    }
-
-    @Override
-    public void close() throws IOException {
-      server.close();
+      await(() -> a.vanished.contains("b") && a.reaches(b));
+      assertThat(b.slots()).doesNotHaveDuplicates().hasSizeLessThan(120);
     }
   }
 
   @Test
-  void aPeerThatStopsReadingLosesMessagesAndIsReconnected() throws IOException {
-    Peer a = new Peer("a", "cluster");
-    // Peer b uses a different address, so that it cannot connect to the other node directly and
-    // bypass the relay.
-    Peer b = new Peer("b", "cluster", "127.0.0.2");
-    try (Relay relay = new Relay(b.channels.port())) {
-      a.channels.listens("b", relay.server.getLocalPort());
-      await(() -> a.reaches("b"));
-      int before = relay.connections.get();
-      relay.stalled = true;
+  void aNewProcessEndsTheWaitForItsVanishedPredecessor() throws IOException {
+    TestPeer a = peer("a");
+    TestPeer before = peer("b");
+    TestPeer after = peer("b");
+    try (Relay relay = new Relay(before.port)) {
+      a.connectTo("b", relay.port());
+      await(() -> a.reaches(before));
 
-      // Send thirty times the limit on queued bytes. Queuing all of it would exceed the test's
-      // heap.
-      for (int slot = 1;
-          slot <= 120 && a.channels.send("b", Role.ACCEPTOR, accept(slot, 1 << 20)); ) {
-        slot++;
+      relay.vanish(after.port);
+      after.connectTo("a", a.port);
+
+      await(() -> a.reaches(after));
+      assertThat(a.vanished).containsExactly("b");
+    }
+  }
+
+  @Tag("nightly")
+  @Test
+  void aSlowConnectionIsKeptWhileItsPingsWaitBehindALargeValue() throws IOException {
+    TestPeer a = peer("a");
+    TestPeer b = peer("b");
+    try (Relay relay = new Relay(b.port)) {
+      a.connectTo("b", relay.port());
+      await(() -> a.reaches(b));
+      relay.throttle(Duration.ofMillis(400));
+
+      a.channels.send("b", Role.ACCEPTOR, accept(1, 1 << 20));
+
+      await(() -> b.slots().contains(1L));
+      assertThat(a.vanished).isEmpty();
+    }
+  }
+
+  @Test
+  void akkaReceivesOnlyCompleteFramesOfAValidLength() throws IOException {
+    TestPeer b = peer("b");
+    byte[] valid = {'A', 'K', 'K', 'A', 2, 2, 0, 0, 0, 7, 8};
+    try (ServerSocket akka = new ServerSocket(0, 10, InetAddress.getLoopbackAddress());
+        Socket socket = new Socket(HOST, b.port)) {
+      b.listener.forwardAkkaTo((InetSocketAddress) akka.getLocalSocketAddress(), 100);
+      socket.getOutputStream().write(valid);
+      try (Socket forwarded = akka.accept()) {
+        assertThat(forwarded.getInputStream().readNBytes(valid.length)).isEqualTo(valid);
+
+        socket.getOutputStream().write(new byte[] {-1, -1, -1, 127, 1});
+        assertThat(forwarded.getInputStream().readAllBytes()).isEmpty();
+        assertThat(socket.getInputStream().read()).as("is closed").isNegative();
       }
-      await(() -> !a.reaches("b"));
-      relay.stalled = false;
-      await(() -> a.reaches("b"));
-      assertThat(relay.connections.get()).isGreaterThan(before);
-      assertThat(b.slots()).doesNotHaveDuplicates().hasSizeLessThan(120);
     }
   }
 

@@ -141,7 +141,6 @@ public final class ServerFixture implements AutoCloseable {
         "synod",
         self,
         self,
-        0,
         List.of(self, other),
         Quorums.majority(List.of("n1")),
         Optional.empty(),

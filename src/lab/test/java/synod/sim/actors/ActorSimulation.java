@@ -237,7 +237,6 @@ final class ActorSimulation extends Schedule {
         "synod",
         nodes.get(host.index()),
         nodes.get(host.index()),
-        0,
         nodes,
         swarm().quorums(),
         Optional.empty(),

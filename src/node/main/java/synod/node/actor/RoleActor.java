@@ -18,14 +18,12 @@ import java.util.function.BiFunction;
 import java.util.function.Supplier;
 import org.slf4j.event.Level;
 import synod.node.config.HeapBudget;
-import synod.node.message.Envelope;
 import synod.node.message.GatewayMessage;
 import synod.node.message.ProposerMessage;
 import synod.node.message.RoleMessage;
 import synod.node.runtime.NodeContext;
 import synod.node.runtime.NodeDispatchers;
 import synod.node.runtime.Participation;
-import synod.node.runtime.Reassembler;
 import synod.node.runtime.RoleEnvironment;
 import synod.node.runtime.RoleLifecycle;
 import synod.paxos.Effect;
@@ -109,7 +107,6 @@ final class RoleActor<M> extends AbstractBehavior<Object> {
   private final Class<M> protocol;
   private final Supplier<RoleHandler<M>> factory;
   private final TimerScheduler<Object> timers;
-  private final Reassembler reassembler = new Reassembler();
 
   /** Distinguishes this incarnation's completions from those of earlier incarnations. */
   private final long incarnation;
@@ -198,8 +195,7 @@ final class RoleActor<M> extends AbstractBehavior<Object> {
         throw new IntendedRestart("stopped by chaos for " + stop.downtime().toMillis() + " ms");
       } else if (message instanceof RoleMessage.Settled && env.participation().isBarred(role)) {
         bar();
-      } else if (message instanceof Envelope envelope && handler != null) {
-        onEnvelope(envelope);
+
       } else if (stage == Stage.UP) {
         onUp(message);
       } else if (stage == Stage.BLOCKING) {
@@ -316,15 +312,6 @@ final class RoleActor<M> extends AbstractBehavior<Object> {
   }
 
   // While the role is up
-
-  private void onEnvelope(Envelope envelope) {
-    if (env.peers().admits(envelope)) {
-      reassembler
-          .add(envelope.fragment())
-          .map(whole -> new RoleMessage.FromPeer(envelope.from(), whole))
-          .ifPresent(stage == Stage.UP ? this::onUp : waiting::add);
-    }
-  }
 
   private void onUp(Object message) {
     long now = node.now();

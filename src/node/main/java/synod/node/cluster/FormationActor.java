@@ -25,6 +25,7 @@ import synod.node.runtime.LocalRoles;
 import synod.node.runtime.NodeContext;
 import synod.node.runtime.Participation;
 import synod.node.runtime.PeerActors;
+import synod.node.runtime.RoleEnvironment;
 import synod.node.status.NodeEvent;
 import synod.node.status.NodeStatus;
 import synod.paxos.DiskHistory;
@@ -115,18 +116,13 @@ public final class FormationActor extends AbstractBehavior<FormationActor.Comman
   private List<Object> marked;
 
   private FormationActor(
-      ActorContext<Command> context,
-      TimerScheduler<Command> timers,
-      NodeContext node,
-      LocalRoles roles,
-      Participation participation) {
+      ActorContext<Command> context, TimerScheduler<Command> timers, RoleEnvironment env) {
     super(context);
-    this.node = node;
-    this.roles = roles;
-    this.participation = participation;
+    this.node = env.node();
+    this.roles = env.roles();
+    this.participation = env.participation();
     this.timers = timers;
-    this.peers =
-        new PeerActors(context.getSystem(), node.config(), participation::members, "/user/" + NAME);
+    this.peers = env.peers().connect(NAME, context.getSelf());
     ActorRef<Command> self = context.getSelf();
     this.stopListening =
         node.events()
@@ -144,12 +140,9 @@ public final class FormationActor extends AbstractBehavior<FormationActor.Comman
     timers.startTimerWithFixedDelay(Internal.MARK, node.config().housekeeping().compareInterval());
   }
 
-  public static Behavior<Command> create(
-      NodeContext node, LocalRoles roles, Participation participation) {
+  public static Behavior<Command> create(RoleEnvironment env) {
     return Behaviors.setup(
-        context ->
-            Behaviors.withTimers(
-                timers -> new FormationActor(context, timers, node, roles, participation)));
+        context -> Behaviors.withTimers(timers -> new FormationActor(context, timers, env)));
   }
 
   @Override

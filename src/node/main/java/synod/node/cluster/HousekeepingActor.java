@@ -27,6 +27,7 @@ import synod.node.runtime.LocalRoles;
 import synod.node.runtime.NodeContext;
 import synod.node.runtime.Participation;
 import synod.node.runtime.PeerActors;
+import synod.node.runtime.RoleEnvironment;
 import synod.node.status.LogTime;
 import synod.node.status.NodeEvent;
 import synod.node.status.NodeStatus;
@@ -130,18 +131,15 @@ public final class HousekeepingActor extends AbstractBehavior<HousekeepingActor.
   private HousekeepingActor(
       ActorContext<Message> context,
       TimerScheduler<Message> timers,
-      NodeContext node,
-      LocalRoles roles,
-      Participation participation,
+      RoleEnvironment env,
       Supplier<LogTime> logTime) {
     super(context);
-    this.node = node;
-    this.roles = roles;
-    this.participation = participation;
+    this.node = env.node();
+    this.roles = env.roles();
+    this.participation = env.participation();
     this.logTime = logTime;
     this.timers = timers;
-    peers =
-        new PeerActors(context.getSystem(), node.config(), participation::members, "/user/" + NAME);
+    peers = env.peers().connect(NAME, context.getSelf());
     versions = new VersionPoll(node);
     heaps = new HeapReports(node, participation);
     space =
@@ -167,13 +165,10 @@ public final class HousekeepingActor extends AbstractBehavior<HousekeepingActor.
     shareAccess();
   }
 
-  public static Behavior<Message> create(
-      NodeContext node, LocalRoles roles, Participation participation, Supplier<LogTime> logTime) {
+  public static Behavior<Message> create(RoleEnvironment env, Supplier<LogTime> logTime) {
     return Behaviors.setup(
         context ->
-            Behaviors.withTimers(
-                timers ->
-                    new HousekeepingActor(context, timers, node, roles, participation, logTime)));
+            Behaviors.withTimers(timers -> new HousekeepingActor(context, timers, env, logTime)));
   }
 
   @Override

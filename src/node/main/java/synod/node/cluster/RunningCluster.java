@@ -7,6 +7,7 @@ import akka.actor.typed.javadsl.AskPattern;
 import akka.actor.typed.javadsl.Behaviors;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigValueFactory;
+import io.netty.channel.Channel;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -20,6 +21,9 @@ import synod.node.config.NodeConfig;
 import synod.node.config.StartException;
 import synod.node.message.CborSerializable;
 import synod.node.message.MembersMessage;
+import synod.node.runtime.AkkaRemoting;
+import synod.wire.NodeLoop;
+import synod.wire.PeerPort;
 
 /**
  * The description of a running cluster that its members give to a newly added node at its first
@@ -56,7 +60,7 @@ public record RunningCluster(String joins, List<Member> members) implements Cbor
 
   /**
    * Asks members in turn until one gives an acceptable answer. Blocks, and binds the new node's
-   * Akka port meanwhile.
+   * peer port meanwhile.
    *
    * @param config the new node's configuration
    * @param akka the complete configuration of its actor system, from {@link ConfigReader}
@@ -71,12 +75,16 @@ public record RunningCluster(String joins, List<Member> members) implements Cbor
       Predicate<RunningCluster> isWanted,
       Duration timeout) {
     Addresses.check(config.listening(), false);
+    NodeLoop loop = new NodeLoop("synod-join");
+    PeerPort port = new PeerPort(loop, config.security().tls().map(tls -> tls));
     ActorSystem<Void> system =
         ActorSystem.create(
             Behaviors.empty(),
             config.clusterName(),
             akka.withValue("akka.cluster.seed-nodes", ConfigValueFactory.fromIterable(List.of())));
     try {
+      AkkaRemoting.share(port, system);
+      AkkaRemoting.listen(port, config, Channel::close);
       long deadline = System.nanoTime() + timeout.toNanos();
       Optional<RunningCluster> last = Optional.empty();
       while (System.nanoTime() - deadline < 0) {
@@ -96,6 +104,8 @@ public record RunningCluster(String joins, List<Member> members) implements Cbor
     } finally {
       system.terminate();
       system.getWhenTerminated().toCompletableFuture().join();
+      loop.stop();
+      loop.terminationFuture().awaitUninterruptibly();
     }
   }
 

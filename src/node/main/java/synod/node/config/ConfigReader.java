@@ -2,6 +2,7 @@ package synod.node.config;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+import java.net.InetAddress;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.EnumSet;
@@ -35,19 +36,14 @@ public final class ConfigReader {
   private static final String HEAP = "synod.limits.heap";
   private static final String REQUEST_BYTES = "synod.limits.max-request-bytes";
   private static final String PART = "synod.limits.part-bytes";
-  private static final String FRAME = "akka.remote.artery.advanced.maximum-frame-size";
   private static final String BIND = "akka.remote.artery.bind";
   private static final String LISTEN_HOST = "synod.listen.host";
   private static final String LISTEN_AKKA = "synod.listen.akka-port";
   private static final String LISTEN_HTTP = "synod.listen.http-port";
   private static final String LISTEN_ETCD = "synod.listen.etcd-port";
-  private static final String LISTEN_CHANNEL = "synod.listen.channel-port";
   private static final String LIBRARY = "synod.storage.library-directory";
   private static final String DOWN_MIN = "synod.chaos.downtime-min";
   private static final String DOWN_MAX = "synod.chaos.downtime-max";
-
-  /** Maximum size of a message, excluding the fragment that it carries. */
-  private static final long FRAME_OVERHEAD = 16 << 10;
 
   /** The minimum quota. A single value could exceed anything smaller. */
   private static final long MIN_QUOTA_BYTES = 1 << 20;
@@ -116,8 +112,9 @@ public final class ConfigReader {
     Map<String, Object> derived = new HashMap<>();
     derived.put("akka.remote.artery.canonical.hostname", Hosts.bracketed(node.self().host()));
     derived.put("akka.remote.artery.canonical.port", node.self().akkaPort());
-    derived.put(BIND + ".hostname", node.listening().host());
-    derived.put(BIND + ".port", node.listening().akkaPort());
+    // Other nodes reach Akka through the peer port, which passes their connections on.
+    derived.put(BIND + ".hostname", InetAddress.getLoopbackAddress().getHostAddress());
+    derived.put(BIND + ".port", 0);
     derived.put("akka.cluster.seed-nodes", seeds);
     derived.put(
         "akka.cluster.roles", node.self().roles().stream().map(Role::label).sorted().toList());
@@ -141,7 +138,6 @@ public final class ConfigReader {
     NodeConfig.Chaos chaos = chaos();
     NodeConfig.Node self = self(cluster, nodeName);
     NodeConfig.Node listening = listening(self);
-    int channelPort = settings.integer(LISTEN_CHANNEL, 0, 65535);
     NodeConfig.Security security =
         new SecurityReader(settings, self).read(listening == null ? "" : listening.host());
     NodeConfig.Housekeeping housekeeping = housekeeping();
@@ -151,7 +147,6 @@ public final class ConfigReader {
         cluster.name(),
         self,
         listening,
-        channelPort,
         cluster.nodes(),
         cluster.quorums(),
         cluster.joins(),
@@ -196,7 +191,7 @@ public final class ConfigReader {
     int etcdPort = settings.integer(LISTEN_ETCD, 0, 65535);
     for (String bind : List.of(BIND + ".hostname", BIND + ".port")) {
       if (!settings.text(bind, ANYTHING_OR_NOTHING, "text").isEmpty()) {
-        settings.problem(bind, "follows from synod.listen: set it there");
+        settings.problem(bind, "is not configurable: use synod.listen");
       }
     }
     if (self == null) {
@@ -248,22 +243,15 @@ public final class ConfigReader {
   }
 
   private NodeConfig.Limits limits() {
-    NodeConfig.Limits limits =
-        new NodeConfig.Limits(
-            settings.integer("synod.limits.pipeline-depth", 1, 1000),
-            (int) settings.bytes("synod.limits.max-batch-bytes", 1 << 10, 16 << 20),
-            settings.integer("synod.limits.max-requests-in-flight", 1, 1_000_000),
-            (int) settings.bytes(PART, 1 << 10, 16 << 20),
-            settings.bytes("synod.limits.low-space-bytes", 0, Long.MAX_VALUE),
-            settings.bytesOrOff("synod.storage.quota", MIN_QUOTA_BYTES, Long.MAX_VALUE),
-            settings.bytes("synod.snapshots.after-bytes", 64 << 10, 1L << 40),
-            settings.bytes("synod.snapshots.fetch-rate", 1 << 20, 1L << 40));
-    long frame = settings.bytes(FRAME, 32 << 10, Integer.MAX_VALUE);
-    if (settings.valid(PART, FRAME) && limits.partBytes() + FRAME_OVERHEAD > frame) {
-      settings.problem(
-          PART, limits.partBytes() + " must be at least 16 KiB below " + FRAME + ", " + frame);
-    }
-    return limits;
+    return new NodeConfig.Limits(
+        settings.integer("synod.limits.pipeline-depth", 1, 1000),
+        (int) settings.bytes("synod.limits.max-batch-bytes", 1 << 10, 16 << 20),
+        settings.integer("synod.limits.max-requests-in-flight", 1, 1_000_000),
+        (int) settings.bytes(PART, 1 << 10, 16 << 20),
+        settings.bytes("synod.limits.low-space-bytes", 0, Long.MAX_VALUE),
+        settings.bytesOrOff("synod.storage.quota", MIN_QUOTA_BYTES, Long.MAX_VALUE),
+        settings.bytes("synod.snapshots.after-bytes", 64 << 10, 1L << 40),
+        settings.bytes("synod.snapshots.fetch-rate", 1 << 20, 1L << 40));
   }
 
   private NodeConfig.Admission admission() {

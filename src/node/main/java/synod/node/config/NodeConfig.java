@@ -27,7 +27,6 @@ import synod.paxos.Role;
  * @param clusterName the name of the cluster and of the actor system
  * @param self this node with its advertised address
  * @param listening this node with its bind address
- * @param channelPort the port for peer messages; 0 for any free port
  * @param nodes all nodes, including this one
  * @param joins the fingerprint of the running cluster that the node joins; empty if the cluster is
  *     formed with these acceptors
@@ -40,7 +39,6 @@ public record NodeConfig(
     String clusterName,
     Node self,
     Node listening,
-    int channelPort,
     List<Node> nodes,
     Quorums quorums,
     Optional<String> joins,

@@ -6,8 +6,7 @@ import synod.paxos.Message;
 /** A message that all four role actors accept. It is therefore part of each of their protocols. */
 public sealed interface RoleMessage
     extends ProposerMessage, AcceptorMessage, LearnerMessage, GatewayMessage
-    permits Envelope,
-        RoleMessage.FromHere,
+    permits RoleMessage.FromHere,
         RoleMessage.FromPeer,
         RoleMessage.Stop,
         RoleMessage.StorageLost,

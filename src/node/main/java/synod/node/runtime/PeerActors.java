@@ -5,51 +5,60 @@ import akka.actor.typed.ActorRefResolver;
 import akka.actor.typed.ActorSystem;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 import synod.node.config.Members;
 import synod.node.config.NodeConfig;
 import synod.node.message.CborSerializable;
 
 /**
- * The actors that have the same path on all nodes. They are addressed by their nodes' configured
- * addresses, so that a node is reachable as soon as it has restarted. Thread-safe.
+ * The actors that have the same name on all nodes. Actors that a node needs to serve requests use
+ * {@link Peers#connect}; the others use Akka's remoting. Thread-safe.
  */
 public final class PeerActors {
-  private final ActorRefResolver resolver;
-  private final NodeConfig config;
+  private final String self;
   private final Supplier<Members> members;
-  private final String path;
-  private final Map<NodeConfig.Node, ActorRef<CborSerializable>> resolved =
-      new ConcurrentHashMap<>();
+  private final BiConsumer<NodeConfig.Node, CborSerializable> sender;
+
+  PeerActors(
+      String self,
+      Supplier<Members> members,
+      BiConsumer<NodeConfig.Node, CborSerializable> sender) {
+    this.self = self;
+    this.members = members;
+    this.sender = sender;
+  }
 
   /**
-   * @param path the actor's path on each node, such as {@code /user/acceptor}
+   * Sends through Akka's remoting. Actors are addressed by their nodes' addresses, so that a node
+   * is reachable as soon as it has restarted.
+   *
+   * @param path the actor's path on each node, such as {@code /system/relay}
    */
   public PeerActors(
       ActorSystem<?> system, NodeConfig config, Supplier<Members> members, String path) {
-    this.resolver = ActorRefResolver.get(system);
-    this.config = config;
-    this.members = members;
-    this.path = path;
+    this(config.self().name(), members, remoting(system, config.clusterName(), path));
+  }
+
+  private static BiConsumer<NodeConfig.Node, CborSerializable> remoting(
+      ActorSystem<?> system, String cluster, String path) {
+    ActorRefResolver resolver = ActorRefResolver.get(system);
+    Map<String, ActorRef<CborSerializable>> resolved = new ConcurrentHashMap<>();
+    return (node, message) ->
+        resolved
+            .computeIfAbsent(node.akkaAddress(cluster) + path, resolver::resolveActorRef)
+            .tell(message);
   }
 
   /** Sends a message, which may be lost. A message to an unknown node is dropped. */
   public void send(String to, CborSerializable message) {
-    members
-        .get()
-        .known(to)
-        .ifPresent(node -> resolved.computeIfAbsent(node, this::resolve).tell(message));
+    members.get().known(to).ifPresent(node -> sender.accept(node, message));
   }
 
   /** Sends a message to all current members except this node. */
   public void sendToOthers(CborSerializable message) {
     members.get().nodes().stream()
-        .map(NodeConfig.Node::name)
-        .filter(name -> !name.equals(config.self().name()))
-        .forEach(name -> send(name, message));
-  }
-
-  private ActorRef<CborSerializable> resolve(NodeConfig.Node node) {
-    return resolver.resolveActorRef(node.akkaAddress(config.clusterName()) + path);
+        .filter(node -> !node.name().equals(self))
+        .forEach(node -> sender.accept(node, message));
   }
 }

@@ -38,6 +38,7 @@ import synod.model.request.Operation;
 import synod.model.request.Outcome;
 import synod.model.request.Reply;
 import synod.model.request.Request;
+import synod.node.NoTransport;
 import synod.node.TestCluster;
 import synod.node.config.ConfigFiles;
 import synod.node.config.NodeConfig;
@@ -97,7 +98,7 @@ public class RoleActorTest {
           FormatVersion.LATEST);
   private final LocalRoles roles = new LocalRoles(node);
   private final Participation participation = new Participation(node, roles);
-  private final Peers peers = new Peers(kit.system(), node, roles, participation);
+  private final Peers peers = new Peers(node, roles, participation, new NoTransport());
   private final TestProbe<ProposerMessage> proposer = kit.createTestProbe("proposer");
   private final TestProbe<LearnerMessage> learner = kit.createTestProbe("learner");
   private final Queue<NodeEvent> events = new ConcurrentLinkedQueue<>();
@@ -115,7 +116,6 @@ public class RoleActorTest {
         "synod",
         self,
         self,
-        0,
         List.of(self),
         Quorums.majority(List.of("n1")),
         Optional.empty(),

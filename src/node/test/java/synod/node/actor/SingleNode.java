@@ -15,6 +15,7 @@ import java.util.function.Predicate;
 import org.junit.jupiter.api.extension.AfterEachCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 import synod.model.FormatVersion;
+import synod.node.NoTransport;
 import synod.node.TestCluster;
 import synod.node.config.ConfigFiles;
 import synod.node.message.RoleMessage;
@@ -49,7 +50,7 @@ final class SingleNode implements AfterEachCallback {
           RoleActorTest.config(), disk, nanos::get, () -> 1, new Random(1), FormatVersion.LATEST);
   final LocalRoles roles = new LocalRoles(context);
   final Participation participation = new Participation(context, roles);
-  final Peers peers = new Peers(kit.system(), context, roles, participation);
+  final Peers peers = new Peers(context, roles, participation, new NoTransport());
   final RoleEnvironment env = new RoleEnvironment(context, roles, participation, peers);
 
   SingleNode() {

@@ -1,31 +1,22 @@
 package synod.node.cluster;
 
 import akka.actor.ActorSystem;
-import akka.remote.artery.tcp.TcpFraming;
 import akka.serialization.SerializationExtension;
-import akka.stream.javadsl.Sink;
-import akka.stream.javadsl.Source;
-import akka.util.ByteString;
 import com.typesafe.config.ConfigFactory;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.List;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
 import synod.node.config.ConfigFiles;
-import synod.node.framing.FrameReader;
 import synod.node.message.CborSerializable;
-import synod.node.message.Envelope;
 import synod.node.message.MembersMessage;
 import synod.node.message.RelayMessage;
 import synod.testkit.FuzzTarget;
 
-/** Fuzz targets for the Akka port: Akka's frames and the Synod messages that they contain. */
+/** The fuzz target for the CBOR messages between nodes. */
 public final class AkkaFuzzTargets implements AutoCloseable {
   /** The message types. The first byte of an input selects one of them. */
   private static final List<Class<? extends CborSerializable>> MESSAGES =
       List.of(
-          Envelope.class,
           HousekeepingActor.UsersState.class,
           FormationActor.Ask.class,
           FormationActor.Answer.class,
@@ -43,13 +34,11 @@ public final class AkkaFuzzTargets implements AutoCloseable {
   /** Jackson allocates a byte string of up to 250,000 bytes before it reads it. */
   private static final int CBOR_FIXED_BYTES = 1 << 20;
 
-  /** Streams run on the caller's thread, whose allocation is measured. */
   private static final String SETTINGS =
       """
       akka.actor.provider = local
       akka.loglevel = off
       akka.coordinated-shutdown.run-by-jvm-shutdown-hook = off
-      akka.stream.materializer.dispatcher = akka.test.calling-thread-dispatcher
       """;
 
   /** Started on first use, since most targets don't need it. */
@@ -57,7 +46,6 @@ public final class AkkaFuzzTargets implements AutoCloseable {
 
   public List<FuzzTarget> all() {
     return List.of(
-        new FuzzTarget("akka-frames", IOException.class, 128, 4 * FuzzTarget.SMALL, this::frames),
         new FuzzTarget("akka-messages", IOException.class, 256, CBOR_FIXED_BYTES, this::message));
   }
 
@@ -68,20 +56,6 @@ public final class AkkaFuzzTargets implements AutoCloseable {
               "fuzz", ConfigFactory.parseString(SETTINGS).withFallback(ConfigFiles.DEFAULT.load()));
     }
     return system;
-  }
-
-  private void frames(byte[] input) throws Exception {
-    ByteString bytes = ByteString.fromArray(input);
-    try {
-      Source.from(List.of(bytes.take(input.length / 2), bytes.drop(input.length / 2)))
-          .via(new TcpFraming(null))
-          .runWith(Sink.ignore(), system())
-          .toCompletableFuture()
-          .get(20, TimeUnit.SECONDS);
-    } catch (ExecutionException e) {
-      boolean isRefusal = e.getCause().getClass().getEnclosingClass() == FrameReader.class;
-      throw isRefusal ? new IOException(e.getCause()) : e;
-    }
   }
 
   /** Akka logs and drops a message whose serializer fails, unless the error is fatal. */

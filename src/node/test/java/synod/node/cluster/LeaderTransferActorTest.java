@@ -14,6 +14,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import synod.model.FormatVersion;
+import synod.node.NoTransport;
 import synod.node.NodeControls;
 import synod.node.actor.RoleActorTest;
 import synod.node.config.ConfigFiles;
@@ -57,7 +58,7 @@ class LeaderTransferActorTest {
   @BeforeEach
   void start() {
     LocalRoles roles = new LocalRoles(node);
-    Peers peers = new Peers(kit.system(), node, roles, new Participation(node, roles));
+    Peers peers = new Peers(node, roles, new Participation(node, roles), new NoTransport());
     roles.proposer().bind(proposer.getRef());
     leaderIs(OTHER);
     actor = kit.spawn(LeaderTransferActor.create(node, peers));

@@ -108,8 +108,8 @@ class ConfigReaderTest {
                 "n1", "127.0.0.9", 7, 8, new NodeConfig.EtcdPort(9, true), n1.self().roles()));
     assertThat(artery.getString("canonical.hostname")).isEqualTo("127.0.0.1");
     assertThat(artery.getInt("canonical.port")).isEqualTo(25521);
-    assertThat(artery.getString("bind.hostname")).isEqualTo("127.0.0.9");
-    assertThat(artery.getInt("bind.port")).isEqualTo(7);
+    assertThat(artery.getString("bind.hostname")).isEqualTo("127.0.0.1");
+    assertThat(artery.getInt("bind.port")).isZero();
   }
 
   @ParameterizedTest(name = "{0}")
@@ -147,7 +147,6 @@ class ConfigReaderTest {
         "synod.limits.max-batch-bytes = 0 | synod.limits.max-batch-bytes: 0 must lie between",
         "synod.limits.max-batch-bytes = -1 KiB | synod.limits.max-batch-bytes: `-1 KiB` is not a size",
         "synod.limits.max-requests-in-flight = -1 | synod.limits.max-requests-in-flight: -1 must lie",
-        "synod.limits.part-bytes = 250 KiB | synod.limits.part-bytes: 256000 must be at least 16 KiB below akka",
         "synod.limits.low-space-bytes = -1 | synod.limits.low-space-bytes: -1 is not a size",
         "synod.storage.quota = 5 KiB | synod.storage.quota: `5 KiB` must lie between 1048576 and",
         "synod.storage.quota = much | synod.storage.quota: `much` is not a size",
@@ -166,7 +165,7 @@ class ConfigReaderTest {
         // Listening addresses
         "synod.listen.host = `a b` | synod.listen.host: `a b` must be a host",
         "synod.listen.http-port = 25521 | synod.listen: port 25521 is for both other nodes and clients",
-        "akka.remote.artery.bind.hostname = h | akka.remote.artery.bind.hostname: follows from synod.listen",
+        "akka.remote.artery.bind.hostname = h | akka.remote.artery.bind.hostname: is not configurable",
         // Unknown settings
         "synod.timing.hearbeat-interval = 5 ms | synod.timing.hearbeat-interval: unknown setting; did you mean synod.timing.heartbeat-interval?",
         "synod.nonsense.deep = 5 | synod.nonsense.deep: unknown setting",

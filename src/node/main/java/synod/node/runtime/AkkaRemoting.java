@@ -1,0 +1,66 @@
+package synod.node.runtime;
+
+import akka.actor.ActorRef;
+import akka.actor.Address;
+import akka.actor.ExtendedActorSystem;
+import akka.actor.typed.ActorSystem;
+import akka.actor.typed.javadsl.Adapter;
+import akka.io.TcpMessage;
+import akka.remote.RemoteActorRefProvider;
+import akka.remote.artery.ArteryTransport;
+import io.netty.channel.Channel;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.util.function.Consumer;
+import synod.node.config.Hosts;
+import synod.node.config.NodeConfig;
+import synod.node.config.StartException;
+import synod.wire.PeerPort;
+
+/**
+ * Puts Akka's remoting behind the {@link PeerPort}, and replaces its dead connections. Akka has no
+ * public API for either, so this class depends on the internals of Akka 2.8.
+ */
+public final class AkkaRemoting {
+  private static final String MAX_FRAME = "akka.remote.artery.advanced.maximum-frame-size";
+
+  private AkkaRemoting() {}
+
+  /**
+   * Binds a node's peer port.
+   *
+   * @param channels takes over the connections that are not Akka's
+   * @throws StartException if the port can't be bound
+   */
+  public static void listen(PeerPort port, NodeConfig config, Consumer<Channel> channels) {
+    NodeConfig.Node at = config.listening();
+    try {
+      port.listen(new InetSocketAddress(at.host(), at.akkaPort()), channels);
+    } catch (IOException e) {
+      String address = Hosts.withPort(at.host(), at.akkaPort());
+      throw new StartException(
+          at.name() + " can't listen on " + address + ": " + e.getMessage(), e);
+    }
+  }
+
+  /** Passes Akka's connections on to the loopback port that the actor system has bound. */
+  public static void share(PeerPort port, ActorSystem<?> system) {
+    var provider =
+        (RemoteActorRefProvider) ((ExtendedActorSystem) Adapter.toClassic(system)).provider();
+    Address bound = ((ArteryTransport) provider.transport()).bindAddress().address();
+    port.forwardAkkaTo(
+        new InetSocketAddress(bound.getHost().orElseThrow(), bound.getPort().orElseThrow()),
+        system.settings().config().getBytes(MAX_FRAME).intValue());
+  }
+
+  /**
+   * Aborts all connections of the actor system, which then opens them again. Akka itself keeps
+   * writing to a vanished machine until TCP gives up, after about 15 minutes. The connection actors
+   * do not reveal their peers, so connections to other nodes are interrupted briefly too.
+   */
+  static void reconnect(ActorSystem<?> system) {
+    Adapter.toClassic(system)
+        .actorSelection("/system/IO-TCP/selectors/*/*")
+        .tell(TcpMessage.abort(), ActorRef.noSender());
+  }
+}

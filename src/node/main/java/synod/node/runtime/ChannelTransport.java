@@ -1,0 +1,169 @@
+package synod.node.runtime;
+
+import akka.actor.typed.ActorRef;
+import akka.actor.typed.ActorSystem;
+import akka.actor.typed.javadsl.Adapter;
+import akka.serialization.SerializationExtension;
+import akka.serialization.SerializerWithStringManifest;
+import java.io.NotSerializableException;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Semaphore;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import synod.node.config.Members;
+import synod.node.config.NodeConfig;
+import synod.node.message.CborSerializable;
+import synod.node.message.RoleMessage;
+import synod.node.status.NodeEvent;
+import synod.paxos.Message;
+import synod.paxos.Role;
+import synod.wire.NodeLoop;
+import synod.wire.PeerChannels;
+import synod.wire.PeerPort;
+
+/**
+ * Connects a node's actors to its {@link PeerChannels}. Nothing here waits for Akka's remoting or
+ * its cluster; Akka only serializes the messages of actors other than roles.
+ */
+public final class ChannelTransport implements PeerTransport, PeerChannels.Local {
+  private static final Logger LOG = LoggerFactory.getLogger(ChannelTransport.class);
+
+  /** Maximum number of actor messages that wait for deserialization; further ones are dropped. */
+  private static final int MAX_UNDECODED = 64;
+
+  /** Maximum number of senders whose refusal is logged. A stranger can invent any number. */
+  private static final int MAX_LOGGED_REFUSALS = 100;
+
+  private final NodeContext node;
+  private final LocalRoles roles;
+  private final Participation participation;
+  private final PeerPort port;
+  private final PeerChannels channels;
+  private final Map<String, ActorRef<CborSerializable>> actors = new ConcurrentHashMap<>();
+  private final Semaphore undecoded = new Semaphore(MAX_UNDECODED);
+
+  /** The senders whose refusal has been logged. */
+  private final Set<String> refusals = ConcurrentHashMap.newKeySet();
+
+  /** Null until the actor system has started. */
+  private volatile ActorSystem<?> system;
+
+  /**
+   * Opens the peer port and starts connecting to the other nodes.
+   *
+   * @throws synod.node.config.StartException if the port can't be bound
+   */
+  public static ChannelTransport open(
+      NodeContext node, LocalRoles roles, Participation participation, NodeLoop loop) {
+    ChannelTransport transport = new ChannelTransport(node, roles, participation, loop);
+    AkkaRemoting.listen(transport.port, node.config(), transport.channels::accept);
+    transport.connectTo(participation.members());
+    return transport;
+  }
+
+  private ChannelTransport(
+      NodeContext node, LocalRoles roles, Participation participation, NodeLoop loop) {
+    this.node = node;
+    this.roles = roles;
+    this.participation = participation;
+    port = new PeerPort(loop, node.config().security().tls().map(tls -> tls));
+    channels =
+        new PeerChannels(port, node.name(), node.incarnation(), node.config().fingerprint(), this);
+  }
+
+  /** Starts carrying actor messages, and passing Akka's connections on to the actor system. */
+  public void attach(ActorSystem<?> started) {
+    system = started;
+    AkkaRemoting.share(port, started);
+  }
+
+  @Override
+  public void connectTo(Members members) {
+    Map<String, PeerChannels.Peer> peers = new HashMap<>();
+    for (NodeConfig.Node peer : members.allKnown()) {
+      boolean isMember = members.node(peer.name()).isPresent();
+      peers.putIfAbsent(peer.name(), new PeerChannels.Peer(peer.host(), peer.akkaPort(), isMember));
+    }
+    peers.remove(node.name());
+    refusals.clear();
+    channels.connectTo(peers);
+  }
+
+  @Override
+  public void send(String to, Role role, Message message) {
+    channels.send(to, role, message);
+  }
+
+  @Override
+  public void send(String to, String actor, CborSerializable message) {
+    if (system != null) {
+      SerializerWithStringManifest cbor = serializer();
+      channels.send(
+          to, new PeerChannels.ActorMessage(actor, cbor.manifest(message), cbor.toBinary(message)));
+    }
+  }
+
+  @Override
+  public void register(String actor, ActorRef<CborSerializable> ref) {
+    actors.put(actor, ref);
+  }
+
+  private SerializerWithStringManifest serializer() {
+    try {
+      return (SerializerWithStringManifest)
+          SerializationExtension.get(Adapter.toClassic(system))
+              .serializerFor(CborSerializable.class);
+    } catch (NotSerializableException e) {
+      throw new IllegalStateException("application.conf binds no serializer", e);
+    }
+  }
+
+  @Override
+  public String clusterId() {
+    return participation.standing().standing().isSettled() ? participation.clusterId() : "";
+  }
+
+  @Override
+  public void receive(String from, Role role, Message message) {
+    roles.get(role).tell(new RoleMessage.FromPeer(from, message));
+  }
+
+  @Override
+  public void receive(String from, PeerChannels.ActorMessage message) {
+    ActorRef<CborSerializable> actor = actors.get(message.actor());
+    if (actor != null && system != null && undecoded.tryAcquire()) {
+      // Jackson is slow at first use, and must not delay the roles.
+      system.executionContext().execute(() -> deliver(from, message, actor));
+    }
+  }
+
+  private void deliver(
+      String from, PeerChannels.ActorMessage message, ActorRef<CborSerializable> actor) {
+    try {
+      // The serializer loads only classes that are bound to it.
+      actor.tell((CborSerializable) serializer().fromBinary(message.content(), message.type()));
+    } catch (NotSerializableException | RuntimeException e) {
+      LOG.warn("a message from {} can't be decoded and is dropped: {}", from, e.toString());
+    } finally {
+      undecoded.release();
+    }
+  }
+
+  @Override
+  public void refused(String from, String reason) {
+    node.events().publish(new NodeEvent.MessageRefused(node.name(), from));
+    if (refusals.size() < MAX_LOGGED_REFUSALS && refusals.add(from)) {
+      LOG.warn("messages from {} are refused: {}", from, reason);
+    }
+  }
+
+  @Override
+  public void vanished(String peer) {
+    if (system != null) {
+      AkkaRemoting.reconnect(system);
+    }
+  }
+}

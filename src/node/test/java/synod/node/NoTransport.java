@@ -1,0 +1,23 @@
+package synod.node;
+
+import akka.actor.typed.ActorRef;
+import synod.node.config.Members;
+import synod.node.message.CborSerializable;
+import synod.node.runtime.PeerTransport;
+import synod.paxos.Message;
+import synod.paxos.Role;
+
+/** A network that loses every message. */
+public class NoTransport implements PeerTransport {
+  @Override
+  public void connectTo(Members members) {}
+
+  @Override
+  public void send(String to, Role role, Message message) {}
+
+  @Override
+  public void send(String to, String actor, CborSerializable message) {}
+
+  @Override
+  public void register(String actor, ActorRef<CborSerializable> ref) {}
+}
