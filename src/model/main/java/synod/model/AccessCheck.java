@@ -118,6 +118,11 @@ record AccessCheck(AccessControl access, AccessControl.User user)
   }
 
   @Override
+  public Boolean publish(Command.Publish change) {
+    return false;
+  }
+
+  @Override
   public Boolean configure(Command.Configure change) {
     return false;
   }

@@ -62,6 +62,8 @@ public sealed interface Command {
 
     R setAccess(SetAccess change);
 
+    R publish(Publish change);
+
     R authorized(Authorized authorized);
 
     R configure(Configure change);
@@ -350,6 +352,19 @@ public sealed interface Command {
     @Override
     public <R> R accept(Visitor<R> visitor) {
       return visitor.configure(this);
+    }
+  }
+
+  /** Replaces the members' encoded names and URLs, if they still have the revision {@code from}. */
+  record Publish(long from, byte[] attributes) implements Internal {
+    @Override
+    public int payloadBytes() {
+      return attributes.length;
+    }
+
+    @Override
+    public <R> R accept(Visitor<R> visitor) {
+      return visitor.publish(this);
     }
   }
 

@@ -150,6 +150,11 @@ public final class KvLimits {
         }
 
         @Override
+        public Optional<String> publish(Command.Publish change) {
+          return tooLong("the members' attributes", change.attributes(), MAX_MEMBERS_BYTES);
+        }
+
+        @Override
         public Optional<String> configure(Command.Configure change) {
           return tooLong("the list of members", change.members(), MAX_MEMBERS_BYTES);
         }

@@ -29,6 +29,7 @@ import synod.concurrent.Causes;
 import synod.etcd.admin.AutoPromotion;
 import synod.etcd.admin.EtcdOptions;
 import synod.etcd.admin.MaintenanceService;
+import synod.etcd.admin.PublishedMembers;
 import synod.etcd.rpc.CallAuthorization;
 import synod.etcd.rpc.Clients;
 import synod.etcd.rpc.EtcdError;
@@ -160,7 +161,11 @@ public final class EtcdServer {
     for (Listener listener : options.listeners()) {
       listening = listening.thenCompose(before -> server.listen(listener));
     }
-    return listening.thenRun(() -> new AutoPromotion(resources.services()));
+    return listening.thenRun(
+        () -> {
+          new AutoPromotion(resources.services());
+          resources.loop().execute(() -> PublishedMembers.publish(resources, options));
+        });
   }
 
   private CompletionStage<?> listen(Listener listener) {

@@ -91,7 +91,7 @@ final class Methods {
     addLeases(table, leases);
     addLocks(table, new LockService(keys, leases, watching));
     addMaintenance(table, new MaintenanceService(resources, views, ids));
-    addCluster(table, new ClusterService(resources, ids));
+    addCluster(table, new ClusterService(resources, ids, options));
     AuthMethods.addTo(table, new AuthService(resources, ids));
     table.unary(
         null,

@@ -38,6 +38,7 @@ final class CommandExecutor implements Command.Visitor<Result> {
   private AccessControl access;
   private int version;
   private Epoch epoch;
+  private MemberAttributes attributes;
 
   /** The members of the next epoch if the current entry has replaced them; otherwise null. */
   private byte[] nextMembers;
@@ -60,10 +61,15 @@ final class CommandExecutor implements Command.Visitor<Result> {
     this.knownVersion = knownVersion;
     access = AccessControl.decode(records.get(StoreKeys.access()));
     epoch = Epoch.load(records);
+    attributes = MemberAttributes.load(records);
   }
 
   AccessControl access() {
     return access;
+  }
+
+  MemberAttributes attributes() {
+    return attributes;
   }
 
   int version() {
@@ -257,6 +263,16 @@ final class CommandExecutor implements Command.Visitor<Result> {
     }
     records.put(StoreKeys.access(), records.get(StoreKeys.access()), next.encode());
     access = next;
+    return new Result.Done();
+  }
+
+  @Override
+  public Result publish(Command.Publish change) {
+    if (change.from() != attributes.revision()) {
+      return new Result.ConditionFailed(attributes.revision());
+    }
+    attributes = new MemberAttributes(change.from() + 1, change.attributes());
+    records.put(StoreKeys.attributes(), records.get(StoreKeys.attributes()), attributes.encode());
     return new Result.Done();
   }
 

@@ -178,6 +178,7 @@ public final class KvStateMachine {
             applied,
             logTime(),
             access(),
+            executor.attributes(),
             restores,
             new ReadView.Pins());
     views.publish(new ReadView(state), hasCompacted);

@@ -40,6 +40,7 @@ public final class ReadView implements AutoCloseable {
       long applied,
       long logTime,
       AccessControl access,
+      MemberAttributes attributes,
       Restores restores,
       Pins pins) {}
 
@@ -78,6 +79,10 @@ public final class ReadView implements AutoCloseable {
   /** The users and roles in this state. */
   public AccessControl access() {
     return shared.access();
+  }
+
+  public MemberAttributes attributes() {
+    return shared.attributes();
   }
 
   /**

@@ -91,7 +91,8 @@ public final class EtcdCommand implements Runnable {
   /** Reads the flags as a start does, so that the class data archive has the classes for that. */
   public static void rehearse(List<String> flags) {
     EtcdSettings settings = new EtcdSettings(EtcdFlags.read(flags, Map.of()));
-    settings.options().announcedIn(settings.config());
+    settings.config();
+    settings.options();
   }
 
   private static void run(List<String> flags, PrintWriter out, PrintWriter err) {
@@ -120,7 +121,7 @@ public final class EtcdCommand implements Runnable {
     EtcdOptions options = settings.options();
     NodeProcess.run(
         node,
-        options.announcedIn(ConfigReader.akkaConfig(config, node)),
+        ConfigReader.akkaConfig(config, node),
         new HttpEndpoint(metrics.join(), resources -> EtcdServer.start(resources, options)),
         () -> {
           settings.cluster().keep(config);

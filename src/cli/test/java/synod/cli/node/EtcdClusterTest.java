@@ -54,7 +54,7 @@ class EtcdClusterTest {
     Synod started =
         Synod.start(
             node,
-            settings.options().announcedIn(ConfigReader.akkaConfig(config, node)),
+            ConfigReader.akkaConfig(config, node),
             new HttpEndpoint(resources -> EtcdServer.start(resources, settings.options())));
     assertThat(started.awaitReady()).isTrue();
     settings.cluster().keep(config);
@@ -96,9 +96,15 @@ class EtcdClusterTest {
       try (Synod second = start(settings("b", b, flags))) {
         awaitTwoVotes(first);
         awaitTwoVotes(second);
-        assertThat(ask("list", "{}"))
-            .contains("\"name\":\"b\"", "\"clientURLs\":[\"http://127.0.0.1:" + b.http());
+        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(20);
+        while (!ask("list", "{}").contains("\"name\":\"b\"")) {
+          assertThat(System.nanoTime() - deadline).isNegative();
+          LockSupport.parkNanos(10_000_000);
+        }
       }
+      assertThat(ask("list", "{}"))
+          .as("the list while b is stopped")
+          .contains("\"name\":\"b\"", "\"clientURLs\":[\"http://127.0.0.1:" + b.http());
     }
     // From now on the initial-cluster flags are ignored.
     EtcdSettings later = settings("a", a, flags);

@@ -32,6 +32,7 @@ public final class KvCommandCodec {
   private static final int SET_ACCESS = 15;
   private static final int AUTHORIZED = 16;
   private static final int CONFIGURE = 17;
+  private static final int PUBLISH = 19;
 
   private static final int STEP_PUT = 1;
   private static final int STEP_DELETE = 2;
@@ -141,6 +142,11 @@ public final class KvCommandCodec {
     }
 
     @Override
+    public ByteWriter publish(Command.Publish change) {
+      return to.oneByte(PUBLISH).varint(change.from()).bytes(change.attributes());
+    }
+
+    @Override
     public ByteWriter configure(Command.Configure change) {
       return to.oneByte(CONFIGURE).varint(change.from()).bytes(change.members());
     }
@@ -166,6 +172,7 @@ public final class KvCommandCodec {
       case TICK -> new Command.Tick();
       case SET_ACCESS -> new Command.SetAccess(AccessControl.read(from));
       case AUTHORIZED -> readAuthorized(from);
+      case PUBLISH -> new Command.Publish(from.varint(), from.bytes());
       case CONFIGURE -> new Command.Configure(from.varint(), from.bytes());
       default -> throw from.malformed("no command of kind " + kind + " is known");
     };

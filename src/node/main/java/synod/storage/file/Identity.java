@@ -26,7 +26,7 @@ public final class Identity {
    * The format version of the data directory and of everything stored in it. Earlier versions were
    * used by unreleased builds, whose data cannot be read.
    */
-  public static final int FORMAT = 6;
+  public static final int FORMAT = 7;
 
   public static final String FILE = "identity";
   private static final String HEADER = "synod-format";

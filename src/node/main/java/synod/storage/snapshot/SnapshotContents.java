@@ -20,7 +20,7 @@ import synod.storage.file.Sha256;
  * synod-snapshot=1
  * cluster=lab
  * cluster-id=4f0c...
- * state-format=6
+ * state-format=7
  * log-version=1
  * slot=1234
  * revision=987

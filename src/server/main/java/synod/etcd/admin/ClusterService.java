@@ -1,19 +1,15 @@
 package synod.etcd.admin;
 
 import akka.actor.typed.javadsl.AskPattern;
-import akka.cluster.Cluster;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import java.util.stream.StreamSupport;
 import synod.etcd.kv.MemberIds;
 import synod.etcd.messages.Member;
 import synod.etcd.messages.MemberAddRequest;
@@ -43,17 +39,21 @@ public final class ClusterService {
   /** Maximum length of the host in a node name. Leaves room for the port and a numeric suffix. */
   private static final int MAX_HOST_IN_NAME = 48;
 
-  /** Time after startup within which a node learns of all running nodes through Akka's gossip. */
-  private static final Duration GOSSIP_WITHIN = Duration.ofSeconds(15);
+  /**
+   * Time after startup within which a node expects the other new members to publish their names.
+   */
+  private static final Duration PUBLISHED_WITHIN = Duration.ofSeconds(15);
 
   private static final Duration LOOK_INTERVAL = Duration.ofMillis(50);
 
   private final NodeServices services;
   private final MemberIds ids;
+  private final EtcdOptions options;
   private final EventLoop loop;
   private final long startedAt = System.nanoTime();
 
-  public ClusterService(SharedResources resources, MemberIds ids) {
+  public ClusterService(SharedResources resources, MemberIds ids, EtcdOptions options) {
+    this.options = options;
     this.services = resources.services();
     this.loop = resources.loop();
     this.ids = ids;
@@ -67,7 +67,7 @@ public final class ClusterService {
   public CompletionStage<MemberListResponse> list(MemberListRequest request, Answers<?> call) {
     long now = System.nanoTime();
     long maxWait =
-        Math.min(call.timeout().toNanos() / 2, startedAt + GOSSIP_WITHIN.toNanos() - now);
+        Math.min(call.timeout().toNanos() / 2, startedAt + PUBLISHED_WITHIN.toNanos() - now);
     CompletableFuture<Void> heard = new CompletableFuture<>();
     awaitVoters(call, now + maxWait, heard);
     return heard.thenApply(
@@ -276,10 +276,13 @@ public final class ClusterService {
 
   private Member member(NodeConfig.Node node) {
     NodeConfig.Security security = services.config().security();
-    Set<String> roles = akkaRoles(node);
-    // A node started with etcd's flags announces its name and URLs; they are not configured.
+    // A node started with etcd's flags publishes its name and URLs; they are not configured.
     boolean isKnown = node.httpPort() != 0;
-    List<String> urls = roles.stream().flatMap(role -> EtcdOptions.urlOf(role).stream()).toList();
+    Optional<PublishedMembers.Attributes> published =
+        node.name().equals(services.config().self().name())
+            ? options.attributes()
+            : PublishedMembers.read(services).of(node.name());
+    List<String> urls = published.map(PublishedMembers.Attributes::clientUrls).orElse(List.of());
     if (urls.isEmpty() && isKnown && node.roles().contains(Role.GATEWAY)) {
       urls = List.of(node.etcdUrl(security.clientTls().isPresent()));
     }
@@ -287,27 +290,11 @@ public final class ClusterService {
         .setID(MemberIds.member(node.name()))
         // An empty name indicates to clients that the member has not started yet.
         .setName(
-            roles.stream()
-                .flatMap(role -> EtcdOptions.nameOf(role).stream())
-                .findFirst()
-                .orElse(isKnown ? node.name() : ""))
+            published.map(PublishedMembers.Attributes::name).orElse(isKnown ? node.name() : ""))
         .setIsLearner(
             !node.roles().contains(Role.ACCEPTOR) && !node.roles().contains(Role.PROPOSER))
         .addPeerURLs(node.peerUrl(security.tls().isPresent()))
         .addAllClientURLs(urls)
         .build();
-  }
-
-  /** The sorted Akka cluster roles of a node; empty if the node has not joined the Akka cluster. */
-  private Set<String> akkaRoles(NodeConfig.Node node) {
-    Cluster cluster = Cluster.get(services.system());
-    if (node.name().equals(services.config().self().name())) {
-      return new TreeSet<>(cluster.selfMember().getRoles());
-    }
-    String address = node.akkaAddress(services.config().clusterName());
-    return StreamSupport.stream(cluster.state().getMembers().spliterator(), false)
-        .filter(member -> member.address().toString().equals(address))
-        .flatMap(member -> member.getRoles().stream())
-        .collect(Collectors.toCollection(TreeSet::new));
   }
 }

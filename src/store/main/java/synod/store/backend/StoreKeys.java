@@ -14,6 +14,7 @@ import synod.model.SessionId;
  *   a damage             why this replica must not serve: {@link synod.store.DamageMark}
  *   a renumber           present if the state needs a {@link synod.store.Renumbering}
  *   b lease key          present if the key is attached to the lease
+ *   c attributes         {@link synod.store.MemberAttributes}
  *   c epoch              {@link synod.store.Epoch}, from the first membership change on
  *   e lease              an open lease: {@link synod.store.expiry.Leases}
  *   h revision position  {@link synod.store.mvcc.Change}
@@ -90,6 +91,10 @@ public final class StoreKeys {
 
   public static byte[] epoch() {
     return new byte[] {EPOCH, 'e', 'p', 'o', 'c', 'h'};
+  }
+
+  public static byte[] attributes() {
+    return new byte[] {EPOCH, 'a', 't', 't', 'r', 'i', 'b', 'u', 't', 'e', 's'};
   }
 
   public static byte[] damage() {

@@ -1,0 +1,90 @@
+package synod.etcd.admin;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import synod.bytes.ByteReader;
+import synod.bytes.ByteWriter;
+import synod.model.Command;
+import synod.model.Principal;
+import synod.model.request.Operation;
+import synod.node.config.NodeConfig;
+import synod.node.service.NodeServices;
+import synod.server.SharedResources;
+import synod.store.MemberAttributes;
+import synod.store.ReadView;
+
+/**
+ * The names and client URLs of the members that were started with etcd's flags. Each member
+ * publishes its own through the log, so that they are known while it is stopped.
+ */
+public final class PublishedMembers {
+  private static final Duration INTERVAL = Duration.ofMillis(50);
+  private static final Duration TIMEOUT = Duration.ofSeconds(2);
+
+  record Attributes(String name, List<String> clientUrls) {}
+
+  private final long revision;
+  private final String clusterId;
+  private final SortedMap<String, Attributes> byNode = new TreeMap<>();
+
+  /** Ignores attributes that were restored from the backup of another cluster. */
+  PublishedMembers(MemberAttributes stored, String clusterId) {
+    this.revision = stored.revision();
+    this.clusterId = clusterId;
+    ByteReader from = new ByteReader(stored.encoded());
+    if (revision > 0 && from.string().equals(clusterId)) {
+      for (int left = from.intVarint(); left > 0; left--) {
+        byNode.put(from.string(), new Attributes(from.string(), from.list(ByteReader::string)));
+      }
+    }
+  }
+
+  /** Reads this node's replica. Does not block. */
+  static PublishedMembers read(NodeServices services) {
+    try (ReadView view = services.views().pin()) {
+      return new PublishedMembers(
+          view == null ? MemberAttributes.NONE : view.attributes(),
+          services.status().view().clusterId());
+    }
+  }
+
+  Optional<Attributes> of(String node) {
+    return Optional.ofNullable(byNode.get(node));
+  }
+
+  /** Returns the command that sets a node's attributes, and forgets those of removed nodes. */
+  Command.Publish with(String node, Attributes attributes, List<String> removed) {
+    SortedMap<String, Attributes> next = new TreeMap<>(byNode);
+    removed.forEach(next::remove);
+    next.put(node, attributes);
+    ByteWriter to = new ByteWriter().string(clusterId).varint(next.size());
+    next.forEach(
+        (name, each) ->
+            to.string(name).string(each.name()).list(each.clientUrls(), ByteWriter::string));
+    return new Command.Publish(revision, to.toBytes());
+  }
+
+  /** Publishes this node's attributes once it is ready, and retries until its replica has them. */
+  public static void publish(SharedResources resources, EtcdOptions options) {
+    NodeServices services = resources.services();
+    Runnable again = () -> resources.loop().after(INTERVAL, () -> publish(resources, options));
+    if (!services.status().view().ready() || !services.status().hasBeenCurrent()) {
+      again.run();
+      return;
+    }
+    String self = services.config().self().name();
+    PublishedMembers present = read(services);
+    if (!present.of(self).equals(options.attributes())) {
+      List<String> removed =
+          services.members().get().former().stream().map(NodeConfig.Node::name).toList();
+      Command publish = present.with(self, options.attributes().orElseThrow(), removed);
+      resources
+          .gateway()
+          .submit(Principal.NODE, new Operation.Write(publish), null, TIMEOUT)
+          .whenCompleteAsync((outcome, failure) -> again.run(), resources.loop());
+    }
+  }
+}

@@ -1,0 +1,34 @@
+package synod.store;
+
+import synod.bytes.ByteReader;
+import synod.bytes.ByteWriter;
+import synod.model.Command;
+import synod.store.backend.StoreKeys;
+import synod.store.backend.StoreReader;
+
+/**
+ * What the members have published about themselves with {@link Command.Publish}. It is separate
+ * from the {@link Epoch}, so that publishing needs no change of leadership.
+ *
+ * @param revision the number of changes so far
+ * @param encoded opaque to the store; empty before the first change
+ */
+public record MemberAttributes(long revision, byte[] encoded) {
+  private static final int VERSION = 1;
+
+  public static final MemberAttributes NONE = new MemberAttributes(0, new byte[0]);
+
+  static MemberAttributes load(StoreReader store) {
+    byte[] stored = store.get(StoreKeys.attributes());
+    if (stored == null) {
+      return NONE;
+    }
+    ByteReader record = new ByteReader(stored);
+    record.version(VERSION, "the members' attributes");
+    return new MemberAttributes(record.varint(), record.rest());
+  }
+
+  byte[] encode() {
+    return new ByteWriter().oneByte(VERSION).varint(revision).raw(encoded).toBytes();
+  }
+}
