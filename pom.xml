@@ -266,11 +266,6 @@
       </dependency>
       <dependency>
         <groupId>com.typesafe.akka</groupId>
-        <artifactId>akka-cluster_${scala.binary.version}</artifactId>
-        <version>${akka.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>com.typesafe.akka</groupId>
         <artifactId>akka-cluster-typed_${scala.binary.version}</artifactId>
         <version>${akka.version}</version>
         <exclusions>

@@ -68,10 +68,5 @@
       <artifactId>synod-akka</artifactId>
       <scope>test</scope>
     </dependency>
-    <dependency>
-      <groupId>com.typesafe.akka</groupId>
-      <artifactId>akka-cluster-typed_${scala.binary.version}</artifactId>
-      <scope>test</scope>
-    </dependency>
   </dependencies>
 </project>

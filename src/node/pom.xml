@@ -32,10 +32,9 @@
       <groupId>com.typesafe.akka</groupId>
       <artifactId>akka-actor-typed_${scala.binary.version}</artifactId>
     </dependency>
-    <!-- Not akka-cluster-typed: it brings distributed data and the cluster tools, whose serializers every start would load. -->
     <dependency>
       <groupId>com.typesafe.akka</groupId>
-      <artifactId>akka-cluster_${scala.binary.version}</artifactId>
+      <artifactId>akka-cluster-typed_${scala.binary.version}</artifactId>
     </dependency>
     <dependency>
       <groupId>com.typesafe.akka</groupId>

@@ -3,8 +3,9 @@ package synod.http;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import akka.actor.CoordinatedShutdown;
-import akka.cluster.Cluster;
 import akka.cluster.MemberStatus;
+import akka.cluster.typed.Cluster;
+import akka.cluster.typed.Down;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -21,7 +22,7 @@ class DownedNodeTest {
       CoordinatedShutdown shutdown = CoordinatedShutdown.get(node.system());
       ServerFixture.await(() -> cluster.selfMember().status() == MemberStatus.up());
 
-      cluster.down(cluster.selfAddress());
+      cluster.manager().tell(new Down(cluster.selfMember().address()));
       ServerFixture.await(cluster::isTerminated);
 
       assertThat(node.send("GET", "/v1/status", "").statusCode()).isEqualTo(200);

@@ -3,10 +3,11 @@ package synod.node.cluster;
 import akka.actor.Address;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.javadsl.Behaviors;
-import akka.cluster.Cluster;
 import akka.cluster.ClusterEvent;
 import akka.cluster.Member;
 import akka.cluster.MemberStatus;
+import akka.cluster.typed.Cluster;
+import akka.cluster.typed.Down;
 import java.time.Duration;
 import java.util.Set;
 import java.util.TreeSet;
@@ -65,7 +66,7 @@ public final class AkkaMembershipListener {
           members.former().stream().anyMatch(former -> isAt(former, member.address()))
               && members.nodes().stream().noneMatch(present -> isAt(present, member.address()));
       if (hasLeft && member.status() != MemberStatus.down()) {
-        cluster.down(member.address());
+        cluster.manager().tell(new Down(member.address()));
       }
     }
   }
