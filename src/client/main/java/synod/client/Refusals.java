@@ -30,6 +30,11 @@ final class Refusals {
           "too many leases are open for this client or the cluster: revoke some, or wait until"
               + " they expire");
     }
+    if (result instanceof Result.TooExpensive) {
+      return new RefusedException(
+          Reason.OVERLOADED,
+          "the comparisons examine too many keys or values: narrow their ranges, or retry later");
+    }
     if (result instanceof Result.NotFound) {
       return invalid("a put cannot keep the value or lease of a key that doesn't exist");
     }

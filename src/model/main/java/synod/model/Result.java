@@ -71,6 +71,12 @@ public sealed interface Result {
   record TooManyLeases() implements Result {}
 
   /**
+   * A transaction's comparisons, together with those of the preceding transactions in its log
+   * entry, had to examine too many keys or values one by one. Nothing changed.
+   */
+  record TooExpensive() implements Result {}
+
+  /**
    * The result of renewing leases.
    *
    * @param ttlsMillis the TTL of each lease in the command, in order; 0 for a lease that is unknown

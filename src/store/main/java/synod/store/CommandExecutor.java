@@ -14,6 +14,7 @@ import synod.store.mvcc.History;
 import synod.store.mvcc.KeyVersion;
 import synod.store.mvcc.Keys;
 import synod.store.mvcc.RunningTransaction;
+import synod.store.mvcc.ScanBudget;
 import synod.store.mvcc.TransactionPath;
 
 /**
@@ -42,6 +43,9 @@ final class CommandExecutor implements Command.Visitor<Result> {
 
   /** The members of the next epoch if the current entry has replaced them; otherwise null. */
   private byte[] nextMembers;
+
+  /** The budget of the current entry. */
+  private ScanBudget scans;
 
   /** The sender of the command being executed. */
   private Principal principal = Principal.NODE;
@@ -84,6 +88,11 @@ final class CommandExecutor implements Command.Visitor<Result> {
     return sent instanceof Command.Authorized authorized
         ? authorized.principal()
         : Principal.NOBODY;
+  }
+
+  void beginEntry() {
+    scans = new ScanBudget();
+    endExpiredLeases();
   }
 
   Result execute(Command sent) {
@@ -140,7 +149,8 @@ final class CommandExecutor implements Command.Visitor<Result> {
   @Override
   public Result transact(Command.Transact transact) {
     return new RunningTransaction(keys, this::leaseRefusal)
-        .apply(new TransactionPath(transact.transaction(), keys.view(records), leases::isOpen));
+        .apply(
+            new TransactionPath(transact.transaction(), keys.view(records), leases::isOpen, scans));
   }
 
   @Override
@@ -158,7 +168,7 @@ final class CommandExecutor implements Command.Visitor<Result> {
   // Leases
 
   /** Removes expired leases, up to the limit for one log entry. */
-  void endExpiredLeases() {
+  private void endExpiredLeases() {
     int deleted = 0;
     for (int ended = 0; ended < Leases.ENDED && deleted < Leases.ENDED; ended++) {
       long id = leases.firstExpired();

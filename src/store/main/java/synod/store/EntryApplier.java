@@ -96,7 +96,7 @@ final class EntryApplier {
     sessions.beginEntry(logTime);
     long opening = restores.sessionNumber(slot);
     leases.beginEntry(logTime, opening);
-    executor.endExpiredLeases();
+    executor.beginEntry();
     int index = 0;
     for (CommandCodec.Batch batch : contents.batches()) {
       boolean isReported = results.isWanted.test(batch.origin());

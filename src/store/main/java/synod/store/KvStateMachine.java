@@ -35,7 +35,8 @@ import synod.store.mvcc.Keys;
  * <p>Every entry can be applied. Apart from the key index, the heap that an entry needs is a
  * constant plus a multiple of the entry's size, whatever it touches: large effects are staged in
  * the store in steps, and old values are never loaded except to compare them, one at a time. The
- * effects become visible together, when the next {@link ReadView} is published.
+ * effects become visible together, when the next {@link ReadView} is published. The time for
+ * comparisons is bounded by a {@link synod.store.mvcc.ScanBudget}.
  *
  * <p>A retry of an applied command is not applied again; it gets the result of the first attempt. A
  * command whose session is unknown, expired or closed is never applied. Sessions expire in log

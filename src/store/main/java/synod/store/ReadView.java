@@ -11,6 +11,7 @@ import synod.store.backend.OrderedStore;
 import synod.store.expiry.ExpiryQueries;
 import synod.store.mvcc.KeyQueries;
 import synod.store.mvcc.KeySpace;
+import synod.store.mvcc.ScanBudget;
 import synod.store.mvcc.TransactionPath;
 
 /**
@@ -118,7 +119,8 @@ public final class ReadView implements AutoCloseable {
 
   /** Returns the result of a transaction without puts and deletes. Checks no permissions. */
   public Result evaluate(Transaction readOnly) {
-    return new TransactionPath(readOnly, keys(), expiring()::isOpen).readOnlyResult();
+    return new TransactionPath(readOnly, keys(), expiring()::isOpen, new ScanBudget())
+        .readOnlyResult();
   }
 
   private ExpiryQueries expiring() {

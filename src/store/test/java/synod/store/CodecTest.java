@@ -477,6 +477,7 @@ class CodecTest {
             new Result.TooManySessions(),
             new Result.LeaseExists(),
             new Result.TooManyLeases(),
+            new Result.TooExpensive(),
             new Result.LeaseNotFound(),
             new Result.Configured(Long.MAX_VALUE),
             new Result.OtherEpoch(1),

@@ -89,7 +89,11 @@ class KvStateMachinePropertiesTest {
     flat(results).forEach(applied -> Statistics.collect(applied.result().getClass()));
     Statistics.coverage(
         coverage -> {
-          Set<Class<?>> needMuch = Set.of(Result.TooManySessions.class, Result.TooManyLeases.class);
+          Set<Class<?>> needMuch =
+              Set.of(
+                  Result.TooManySessions.class,
+                  Result.TooManyLeases.class,
+                  Result.TooExpensive.class);
           for (Class<?> kind : Result.class.getPermittedSubclasses()) {
             if (!needMuch.contains(kind)) {
               coverage.check(kind).percentage(percentage -> percentage > 0.5);

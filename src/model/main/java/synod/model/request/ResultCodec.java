@@ -44,7 +44,8 @@ public final class ResultCodec {
           entry(9, new Result.OutsideWindow()),
           entry(18, new Result.LeaseExists()),
           entry(19, new Result.TooManyLeases()),
-          entry(22, new Result.LeaseNotFound()));
+          entry(22, new Result.LeaseNotFound()),
+          entry(27, new Result.TooExpensive()));
 
   private static final Map<Result, Integer> KINDS =
       WITHOUT_FIELDS.keySet().stream()

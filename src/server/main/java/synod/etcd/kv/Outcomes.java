@@ -66,7 +66,7 @@ public final class Outcomes {
     if (result instanceof Result.LeaseExists) {
       return EtcdError.LEASE_EXISTS;
     }
-    if (result instanceof Result.TooManyLeases) {
+    if (result instanceof Result.TooManyLeases || result instanceof Result.TooExpensive) {
       return EtcdError.TOO_MANY_REQUESTS;
     }
     if (result instanceof Result.FutureRevision) {

@@ -113,6 +113,11 @@ public final class Problems {
           Problem.Type.TOO_MANY_LEASES,
           "too many leases are open, for this client or in total: revoke some, or wait until they expire");
     }
+    if (result instanceof Result.TooExpensive) {
+      return new Problem(
+          Problem.Type.OVERLOADED,
+          "the comparisons examine too many keys or values: narrow their ranges, or retry later");
+    }
     return ofSession(result);
   }
 

@@ -34,6 +34,12 @@ final class KeyIndex {
   private final int live;
   private final long newest;
 
+  /**
+   * The extremes of all live keys below this node; null until a comparison needs them, so that
+   * writes do not pay for them. Threads may race to set the field to equal, immutable values.
+   */
+  private Extremes extremes;
+
   private KeyIndex(Object[] items, byte[][] keys, int live, long newest) {
     this.items = items;
     this.keys = keys;
@@ -160,6 +166,34 @@ final class KeyIndex {
       }
     }
     return count;
+  }
+
+  /**
+   * Returns the extremes of the live keys in {@code [from, to)}. A null bound is open. Visits only
+   * the edges of the range and the nodes that have changed since an earlier call covered them.
+   */
+  Extremes extremes(byte[] from, byte[] to) {
+    boolean isWhole = from == null && to == null;
+    Extremes known = isWhole ? extremes : null;
+    if (known != null) {
+      return known;
+    }
+    int low = from == null ? 0 : Math.max(floor(from), 0);
+    int high = to == null ? items.length - 1 : floor(to);
+    Extremes found = Extremes.NONE;
+    for (int i = low; i <= high; i++) {
+      byte[] lower = i == low ? from : null;
+      byte[] upper = i == high ? to : null;
+      if (items[i] instanceof KeyIndex child) {
+        found = found.union(child.extremes(lower, upper));
+      } else if (live(items[i]) > 0 && isWithin(items[i], lower, upper)) {
+        found = found.union(Extremes.of((KeyVersion) items[i]));
+      }
+    }
+    if (isWhole) {
+      extremes = found;
+    }
+    return found;
   }
 
   /**

@@ -83,6 +83,11 @@ public final class KeySpace {
     return index.visit(range.key(), KeyIndex.end(range), false, Long.MAX_VALUE, visitor);
   }
 
+  /** Returns the extremes of the present keys of a range. */
+  Extremes extremes(KeyRange range) {
+    return index.extremes(range.key(), KeyIndex.end(range));
+  }
+
   /** Reads the value of a version that was found in this key space. */
   public byte[] value(KeyVersion version) {
     return stored(version.valueKey());

@@ -26,6 +26,9 @@ public final class RunningTransaction {
 
   /** Applies a transaction, given the branches that it takes in the current state. */
   public Result apply(TransactionPath path) {
+    if (path.isTooExpensive()) {
+      return new Result.TooExpensive();
+    }
     for (Transaction.Step step : path.steps()) {
       Result refusal = step instanceof Transaction.Put put ? refusal(put) : null;
       if (refusal != null) {

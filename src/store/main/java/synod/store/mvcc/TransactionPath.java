@@ -11,16 +11,26 @@ import synod.model.Transaction;
 public final class TransactionPath {
   private final KeySpace keys;
   private final LongPredicate isLeaseOpen;
+  private final ScanBudget budget;
+
+  /** Whether the budget ran out, in which case the chosen branches are meaningless. */
+  private boolean isTooExpensive;
 
   /** Whether the comparisons held, for each transaction that was reached, the outer one first. */
   private final List<Boolean> succeeded = new ArrayList<>();
 
   private final List<Transaction.Step> steps = new ArrayList<>();
 
-  public TransactionPath(Transaction transaction, KeySpace keys, LongPredicate isLeaseOpen) {
+  public TransactionPath(
+      Transaction transaction, KeySpace keys, LongPredicate isLeaseOpen, ScanBudget budget) {
+    this.budget = budget;
     this.keys = keys;
     this.isLeaseOpen = isLeaseOpen;
     choose(transaction);
+  }
+
+  boolean isTooExpensive() {
+    return isTooExpensive;
   }
 
   /** The steps to take, without nested transactions. */
@@ -30,7 +40,7 @@ public final class TransactionPath {
 
   /** The result of a transaction that has no puts and deletes. */
   public Result readOnlyResult() {
-    Result refusal = unreadable();
+    Result refusal = isTooExpensive ? new Result.TooExpensive() : unreadable();
     return refusal != null ? refusal : result(keys.revision(), 0, List.of());
   }
 
@@ -53,7 +63,7 @@ public final class TransactionPath {
   private void choose(Transaction transaction) {
     boolean holds = true;
     for (Transaction.Comparison comparison : transaction.comparisons()) {
-      holds = holds && holds(comparison);
+      holds = holds && !isTooExpensive && holds(comparison);
     }
     succeeded.add(holds);
     for (Transaction.Step step : holds ? transaction.success() : transaction.failure()) {
@@ -66,13 +76,37 @@ public final class TransactionPath {
   }
 
   private boolean holds(Transaction.Comparison comparison) {
+    Extremes all = comparison.range().isOneKey() ? null : keys.extremes(comparison.range());
+    if (all == null || all.isEmpty()) {
+      return holdsForEach(comparison);
+    }
+    return switch (comparison.target()) {
+      case VERSION -> holdsBetween(all.minVersion(), all.maxVersion(), comparison);
+      case CREATE_REVISION -> holdsBetween(all.minCreated(), all.maxCreated(), comparison);
+      case MOD_REVISION -> holdsBetween(all.minModified(), all.maxModified(), comparison);
+      case LEASE, VALUE -> holdsForEach(comparison);
+    };
+  }
+
+  /** The extremes decide, unless the operand of "not equal" lies strictly between them. */
+  private boolean holdsBetween(long min, long max, Transaction.Comparison comparison) {
+    Transaction.Relation relation = comparison.relation();
+    long number = comparison.number();
+    return relation == Transaction.Relation.NOT_EQUAL && min < number && number < max
+        ? holdsForEach(comparison)
+        : relation.holds(Long.compare(min, number)) && relation.holds(Long.compare(max, number));
+  }
+
+  private boolean holdsForEach(Transaction.Comparison comparison) {
+    budget.beginComparison(comparison.value().length);
     boolean[] isEmpty = {true};
     boolean holdsForAll =
         keys.visit(
             comparison.range(),
             version -> {
               isEmpty[0] = false;
-              return comparison.relation().holds(compare(version, comparison));
+              isTooExpensive |= !budget.spend(cost(version, comparison));
+              return !isTooExpensive && comparison.relation().holds(compare(version, comparison));
             });
     // For a missing key, the numeric fields are 0 and comparisons of the value fail.
     return isEmpty[0]
@@ -81,24 +115,37 @@ public final class TransactionPath {
         : holdsForAll;
   }
 
+  private static long cost(KeyVersion version, Transaction.Comparison comparison) {
+    if (comparison.target() == Transaction.Target.LEASE && version.lease() != 0) {
+      return ScanBudget.ofValue(0); // A view reads the lease from the disk.
+    }
+    return readsValue(version, comparison) ? ScanBudget.ofValue(version.valueBytes()) : 1;
+  }
+
   private int compare(KeyVersion version, Transaction.Comparison comparison) {
     long number = comparison.number();
     return switch (comparison.target()) {
       case VERSION -> Long.compare(version.version(), number);
       case CREATE_REVISION -> Long.compare(version.createRevision(), number);
       case MOD_REVISION -> Long.compare(version.modRevision(), number);
-      case LEASE -> Long.compare(isLeaseOpen.test(version.lease()) ? version.lease() : 0, number);
-      case VALUE -> compareValue(version, comparison);
+      case LEASE -> Long.compare(openLease(version), number);
+      case VALUE ->
+          readsValue(version, comparison)
+              ? Arrays.compareUnsigned(keys.value(version), comparison.value())
+              : 1;
     };
   }
 
+  private long openLease(KeyVersion version) {
+    return version.lease() != 0 && isLeaseOpen.test(version.lease()) ? version.lease() : 0;
+  }
+
   /** Values of different lengths are unequal, which is known without reading from the disk. */
-  private int compareValue(KeyVersion version, Transaction.Comparison comparison) {
+  private static boolean readsValue(KeyVersion version, Transaction.Comparison comparison) {
     boolean needsOrder =
         comparison.relation() != Transaction.Relation.EQUAL
             && comparison.relation() != Transaction.Relation.NOT_EQUAL;
-    return needsOrder || version.valueBytes() == comparison.value().length
-        ? Arrays.compareUnsigned(keys.value(version), comparison.value())
-        : 1;
+    return comparison.target() == Transaction.Target.VALUE
+        && (needsOrder || version.valueBytes() == comparison.value().length);
   }
 }
