@@ -219,16 +219,11 @@ public final class SynodClient implements AutoCloseable {
    */
   public Pending<TxnResult> transact(Transaction transaction, @Nullable Duration timeout) {
     Pending<CompletionStage<TxnResult>> committed =
-        write(
-            new Command.Transact(transaction),
+        submit(
+            new Operation.Write(new Command.Transact(transaction)),
             timeout,
-            (result, slot) ->
-                new TxnReading(
-                        this,
-                        transaction,
-                        Refusals.expect(Result.Transacted.class, result),
-                        timeout)
-                    .result(slot));
+            outcome ->
+                new TxnReading(this, transaction, (Outcome.Written) outcome, timeout).result());
     return Pending.of(committed.thenCompose(read -> read));
   }
 

@@ -2,20 +2,27 @@ package synod.client;
 
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
+import java.util.ListIterator;
+import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 import synod.client.TxnResult.StepResult;
+import synod.model.KeyValue;
 import synod.model.Query;
+import synod.model.ReadPart;
 import synod.model.Result;
 import synod.model.Transaction;
 import synod.model.Transaction.Step;
+import synod.model.request.Outcome;
 
 /**
- * Fetches the entries that a transaction's steps read. The entries are not part of the
- * transaction's result, so that the store need not keep them for retries.
+ * Assembles the results of a transaction's steps. The node sends the entries that the steps read
+ * with its reply. If the node lost its view of the data, the missing ranges are queried instead.
  */
 final class TxnReading {
 
@@ -24,20 +31,34 @@ final class TxnReading {
   private final Result.Transacted done;
   private final Iterator<Boolean> succeeded;
   private final Iterator<Integer> deleted;
-  private final Iterator<Query.Range> queries;
+  private final ListIterator<Query.Range> queries;
+  private final long slot;
+
+  /** The entries of the completely received reads, by query index. */
+  private final Map<Integer, List<KeyValue>> received = new HashMap<>();
+
   private final List<CompletableFuture<StepResult>> steps = new ArrayList<>();
 
   TxnReading(
       SynodClient client,
       Transaction transaction,
-      Result.Transacted done,
+      Outcome.Written written,
       @Nullable Duration timeout) {
     this.client = client;
     this.timeout = timeout;
-    this.done = done;
+    done = Refusals.expect(Result.Transacted.class, written.result());
+    slot = written.slot();
     succeeded = done.succeeded().iterator();
     deleted = done.deleted().iterator();
-    queries = transaction.reads(done).iterator();
+    queries = transaction.reads(done).listIterator();
+    List<KeyValue> entries = new ArrayList<>();
+    for (ReadPart part : written.reads()) {
+      entries.addAll(part.entries());
+      if (part.isLast()) {
+        received.put(part.read(), entries);
+        entries = new ArrayList<>();
+      }
+    }
     add(transaction);
   }
 
@@ -55,13 +76,14 @@ final class TxnReading {
   }
 
   private void add(int deletedKeys, boolean hasRead) {
-    if (!hasRead) {
-      steps.add(CompletableFuture.completedFuture(new StepResult(List.of(), deletedKeys, true)));
+    Query.Range query = hasRead ? queries.next() : null;
+    List<KeyValue> entries = hasRead ? received.get(queries.previousIndex()) : List.of();
+    if (entries != null) {
+      steps.add(CompletableFuture.completedFuture(new StepResult(entries, deletedKeys, true)));
       return;
     }
-    Query.Range query = queries.next();
     steps.add(
-        new RangeReading(client, query, timeout)
+        new RangeReading(client, Objects.requireNonNull(query), timeout)
             .run(ReadOptions.staleFrom(done.revision()))
             .handle(
                 (read, failure) ->
@@ -72,7 +94,7 @@ final class TxnReading {
   }
 
   /** Completes when the entries of all steps have been read. */
-  CompletionStage<TxnResult> result(long slot) {
+  CompletionStage<TxnResult> result() {
     return CompletableFuture.allOf(steps.toArray(CompletableFuture[]::new))
         .thenApply(all -> steps.stream().map(CompletableFuture::join).toList())
         .thenApply(read -> new TxnResult(done.succeeded().get(0), done.revision(), read, slot));

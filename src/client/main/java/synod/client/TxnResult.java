@@ -24,8 +24,9 @@ public record TxnResult(boolean succeeded, long revision, List<StepResult> steps
    * @param entries the entries that the step read or, if requested, the previous values of the keys
    *     that it changed
    * @param deleted the number of keys that the step deleted
-   * @param isComplete false if the entries could no longer be read; the transaction was still
-   *     applied
+   * @param isComplete false only if the node that applied the transaction failed to send the
+   *     entries, and they were compacted before the client could read them elsewhere; the
+   *     transaction was still applied
    */
   public record StepResult(List<KeyValue> entries, int deleted, boolean isComplete) {
     public StepResult {

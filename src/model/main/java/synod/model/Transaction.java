@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Iterator;
 import java.util.List;
+import java.util.NoSuchElementException;
 import java.util.Objects;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -235,6 +236,22 @@ public record Transaction(List<Comparison> comparisons, List<Step> success, List
     List<Query.Range> queries = new ArrayList<>();
     new Reads(outcome, queries).add(this);
     return queries;
+  }
+
+  /**
+   * Whether a result has the shape of this transaction. A client that reuses a sequence number gets
+   * the result of its earlier command instead.
+   */
+  public boolean mayHave(Result.Transacted outcome) {
+    Reads path = new Reads(outcome, new ArrayList<>());
+    try {
+      path.add(this);
+    } catch (NoSuchElementException tooShort) {
+      return false;
+    }
+    return !path.succeeded.hasNext()
+        && !path.deleted.hasNext()
+        && path.changes == outcome.changes();
   }
 
   /** Follows the branches that a transaction took, and counts its changes. */

@@ -75,8 +75,7 @@ final class Transfer<T> {
       if (needed == Slices.UNPLANNED) {
         needed = slices.plan();
       }
-      if (needed != Slices.UNPLANNED
-          && (memory != null || (needed <= ViewReader.SMALL_BYTES && slices.isLast()))) {
+      if (needed != Slices.UNPLANNED && (memory != null || needsNoReservation())) {
         isComplete = slices.isLast();
         slice = slices.read();
         hasSlice = true;
@@ -85,6 +84,11 @@ final class Transfer<T> {
     } catch (RuntimeException e) {
       failure = e;
     }
+  }
+
+  /** A transfer that may still be restarted must not read any slice but its last. */
+  private boolean needsNoReservation() {
+    return slices.isLast() ? needed <= ViewReader.SMALL_BYTES : needed == 0 && pin == null;
   }
 
   /**

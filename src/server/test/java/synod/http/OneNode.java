@@ -22,6 +22,7 @@ import synod.node.config.ConfigReader;
 import synod.node.config.FreePorts;
 import synod.node.config.HeapBudget;
 import synod.node.config.NodeConfig;
+import synod.node.service.NodeServices;
 
 /** A real single-node cluster with its HTTP API. It is ready when the constructor returns. */
 public final class OneNode {
@@ -91,6 +92,10 @@ public final class OneNode {
 
   ActorSystem<?> system() {
     return node.services().system();
+  }
+
+  public NodeServices services() {
+    return node.services();
   }
 
   public URI uri(String target) {

@@ -76,6 +76,11 @@ final class Attempts {
     return attempt;
   }
 
+  /** Returns an attempt; null if it was already answered or abandoned. */
+  Call.Attempt get(long id) {
+    return unanswered.get(id);
+  }
+
   /** Stops tracking an attempt. Returns null if it was already answered or abandoned. */
   Call.Attempt remove(long id) {
     return unanswered.remove(id);

@@ -1,7 +1,11 @@
 package synod.client.internal;
 
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import synod.model.ReadPart;
+import synod.model.request.Outcome;
 
 /**
  * Calls that were sent to a node in one message. The batch is in flight until the node starts to
@@ -11,12 +15,38 @@ public final class Batch {
   private final List<Call.Attempt> attempts = new ArrayList<>();
   private boolean inFlight = true;
 
+  /** The parts received so far of the replies that the node streams, by attempt id. */
+  private final Map<Long, List<ReadPart>> parts = new HashMap<>();
+
+  private long partReceivedAt;
+
   void add(Call.Attempt attempt) {
     attempts.add(attempt);
   }
 
   List<Call.Attempt> attempts() {
     return attempts;
+  }
+
+  void addParts(long attempt, List<ReadPart> more, long now) {
+    parts.computeIfAbsent(attempt, id -> new ArrayList<>()).addAll(more);
+    partReceivedAt = now;
+  }
+
+  /** Whether the attempt has a streamed reply, and the stream has advanced since the given time. */
+  boolean isReceiving(long attempt, long since) {
+    return !parts.isEmpty() && parts.containsKey(attempt) && partReceivedAt - since > 0;
+  }
+
+  /** Returns an attempt's final outcome, including the parts that preceded it. */
+  Outcome whole(long attempt, Outcome last, long now) {
+    List<ReadPart> all = parts.isEmpty() ? null : parts.remove(attempt);
+    if (all == null || !(last instanceof Outcome.Written written)) {
+      return last;
+    }
+    partReceivedAt = now;
+    all.addAll(written.reads());
+    return written.with(all);
   }
 
   /** Marks the batch as no longer in flight. Returns true only on the first call. */

@@ -29,7 +29,12 @@ final class Call {
    */
   record Attempt(long id, Call call, Node node, Batch batch, long sentAt, long limit) {
     boolean isOver(long now) {
-      return now - sentAt >= limit;
+      return now - sentAt >= limit && !isReceiving(now);
+    }
+
+    /** Whether the node has applied the call and keeps sending its reply. */
+    boolean isReceiving(long now) {
+      return batch.isReceiving(id, now - limit);
     }
   }
 
@@ -80,7 +85,7 @@ final class Call {
   }
 
   boolean isDue(long now) {
-    return now - deadline >= 0;
+    return now - deadline >= 0 && unresolved.stream().noneMatch(each -> each.isReceiving(now));
   }
 
   /** Whether this is a write that needs a sequence number in a session before it can be sent. */

@@ -23,7 +23,7 @@ import synod.model.request.Reply;
  * The client's protocol logic. It sends operations in batches to the gateway of one node,
  * preferably the leader, and fails over when that node is unresponsive or unavailable. A retried
  * write keeps its sequence number in the session, so that it is applied at most once. Every
- * operation completes by its deadline.
+ * operation completes by its deadline, unless its reply is still arriving.
  *
  * <p>This class has no thread, clock or connection of its own. A {@link Shell} provides them and
  * calls this class from one thread at a time.
@@ -191,11 +191,18 @@ public final class ClientCore {
       return;
     }
     for (Reply reply : replies) {
-      Call.Attempt attempt = attempts.remove(reply.id());
-      if (attempt != null) {
-        outbox.end(attempt.batch());
-        targets.heard(attempt.node(), clock.getAsLong());
-        onOutcome(attempt, reply.outcome());
+      Call.Attempt attempt = attempts.get(reply.id());
+      if (attempt == null) {
+        continue;
+      }
+      long now = clock.getAsLong();
+      outbox.end(attempt.batch());
+      targets.heard(attempt.node(), now);
+      if (reply.outcome() instanceof Outcome.Partial partial) {
+        attempt.batch().addParts(reply.id(), partial.reads(), now);
+      } else {
+        attempts.remove(reply.id());
+        onOutcome(attempt, attempt.batch().whole(reply.id(), reply.outcome(), now));
       }
     }
     targets.leads(leader, clock.getAsLong());

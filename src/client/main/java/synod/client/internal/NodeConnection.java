@@ -88,6 +88,7 @@ final class NodeConnection extends SimpleChannelInboundHandler<HttpObject> {
   private Batch batch;
   private byte[] requests;
   private long deadline;
+  private long timeoutNanos;
 
   /** Whether the request in flight is a login that must precede the batch. */
   private boolean isLoggingIn;
@@ -145,13 +146,14 @@ final class NodeConnection extends SimpleChannelInboundHandler<HttpObject> {
 
   /**
    * @param encoded the batch's requests
-   * @param useful time limit for the response, after which the connection is closed
+   * @param useful time limit for each list of replies, after which the connection is closed
    */
   void send(ClientCore sender, Batch sent, byte[] encoded, Duration useful) {
     core = sender;
     batch = sent;
     requests = encoded;
-    deadline = System.nanoTime() + useful.toNanos();
+    timeoutNanos = useful.toNanos();
+    deadline = System.nanoTime() + timeoutNanos;
     hasLoggedIn = false;
     write();
   }
@@ -281,6 +283,7 @@ final class NodeConnection extends SimpleChannelInboundHandler<HttpObject> {
     ByteBuffer arrived = bytes.nioBuffer();
     for (byte[] list = replies.next(arrived); list != null; list = replies.next(arrived)) {
       byte[] whole = list;
+      deadline = System.nanoTime() + timeoutNanos;
       worker.run(() -> asked.replies(leader, whole));
     }
   }

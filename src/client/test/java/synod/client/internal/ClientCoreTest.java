@@ -23,6 +23,7 @@ import synod.client.config.ClientSettings.Failover;
 import synod.model.Command;
 import synod.model.KvLimits;
 import synod.model.Query;
+import synod.model.ReadPart;
 import synod.model.RequestLimits;
 import synod.model.Result;
 import synod.model.SessionId;
@@ -547,5 +548,23 @@ class ClientCoreTest {
     cluster.receive("n1");
     cluster.pass(ofMillis(400));
     assertThat(closed).isTrue();
+  }
+
+  @Test
+  void aReplyThatKeepsArrivingOutlastsTheTimeoutAndIsJoined() {
+    cluster.client("n1", "n2");
+    execute(put("a"), Duration.ofSeconds(1));
+    cluster.openSession("n1");
+    Request request = cluster.receive("n1").only();
+    List<ReadPart> parts = new ArrayList<>();
+    for (int read = 0; read < 200; read++) {
+      parts.add(new ReadPart(read, List.of(), true));
+      cluster.reply(new Reply(request.id(), new Outcome.Partial(List.of(parts.get(read)))));
+      cluster.pass(Duration.ofMillis(50));
+    }
+    cluster.reply(applied(request, 7));
+
+    cluster.expectNothing("n2");
+    assertThat(outcome()).isEqualTo(appliedAt(7).with(parts));
   }
 }

@@ -8,6 +8,7 @@ import synod.bytes.CodecException;
 import synod.model.Command;
 import synod.model.KeyRange;
 import synod.model.Query;
+import synod.model.ReadPart;
 import synod.model.RequestLimits;
 
 /**
@@ -36,6 +37,7 @@ public final class ClientCodec {
   private static final int ANSWERED = 2;
   private static final int REFUSED = 3;
   private static final int UNKNOWN = 4;
+  private static final int PARTIAL = 5;
 
   private static final Outcome.Reason[] REASONS = Outcome.Reason.values();
 
@@ -188,6 +190,9 @@ public final class ClientCodec {
     Outcome outcome = reply.outcome();
     if (outcome instanceof Outcome.Written written) {
       ResultCodec.writeResult(to.oneByte(WRITTEN).varint(written.slot()), written.result());
+      to.list(written.reads(), ClientCodec::writePart);
+    } else if (outcome instanceof Outcome.Partial partial) {
+      to.oneByte(PARTIAL).list(partial.reads(), ClientCodec::writePart);
     } else if (outcome instanceof Outcome.Answered answered) {
       to.oneByte(ANSWERED).varint(answered.appliedSlot());
       QueryCodec.writeAnswer(to, answered.answer());
@@ -200,6 +205,14 @@ public final class ClientCodec {
     }
   }
 
+  private static void writePart(ByteWriter to, ReadPart part) {
+    to.varint(part.read()).list(part.entries(), FieldCodec::writeKeyValue).bool(part.isLast());
+  }
+
+  private static ReadPart readPart(ByteReader from) {
+    return new ReadPart(from.intVarint(), from.list(FieldCodec::readKeyValue), from.bool());
+  }
+
   private static Reply readReply(ByteReader from) {
     return new Reply(from.varint(), readOutcome(from));
   }
@@ -209,8 +222,10 @@ public final class ClientCodec {
     return switch (kind) {
       case WRITTEN -> {
         long slot = from.varint();
-        yield new Outcome.Written(ResultCodec.readResult(from), slot);
+        yield new Outcome.Written(
+            ResultCodec.readResult(from), slot, from.list(ClientCodec::readPart));
       }
+      case PARTIAL -> new Outcome.Partial(from.list(ClientCodec::readPart));
       case ANSWERED -> {
         long appliedSlot = from.varint();
         yield new Outcome.Answered(QueryCodec.readAnswer(from), appliedSlot);

@@ -1,6 +1,8 @@
 package synod.model.request;
 
+import java.util.List;
 import synod.model.Query;
+import synod.model.ReadPart;
 import synod.model.Result;
 
 /** The outcome of a request. */
@@ -9,8 +11,32 @@ public sealed interface Outcome {
    * The command was chosen and applied, with this result.
    *
    * @param slot the slot of the attempt that was answered
+   * @param reads what a transaction's steps read; empty for other commands
    */
-  record Written(Result result, long slot) implements Outcome {}
+  record Written(Result result, long slot, List<ReadPart> reads) implements Outcome {
+    public Written {
+      reads = List.copyOf(reads);
+    }
+
+    public Written(Result result, long slot) {
+      this(result, slot, List.of());
+    }
+
+    /** Returns a copy of this outcome with different reads. */
+    public Written with(List<ReadPart> parts) {
+      return new Written(result, slot, parts);
+    }
+  }
+
+  /**
+   * A transaction was applied, and further replies to the same request follow. The client adds
+   * these parts to the final {@link Written} outcome, so an application never receives this type.
+   */
+  record Partial(List<ReadPart> reads) implements Outcome {
+    public Partial {
+      reads = List.copyOf(reads);
+    }
+  }
 
   /**
    * The query was answered.

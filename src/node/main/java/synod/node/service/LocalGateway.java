@@ -21,6 +21,7 @@ import synod.node.status.NodeEvent;
 import synod.node.status.NodeStatus;
 import synod.paxos.Role;
 import synod.storage.file.StorageFailure;
+import synod.storage.file.TransientStorageFailure;
 import synod.store.ReadView;
 import synod.store.ReadViews;
 
@@ -116,7 +117,7 @@ public final class LocalGateway implements AutoCloseable {
     Optional<Result.Applied> whole;
     try (ReadView view = reservation.pin(written.slot())) {
       whole = view == null ? Optional.empty() : view.withPrevious(applied);
-    } catch (StorageFailure closed) {
+    } catch (StorageFailure | TransientStorageFailure unreadable) {
       whole = Optional.empty();
     }
     return whole.isPresent()

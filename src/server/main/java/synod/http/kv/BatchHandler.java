@@ -10,6 +10,7 @@ import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import synod.bytes.CodecException;
 import synod.concurrent.Causes;
@@ -24,6 +25,7 @@ import synod.model.AccessControl;
 import synod.model.Command;
 import synod.model.Query;
 import synod.model.RequestLimits;
+import synod.model.Transaction;
 import synod.model.request.ClientCodec;
 import synod.model.request.Operation;
 import synod.model.request.Outcome;
@@ -100,7 +102,10 @@ public final class BatchHandler {
   private static long memory(List<Request> requests) {
     return requests.stream()
         .mapToLong(
-            each -> REQUEST_MEMORY + ClientCodec.parts(each.operation()) * Bodies.STEP_MEMORY)
+            each ->
+                REQUEST_MEMORY
+                    + ClientCodec.parts(each.operation()) * Bodies.STEP_MEMORY
+                    + (reading(each) == null ? 0 : BatchTransactions.SMALL_BYTES))
         .sum();
   }
 
@@ -131,6 +136,7 @@ public final class BatchHandler {
     Queue<Request> later = new ArrayDeque<>();
     List<Reply> replies = new ArrayList<>();
     List<CompletableFuture<?>> soon = new ArrayList<>();
+    BatchTransactions transactions = new BatchTransactions(shared.reader(), request.client());
     for (Request each : requests) {
       if (each.operation() instanceof Operation.Write write
           && (write.command() instanceof Command.Internal
@@ -144,7 +150,7 @@ public final class BatchHandler {
         continue;
       }
       soon.add(
-          executeSoon(request, each)
+          executeSoon(request, each, transactions)
               .exceptionally(failure -> Optional.of(refused(request, each, failure)))
               .toCompletableFuture()
               .thenAccept(
@@ -156,6 +162,12 @@ public final class BatchHandler {
                           () -> later.add(each))));
     }
     return CompletableFuture.allOf(soon.toArray(CompletableFuture[]::new))
+        .whenComplete(
+            (done, failure) -> {
+              if (failure != null) {
+                transactions.close();
+              }
+            })
         .thenApply(
             done -> {
               HttpResponse response =
@@ -164,23 +176,36 @@ public final class BatchHandler {
               if (request.getHeader(NODES).isPresent()) {
                 response.addHeader(NODES, nodes());
               }
-              return later.isEmpty()
+              return later.isEmpty() && !transactions.hasNext()
                   ? response.withEntity(HttpResponse.BYTES, encode(replies))
                   : response.withStream(
-                      HttpResponse.BYTES, HttpResponse.UNKNOWN, new Rest(request, replies, later));
+                      HttpResponse.BYTES,
+                      HttpResponse.UNKNOWN,
+                      new Rest(request, replies, transactions, later));
             });
   }
 
   /** Executes a request, unless it reads a large value. */
-  private CompletionStage<Optional<Outcome>> executeSoon(HttpRequest request, Request each) {
+  private CompletionStage<Optional<Outcome>> executeSoon(
+      HttpRequest request, Request each, BatchTransactions transactions) {
     if (each.operation() instanceof Operation.Read read) {
       return reads.ifSmall(request, read, timeout(each));
     }
     Operation write = withClient((Operation.Write) each.operation(), request);
-    return shared
-        .gateway()
-        .submit(request.principal(), write, each.session(), timeout(each))
+    Supplier<CompletionStage<Outcome>> submit =
+        () -> shared.gateway().submit(request.principal(), write, each.session(), timeout(each));
+    Transaction reading = reading(each);
+    return (reading == null ? submit.get() : transactions.execute(each.id(), reading, submit))
         .thenApply(Optional::of);
+  }
+
+  /** Returns the request's transaction if its reply may contain keys; otherwise null. */
+  private static Transaction reading(Request each) {
+    return each.operation() instanceof Operation.Write write
+            && write.command() instanceof Command.Transact transact
+            && transact.transaction().mayRead()
+        ? transact.transaction()
+        : null;
   }
 
   /** The nodes that serve clients. */
@@ -239,7 +264,7 @@ public final class BatchHandler {
   }
 
   /** Encodes a list of replies, with a four-byte length prefix. */
-  private static byte[] encode(List<Reply> replies) {
+  static byte[] encode(List<Reply> replies) {
     byte[] list = ClientCodec.encodeReplies(replies);
     return ByteBuffer.allocate(Integer.BYTES + list.length).putInt(list.length).put(list).array();
   }
@@ -273,16 +298,25 @@ public final class BatchHandler {
         .withEntity(HttpResponse.BYTES, encode(List.of(new Reply(request.id(), outcome))));
   }
 
-  /** Sends the first replies, and then executes the remaining requests one by one. */
+  /**
+   * Sends the first replies and the large replies to transactions, and then executes the remaining
+   * requests one by one.
+   */
   private final class Rest implements ResponseStream {
     private final HttpRequest request;
+    private final BatchTransactions transactions;
     private final Queue<Request> later;
     private final long begunAt = System.nanoTime();
 
     /** The replies that were ready first; empty once they have been sent. */
     private List<Reply> first;
 
-    Rest(HttpRequest request, List<Reply> first, Queue<Request> later) {
+    Rest(
+        HttpRequest request,
+        List<Reply> first,
+        BatchTransactions transactions,
+        Queue<Request> later) {
+      this.transactions = transactions;
       this.request = request;
       this.first = first;
       this.later = later;
@@ -293,7 +327,11 @@ public final class BatchHandler {
       if (!first.isEmpty()) {
         Piece piece = new Piece(encode(first), null);
         first = List.of();
+        transactions.awaitClient();
         return CompletableFuture.completedFuture(piece);
+      }
+      if (transactions.hasNext()) {
+        return transactions.next();
       }
       Request each = later.poll();
       return each == null
@@ -325,6 +363,11 @@ public final class BatchHandler {
           query(operation) instanceof Query.Get ? bodies.largestValue() : ListHandler.PAGE_MEMORY,
           timeout,
           outcome -> response(each, outcome).now());
+    }
+
+    @Override
+    public void close() {
+      transactions.close();
     }
 
     /** An evicted response is not rebuilt; the client retries the request instead. */

@@ -64,8 +64,7 @@ public final class TransactionHandler {
             () ->
                 gateway.submit(request.principal(), new Operation.Write(command), session, timeout),
             outcome -> {
-              Writes.Written<Result.Transacted> written =
-                  Writes.written(outcome, Result.Transacted.class);
+              Writes.Written<Result.Transacted> written = Writes.transacted(outcome, transaction);
               written.describe(head, written.result().revision());
               return written.result();
             },

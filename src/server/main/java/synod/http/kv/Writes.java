@@ -6,11 +6,13 @@ import java.util.function.Supplier;
 import synod.http.io.HttpRequest;
 import synod.http.io.HttpResponse;
 import synod.http.io.Json;
+import synod.http.io.Problem;
 import synod.http.io.Problems;
 import synod.http.io.RequestOptions;
 import synod.model.Command;
 import synod.model.KvLimits;
 import synod.model.Result;
+import synod.model.Transaction;
 import synod.model.request.Operation;
 import synod.model.request.Outcome;
 import synod.model.request.Request;
@@ -63,7 +65,17 @@ public final class Writes {
         .thenApply(outcome -> written(outcome, success));
   }
 
-  static <R extends Result> Written<R> written(Outcome outcome, Class<R> success) {
+  /** Returns the result of a transaction; throws a {@link Problem} for any other outcome. */
+  static Written<Result.Transacted> transacted(Outcome outcome, Transaction transaction) {
+    Written<Result.Transacted> written = written(outcome, Result.Transacted.class);
+    if (!transaction.mayHave(written.result())) {
+      throw new Problem(
+          Problem.Type.CONFLICT, "the session used this sequence for another command");
+    }
+    return written;
+  }
+
+  private static <R extends Result> Written<R> written(Outcome outcome, Class<R> success) {
     if (!(outcome instanceof Outcome.Written written)) {
       throw Problems.of(outcome);
     }

@@ -1,0 +1,90 @@
+package synod.store.mvcc;
+
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import java.util.ListIterator;
+import synod.model.KeyValue;
+import synod.model.Query;
+import synod.model.ReadPart;
+import synod.model.Selection;
+
+/**
+ * Reads what an applied transaction's steps saw, in pages. Each page is planned from metadata
+ * before its values are read. A read whose data is no longer stored gets no {@link ReadPart}.
+ *
+ * <p>Not thread-safe; may block on the disk.
+ */
+public final class TransactionReads {
+  /** Added to the size of each entry and each part, so that a page of small ones is bounded too. */
+  private static final int OVERHEAD_BYTES = 100;
+
+  private static final byte[] NO_VALUE = {};
+
+  private final KeySpace keys;
+  private final ListIterator<Query.Range> queries;
+  private final List<Planned> page = new ArrayList<>();
+  private long pageBytes;
+
+  /** The remaining keys of the current query; null between queries. */
+  private Iterator<KeyVersion> rest;
+
+  private boolean withValues;
+
+  private record Planned(int read, List<KeyVersion> versions, boolean withValues, boolean isLast) {}
+
+  /**
+   * @param queries from {@link synod.model.Transaction#reads}
+   */
+  public TransactionReads(KeySpace keys, List<Query.Range> queries) {
+    this.keys = keys;
+    this.queries = queries.listIterator();
+  }
+
+  /** Extends the page until it reaches the given size or is the last one, and returns its size. */
+  public long plan(long targetBytes) {
+    while (pageBytes < targetBytes && !isLast()) {
+      if (rest != null) {
+        planPart(targetBytes);
+      } else {
+        Query.Range query = queries.next();
+        withValues = query.selection().content() == Selection.Content.ALL;
+        rest = keys.has(query) ? keys.range(query).iterator() : null;
+      }
+    }
+    return pageBytes;
+  }
+
+  private void planPart(long targetBytes) {
+    List<KeyVersion> versions = new ArrayList<>();
+    while (pageBytes < targetBytes && rest.hasNext()) {
+      KeyVersion next = rest.next();
+      versions.add(next);
+      pageBytes += OVERHEAD_BYTES + next.key().length + (withValues ? next.valueBytes() : 0L);
+    }
+    pageBytes += OVERHEAD_BYTES;
+    rest = rest.hasNext() ? rest : null;
+    page.add(new Planned(queries.previousIndex(), versions, withValues, rest == null));
+  }
+
+  /** Whether the planned page is the last one. */
+  public boolean isLast() {
+    return rest == null && !queries.hasNext();
+  }
+
+  /** Reads the planned page. */
+  public List<ReadPart> read() {
+    List<ReadPart> parts = page.stream().map(this::read).toList();
+    page.clear();
+    pageBytes = 0;
+    return parts;
+  }
+
+  private ReadPart read(Planned part) {
+    List<KeyValue> entries = new ArrayList<>();
+    for (KeyVersion version : part.versions()) {
+      entries.add(part.withValues() ? keys.keyValue(version) : version.with(NO_VALUE));
+    }
+    return new ReadPart(part.read(), entries, part.isLast());
+  }
+}
