@@ -69,7 +69,12 @@ public final class HttpServer {
             new Authenticator(services, loop::next, metrics.audit(loop)),
             new RequestMemory(config.budget(HeapBudget.REQUESTS)),
             answers,
-            new ViewReader(loop, services.views(), ReaderThreads.of(services.system()), answers),
+            new ViewReader(
+                loop,
+                services.views(),
+                ReaderThreads.of(services.system()),
+                answers,
+                config.budget(HeapBudget.KEY_INDEX_COPY)),
             new RequestMemory(config.budget(HeapBudget.WATCHES)),
             wire -> requestElsewhere(wire, false),
             wire -> requestElsewhere(wire, true));

@@ -1,28 +1,45 @@
 package synod.server;
 
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import synod.store.ReadView;
+import synod.store.mvcc.KeySpace;
 
 /**
- * Limits how many responses may keep a read view pinned beyond their first read step. Each such
- * response occupies one <em>place</em>, and one client gets at most half of the places. The limit
- * exists because a pinned view retains old index nodes on the heap and old values on disk. Confined
- * to the event loop.
+ * Limits the responses that keep a read view pinned beyond their first read step, because a pinned
+ * view retains old index nodes on the heap and old values on disk. Each such response occupies one
+ * <em>place</em>, and a client gets at most half of the places that the other clients leave free.
+ * Confined to the event loop.
  */
 final class PinnedViews {
   private final int places;
+  private final long maxHeapBytes;
   private final Set<Transfer<?>> holders = new LinkedHashSet<>();
   private final Map<String, Integer> byClient = new HashMap<>();
 
-  PinnedViews(int places) {
+  /**
+   * Responses to writes that were applied after their client had used up its share. They cannot be
+   * restarted, so they keep their views, but they count only against their own client.
+   */
+  private final Set<Transfer<?>> beyondShare = new HashSet<>();
+
+  /**
+   * @param maxHeapBytes the heap that all pinned views together may retain
+   */
+  PinnedViews(int places, long maxHeapBytes) {
     this.places = places;
+    this.maxHeapBytes = maxHeapBytes;
   }
 
   boolean hasPlaceFor(String client) {
-    return holders.size() < places && byClient.getOrDefault(client, 0) < places / 2;
+    int free = places - (holders.size() - beyondShare.size());
+    return byClient.getOrDefault(client, 0) < free;
   }
 
   boolean holds(Transfer<?> transfer) {
@@ -30,8 +47,13 @@ final class PinnedViews {
   }
 
   void add(Transfer<?> transfer) {
+    String client = transfer.receiver.client();
+    boolean hasPlace = hasPlaceFor(client);
     if (holders.add(transfer)) {
-      byClient.merge(transfer.receiver.client(), 1, Integer::sum);
+      byClient.merge(client, 1, Integer::sum);
+      if (!hasPlace) {
+        beyondShare.add(transfer);
+      }
     }
   }
 
@@ -40,9 +62,29 @@ final class PinnedViews {
     if (!holders.remove(transfer)) {
       return false;
     }
+    beyondShare.remove(transfer);
     byClient.computeIfPresent(
         transfer.receiver.client(), (client, held) -> held == 1 ? null : held - 1);
     return true;
+  }
+
+  /**
+   * Marks the oldest responses as {@link Transfer#isTooOld} until the views of the others fit into
+   * the heap.
+   *
+   * @param latest null if no view is published
+   */
+  void limitHeap(ReadView latest) {
+    List<Transfer<?>> newestFirst = new ArrayList<>(holders);
+    newestFirst.sort(Comparator.comparingLong(transfer -> -transfer.view().applied()));
+    KeySpace later = latest == null ? null : latest.keys();
+    long bytes = 0;
+    for (Transfer<?> transfer : newestFirst) {
+      KeySpace keys = transfer.view().keys();
+      bytes += later == null ? 0 : keys.heapBeyond(later);
+      transfer.isTooOld |= bytes > maxHeapBytes;
+      later = keys;
+    }
   }
 
   List<Transfer<?>> holders() {

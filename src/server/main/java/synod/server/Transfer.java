@@ -37,6 +37,9 @@ final class Transfer<T> {
 
   State state = State.PLACE;
 
+  /** Whether the response must give up its view. Confined to the event loop. */
+  boolean isTooOld;
+
   /** The memory that the planned slice needs. */
   long needed = Slices.UNPLANNED;
 
@@ -58,6 +61,10 @@ final class Transfer<T> {
     this.isShort = isShort;
     this.open = open;
     this.receiver = receiver;
+  }
+
+  ReadView view() {
+    return view;
   }
 
   void use(ReadView pinned) {

@@ -22,6 +22,7 @@ import synod.server.Transfer.State;
 import synod.server.read.Slices;
 import synod.server.read.ViewLostException;
 import synod.storage.file.StorageFailure;
+import synod.storage.file.TransientStorageFailure;
 import synod.store.ReadView;
 import synod.store.ReadViews;
 import synod.store.mvcc.KeySpace;
@@ -63,7 +64,7 @@ public final class ViewReader {
   private final ReadViews views;
   private final ReaderThreads threads;
   private final MemoryBudget budget;
-  private final PinnedViews pinned = new PinnedViews(PLACES);
+  private final PinnedViews pinned;
   private final Set<Waiter> waiting = new LinkedHashSet<>();
 
   /** Short reads whose next steps will run together in one task. */
@@ -75,7 +76,9 @@ public final class ViewReader {
 
   private record Waiter(String client, long since, CompletableFuture<Void> place) {}
 
-  public ViewReader(EventLoop loop, ReadViews views, ReaderThreads threads, MemoryBudget budget) {
+  public ViewReader(
+      EventLoop loop, ReadViews views, ReaderThreads threads, MemoryBudget budget, long viewBytes) {
+    pinned = new PinnedViews(PLACES, viewBytes);
     this.loop = loop;
     this.views = views;
     this.threads = threads;
@@ -162,8 +165,8 @@ public final class ViewReader {
         .thenCompose(
             free -> {
               ReadViews.Reservation reservation = views.reserve();
-              return submit
-                  .get()
+              return CompletableFuture.completedFuture(submit)
+                  .thenCompose(Supplier::get)
                   .thenApply(
                       done -> {
                         Result.Transacted applied = result.apply(done);
@@ -257,7 +260,7 @@ public final class ViewReader {
     }
     if (failure != null || transfer.receiver.isOver()) {
       end(transfer, failure);
-    } else if (isOlder(transfer.startedAt, MAX_AGE)) {
+    } else if (transfer.isTooOld) {
       end(transfer, new ViewLostException("the response took too long"));
     } else if (transfer.needed == Slices.UNPLANNED) {
       schedule(transfer);
@@ -286,7 +289,7 @@ public final class ViewReader {
       transfer.done.complete(null);
     } else {
       transfer.done.completeExceptionally(
-          failure instanceof StorageFailure
+          failure instanceof StorageFailure || failure instanceof TransientStorageFailure
               ? new ViewLostException("this node's replica can't be read: " + failure.getMessage())
               : failure);
     }
@@ -361,13 +364,17 @@ public final class ViewReader {
 
   private void tick() {
     Duration patience = waiting.isEmpty() ? STALLED_AFTER : EVICTABLE_AFTER;
+    try (ReadView latest = views.pin()) {
+      pinned.limitHeap(latest);
+    }
     for (Transfer<?> transfer : pinned.holders()) {
+      transfer.isTooOld |= isOlder(transfer.startedAt, MAX_AGE);
       if (transfer.state == State.READER || transfer.state == State.ENDED) {
         continue;
       }
       if (transfer.receiver.isOver()) {
         end(transfer, null);
-      } else if (isOlder(transfer.startedAt, MAX_AGE)
+      } else if (transfer.isTooOld
           || (transfer.state == State.CLIENT
               && isOlder(transfer.receiver.progressAt(), patience))) {
         end(transfer, new ViewLostException("the client read its response too slowly"));

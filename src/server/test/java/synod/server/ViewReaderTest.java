@@ -13,15 +13,18 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import synod.model.FormatVersion;
+import synod.model.KeyRange;
 import synod.model.Principal;
 import synod.model.Query;
+import synod.model.Result;
+import synod.model.Selection;
+import synod.model.Transaction;
+import synod.model.request.Outcome;
 import synod.node.runtime.ReaderThreads;
 import synod.server.read.Slices;
 import synod.server.read.ViewLostException;
-import synod.store.KvStateMachine;
 import synod.store.ReadViews;
-import synod.store.backend.MemoryStore;
+import synod.store.Replica;
 
 /** Tests how reads are scheduled, and the limits on the views that reads may pin. */
 class ViewReaderTest {
@@ -29,7 +32,8 @@ class ViewReaderTest {
   private static final Query GET = new Query.Get(new byte[] {1});
 
   private final EventLoop loop = new EventLoop();
-  private final ReadViews views = new ReadViews();
+  private final Replica replica = new Replica();
+  private final ReadViews views = replica.views;
   private final AtomicInteger tasks = new AtomicInteger();
   private final Executor threads =
       task -> {
@@ -38,11 +42,11 @@ class ViewReaderTest {
       };
   private final ViewReader reader =
       new ViewReader(
-          loop, views, new ReaderThreads(threads, threads), new MemoryBudget(loop, 1 << 20));
-
-  ViewReaderTest() {
-    new KvStateMachine(new MemoryStore(), FormatVersion.LATEST, views);
-  }
+          loop,
+          views,
+          new ReaderThreads(threads, threads),
+          new MemoryBudget(loop, 1 << 20),
+          40_000);
 
   @AfterEach
   void stop() {
@@ -89,6 +93,73 @@ class ViewReaderTest {
         .withCauseInstanceOf(ViewLostException.class);
   }
 
+  @Test
+  void twoClientsCannotTakeAllViewsWithReadsOrWithWrites() {
+    CompletableFuture<Outcome> applied = new CompletableFuture<>();
+    Transaction.Step get = new Transaction.Read(Selection.all(KeyRange.ALL), 0);
+    Transaction transaction = new Transaction(List.of(), List.of(get), List.of());
+    Result.Transacted result = new Result.Transacted(1, 0, List.of(true), List.of());
+    onLoop(
+        () -> {
+          for (int i = 0; i < ViewReader.PLACES; i++) {
+            reader.transact(
+                transaction,
+                () -> applied,
+                outcome -> result,
+                (done, keys) -> endless(),
+                trickling("a"));
+            trickle("b");
+          }
+          return applied.complete(new Outcome.Written(result, 0));
+        });
+
+    assertThat(onLoop(() -> read(0, "c", 100_000))).succeedsWithin(SOON);
+  }
+
+  @Test
+  void theOldestViewsEndWhenPinnedViewsRetainTooMuchHeap() {
+    Replica.Client writer = replica.client();
+    writer.putMany(100);
+    List<CompletableFuture<Void>> slow = new ArrayList<>();
+    for (int i = 0; i < 3; i++) {
+      slow.add(onLoop(() -> trickle("a")));
+      writer.putMany(100); // Leaves the view with 15,000 bytes of its own.
+    }
+
+    assertThat(slow.get(0))
+        .failsWithin(SOON)
+        .withThrowableThat()
+        .withCauseInstanceOf(ViewLostException.class);
+    assertThat(slow.subList(1, 3)).noneMatch(CompletableFuture::isDone);
+  }
+
+  private CompletableFuture<Void> trickle(String client) {
+    return reader
+        .send(0, Principal.NODE, GET, view -> endless(), trickling(client))
+        .toCompletableFuture();
+  }
+
+  /** A client that reads just enough to keep its view. */
+  private static Receiver<String> trickling(String client) {
+    return new Receiver<>() {
+      @Override
+      public CompletionStage<Void> take(
+          String slice, MemoryBudget.Reservation memory, boolean isLast) {
+        return new CompletableFuture<>();
+      }
+
+      @Override
+      public boolean isOver() {
+        return false;
+      }
+
+      @Override
+      public String client() {
+        return client;
+      }
+    };
+  }
+
   private <T> T onLoop(Supplier<T> work) {
     return CompletableFuture.supplyAsync(work, loop).join();
   }
@@ -100,25 +171,27 @@ class ViewReaderTest {
         .toCompletableFuture();
   }
 
+  private static Slices<String> endless() {
+    return new Slices<>() {
+      @Override
+      public long plan() {
+        return 1;
+      }
+
+      @Override
+      public boolean isLast() {
+        return false;
+      }
+
+      @Override
+      public String read() {
+        return "slice";
+      }
+    };
+  }
+
   /** Starts an endless response whose client reads nothing. */
   private CompletableFuture<Void> stall(String client, AtomicInteger begun) {
-    Slices<String> endless =
-        new Slices<>() {
-          @Override
-          public long plan() {
-            return 1;
-          }
-
-          @Override
-          public boolean isLast() {
-            return false;
-          }
-
-          @Override
-          public String read() {
-            return "slice";
-          }
-        };
     Receiver<String> receiver =
         new Receiver<>() {
           private long takenAt;
@@ -146,6 +219,6 @@ class ViewReaderTest {
             return takenAt;
           }
         };
-    return reader.send(0, Principal.NODE, GET, view -> endless, receiver).toCompletableFuture();
+    return reader.send(0, Principal.NODE, GET, view -> endless(), receiver).toCompletableFuture();
   }
 }

@@ -225,4 +225,14 @@ class ReadViewsTest {
     assertThat(seen).hasSizeGreaterThan(20).containsOnly(100_000L);
     assertThat(count()).isZero();
   }
+
+  /** Otherwise a watch would take the missing changes for an empty revision, and skip them. */
+  @Test
+  void aViewRefusesToListTheChangesOfARevisionThatItHasNotReached() {
+    Replica behind = new Replica();
+    try (ReadView view = behind.views.pin()) {
+      assertThatThrownBy(() -> view.keys().changes(view.revision() + 1, 0))
+          .isInstanceOf(IllegalArgumentException.class);
+    }
+  }
 }

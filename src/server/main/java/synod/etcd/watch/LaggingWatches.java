@@ -84,7 +84,9 @@ final class LaggingWatches {
     boolean isShort = span != null && span.isShort();
     int added = isShort ? 1 : SCAN_LOAD;
     load += added;
-    Collector<Page> result = new Collector<>(watcher.call().client(), watcher::isClosed);
+    // The read counts as the node's own. If it waited for its client's share of the views, it would
+    // block the watches of all other clients.
+    Collector<Page> result = new Collector<>("", watcher::isClosed);
     source
         .send(isShort, keys -> new Page(keys, from, span, each -> select(each, filter)), result)
         .whenComplete(

@@ -20,11 +20,23 @@ public final class KeySpace {
   private final long revision;
   private final long compacted;
   private final long swept;
+  private final IndexUse use;
+
+  /**
+   * The heap use of an index.
+   *
+   * @param origin identifies the load from disk from which the index derives
+   * @param replacedBytes the total size of the entries that have been replaced or removed since
+   *     then
+   */
+  record IndexUse(Object origin, long bytes, long replacedBytes) {}
 
   /**
    * @param swept the revision after which all changes are still stored; at most {@code compacted}
    */
-  KeySpace(StoreReader store, KeyIndex index, long revision, long compacted, long swept) {
+  KeySpace(
+      StoreReader store, KeyIndex index, long revision, long compacted, long swept, IndexUse use) {
+    this.use = use;
     this.store = store;
     this.index = index;
     this.revision = revision;
@@ -39,6 +51,13 @@ public final class KeySpace {
   /** The revision up to which changes are compacted. */
   public long compacted() {
     return compacted;
+  }
+
+  /** Estimates the heap that this key space retains in addition to a later one. Does not block. */
+  public long heapBeyond(KeySpace later) {
+    return use.origin() == later.use.origin()
+        ? Math.min(use.bytes(), later.use.replacedBytes() - use.replacedBytes())
+        : use.bytes();
   }
 
   /** The oldest revision that a new request may read. */
@@ -134,10 +153,11 @@ public final class KeySpace {
    * Returns a cursor over the changes, starting at the given revision and position. The caller must
    * close the cursor.
    *
-   * @throws IllegalArgumentException if compaction has deleted changes of that revision
+   * @throws IllegalArgumentException if compaction has deleted changes of that revision, or if a
+   *     reopened replica has not reached the revision again
    */
   public ChangeCursor changes(long from, int position) {
-    if (from <= swept) {
+    if (!hasChanges(from)) {
       throw new IllegalArgumentException("revision " + from + " is not stored");
     }
     return new ChangeCursor(

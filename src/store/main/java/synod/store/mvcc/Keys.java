@@ -27,6 +27,8 @@ public final class Keys {
   private final Leases leases;
   private KeyIndex index;
   private long indexBytes;
+  private long replacedBytes;
+  private final Object origin = new Object();
 
   /** The latest complete revision. */
   private long revision;
@@ -78,7 +80,13 @@ public final class Keys {
    *     only until the next change
    */
   public KeySpace view(StoreReader snapshot) {
-    return new KeySpace(snapshot, index, revision, history.compacted(), history.swept());
+    return new KeySpace(
+        snapshot,
+        index,
+        revision,
+        history.compacted(),
+        history.swept(),
+        new KeySpace.IndexUse(origin, indexBytes, replacedBytes));
   }
 
   /** Returns the key's current version; null if the key does not exist. */
@@ -147,6 +155,7 @@ public final class Keys {
     history.add(new Change(next, latest));
     index = index.put(next);
     indexBytes += latest == null ? next.key().length + INDEX_OVERHEAD_BYTES : 0;
+    replacedBytes += latest == null ? 0 : INDEX_OVERHEAD_BYTES;
     changes++;
   }
 
@@ -182,6 +191,7 @@ public final class Keys {
       records.delete(StoreKeys.key(key), tombstone.encode());
       index = index.remove(key);
       indexBytes -= key.length + INDEX_OVERHEAD_BYTES;
+      replacedBytes += key.length + INDEX_OVERHEAD_BYTES;
     }
   }
 }
