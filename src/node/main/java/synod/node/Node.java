@@ -111,7 +111,7 @@ public final class Node {
    */
   static Node start(
       NodeConfig config, Config akka, Consumer<NodeEvent> listener, int formatVersion) {
-    DiskStorage storage = new DiskStorage(config);
+    DiskStorage storage = DiskStorage.openWhenThereIsRoom(config);
     NodeLoop loop = new NodeLoop("synod-" + config.self().name());
     try {
       NodeContext node =

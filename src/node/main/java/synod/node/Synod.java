@@ -44,7 +44,7 @@ public final class Synod implements AutoCloseable {
 
   /**
    * Starts a replica, which serves requests once its cluster has formed and a leader is known.
-   * Blocks while the disk is read.
+   * Blocks while the disk is read, and while it is too full to open the data directory.
    *
    * @param name the node's name in {@code synod.cluster}
    * @param settings the configuration. Only settings under {@code synod} are used; missing settings

@@ -3,8 +3,11 @@ package synod.storage;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import synod.node.config.NodeConfig;
 import synod.paxos.DiskHistory;
 import synod.paxos.DurableRecord;
@@ -13,6 +16,7 @@ import synod.paxos.acceptor.Formation;
 import synod.storage.file.DiskSpace;
 import synod.storage.file.DiskUse;
 import synod.storage.file.Identity;
+import synod.storage.file.StorageFailure;
 import synod.storage.file.StorageRefusedException;
 import synod.storage.file.TransientStorageFailure;
 import synod.storage.log.AcceptorLogWriter;
@@ -29,6 +33,10 @@ import synod.store.backend.OrderedStore;
 public final class DiskStorage implements NodeStorage {
   /** How long a snapshot is retained after each request from a peer that is fetching it. */
   private static final Duration HOLD = Duration.ofSeconds(30);
+
+  private static final Duration RETRY = Duration.ofSeconds(1);
+  private static final int ATTEMPTS_PER_WARNING = 60;
+  private static final Logger LOG = LoggerFactory.getLogger(DiskStorage.class);
 
   private final DataDirectory directory;
   private final AcceptorStorage acceptor;
@@ -100,6 +108,28 @@ public final class DiskStorage implements NodeStorage {
       }
       directory.close();
       throw e;
+    }
+  }
+
+  /**
+   * Opens the configured data directory like the constructor, but waits while the disk is too full
+   * for that. An interrupt ends the wait with the refusal.
+   */
+  public static DiskStorage openWhenThereIsRoom(NodeConfig config) {
+    for (long attempt = 0; ; attempt++) {
+      try {
+        return new DiskStorage(config);
+      } catch (StorageRefusedException | StorageFailure | TransientStorageFailure e) {
+        if (!DiskSpace.isCauseOf(e, config.dataDirectory())
+            || Thread.currentThread().isInterrupted()) {
+          throw e;
+        }
+        if (attempt % ATTEMPTS_PER_WARNING == 0) {
+          LOG.warn(
+              "the disk is full; the node starts as soon as there is room: {}", e.getMessage());
+        }
+        LockSupport.parkNanos(RETRY.toNanos());
+      }
     }
   }
 

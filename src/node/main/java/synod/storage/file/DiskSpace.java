@@ -59,6 +59,20 @@ public final class DiskSpace {
     return new DiskUse(low, nearlyFull, free, DirectorySize.byPart(directory));
   }
 
+  /** Whether a failure to use a directory was caused by a lack of disk space. */
+  public static boolean isCauseOf(Throwable failure, Path directory) {
+    for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
+      // The JDK's message may be localized, so also ask the file system.
+      if (String.valueOf(cause.getMessage()).contains("No space left on device")
+          || (cause.getClass() == IOException.class
+              && directory.toFile().getTotalSpace() > 0
+              && directory.toFile().getUsableSpace() == 0)) {
+        return true;
+      }
+    }
+    return false;
+  }
+
   private boolean isLow(long free, boolean wasLow) {
     return free - (wasLow ? lowBytes / 10 : 0) < lowBytes;
   }

@@ -13,10 +13,17 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import synod.model.Command;
+import synod.model.Result;
+import synod.model.request.Outcome;
+import synod.node.TestCluster;
 import synod.paxos.Ballot;
 import synod.paxos.DurableRecord;
 import synod.paxos.Entry;
@@ -169,6 +176,30 @@ class FullDiskTest {
     Files.delete(filler);
     node.reopen();
     assertThat(node.applied()).isEqualTo(6);
+  }
+
+  @Test
+  void aNodeThatStartsOnAFullDiskServesOnceThereIsRoom() throws Exception {
+    Path data = Files.createDirectory(disk.resolve("cluster"));
+    Command put = new Command.Put(new byte[] {1}, new byte[0], Command.Condition.NONE, false);
+    try (TestCluster cluster =
+        new TestCluster(data, 1, "synod.limits.low-space-bytes = 0").startAll()) {
+      assertThat(cluster.send("n1", put).join()).isInstanceOf(Outcome.Written.class);
+      cluster.stop("n1");
+      Path filler = disk.resolve("filler");
+      assertThatThrownBy(() -> Files.write(filler, new byte[96 * MEBIBYTE]))
+          .isInstanceOf(IOException.class);
+
+      CompletableFuture<?> started = CompletableFuture.supplyAsync(() -> cluster.start("n1"));
+      assertThatThrownBy(() -> started.get(1500, TimeUnit.MILLISECONDS))
+          .isInstanceOf(TimeoutException.class);
+      Files.delete(filler);
+
+      started.join();
+      TestCluster.await(() -> cluster.status("n1").ready(), "the node is ready");
+      assertThat(((Outcome.Written) cluster.send("n1", put).join()).result())
+          .isEqualTo(new Result.Applied(3, 2, null));
+    }
   }
 
   private void applyMore() {
