@@ -27,8 +27,7 @@ final class Refusals {
     if (result instanceof Result.TooManyLeases) {
       return new RefusedException(
           Reason.OVERLOADED,
-          "too many leases are open for this client or the cluster: revoke some, or wait until"
-              + " they expire");
+          "this user has too many open leases: revoke some, or wait until they expire");
     }
     if (result instanceof Result.TooExpensive) {
       return new RefusedException(

@@ -254,7 +254,7 @@ public final class SynodClient implements AutoCloseable {
   public Pending<Lease> grantLease(Duration ttl) {
     long now = scheduler.nanoTime();
     return write(
-        new Command.GrantLease(0, ttl.toMillis(), ""),
+        new Command.GrantLease(0, ttl.toMillis()),
         null,
         (result, slot) -> {
           Result.LeaseGranted granted = Refusals.expect(Result.LeaseGranted.class, result);

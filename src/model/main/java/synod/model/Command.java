@@ -189,13 +189,8 @@ public sealed interface Command {
    *
    * @param id the lease's id, or 0 to let the store choose one
    * @param ttlMillis from {@link KvLimits#MIN_TTL_MILLIS} to {@link KvLimits#MAX_LEASE_TTL_MILLIS}
-   * @param client the client's address as seen by its node, used to limit leases per client; empty
-   *     if unknown
    */
-  record GrantLease(long id, long ttlMillis, String client) implements Command {
-    public GrantLease {
-      Objects.requireNonNull(client, "client");
-    }
+  record GrantLease(long id, long ttlMillis) implements Command {
 
     @Override
     public <R> R accept(Visitor<R> visitor) {

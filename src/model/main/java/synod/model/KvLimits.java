@@ -30,7 +30,7 @@ public final class KvLimits {
   /** Maximum TTL of a lease: about 285 years, as in etcd. */
   public static final long MAX_LEASE_TTL_MILLIS = 9_000_000_000_000L;
 
-  /** Maximum length of a client's address, which is kept in memory with its leases. */
+  /** Maximum length of a client's address, which is kept in memory with its sessions. */
   private static final int MAX_ADDRESS_LENGTH = 64;
 
   /** Maximum number of leases that one command renews. The minimum is 1. */
@@ -103,14 +103,7 @@ public final class KvLimits {
                           "the lease's ttl (ms)",
                           grant.ttlMillis(),
                           MIN_TTL_MILLIS,
-                          MAX_LEASE_TTL_MILLIS))
-              .or(
-                  () ->
-                      outside(
-                          "the length of the client's address",
-                          grant.client().length(),
-                          0,
-                          MAX_ADDRESS_LENGTH));
+                          MAX_LEASE_TTL_MILLIS));
         }
 
         @Override

@@ -67,7 +67,7 @@ public sealed interface Result {
   /** A lease with this id already exists. Nothing changed. */
   record LeaseExists() implements Result {}
 
-  /** A limit on open leases is reached. Nothing changed. */
+  /** An ordinary user has used up its share of the leases. Nothing changed. */
   record TooManyLeases() implements Result {}
 
   /**

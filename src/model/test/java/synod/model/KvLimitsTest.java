@@ -82,14 +82,13 @@ class KvLimitsTest {
 
   @Test
   void leasesLiveForASecondToCenturies() {
-    assertThat(KvLimits.check(new Command.GrantLease(0, 1_000, ""))).isEmpty();
-    assertThat(KvLimits.check(new Command.GrantLease(Long.MAX_VALUE, 9_000_000_000_000L, "")))
+    assertThat(KvLimits.check(new Command.GrantLease(0, 1_000))).isEmpty();
+    assertThat(KvLimits.check(new Command.GrantLease(Long.MAX_VALUE, 9_000_000_000_000L)))
         .isEmpty();
-    assertThat(KvLimits.check(new Command.GrantLease(1, 999, "")))
+    assertThat(KvLimits.check(new Command.GrantLease(1, 999)))
         .contains("the lease's ttl (ms) is 999; it must be from 1000 to 9000000000000");
-    assertThat(KvLimits.check(new Command.GrantLease(1, 9_000_000_000_001L, ""))).isPresent();
-    assertThat(KvLimits.check(new Command.GrantLease(-1, 1_000, ""))).isPresent();
-    assertThat(KvLimits.check(new Command.GrantLease(0, 1_000, "n".repeat(65)))).isPresent();
+    assertThat(KvLimits.check(new Command.GrantLease(1, 9_000_000_000_001L))).isPresent();
+    assertThat(KvLimits.check(new Command.GrantLease(-1, 1_000))).isPresent();
   }
 
   @Test

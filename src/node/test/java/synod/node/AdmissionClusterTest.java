@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.nio.file.Path;
 import java.util.Collections;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -92,6 +94,27 @@ class AdmissionClusterTest {
                   .detail()
                   .contains("the heap has 64 MiB and needs 192 MiB"),
           "the learner reports the heap");
+    }
+  }
+
+  @Test
+  void sessionsCountAsHeapAndAreRefusedWhenTheBudgetIsFull() throws Exception {
+    // With this heap limit, the budget is 5.2 MiB.
+    try (TestCluster cluster =
+        new TestCluster(directory, 1, "synod.limits.heap = 64 MiB").startAll()) {
+      for (int i = 0; i < 4; i++) {
+        cluster.put("n1", i + LONG, "");
+      }
+      for (int round = 0; round < 4; round++) {
+        Stream.generate(() -> cluster.send("n1", new Command.OpenSession(60_000, "client")))
+            .limit(450)
+            .toList()
+            .forEach(CompletableFuture::join);
+      }
+      assertThat(cluster.send("n1", new Command.OpenSession(60_000, "client")).join())
+          .isInstanceOfSatisfying(
+              Outcome.Refused.class,
+              refused -> assertThat(refused.reason()).isEqualTo(Outcome.Reason.QUOTA_EXCEEDED));
     }
   }
 }

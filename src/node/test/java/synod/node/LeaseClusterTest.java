@@ -28,7 +28,7 @@ class LeaseClusterTest {
     String quiet = "synod.compare-interval = 1 h";
     try (TestCluster cluster = new TestCluster(directory, 3, quiet).startAll()) {
       long before = System.nanoTime();
-      assertThat(write(cluster, new Command.GrantLease(7, TTL, "")))
+      assertThat(write(cluster, new Command.GrantLease(7, TTL)))
           .isEqualTo(new Result.LeaseGranted(7, TTL));
       byte[] key = TestCluster.bytes("a");
       Transaction.Step put = new Transaction.Put(key, key, 7, false);
@@ -45,7 +45,7 @@ class LeaseClusterTest {
   void logTimeAdvancesAsSoonAsTheLeadersGatewayRestarts() throws Exception {
     try (TestCluster cluster =
         new TestCluster(directory, 1, "synod.compare-interval = 1 h").startAll()) {
-      write(cluster, new Command.GrantLease(7, TTL, ""));
+      write(cluster, new Command.GrantLease(7, TTL));
       // The log entry that becomes due while the gateway is down is lost.
       cluster.kill("n1", Role.GATEWAY, Duration.ofMillis(TTL + 500));
       TestCluster.await(() -> !cluster.status("n1").isUp(Role.GATEWAY), "the gateway is down");

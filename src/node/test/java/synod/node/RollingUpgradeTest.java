@@ -69,7 +69,7 @@ class RollingUpgradeTest {
       TestCluster.await(() -> cluster.status("n1").ready(), "n1 serves");
       byte[] key = {1};
       var put = cluster.send("n1", new Command.Put(key, key, Command.Condition.NONE, false));
-      var grant = cluster.send("n1", new Command.GrantLease(7, 60_000, ""));
+      var grant = cluster.send("n1", new Command.GrantLease(7, 60_000));
 
       assertThat(((Outcome.Written) put.join()).result())
           .isInstanceOfSatisfying(

@@ -193,15 +193,14 @@ final class CommandExecutor implements Command.Visitor<Result> {
 
   @Override
   public Result grantLease(Command.GrantLease grant) {
-    // A user's leases are counted together, regardless of the client's address.
-    String client = isRestricted() ? "user " + principal.user() : grant.client();
-    if (isRestricted() && !access.mayHoldMore(principal, leases.heldBy(client), leases.free())) {
+    String user = isRestricted() ? principal.user() : "";
+    if (isRestricted() && !access.mayHoldMore(principal, leases.heldBy(user), leases.free())) {
       return new Result.TooManyLeases();
     }
     if (leases.isEnding(grant.id())) {
       endLease(grant.id());
     }
-    return leases.grant(grant.id(), grant.ttlMillis(), client);
+    return leases.grant(grant.id(), grant.ttlMillis(), user);
   }
 
   @Override

@@ -223,9 +223,9 @@ public final class KvStateMachine {
     return records.bytes();
   }
 
-  /** An estimate of the heap that the key index takes, in bytes. */
+  /** An estimate of the heap that the key index, the leases and the sessions take, in bytes. */
   public long indexBytes() {
-    return keys.indexBytes() + leases.heapBytes();
+    return keys.indexBytes() + leases.heapBytes() + sessions.heapBytes();
   }
 
   /** See {@link OrderedStore#wantsWrite}. */

@@ -151,7 +151,7 @@ class AccessControlTest {
   @Test
   void aLeaseIsEndedOnlyByThoseWhoMayDeleteItsKeys() {
     begin(all("a", "b"));
-    by(Principal.NODE, new Command.GrantLease(7, 60_000, ""));
+    by(Principal.NODE, new Command.GrantLease(7, 60_000));
     by(Principal.NODE, putWithLease("b"));
     assertThat(by(ANN, new Command.RevokeLease(7))).isEqualTo(denied(Verdict.DENIED));
     assertThat(replica.get("b")).isNotNull();
@@ -162,7 +162,7 @@ class AccessControlTest {
   @Test
   void aUserMayNotAddKeysToALeaseWithoutPermissionToRevokeIt() {
     begin(all("a", "b"));
-    by(Principal.NODE, new Command.GrantLease(7, 60_000, ""));
+    by(Principal.NODE, new Command.GrantLease(7, 60_000));
     assertThat(by(ANN, putWithLease("a1"))).isInstanceOf(Result.Transacted.class);
     by(Principal.NODE, putWithLease("b"));
     assertThat(by(ANN, putWithLease("a2"))).isEqualTo(denied(Verdict.DENIED));
@@ -175,7 +175,7 @@ class AccessControlTest {
   void aLeaseIsRenewedOnlyByUsersWhoMayWriteItsKeys() {
     begin(all("a", "b"));
     Command renew = new Command.RenewLeases(List.of(6L, 7L));
-    by(Principal.NODE, new Command.GrantLease(7, 60_000, ""));
+    by(Principal.NODE, new Command.GrantLease(7, 60_000));
     by(Principal.NODE, putWithLease("a1"));
     assertThat(by(ANN, renew)).isEqualTo(new Result.LeasesRenewed(List.of(0L, 60_000L)));
     by(Principal.NODE, putWithLease("b"));
@@ -198,9 +198,7 @@ class AccessControlTest {
    */
   private long leasesOfAnn(int requests) {
     return client
-        .applyMany(
-            requests,
-            i -> new Command.Authorized(ANN, new Command.GrantLease(0, 600_000, "host" + i)))
+        .applyMany(requests, i -> new Command.Authorized(ANN, new Command.GrantLease(0, 600_000)))
         .stream()
         .filter(Result.LeaseGranted.class::isInstance)
         .count();
@@ -231,7 +229,7 @@ class AccessControlTest {
   void aUserLeavesHalfOfTheLeasesAndSessionsToOthers() {
     begin(all("a", "b"));
     assertThat(sessionsOfAnn(5_000)).isEqualTo((Sessions.MAX_OPEN - Sessions.RESERVED) / 2);
-    assertThat(leasesOfAnn(61_000)).isEqualTo(Leases.MAX_OPEN / 2);
+    assertThat(leasesOfAnn(61_000)).isEqualTo(Leases.MAX_OF_USERS / 2);
   }
 
   @Test

@@ -414,8 +414,7 @@ class CodecTest {
         Arbitraries.integers().between(0, Integer.MAX_VALUE).map(Command.RaiseVersion::new),
         Combinators.combine(longs(), longs()).as(Command.ReportState::new),
         longs().map(from -> new Command.Publish(from, new byte[] {1})),
-        Combinators.combine(longs(), longs(), blobs().map(Arrays::toString))
-            .as(Command.GrantLease::new),
+        Combinators.combine(longs(), longs()).as(Command.GrantLease::new),
         longs().list().ofMaxSize(3).map(Command.RenewLeases::new),
         longs().map(Command.RevokeLease::new),
         Arbitraries.just(new Command.Tick()),

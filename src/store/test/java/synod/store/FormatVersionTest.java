@@ -20,7 +20,7 @@ class FormatVersionTest {
   @Test
   void aNewStoreHasEveryFeature() {
     assertThat(replica.machine.version()).isEqualTo(FormatVersion.INITIAL);
-    assertThat(client.apply(new Command.GrantLease(7, 5_000, "")))
+    assertThat(client.apply(new Command.GrantLease(7, 5_000)))
         .isInstanceOf(Result.LeaseGranted.class);
     assertThat(client.put("a", "1")).isEqualTo(new Result.Applied(2, 1, null));
     assertThat(client.apply(new Command.Compact(2))).isEqualTo(new Result.Compacted(2));

@@ -51,9 +51,9 @@ final class Script {
           0,
           List.of(
               Stream.of(
-                      new Command.GrantLease(1, 5_000, ""),
-                      new Command.GrantLease(2, 15_000, ""),
-                      new Command.GrantLease(3, 600_000, "n"))
+                      new Command.GrantLease(1, 5_000),
+                      new Command.GrantLease(2, 15_000),
+                      new Command.GrantLease(3, 600_000))
                   .map(command -> new Step(0, 1, 0, command))
                   .toList()));
 
@@ -337,9 +337,7 @@ final class Script {
         Tuple.of(8, Arbitraries.of(1L, 1L, 3L, 3L, 10L, 30L, 1_000L).map(Command.Compact::new)),
         Tuple.of(1, Arbitraries.just(new Command.RaiseVersion(1))),
         Tuple.of(1, Arbitraries.just(new Command.ReportState(1, 1))),
-        Tuple.of(
-            9,
-            Combinators.combine(leases, ttls, Arbitraries.of("", "n")).as(Command.GrantLease::new)),
+        Tuple.of(9, Combinators.combine(leases, ttls).as(Command.GrantLease::new)),
         Tuple.of(
             6, Arbitraries.of(1L, 2L, 3L, 9L).list().ofMaxSize(3).map(Command.RenewLeases::new)),
         Tuple.of(9, leases.map(Command.RevokeLease::new)),

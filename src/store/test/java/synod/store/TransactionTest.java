@@ -80,7 +80,7 @@ class TransactionTest {
 
   @Test
   void aViewEvaluatesAReadOnlyTransactionInItsOwnState() {
-    client.apply(new Command.GrantLease(7, 5_000, ""));
+    client.apply(new Command.GrantLease(7, 5_000));
     apply(new Transaction.Put(bytes("a"), bytes("1"), 7, false));
     Comparison isLeased =
         new Comparison(KeyRange.of(bytes("a")), Target.LEASE, Relation.EQUAL, 7, new byte[0]);

@@ -68,7 +68,8 @@ final class SessionKeeper {
         refused.accept(new Outcome.Refused(Outcome.Reason.OVERLOADED, why));
       }
     } else if (outcome instanceof Outcome.Refused refusal
-        && refusal.reason() == Outcome.Reason.INVALID) {
+        && (refusal.reason() == Outcome.Reason.INVALID
+            || refusal.reason() == Outcome.Reason.QUOTA_EXCEEDED)) {
       refused.accept(refusal);
     }
     // Otherwise no node answered in time; the next flush retries if writes are still waiting.

@@ -22,7 +22,7 @@ final class Churn {
   static Command next(SplittableRandom random, long revision) {
     return switch (random.nextInt(8)) {
       case 0, 1 -> new Command.Compact(Math.max(1, revision - random.nextInt(3)));
-      case 2 -> new Command.GrantLease(LEASE, KvLimits.MIN_TTL_MILLIS, "");
+      case 2 -> new Command.GrantLease(LEASE, KvLimits.MIN_TTL_MILLIS);
       case 3 -> new Command.RevokeLease(LEASE);
       case 4 -> transact(List.of(new Transaction.Delete(KeyRange.withPrefix(key("")), true)));
       default -> {

@@ -96,10 +96,7 @@ public final class KvCommandCodec {
 
     @Override
     public ByteWriter grantLease(Command.GrantLease grant) {
-      return to.oneByte(GRANT_LEASE)
-          .varint(grant.id())
-          .varint(grant.ttlMillis())
-          .string(grant.client());
+      return to.oneByte(GRANT_LEASE).varint(grant.id()).varint(grant.ttlMillis());
     }
 
     @Override
@@ -166,7 +163,7 @@ public final class KvCommandCodec {
       case COMPACT -> new Command.Compact(from.varint());
       case REPORT_STATE -> new Command.ReportState(from.varint(), from.varint());
       case TRANSACT -> new Command.Transact(readTransaction(from, 1));
-      case GRANT_LEASE -> new Command.GrantLease(from.varint(), from.varint(), from.string());
+      case GRANT_LEASE -> new Command.GrantLease(from.varint(), from.varint());
       case RENEW_LEASES -> new Command.RenewLeases(from.list(ByteReader::varint));
       case REVOKE_LEASE -> new Command.RevokeLease(from.varint());
       case TICK -> new Command.Tick();

@@ -32,13 +32,17 @@ final class Admission {
       return Optional.empty();
     }
     MemberHeaps.Heap smallest = heaps.smallest();
-    if (heaps.isIndexFull() && growsIndex(write.command().bare())) {
+    Command command = write.command().bare();
+    // Sessions may use the rest of the budget, because a client needs a session to delete keys.
+    if (command instanceof Command.OpenSession
+        ? heaps.indexBytes() >= HeapBudget.KEY_INDEX.of(smallest.bytes())
+        : heaps.isIndexFull() && growsIndex(command)) {
       return Optional.of(
           new Outcome.Refused(
               Outcome.Reason.QUOTA_EXCEEDED,
               "the key index fills its share of the heap of "
                   + smallest.member()
-                  + ": new keys and leases are refused until keys are deleted and compacted, or"
+                  + ": new keys, leases and sessions are refused until keys are deleted and compacted, or"
                   + " that node has a larger heap"));
     }
     return node.config()

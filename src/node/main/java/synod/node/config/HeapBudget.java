@@ -18,7 +18,7 @@ public enum HeapBudget {
   /** Log entries and messages in transit between roles, both locally and to other nodes. */
   REPLICATION(51, 4),
 
-  /** The index of the keys, and the leases. */
+  /** The index of the keys, the leases and the sessions. */
   KEY_INDEX(15, 20),
 
   /** The older copy of the index that a large delete or a pinned read view retains. */

@@ -18,7 +18,6 @@ import synod.model.Result;
 import synod.model.SessionId;
 import synod.model.Transaction;
 import synod.store.Replica;
-import synod.store.expiry.Leases;
 import synod.store.expiry.Sessions;
 import synod.store.log.LogClock;
 import synod.store.log.SessionCommand;
@@ -65,22 +64,22 @@ final class WorstEntries {
   }
 
   /**
-   * Fills the tables. Every session and lease belongs to a different client, whose address has the
-   * maximum length.
+   * Fills the tables. Every session belongs to a different client, whose address has the maximum
+   * length.
    */
   private void fillTables() {
     long before = MeasuredReplica.liveBytes();
+    long estimateBefore = replica.machine().indexBytes();
     SessionCommand[] openings =
         IntStream.range(1, Sessions.MAX_OPEN - Sessions.RESERVED)
             .mapToObj(i -> new Command.OpenSession(100 * LogClock.MAX_STEP_MILLIS, address(i)))
             .map(open -> new SessionCommand(0, null, 0, 0, open))
             .toArray(SessionCommand[]::new);
     replica.measure("sessions open", Replica.entry(time, openings), 0);
-    applyAll(
-        Leases.MAX_OPEN - HUGE_LEASES, i -> new Command.GrantLease(100 + i, LONG_TTL, address(i)));
+    applyAll(120_000, i -> new Command.GrantLease(100 + i, LONG_TTL));
     long tables = MeasuredReplica.liveBytes() - before;
     System.out.printf("full tables of sessions and leases: %,d B%n", tables);
-    assertThat(tables).isLessThan(48 << 20);
+    assertThat(tables).isLessThan(replica.machine().indexBytes() - estimateBefore);
   }
 
   private static String address(int number) {
@@ -138,7 +137,7 @@ final class WorstEntries {
   }
 
   private void hugeLeases() {
-    applyAll(HUGE_LEASES, i -> new Command.GrantLease(1 + i, KvLimits.MIN_TTL_MILLIS, ""));
+    applyAll(HUGE_LEASES, i -> new Command.GrantLease(1 + i, KvLimits.MIN_TTL_MILLIS));
     putSmallKeys(i -> new Transaction.Put(key("E", i), new byte[9], 1 + i % HUGE_LEASES, false));
     time += LogClock.MAX_STEP_MILLIS;
     long revision = replica.machine().revision();
@@ -147,7 +146,7 @@ final class WorstEntries {
     measure(
         "huge leases end together",
         HUGE_LEASES,
-        i -> new Command.GrantLease(1 + i, LONG_TTL, ""),
+        i -> new Command.GrantLease(1 + i, LONG_TTL),
         SMALL_KEYS);
     assertThat(replica.machine().revision()).isEqualTo(revision + HUGE_LEASES);
     sweep("sweep of leased keys");

@@ -80,8 +80,7 @@ public final class LeaseService {
    * @param call the call whose client receives the lease
    */
   public CompletionStage<Result.LeaseGranted> obtain(long id, long ttlMillis, Answers<?> call) {
-    return keys.write(
-        new Command.GrantLease(id, ttlMillis, call.client()), call, Result.LeaseGranted.class);
+    return keys.write(new Command.GrantLease(id, ttlMillis), call, Result.LeaseGranted.class);
   }
 
   public CompletionStage<LeaseRevokeResponse> revoke(LeaseRevokeRequest request, Answers<?> call) {

@@ -176,6 +176,14 @@ final class StatusMetrics {
         "Size of the keys, values and history",
         status::replica,
         replica -> replica.dataBytes());
+    load(
+        "synod.index.bytes",
+        "Estimated heap use of the key index, leases and sessions",
+        load -> load.heaps().indexBytes());
+    load(
+        "synod.index.limit.bytes",
+        "Size of the key index at which new keys are refused",
+        load -> load.heaps().smallest().indexLimit());
     of(
         "synod.disk.quota.bytes",
         "Maximum size of the data; 0 for no limit",

@@ -111,7 +111,7 @@ public final class Problems {
     if (result instanceof Result.TooManyLeases) {
       return new Problem(
           Problem.Type.TOO_MANY_LEASES,
-          "too many leases are open, for this client or in total: revoke some, or wait until they expire");
+          "this user has too many open leases: revoke some, or wait until they expire");
     }
     if (result instanceof Result.TooExpensive) {
       return new Problem(

@@ -239,12 +239,9 @@ public final class BatchHandler {
     return operation instanceof Operation.Read read ? read.query() : null;
   }
 
-  /** Adds the client's address to a command that opens a session or grants a lease. */
+  /** Adds the client's address to a command that opens a session. */
   private static Operation withClient(Operation.Write write, HttpRequest request) {
-    if (write.command() instanceof Command.GrantLease grant) {
-      return new Operation.Write(
-          new Command.GrantLease(grant.id(), grant.ttlMillis(), request.client()));
-    }
+
     return write.command() instanceof Command.OpenSession open
         ? new Operation.Write(new Command.OpenSession(open.ttlMillis(), request.client()))
         : write;

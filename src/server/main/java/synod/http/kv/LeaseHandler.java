@@ -47,9 +47,7 @@ public final class LeaseHandler {
     String id = target.text("id");
     Command grant =
         new Command.GrantLease(
-            id == null ? 0 : LeaseId.parse("query parameter id", id),
-            ttl.toMillis(),
-            request.client());
+            id == null ? 0 : LeaseId.parse("query parameter id", id), ttl.toMillis());
     return write(request, target, grant, Result.LeaseGranted.class)
         .thenApply(
             granted -> {

@@ -2,16 +2,15 @@ package synod.store.expiry;
 
 import synod.bytes.ByteReader;
 import synod.bytes.ByteWriter;
-import synod.model.Command;
 
 /**
  * An open lease.
  *
  * @param ttlMillis the lease expires if it is not renewed for longer than this
  * @param renewedAt the log time when the lease was granted or last renewed
- * @param client see {@link Command.GrantLease}
+ * @param user the ordinary user who granted the lease; empty for an unrestricted client
  */
-record LeaseRecord(long id, long ttlMillis, long renewedAt, String client) {
+record LeaseRecord(long id, long ttlMillis, long renewedAt, String user) {
   private static final int VERSION = 1;
 
   /** The last log time at which the lease is still open. */
@@ -20,13 +19,13 @@ record LeaseRecord(long id, long ttlMillis, long renewedAt, String client) {
   }
 
   LeaseRecord renewed(long logTime) {
-    return new LeaseRecord(id, ttlMillis, logTime, client);
+    return new LeaseRecord(id, ttlMillis, logTime, user);
   }
 
   static LeaseRecord decode(long id, byte[] stored) {
     ByteReader from = new ByteReader(stored);
     from.version(VERSION, "a stored lease");
-    // Share one copy of the client name among its leases, because the names would otherwise
+    // Share one copy of the user name among its leases, because the names would otherwise
     // dominate memory use.
     LeaseRecord lease = new LeaseRecord(id, from.varint(), from.varint(), from.string().intern());
     from.end();
@@ -38,7 +37,7 @@ record LeaseRecord(long id, long ttlMillis, long renewedAt, String client) {
         .oneByte(VERSION)
         .varint(ttlMillis)
         .varint(renewedAt)
-        .string(client)
+        .string(user)
         .toBytes();
   }
 }

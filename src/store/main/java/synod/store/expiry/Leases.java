@@ -28,11 +28,13 @@ import synod.store.backend.StoreReader;
  * lease.
  */
 public final class Leases {
-  /** Maximum number of open leases. Each lease uses about 150 bytes of memory. */
-  public static final int MAX_OPEN = 120_000;
+  /**
+   * Maximum number of open leases of all ordinary users together. They need no permission to grant
+   * a lease, and could otherwise fill the heap. Other clients are limited only by admission.
+   */
+  public static final int MAX_OF_USERS = 120_000;
 
-  /** Maximum number of open leases per client. */
-  static final int MAX_OF_CLIENT = 100_000;
+  private static final long LEASE_BYTES = 150;
 
   /**
    * A log entry stops removing expired leases once it has removed this many leases or deleted this
@@ -53,8 +55,10 @@ public final class Leases {
       new TreeSet<>(
           Comparator.comparingLong(LeaseRecord::deadline).thenComparingLong(LeaseRecord::id));
 
-  /** The number of open leases per client. */
-  private final Map<String, Integer> clients = new HashMap<>();
+  /** The number of open leases per ordinary user. */
+  private final Map<String, Integer> users = new HashMap<>();
+
+  private int ofUsers;
 
   /** The log time of the current entry. */
   private long logTime;
@@ -84,7 +88,14 @@ public final class Leases {
   private void add(LeaseRecord lease) {
     open.put(lease.id(), lease);
     byDeadline.add(lease);
-    clients.merge(lease.client(), 1, Integer::sum);
+    count(lease, 1);
+  }
+
+  private void count(LeaseRecord lease, int change) {
+    if (!lease.user().isEmpty()) {
+      ofUsers += change;
+      users.merge(lease.user(), change, (held, more) -> held + more == 0 ? null : held + more);
+    }
   }
 
   /**
@@ -125,35 +136,34 @@ public final class Leases {
     return get(id) != null;
   }
 
-  /** The number of leases that are counted for a client. */
-  public int heldBy(String client) {
-    return clients.getOrDefault(client, 0);
+  /** The number of leases that an ordinary user holds. */
+  public int heldBy(String user) {
+    return users.getOrDefault(user, 0);
   }
 
-  /** The number of additional leases that can be granted across all clients. */
+  /** The number of additional leases that can be granted to ordinary users. */
   public int free() {
-    return MAX_OPEN - open.size();
+    return MAX_OF_USERS - ofUsers;
   }
 
   /** An estimate of the heap that the open leases take, in bytes. */
   public long heapBytes() {
-    return 150L * open.size();
+    return LEASE_BYTES * open.size();
   }
 
   /**
    * @param id the lease's id, or a non-positive number to generate one; must not be the id of a
    *     lease that {@link #isEnding}
+   * @param user see {@link LeaseRecord}
    */
-  public Result grant(long id, long ttlMillis, String client) {
+  public Result grant(long id, long ttlMillis, String user) {
     if (isOpen(id)) {
       return new Result.LeaseExists();
     }
-    if (open.size() >= MAX_OPEN || clients.getOrDefault(client, 0) >= MAX_OF_CLIENT) {
-      return new Result.TooManyLeases();
-    }
+
     long ttl =
         Math.max(KvLimits.MIN_TTL_MILLIS, Math.min(ttlMillis, KvLimits.MAX_LEASE_TTL_MILLIS));
-    LeaseRecord lease = new LeaseRecord(id > 0 ? id : chooseId(), ttl, logTime, client.intern());
+    LeaseRecord lease = new LeaseRecord(id > 0 ? id : chooseId(), ttl, logTime, user.intern());
     add(lease);
     records.put(StoreKeys.lease(lease.id()), null, lease.encode());
     return new Result.LeaseGranted(lease.id(), ttl);
@@ -196,7 +206,7 @@ public final class Leases {
   public void remove(long id) {
     LeaseRecord lease = open.remove(id);
     byDeadline.remove(lease);
-    clients.computeIfPresent(lease.client(), (client, held) -> held == 1 ? null : held - 1);
+    count(lease, -1);
     records.delete(StoreKeys.lease(id), lease.encode());
   }
 

@@ -130,6 +130,12 @@ public final class Session {
         id, holder.client(), holder.node(), ttlMillis, Math.max(0, logTime - lastUsed));
   }
 
+  /** Includes the entries in the tables. Each name is held as a string and in the stored record. */
+  long heapBytes() {
+    return 1_000
+        + 3L * (holder.client().length() + holder.node().length() + holder.user().user().length());
+  }
+
   Holder holder() {
     return holder;
   }

@@ -58,6 +58,7 @@ public final class Sessions {
   private final TreeSet<Session> byDeadline =
       new TreeSet<>(Comparator.comparingLong(Session::deadline).thenComparing(Session::id));
   private final List<Session> unsaved = new ArrayList<>();
+  private long heapBytes;
 
   private Sessions(ChecksummedStore records) {
     this.records = records;
@@ -142,10 +143,16 @@ public final class Sessions {
 
   private void add(Session session) {
     open.put(session.id(), session);
+    heapBytes += session.heapBytes();
     byDeadline.add(session);
     if (session.holder().isClient()) {
       groups(session.holder()).forEach(group -> held.merge(group, 1, Integer::sum));
     }
+  }
+
+  /** An estimate of the heap that the open sessions take, in bytes. */
+  public long heapBytes() {
+    return heapBytes;
   }
 
   /** Returns the session, or null if it is unknown or has expired. */
@@ -230,6 +237,7 @@ public final class Sessions {
     forgetResults(session, session.windowEnd());
     byDeadline.remove(session);
     open.remove(session.id());
+    heapBytes -= session.heapBytes();
     if (session.holder().isClient()) {
       for (List<String> group : groups(session.holder())) {
         held.computeIfPresent(group, (same, count) -> count == 1 ? null : count - 1);

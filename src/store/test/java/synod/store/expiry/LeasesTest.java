@@ -192,7 +192,7 @@ class LeasesTest {
   @Test
   void leasesThatEndTogetherEndAtOnceAndTheirKeysLittleByLittle() {
     long last = Leases.ENDED + 50;
-    client.applyMany((int) last, i -> new Command.GrantLease(i + 1, TTL, ""));
+    client.applyMany((int) last, i -> new Command.GrantLease(i + 1, TTL));
     put(1, "first");
     put(last - 1, "b");
     put(last, "a", "freed");
@@ -229,13 +229,13 @@ class LeasesTest {
   @Test
   void theIdOfAnEndedLeaseIsFreeAtOnce() {
     int leases = Leases.ENDED + 1;
-    client.applyMany(leases, i -> new Command.GrantLease(i + 1, TTL, ""));
+    client.applyMany(leases, i -> new Command.GrantLease(i + 1, TTL));
     put(leases, "a");
-    assertThat(client.apply(new Command.GrantLease(leases, TTL, "")))
+    assertThat(client.apply(new Command.GrantLease(leases, TTL)))
         .isEqualTo(new Result.LeaseExists());
     replica.time += TTL + 1;
 
-    assertThat(client.apply(new Command.GrantLease(leases, TTL, "")))
+    assertThat(client.apply(new Command.GrantLease(leases, TTL)))
         .isEqualTo(new Result.LeaseGranted(leases, TTL));
     assertThat(replica.get("a")).isNull();
     assertThat(lease(leases).found()).isEqualTo(new Query.OpenLease(leases, TTL, TTL));
@@ -270,30 +270,18 @@ class LeasesTest {
 
   private static List<Long> chosen(Replica replica, Replica.Client client) {
     replica.time += 1;
-    return client.applyMany(1_000, i -> new Command.GrantLease(0, TTL, "")).stream()
+    return client.applyMany(1_000, i -> new Command.GrantLease(0, TTL)).stream()
         .map(result -> ((Result.LeaseGranted) result).id())
         .toList();
   }
 
   @Test
-  void noClientTakesAllLeases() {
-    List<Result> results =
-        client.applyMany(Leases.MAX_OF_CLIENT + 1, i -> new Command.GrantLease(0, TTL, "n"));
-    assertThat(results.subList(0, Leases.MAX_OF_CLIENT))
+  void theNumberOfLeasesIsNotLimitedButCountsAsHeap() {
+    long before = replica.machine.indexBytes();
+    int leases = Leases.MAX_OF_USERS + 1;
+    assertThat(client.applyMany(leases, i -> new Command.GrantLease(0, TTL)))
         .allMatch(Result.LeaseGranted.class::isInstance);
-    assertThat(results.get(Leases.MAX_OF_CLIENT)).isEqualTo(new Result.TooManyLeases());
-    replica.restart();
-    assertThat(client.apply(new Command.GrantLease(0, TTL, "n")))
-        .isEqualTo(new Result.TooManyLeases());
-    int left = Leases.MAX_OPEN - Leases.MAX_OF_CLIENT;
-    assertThat(client.applyMany(left, i -> new Command.GrantLease(0, TTL, "other")))
-        .allMatch(Result.LeaseGranted.class::isInstance);
-    assertThat(client.apply(new Command.GrantLease(0, TTL, "third")))
-        .isEqualTo(new Result.TooManyLeases());
-
-    Result.LeaseGranted first = (Result.LeaseGranted) results.get(0);
-    client.apply(new Command.RevokeLease(first.id()));
-    assertThat(client.apply(new Command.GrantLease(first.id(), TTL, "n"))).isEqualTo(first);
+    assertThat(replica.machine.indexBytes() - before).isEqualTo(150L * leases);
   }
 
   @Test
@@ -325,7 +313,7 @@ class LeasesTest {
   }
 
   private void grant(long id, long ttlMillis) {
-    assertThat(client.apply(new Command.GrantLease(id, ttlMillis, "")))
+    assertThat(client.apply(new Command.GrantLease(id, ttlMillis)))
         .isEqualTo(new Result.LeaseGranted(id, ttlMillis));
   }
 
