@@ -26,6 +26,9 @@ public interface Watcher {
   /** Called when the records of one write become durable. */
   default void written(Computer node, List<DurableRecord> records) {}
 
+  /** Called when a leader creates a new entry, before it proposes the entry. */
+  default void created(SimNode node, Ballot ballot, byte[] entry) {}
+
   /** Called when a phase-2 quorum of disks holds the given value at the given ballot. */
   default void chosen(long slot, Ballot ballot, byte[] value) {}
 

@@ -34,6 +34,7 @@ import synod.sim.rule.ReadIndexesAreCurrent;
 import synod.sim.rule.ReadsAreConfirmed;
 import synod.sim.rule.ReferenceReplica;
 import synod.sim.rule.ReplicasAgree;
+import synod.sim.rule.StallsAreNotCounted;
 import synod.sim.rule.TrimmedIsHeld;
 import synod.store.KvStateMachine;
 import synod.store.log.AppliedCommand;
@@ -81,6 +82,7 @@ public final class Watchers implements Watcher {
             new ReadsAreConfirmed(epochs),
             new LearnersAreNotified(),
             new LogTimeIsMeasured(),
+            new StallsAreNotCounted(),
             new LaggardsCatchUpFirst(settings)));
   }
 
@@ -140,6 +142,11 @@ public final class Watchers implements Watcher {
   @Override
   public void chosen(long slot, Ballot ballot, byte[] value) {
     dispatch(watcher -> watcher.chosen(slot, ballot, value));
+  }
+
+  @Override
+  public void created(SimNode node, Ballot ballot, byte[] entry) {
+    dispatch(watcher -> watcher.created(node, ballot, entry));
   }
 
   @Override

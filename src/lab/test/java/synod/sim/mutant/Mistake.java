@@ -75,6 +75,7 @@ public record Mistake(int row, String name, int budget, Supplier<Mutant> mutant)
           new Mistake(40, "a change of another epoch", 300, EpochMutants.ChangesAnyEpoch::new),
           new Mistake(43, "only leaders notify", 300, EpochMutants.OnlyLeadersNotify::new),
           new Mistake(44, "log time by a wall clock", 300, StateMutants.FollowsAWallClock::new),
+          new Mistake(44, "a stall counted as log time", 300, StateMutants.CountsStalls::new),
           new Mistake(45, "a candidate far behind", 1_000, ElectionMutants.CampaignsFarBehind::new),
           new Mistake(
               52,

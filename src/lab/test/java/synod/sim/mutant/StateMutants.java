@@ -13,6 +13,7 @@ import synod.store.backend.ForwardingStore;
 import synod.store.backend.OrderedStore;
 import synod.store.log.CommandCodec;
 import synod.store.log.EntryCodec;
+import synod.store.log.LogClock;
 import synod.store.log.SessionCommand;
 
 /** The classic mistakes in applying a log to a state with sessions, one class each. */
@@ -198,6 +199,15 @@ final class StateMutants {
     public Function<List<byte[]>, byte[]> clock(
         SimNode node, Function<List<byte[]>, byte[]> measured) {
       return batches -> EntryCodec.encode(node.wallMillis(), batches);
+    }
+  }
+
+  /** The leader's clock keeps running while no entry can be chosen. */
+  static final class CountsStalls implements Mutant {
+    @Override
+    public Function<List<byte[]>, byte[]> clock(
+        SimNode node, Function<List<byte[]>, byte[]> measured) {
+      return new LogClock(node::logTime, node::now)::entry;
     }
   }
 

@@ -1,6 +1,7 @@
 package synod.sim.node;
 
 import java.util.List;
+import java.util.function.Function;
 import synod.paxos.Ballot;
 import synod.paxos.Configuration;
 import synod.paxos.Effect;
@@ -24,10 +25,21 @@ public final class ProposerLife extends RoleLife {
             sim.mutant().roundFound(node, node.disk().round()),
             node.configuration(),
             sim.swarm().settings(),
-            () -> sim.mutant().clock(node, new LogClock(node::logTime, node::now)::entry),
+            this::newEncoder,
             sim.mutant().values(node),
             bound -> sim.random().nextLong(bound),
             node.now());
+  }
+
+  private Function<List<byte[]>, byte[]> newEncoder() {
+    LogClock clock = new LogClock(node::logTime, () -> proposer.clock().read(node.now()));
+    return sim.mutant()
+        .clock(node, clock::entry)
+        .andThen(
+            entry -> {
+              sim.watch().created(node, ballot(), entry);
+              return entry;
+            });
   }
 
   boolean leads() {

@@ -70,10 +70,14 @@ public final class ProposerActor implements RoleHandler<ProposerMessage> {
             node.storage().round(),
             env.participation().members().configuration(),
             node.paxos(),
-            () -> new LogClock(() -> logTime.get().millis(), node::now)::entry,
+            () -> new LogClock(() -> logTime.get().millis(), this::progressTime)::entry,
             ValueInspector.inPrimaryOrder(EntryCodec::endsEpoch),
             bound -> node.random().nextLong(bound),
             node.now());
+  }
+
+  private long progressTime() {
+    return proposer.clock().read(node.now());
   }
 
   @Override

@@ -67,6 +67,7 @@ final class Leadership implements ProposerState {
   static ProposerState start(
       ProposerContext context, Phase1 phase1, long now, List<Effect> effects) {
     context.setLeader(phase1.ballot());
+    context.clock.progressed(now);
     Set<String> promisedBy = phase1.promisedBy();
     Phase1.Piece first = phase1.take();
     Leadership leadership = new Leadership(context, phase1.ballot(), first, now);
@@ -134,9 +135,13 @@ final class Leadership implements ProposerState {
       return;
     }
     contacts.voted(acceptor, accepted.slot(), now);
+    long chosenBefore = phase2.chosenUpTo();
     Phase2.ChosenSlot chosen = phase2.vote(acceptor, accepted.slot());
     if (chosen == null) {
       return;
+    }
+    if (phase2.chosenUpTo() > chosenBefore) {
+      context.clock.progressed(now);
     }
     // Update the backoff here, because the local learner may be down and not report progress.
     context.timeouts.backoff.chosen(phase2.chosenUpTo());
@@ -249,6 +254,9 @@ final class Leadership implements ProposerState {
   public ProposerState tick(long now, List<Effect> effects) {
     if (!phase2.quorums().isPhase2(contacts.responsive(now))) {
       return stepDown("no quorum heard", now, effects);
+    }
+    if (phase2.slotsInFlight() == 0 && recovery == null) {
+      context.clock.progressed(now);
     }
     if (now >= heartbeatAt) {
       sendHeartbeats(now, effects);

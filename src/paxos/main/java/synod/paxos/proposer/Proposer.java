@@ -83,7 +83,7 @@ public final class Proposer {
     ProposerTimeouts timeouts = new ProposerTimeouts(settings, random);
     context =
         new ProposerContext(
-            node, incarnation, round, configuration, settings, assemble, values, timeouts);
+            node, incarnation, round, configuration, settings, assemble, values, timeouts, now);
     state = new Following(context, now);
     // Replies to an earlier incarnation must not be mistaken for replies to this one.
     context.startNoncesAfter(random.applyAsLong(Long.MAX_VALUE / 2));
@@ -111,6 +111,11 @@ public final class Proposer {
   /** The number of slots whose value is proposed but not yet chosen. */
   public int slotsInFlight() {
     return state instanceof Leadership leadership ? leadership.slotsInFlight() : 0;
+  }
+
+  /** The clock for timestamps in proposed values. It stops while this leader is stalled. */
+  public ProgressClock clock() {
+    return context.clock;
   }
 
   /** The progress of each acceptor; empty unless this proposer leads. */

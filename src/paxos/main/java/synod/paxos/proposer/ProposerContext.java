@@ -20,6 +20,7 @@ final class ProposerContext {
   final Supplier<Function<List<byte[]>, byte[]>> assemble;
   final ValueInspector values;
   final ProposerTimeouts timeouts;
+  final ProgressClock clock;
   private final long incarnation;
 
   /**
@@ -70,7 +71,8 @@ final class ProposerContext {
       PaxosSettings settings,
       Supplier<Function<List<byte[]>, byte[]>> assemble,
       ValueInspector values,
-      ProposerTimeouts timeouts) {
+      ProposerTimeouts timeouts,
+      long now) {
     this.node = node;
     this.incarnation = incarnation;
     this.round = round;
@@ -79,6 +81,7 @@ final class ProposerContext {
     this.assemble = assemble;
     this.values = values;
     this.timeouts = timeouts;
+    this.clock = new ProgressClock(settings, now);
   }
 
   /**

@@ -6,8 +6,9 @@ import java.util.function.LongSupplier;
 /**
  * The clock of one leader's term: the log time when the term began, plus the time that a monotonic
  * clock has measured since. No wall clock is used, so a wrong one can neither expire a session
- * early nor keep it open, whichever node leads next. Time without a leader is not counted. Nor is
- * time between two entries beyond {@link #MAX_STEP_MILLIS}, because later entries would catch up
+ * early nor keep it open, whichever node leads next. Time without a leader is not counted, and the
+ * leader's {@link synod.paxos.proposer.ProgressClock} leaves out stalls. Time between two entries
+ * is counted only up to {@link #MAX_STEP_MILLIS}, because later entries would otherwise catch up
  * immediately and expire sessions that had just been used.
  *
  * <p>An entry that was never chosen may therefore have a later timestamp than the next leader's

@@ -1,0 +1,86 @@
+package synod.sim.rule;
+
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.IdentityHashMap;
+import java.util.Map;
+import java.util.Set;
+import synod.paxos.Ballot;
+import synod.paxos.Effect;
+import synod.paxos.Message;
+import synod.paxos.proposer.ProgressClock;
+import synod.sim.SimulationFailure;
+import synod.sim.Swarm;
+import synod.sim.client.Watcher;
+import synod.sim.node.Computer;
+import synod.sim.node.SimNode;
+import synod.store.log.EntryCodec;
+
+/**
+ * Checks that log time advances between two entries of a leader by at most the time that has passed
+ * on the leader's clock, minus its stalls. A stall begins when the leader has had an entry in
+ * flight for {@link ProgressClock#GRACE} without getting any slot chosen. Leases therefore neither
+ * expire early nor lose the time during which they cannot be renewed.
+ */
+public final class StallsAreNotCounted implements Watcher {
+  private final Map<Ballot, Term> terms = new HashMap<>();
+
+  private static final class Term {
+    final Set<byte[]> inFlight = Collections.newSetFromMap(new IdentityHashMap<>());
+
+    /** The time at which a stall begins, unless a slot is chosen first. */
+    long stallsAt;
+
+    long updatedAt;
+
+    /** The timestamp of the latest entry, and the nanoseconds that may be counted since. */
+    long timestamp;
+
+    long countable;
+
+    void update(long now) {
+      long end = inFlight.isEmpty() ? now : Math.min(now, stallsAt);
+      countable += Math.max(0, end - updatedAt);
+      updatedAt = now;
+    }
+  }
+
+  @Override
+  public void created(SimNode node, Ballot ballot, byte[] entry) {
+    long timestamp = EntryCodec.decode(entry).timestampMillis();
+    Term term = terms.get(ballot);
+    if (term == null) {
+      term = new Term();
+      term.updatedAt = node.now();
+      terms.put(ballot, term);
+    } else {
+      term.update(node.now());
+      long latest = term.timestamp + term.countable / Swarm.MILLI + 1;
+      // A new leader also adopts the time of earlier leaders' entries as it applies them.
+      if (timestamp > Math.max(latest, node.logTime())) {
+        throw new SimulationFailure(
+            "stalls are not counted",
+            "%s advances the log time by %d ms, but could get entries chosen for only %d ms",
+            node,
+            timestamp - term.timestamp,
+            term.countable / Swarm.MILLI);
+      }
+    }
+    if (term.inFlight.isEmpty()) {
+      term.stallsAt = node.now() + ProgressClock.GRACE.toNanos();
+    }
+    term.inFlight.add(entry);
+    term.timestamp = timestamp;
+    term.countable = 0;
+  }
+
+  @Override
+  public void sent(Computer from, Effect.Send send) {
+    if (send.message() instanceof Message.ChosenHere chosen && terms.containsKey(chosen.ballot())) {
+      Term term = terms.get(chosen.ballot());
+      term.update(from.now());
+      term.inFlight.remove(chosen.value());
+      term.stallsAt = from.now() + ProgressClock.GRACE.toNanos();
+    }
+  }
+}

@@ -1,0 +1,43 @@
+package synod.paxos.proposer;
+
+import java.time.Duration;
+import synod.paxos.PaxosSettings;
+
+/**
+ * Measures the time during which a leader is able to get values chosen. The clock stops {@link
+ * #GRACE} after the leader last made progress, and continues when it makes progress again. It
+ * therefore leaves out most of any stall, whether disks, lost messages or a paused process caused
+ * it.
+ *
+ * <p>Invariant: the clock never goes back and never runs faster than the caller's clock. In
+ * particular, it does not make up for the time that it has left out.
+ *
+ * <p>Times are in nanoseconds of a monotonic clock. Not thread-safe.
+ */
+public final class ProgressClock {
+  /** How long a leader may wait for a quorum's votes before the wait counts as a stall. */
+  public static final Duration GRACE = Duration.ofMillis(500);
+
+  private final long grace;
+  private long progressAt;
+
+  /** The reading at {@code progressAt}. */
+  private long counted;
+
+  ProgressClock(PaxosSettings settings, long now) {
+    // An idle leader reports progress only once per heartbeat interval.
+    this.grace = Math.max(GRACE.toNanos(), 2 * settings.heartbeatInterval().toNanos());
+    this.progressAt = now;
+  }
+
+  /** Records that the chosen log has grown, or that the leader has no work to do. */
+  void progressed(long now) {
+    counted = read(now);
+    progressAt = now;
+  }
+
+  /** Returns the time counted so far. Only differences between readings are meaningful. */
+  public long read(long now) {
+    return counted + Math.min(now - progressAt, grace);
+  }
+}
