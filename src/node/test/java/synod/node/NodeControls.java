@@ -53,7 +53,7 @@ public final class NodeControls {
     view.roles().keySet().forEach(role -> roles.put(role, role(RoleState.UP)));
     return new View(
         view.node(),
-        new InCluster(Membership.MEMBER, "c1d2"),
+        new InCluster(Membership.MEMBER, "c1d2", ""),
         roles,
         new Leadership(
             leader, leader.proposer().equals(view.node()), !leader.equals(Ballot.NONE), 1),
@@ -79,9 +79,14 @@ public final class NodeControls {
     return view.withStopping();
   }
 
+  /** Returns the view of a node whose cluster is waiting for n3. */
+  public static View forming(View view) {
+    return view.withCluster(new InCluster(Membership.FORMING, null, "waiting for n3"));
+  }
+
   /** Returns the view of a node that was removed from the cluster. */
   public static View removed(View view) {
-    return view.withMembership(Membership.REMOVED, "c1d2");
+    return view.withCluster(new InCluster(Membership.REMOVED, "c1d2", ""));
   }
 
   public static RoleView role(RoleState state) {

@@ -64,8 +64,19 @@ class DataDirectoryTest {
   }
 
   @Test
-  void ofAnotherClusterNodeOrConfigurationIsRefused() {
+  void theInitialMembersMayChangeUntilFormationBegins() {
     open().close();
+    try (DataDirectory directory = DataDirectory.open(path, CLUSTER, NODE, "acceptors=n1")) {
+      directory.identity().advance(Standing.JOINED, "c1");
+    }
+    assertRefused(this::open).hasMessageContaining("other acceptors");
+  }
+
+  @Test
+  void ofAnotherClusterNodeOrConfigurationIsRefused() {
+    try (DataDirectory directory = open()) {
+      directory.identity().advance(Standing.FORMING, "c1");
+    }
     assertRefused(() -> DataDirectory.open(path, "other", NODE, FINGERPRINT))
         .hasMessageContainingAll(
             path.toString(), "another cluster", "found synod", "expected other");

@@ -110,6 +110,14 @@ public final class Authenticator {
   }
 
   /** The password hasher, which is also used for new passwords. */
+  /** Explains why this node is still waiting for its cluster; empty if it is not. */
+  public Optional<String> whyForming() {
+    NodeStatus.View view = status.view();
+    return view.cluster().isForming() && view.live()
+        ? Optional.of(view.cluster().whyForming())
+        : Optional.empty();
+  }
+
   public Passwords passwords() {
     return passwords;
   }

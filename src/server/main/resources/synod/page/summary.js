@@ -9,7 +9,7 @@ export function summarize(model) {
     return { text: 'Asking the nodes how they are.', tone: 'unknown' };
   }
   if (told.every((status) => status.cluster.membership === 'forming')) {
-    return { text: 'The cluster has not formed yet: all acceptors must say that they are new.', tone: 'stalled' };
+    return { text: 'The cluster has not formed yet: all of its initial members must be running.', tone: 'stalled' };
   }
   const leader = model.leader();
   const { all, up, down } = model.acceptors();

@@ -49,6 +49,13 @@ class NodeHttpTest {
   }
 
   @Test
+  void aNodeThatWaitsForItsClusterNamesTheMissingMembers() {
+    NodeControls.update(server.status, NodeControls::forming);
+
+    assertNotReady("the cluster has not formed yet, or has not been found: waiting for n3");
+  }
+
+  @Test
   void aRemovedNodeServesNoRequests() {
     NodeControls.update(server.status, NodeControls::removed);
 

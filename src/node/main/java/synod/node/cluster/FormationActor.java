@@ -135,6 +135,7 @@ public final class FormationActor extends AbstractBehavior<FormationActor.Comman
     loadMembers();
     this.formation = new Formation(node.name(), founders(), participation.standing());
     this.nonce = node.randomPositive();
+    participation.waitingFor(formation.waitingFor());
     participation.standing(formation.self());
     onAskAgain();
     timers.startTimerWithFixedDelay(Internal.MARK, node.config().housekeeping().compareInterval());
@@ -248,6 +249,7 @@ public final class FormationActor extends AbstractBehavior<FormationActor.Comman
 
   private Behavior<Command> onAskAgain() {
     proceed();
+    participation.waitingFor(formation.waitingFor());
     boolean isDecided = isDecided();
     if (!isDecided && ++rounds % ROUNDS_UNTIL_NOTICE == 0) {
       logWaiting();
@@ -266,7 +268,7 @@ public final class FormationActor extends AbstractBehavior<FormationActor.Comman
       roles.votingDelayed(reason);
       LOG.info("this acceptor {}", reason);
     } else {
-      LOG.info("the cluster has not formed: {}", formation.waitingFor());
+      LOG.warn("{}", node.status().view().cluster().whyForming());
     }
   }
 

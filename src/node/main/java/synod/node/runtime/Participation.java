@@ -2,6 +2,7 @@ package synod.node.runtime;
 
 import synod.node.config.Members;
 import synod.node.message.RoleMessage;
+import synod.node.status.InCluster;
 import synod.node.status.NodeEvent;
 import synod.node.status.NodeStatus;
 import synod.paxos.Role;
@@ -24,6 +25,7 @@ public final class Participation {
   private volatile Members members;
 
   private volatile Runnable onMembersChanged = () -> {};
+  private volatile String waitingFor = "";
   private volatile boolean diskLost;
   private volatile boolean diskConfirmed;
 
@@ -119,8 +121,17 @@ public final class Participation {
                   : NodeStatus.Membership.REMOVED;
           case FORGOTTEN -> NodeStatus.Membership.FORGOTTEN;
         };
-    node.status().update(view -> view.withMembership(membership, clusterId()));
+    String reason = membership == NodeStatus.Membership.FORMING ? waitingFor : "";
+    node.status().update(view -> view.withCluster(new InCluster(membership, clusterId(), reason)));
     return membership;
+  }
+
+  /** Shows in the status what this node needs to form or find its cluster. */
+  public void waitingFor(String reason) {
+    if (!reason.equals(waitingFor)) {
+      waitingFor = reason;
+      showMembership();
+    }
   }
 
   /**

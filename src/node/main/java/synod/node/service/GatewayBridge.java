@@ -139,9 +139,12 @@ final class GatewayBridge extends AbstractBehavior<GatewayBridge.Message> {
 
   private void submit(Submit submit) {
     if (stopped || !status.view().isUp(Role.GATEWAY)) {
-      Outcome down =
-          new Outcome.Refused(
-              Outcome.Reason.UNAVAILABLE, "the gateway of this node is down; nothing was sent");
+      NodeStatus.View view = status.view();
+      String why =
+          view.cluster().isForming() && view.live()
+              ? view.cluster().whyForming()
+              : "the gateway of this node is down; nothing was sent";
+      Outcome down = new Outcome.Refused(Outcome.Reason.UNAVAILABLE, why);
       answers.execute(() -> submit.outcome.complete(down));
       return;
     }

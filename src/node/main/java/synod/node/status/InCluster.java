@@ -4,5 +4,18 @@ package synod.node.status;
  * This node's membership state, as determined by the formation actor and the learner.
  *
  * @param id the cluster's id; null while the cluster has not formed
+ * @param waitingFor what the node needs to form or find its cluster; empty once it has done so
  */
-public record InCluster(NodeStatus.Membership membership, String id) {}
+public record InCluster(NodeStatus.Membership membership, String id, String waitingFor) {
+  static final InCluster STARTING =
+      new InCluster(NodeStatus.Membership.FORMING, null, "this node is starting");
+
+  public boolean isForming() {
+    return membership == NodeStatus.Membership.FORMING;
+  }
+
+  /** Explains to operators and clients why a node that {@link #isForming} does not serve. */
+  public String whyForming() {
+    return "the cluster has not formed yet, or has not been found: " + waitingFor;
+  }
+}

@@ -210,8 +210,7 @@ public final class NodeStatus {
 
     // Modified copies, for this node's actors
 
-    public View withMembership(Membership membership, String id) {
-      InCluster now = new InCluster(membership, id);
+    public View withCluster(InCluster now) {
       return new View(node, now, roles, leadership, promised, progress, akka, lowSpace, stopping);
     }
 
@@ -286,7 +285,7 @@ public final class NodeStatus {
     view =
         new View(
             node,
-            new InCluster(Membership.FORMING, null),
+            InCluster.STARTING,
             Map.copyOf(views),
             Leadership.NONE,
             Ballot.NONE,

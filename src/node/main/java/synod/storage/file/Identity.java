@@ -116,7 +116,8 @@ public final class Identity {
     expect(directory, "cluster", fields.get("cluster"), cluster);
     expect(directory, "node", fields.get("node"), node);
     String formed = fields.get("fingerprint");
-    if (!fingerprint.equals(formed)) {
+    // A node that has not begun to form a cluster may still be given other initial members.
+    if (!fingerprint.equals(formed) && !Standing.UNFORMED.name().equals(fields.get("standing"))) {
       throw new StorageRefusedException(
           "data directory "
               + directory

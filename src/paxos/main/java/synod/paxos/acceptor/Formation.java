@@ -2,12 +2,14 @@ package synod.paxos.acceptor;
 
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedSet;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import synod.paxos.Configuration;
 
@@ -23,7 +25,8 @@ import synod.paxos.Configuration;
  *
  * <p>Consequently, no acceptor has voted while any acceptor can still join. An acceptor without
  * data that hears of a member must have been a member itself and has lost its data. It may not vote
- * until a later {@link Configuration} names its current disk.
+ * until a later {@link Configuration} names its current disk. A majority would not be enough: an
+ * acceptor that has lost its data and an acceptor that has never run would form a second cluster.
  *
  * <p>A node that was restored from a backup is also new, but has a state. All replicas must apply
  * the log to the same state, so only acceptors with the same state form a cluster, and a node with
@@ -154,21 +157,12 @@ public final class Formation {
   }
 
   /**
-   * Describes, for the operator, what cluster formation is waiting for; empty if formation is
-   * complete.
+   * Describes what cluster formation is waiting for and what the operator can do; empty if
+   * formation is complete.
    */
   public String waitingFor() {
     if (self.standing().isSettled()) {
       return "";
-    }
-    String unheard =
-        String.join(
-            ", ",
-            acceptors.stream()
-                .filter(name -> !name.equals(node) && !heard.containsKey(name))
-                .toList());
-    if (!unheard.isEmpty()) {
-      return "waiting to hear from the acceptors " + unheard;
     }
     List<String> others =
         heard.entrySet().stream()
@@ -176,13 +170,43 @@ public final class Formation {
             .map(entry -> entry.getKey() + " " + origin(entry.getValue()))
             .sorted()
             .toList();
-    return others.isEmpty()
-        ? "waiting for all acceptors to agree: " + heard
-        : "this node "
-            + origin(self)
-            + ", but "
-            + String.join(", ", others)
-            + "; restore all nodes from the same backup";
+    if (!others.isEmpty()) {
+      return text(
+          "this node %s, but %s; restore all nodes from the same backup",
+          origin(self), String.join(", ", others));
+    }
+    if (!acceptors.contains(node)) {
+      return text("waiting for one of %s to report the cluster", others(name -> true));
+    }
+    String unheard = others(name -> !heard.containsKey(name));
+    if (!unheard.isEmpty()) {
+      return text(
+          "waiting for %1$s. A new cluster needs all of its initial members, not only a majority."
+              + " Start %1$s; or, if the cluster has never run, restart without %1$s in the list of"
+              + " members, and add members later",
+          unheard);
+    }
+    if (!node.equals(acceptors.first())) {
+      return text("waiting for %1$s to form the cluster; see the log of %1$s", acceptors.first());
+    }
+    return self.standing() == Standing.FORMING
+        ? text(
+            "waiting for %1$s to join; check that %1$s can still reach this node",
+            others(name -> !hasReported(name, report -> isOf(report, Standing.JOINED))))
+        : text(
+            "this node has no data, but formation had already begun on %s; restore its data directory",
+            others(name -> !hasReported(name, report -> report.clusterId() == null)));
+  }
+
+  private static String text(String format, Object... arguments) {
+    return String.format(Locale.ROOT, format, arguments);
+  }
+
+  /** Returns the names of the other acceptors that meet the condition, separated by commas. */
+  private String others(Predicate<String> condition) {
+    return acceptors.stream()
+        .filter(name -> !name.equals(node) && condition.test(name))
+        .collect(Collectors.joining(", "));
   }
 
   private static String origin(Report report) {
@@ -196,9 +220,12 @@ public final class Formation {
   }
 
   private boolean everyOther(Predicate<Report> condition) {
-    return acceptors.stream()
-        .filter(name -> !name.equals(node))
-        .allMatch(name -> heard.containsKey(name) && condition.test(heard.get(name)));
+    return acceptors.stream().allMatch(name -> name.equals(node) || hasReported(name, condition));
+  }
+
+  private boolean hasReported(String name, Predicate<Report> condition) {
+    Report report = heard.get(name);
+    return report != null && condition.test(report);
   }
 
   private boolean isOf(Report report, Standing standing) {

@@ -53,7 +53,27 @@ class FormationTest {
     founder.heard("d", NEW);
 
     assertThat(founder.next(() -> "id")).isEmpty();
-    assertThat(founder.waitingFor()).contains("c").doesNotContain("b");
+    assertThat(founder.waitingFor()).startsWith("waiting for c. ").contains("Start c;");
+  }
+
+  @Test
+  void aNodeNamesTheAcceptorsThatItWaitsForInEveryStep() {
+    Formation founder = new Formation("a", THREE, new Report(Standing.FORMING, "id"));
+    founder.heard("b", new Report(Standing.JOINED, "id"));
+    founder.heard("c", NEW);
+    assertThat(founder.waitingFor()).startsWith("waiting for c to join");
+
+    Formation joined = new Formation("b", THREE, new Report(Standing.JOINED, "id"));
+    joined.heard("a", NEW);
+    joined.heard("c", NEW);
+    assertThat(joined.waitingFor()).startsWith("waiting for a to form");
+
+    Formation wiped = new Formation("a", THREE, NEW);
+    wiped.heard("b", joined.self());
+    wiped.heard("c", NEW);
+    assertThat(wiped.waitingFor()).contains("had already begun on b;");
+
+    assertThat(new Formation("d", THREE, NEW).waitingFor()).contains("one of a, b, c");
   }
 
   @ParameterizedTest

@@ -91,6 +91,13 @@ public final class CallAuthorization {
    * @return the error as etcd reports it for this call
    */
   EtcdError reported(EtcdError error, Caller caller, HttpServerRequest call) {
+    if (error == EtcdError.NO_LEADER || error == EtcdError.ACCESS_UNKNOWN) {
+      // etcd answers nothing before its cluster has formed, so no client relies on this text.
+      return authenticator
+          .whyForming()
+          .map(why -> EtcdError.of(EtcdError.Code.UNAVAILABLE, "no leader: " + why))
+          .orElse(error);
+    }
     if (!AUTH_ERRORS.contains(error)) {
       return error;
     }

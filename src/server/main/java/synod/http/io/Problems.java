@@ -151,8 +151,8 @@ public final class Problems {
     if (view.ready()) {
       return null;
     }
-    if (view.membership() == NodeStatus.Membership.FORMING && view.live()) {
-      return "the cluster has not formed yet, or has not been found";
+    if (view.cluster().isForming() && view.live()) {
+      return view.cluster().whyForming();
     }
     if (view.membership() == NodeStatus.Membership.REMOVED) {
       return "this node is no longer a member and can be shut down";
