@@ -66,6 +66,9 @@ final class OutboundConnection {
   /** The incarnation of the process that last connected to this node under the peer's name. */
   private long heardIncarnation;
 
+  /** The incarnation of the process whose connection was given up for its silence; 0 if none. */
+  private long silentIncarnation;
+
   private String lastRefusal = "";
 
   OutboundConnection(PeerChannels channels, String name, PeerChannels.Peer peer) {
@@ -203,8 +206,8 @@ final class OutboundConnection {
       } else if (isUp
           && silentPings > (isReplaced ? MAX_SILENT_PINGS_IF_REPLACED : MAX_SILENT_PINGS)) {
         LOG.info("{} does not answer at {}: reconnecting", name, dialed.channel().remoteAddress());
+        silentIncarnation = peerIncarnation;
         end(0);
-        channels.local().vanished(name);
       }
     }
 
@@ -231,6 +234,10 @@ final class OutboundConnection {
       if (kind == Frame.WELCOME) {
         LOG.debug("the channel to {} is up", name);
         peerIncarnation = reader.varint();
+        if (silentIncarnation != 0 && silentIncarnation != peerIncarnation) {
+          channels.local().vanished(name);
+        }
+        silentIncarnation = 0;
         lastRefusal = "";
         isUp = true;
       } else if (kind == Frame.REFUSED) {

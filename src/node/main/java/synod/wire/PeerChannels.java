@@ -69,7 +69,7 @@ public final class PeerChannels {
     /** Reports a refused connection or message. The name may be a stranger's invention. */
     void refused(String from, String reason);
 
-    /** Reports that a connection was given up although the peer never closed it. */
+    /** Reports that a new process has replaced a peer that never closed its connections. */
     void vanished(String peer);
   }
 

@@ -273,7 +273,8 @@ class PeerChannelsTest {
       for (int slot = 1; slot <= 120; slot++) {
         a.channels.send("b", Role.ACCEPTOR, accept(slot, 1 << 20));
       }
-      await(() -> a.vanished.contains("b") && a.reaches(b));
+      await(() -> relay.connections() > 1 && a.reaches(b));
+      assertThat(a.vanished).as("the process is the same").isEmpty();
       assertThat(b.slots()).doesNotHaveDuplicates().hasSizeLessThan(120);
     }
   }

@@ -5,11 +5,13 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.time.Duration;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 
 /** A TCP relay between two nodes that can become slow or silent. */
 final class Relay implements AutoCloseable {
   private final ServerSocket server = new ServerSocket(0, 10, InetAddress.getLoopbackAddress());
+  private final AtomicInteger connections = new AtomicInteger();
   private volatile int target;
   private volatile long pauseNanos;
 
@@ -19,6 +21,10 @@ final class Relay implements AutoCloseable {
   Relay(int target) throws IOException {
     this.target = target;
     start(this::accept);
+  }
+
+  int connections() {
+    return connections.get();
   }
 
   int port() {
@@ -42,6 +48,7 @@ final class Relay implements AutoCloseable {
         Socket near = server.accept();
         Socket far = new Socket(InetAddress.getLoopbackAddress(), target);
         int born = generation;
+        connections.incrementAndGet();
         start(() -> pump(near, far, born));
         start(() -> pump(far, near, born));
       }
