@@ -28,6 +28,12 @@ final class SegmentWriter implements Closeable {
   /** Maximum average frame size at which the faster syncs justify prefilling a file with zeros. */
   static final int SMALL_FRAME_BYTES = 16 << 10;
 
+  /**
+   * Zeros are written one page at a time. Linux caches a larger write in larger units (folios), and
+   * a small frame would then dirty a whole unit.
+   */
+  private static final int PAGE_BYTES = 4 << 10;
+
   /** A direct buffer, because the channel would make an extra copy of a heap buffer. */
   private static final ThreadLocal<ByteBuffer> BUFFER =
       ThreadLocal.withInitial(() -> ByteBuffer.allocateDirect(256 << 10));
@@ -124,9 +130,9 @@ final class SegmentWriter implements Closeable {
   /** Writes zeros to a range of the file, which may be empty, and syncs the file. */
   private void fillAndSync(long from, long to) throws IOException {
     ByteBuffer buffer = BUFFER.get().clear();
-    byte[] zeros = new byte[(int) Math.max(0, Math.min(buffer.capacity(), to - from))];
+    byte[] zeros = new byte[PAGE_BYTES];
     for (long at = from; at < to; ) {
-      at = drain(buffer.put(zeros, 0, (int) Math.min(zeros.length, to - at)), at);
+      at = drain(buffer.put(zeros, 0, (int) Math.min(PAGE_BYTES - at % PAGE_BYTES, to - at)), at);
     }
     channel.force(true);
     allocated = channel.size();
