@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import synod.model.request.Operation;
 import synod.model.request.Outcome;
@@ -31,9 +32,9 @@ import synod.paxos.Role;
  * Passes requests from non-actor code to the gateway and returns their outcomes. One actor serves
  * all requests, because creating an actor would cost more than serving a request.
  *
- * <p>Requests that arrive while the actor is busy are sent in one message, and outcomes that arrive
- * together are delivered together. A stopped gateway loses its pending requests, so the bridge
- * fails them immediately. The bridge also fails any request shortly after its timeout.
+ * <p>Requests that arrive together are sent in one message, and outcomes that arrive together are
+ * delivered together. A stopped gateway loses its pending requests, so the bridge fails them
+ * immediately. The bridge also fails any request shortly after its timeout.
  *
  * <p>Invariant: a request is in {@code pending} from its arrival until its outcome is delivered,
  * and its id is never reused, even by a restarted bridge.
@@ -65,8 +66,6 @@ final class GatewayBridge extends AbstractBehavior<GatewayBridge.Message> {
 
   record Close() implements Message {}
 
-  private record Flush() implements Message {}
-
   private record Tick() implements Message {}
 
   private record Answered(List<Reply> replies) implements Message {}
@@ -81,8 +80,8 @@ final class GatewayBridge extends AbstractBehavior<GatewayBridge.Message> {
   private final AtomicLong lastId;
   private final Executor answers;
   private final Map<Long, Pending> pending = new HashMap<>();
-  private List<Request> queued = new ArrayList<>();
   private boolean stopped;
+  private boolean isTicking;
 
   private GatewayBridge(
       ActorContext<Message> context,
@@ -122,7 +121,6 @@ final class GatewayBridge extends AbstractBehavior<GatewayBridge.Message> {
     return newReceiveBuilder()
         .onMessage(SubmitAll.class, this::onSubmitAll)
         .onMessage(Answered.class, this::onAnswered)
-        .onMessage(Flush.class, flush -> onFlush())
         .onMessage(Tick.class, tick -> onTick())
         .onMessage(GatewayStopped.class, this::onGatewayStopped)
         .onMessage(GatewayResumed.class, resumed -> onGatewayResumed())
@@ -133,11 +131,6 @@ final class GatewayBridge extends AbstractBehavior<GatewayBridge.Message> {
   }
 
   private Behavior<Message> onSubmitAll(SubmitAll all) {
-    all.requests.forEach(this::submit);
-    return this;
-  }
-
-  private void submit(Submit submit) {
     if (stopped || !status.view().isUp(Role.GATEWAY)) {
       NodeStatus.View view = status.view();
       String why =
@@ -145,27 +138,28 @@ final class GatewayBridge extends AbstractBehavior<GatewayBridge.Message> {
               ? view.cluster().whyForming()
               : "the gateway of this node is down; nothing was sent";
       Outcome down = new Outcome.Refused(Outcome.Reason.UNAVAILABLE, why);
-      answers.execute(() -> submit.outcome.complete(down));
-      return;
+      answers.execute(() -> all.requests.forEach(submit -> submit.outcome.complete(down)));
+      return this;
     }
-    long id = lastId.incrementAndGet();
-    long timeout = Duration.ofMillis(submit.timeoutMillis).plus(GRACE).toNanos();
-    if (pending.isEmpty()) {
-      timers.startSingleTimer(new Tick(), TICK);
+    long start = System.nanoTime() + GRACE.toNanos();
+    List<Request> requests = new ArrayList<>(all.requests.size());
+    for (Submit submit : all.requests) {
+      long id = lastId.incrementAndGet();
+      long deadline = start + TimeUnit.MILLISECONDS.toNanos(submit.timeoutMillis);
+      pending.put(id, new Pending(submit.operation, submit.outcome, deadline));
+      requests.add(new Request(id, submit.operation, submit.session, submit.timeoutMillis));
     }
-    pending.put(id, new Pending(submit.operation, submit.outcome, System.nanoTime() + timeout));
-    if (queued.isEmpty()) {
-      getContext().getSelf().tell(new Flush());
-    }
-    queued.add(new Request(id, submit.operation, submit.session, submit.timeoutMillis));
+    gateway.tell(new GatewayMessage.Requests(requests, replies));
+    keepTicking();
+    return this;
   }
 
-  private Behavior<Message> onFlush() {
-    if (!queued.isEmpty()) {
-      gateway.tell(new GatewayMessage.Requests(queued, replies));
-      queued = new ArrayList<>();
+  /** Leaves a running timer alone, because every new timer wakes the scheduler's thread. */
+  private void keepTicking() {
+    if (!isTicking && !pending.isEmpty()) {
+      isTicking = true;
+      timers.startSingleTimer(new Tick(), TICK);
     }
-    return this;
   }
 
   private Behavior<Message> onAnswered(Answered answered) {
@@ -189,9 +183,8 @@ final class GatewayBridge extends AbstractBehavior<GatewayBridge.Message> {
         abandon(request, "no answer came in time");
       }
     }
-    if (!pending.isEmpty()) {
-      timers.startSingleTimer(new Tick(), TICK);
-    }
+    isTicking = false;
+    keepTicking();
     return this;
   }
 
@@ -223,7 +216,6 @@ final class GatewayBridge extends AbstractBehavior<GatewayBridge.Message> {
   private void abandonAll(String reason) {
     List<Pending> open = List.copyOf(pending.values());
     pending.clear();
-    queued.clear();
     open.forEach(request -> abandon(request, reason));
   }
 

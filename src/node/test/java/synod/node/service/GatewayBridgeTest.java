@@ -2,12 +2,14 @@ package synod.node.service;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import akka.actor.testkit.typed.Effect;
 import akka.actor.testkit.typed.javadsl.BehaviorTestKit;
 import akka.actor.testkit.typed.javadsl.TestInbox;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import synod.model.Query;
@@ -36,24 +38,33 @@ class GatewayBridgeTest {
   }
 
   @Test
-  void whatArrivesWhileTheBridgeIsBusyLeavesInOneMessage() {
-    submit();
-    submit();
-    submit();
-    assertThat(gateway.hasMessages()).isFalse();
-    runSelfMessages();
+  void requestsThatArriveTogetherLeaveInOneMessage() {
+    submit(3);
+    submit(1);
 
-    assertThat(sent()).singleElement().satisfies(message -> assertThat(message).hasSize(3));
+    assertThat(sent()).extracting(List::size).containsExactly(3, 1);
+  }
 
+  @Test
+  void aBusyBridgeDoesNotRestartItsTimer() {
     submit();
+    GatewayMessage.Requests requests = (GatewayMessage.Requests) gateway.receiveMessage();
+    requests
+        .replyTo()
+        .tell(
+            new GatewayMessage.Replies(
+                List.of(new Reply(requests.requests().get(0).id(), ANSWER))));
     runSelfMessages();
-    assertThat(sent()).singleElement().satisfies(message -> assertThat(message).hasSize(1));
+    submit();
+
+    assertThat(bridge.getAllEffects())
+        .filteredOn(Effect.TimerScheduled.class::isInstance)
+        .hasSize(1);
   }
 
   @Test
   void everyRequestGetsTheReplyWithItsNumberOnce() {
-    List<CompletableFuture<Outcome>> outcomes = List.of(submit(), submit());
-    runSelfMessages();
+    List<CompletableFuture<Outcome>> outcomes = submit(2);
     GatewayMessage.Requests requests = (GatewayMessage.Requests) gateway.receiveMessage();
     long second = requests.requests().get(1).id();
 
@@ -70,12 +81,10 @@ class GatewayBridgeTest {
   @Test
   void aReplyToAnAbandonedRequestGoesToNobodyElse() {
     CompletableFuture<Outcome> abandoned = submit();
-    runSelfMessages();
     GatewayMessage.Requests requests = (GatewayMessage.Requests) gateway.receiveMessage();
     bridge.run(new GatewayBridge.GatewayStopped("gone"));
     bridge.run(new GatewayBridge.GatewayResumed());
     CompletableFuture<Outcome> next = submit();
-    runSelfMessages();
 
     requests
         .replyTo()
@@ -89,17 +98,6 @@ class GatewayBridgeTest {
   }
 
   @Test
-  void whatWasQueuedWhenTheGatewayStoppedIsNotSentAfterwards() {
-    CompletableFuture<Outcome> queued = submit();
-    bridge.run(new GatewayBridge.GatewayStopped("gone"));
-    bridge.run(new GatewayBridge.GatewayResumed());
-    runSelfMessages();
-
-    assertThat(queued).isDone();
-    assertThat(gateway.hasMessages()).isFalse();
-  }
-
-  @Test
   void closingEndsTheOpenRequests() {
     CompletableFuture<Outcome> open = submit();
     bridge.run(new GatewayBridge.Close());
@@ -109,11 +107,17 @@ class GatewayBridgeTest {
   }
 
   private CompletableFuture<Outcome> submit() {
-    CompletableFuture<Outcome> outcome = new CompletableFuture<>();
+    return submit(1).get(0);
+  }
+
+  private List<CompletableFuture<Outcome>> submit(int count) {
     Operation read = new Operation.LinearizableRead(new Query.Get(new byte[] {1}));
-    bridge.run(
-        new GatewayBridge.SubmitAll(List.of(new GatewayBridge.Submit(read, null, 1000, outcome))));
-    return outcome;
+    List<GatewayBridge.Submit> requests =
+        Stream.generate(() -> new GatewayBridge.Submit(read, null, 1000, new CompletableFuture<>()))
+            .limit(count)
+            .toList();
+    bridge.run(new GatewayBridge.SubmitAll(requests));
+    return requests.stream().map(GatewayBridge.Submit::outcome).toList();
   }
 
   private void runSelfMessages() {
