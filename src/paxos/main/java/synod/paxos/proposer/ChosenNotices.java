@@ -16,8 +16,9 @@ import synod.paxos.Role;
  * distinguished learner of "Paxos Made Simple" §2.3.
  *
  * <p>Every message wakes a node, so a learner is notified immediately only if it is on the leader's
- * node or if its gateway waits for a result or a read. Other learners are notified with the next
- * accept to their node, or after {@link PaxosSettings#NOTICE_DELAY}.
+ * node or if its gateway waits for a result or a read. Other learners are notified with the first
+ * accept to their node after {@link #GATHER_NANOS}, or else after {@link
+ * PaxosSettings#NOTICE_DELAY}.
  *
  * <p>Invariant: while the leader is alive, no notice of the chosen prefix is delayed for longer
  * than that. Every heartbeat repeats the notice, since messages may be lost. If a leader dies
@@ -25,14 +26,20 @@ import synod.paxos.Role;
  * chosen, or finds it in the promises and proposes it again.
  */
 final class ChosenNotices {
+  /**
+   * Minimum age of a notice that is sent with an accept. A learner applies the slots of one notice
+   * together, which costs much less than applying them one at a time.
+   */
+  static final long GATHER_NANOS = 3_000_000;
+
   private final Ballot ballot;
   private final String node;
   private final Set<String> learners;
   private final Phase2 phase2;
 
   /**
-   * The learners that have not been notified of the whole chosen prefix, each with the deadline for
-   * its notice.
+   * The learners that have not been notified of the whole chosen prefix, each with the time since
+   * which its notice has been pending.
    */
   private final Map<String, Long> pending = new TreeMap<>();
 
@@ -54,7 +61,11 @@ final class ChosenNotices {
 
   /** When the next notice becomes {@link #overdue}; {@link Long#MAX_VALUE} if none is pending. */
   long dueAt() {
-    return pending.values().stream().mapToLong(due -> due).min().orElse(Long.MAX_VALUE);
+    long due = Long.MAX_VALUE;
+    for (long since : pending.values()) {
+      due = Math.min(due, since + PaxosSettings.NOTICE_DELAY.toNanos());
+    }
+    return due;
   }
 
   /**
@@ -69,8 +80,7 @@ final class ChosenNotices {
     awaited.put(slot, gateways.isEmpty() ? learners : gateways);
     Map<Long, Set<String>> reached = awaited.headMap(phase2.chosenUpTo(), true);
     if (!reached.isEmpty()) {
-      learners.forEach(
-          learner -> pending.putIfAbsent(learner, now + PaxosSettings.NOTICE_DELAY.toNanos()));
+      learners.forEach(learner -> pending.putIfAbsent(learner, now));
       sendPending(node, notices);
       reached.values().forEach(nodes -> nodes.forEach(waiting -> sendPending(waiting, notices)));
       reached.clear();
@@ -78,10 +88,18 @@ final class ChosenNotices {
     return notices;
   }
 
-  /**
-   * Sends a learner's pending notice, if any. Called when another message is being sent to the same
-   * node.
-   */
+  /** Called when an accept is being sent to a node. */
+  void sendWithAccept(String learner, long now, List<Effect> effects) {
+    sendIfPendingSince(now - GATHER_NANOS, learner, effects);
+  }
+
+  private void sendIfPendingSince(long time, String learner, List<Effect> effects) {
+    if (pending.getOrDefault(learner, Long.MAX_VALUE) <= time) {
+      sendPending(learner, effects);
+    }
+  }
+
+  /** Sends a learner's pending notice, if any. */
   void sendPending(String learner, List<Effect> effects) {
     if (pending.remove(learner) != null) {
       effects.add(notice(learner));
@@ -92,9 +110,7 @@ final class ChosenNotices {
   List<Effect> overdue(long now) {
     List<Effect> notices = new ArrayList<>();
     for (String learner : learners) {
-      if (pending.getOrDefault(learner, Long.MAX_VALUE) <= now) {
-        sendPending(learner, notices);
-      }
+      sendIfPendingSince(now - PaxosSettings.NOTICE_DELAY.toNanos(), learner, notices);
     }
     return notices;
   }

@@ -120,7 +120,7 @@ final class Leadership implements ProposerState {
       // memory. Phase2.repeat resends the accept if the vote turns out to be needed.
       if (!contacts.isSilent(accept.node(), now)) {
         effects.add(accept);
-        notices.sendPending(accept.node(), effects);
+        notices.sendWithAccept(accept.node(), now, effects);
       }
     }
   }

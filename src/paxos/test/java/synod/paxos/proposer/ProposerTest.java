@@ -646,13 +646,16 @@ class ProposerTest {
   }
 
   @Test
-  void otherNodesAreNotifiedOfAChosenSlotWithTheNextAccept() {
+  void otherNodesAreNotifiedOfChosenSlotsWithALaterAccept() {
     Ballot mine = elected(5);
     submit(1, "v");
     proposer.flush(now);
     choose(mine, 5);
     submit(2, "w");
+    assertThat(receivers(proposer.flush(now), Message.Chosen.class)).isEmpty();
 
+    now += ChosenNotices.GATHER_NANOS;
+    submit(3, "x");
     assertThat(receivers(proposer.flush(now), Message.Chosen.class)).containsExactly("b", "c");
   }
 
