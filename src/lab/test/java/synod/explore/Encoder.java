@@ -54,9 +54,10 @@ public final class Encoder {
           // The size of pending writes stays far below its limit in a small world.
           "Acceptor.pendingBytes",
           // The explored worlds have no pre-campaigns.
-          "Acceptor.questions",
+          "Acceptor.contact",
           // Time values are irrelevant, because no timer fires unless the explorer triggers it.
-          "Acceptor.leaderHeardAt",
+          "Phase2.timeouts",
+          "Following.since",
           "ProposerContext.timeouts",
           "Following.deadline",
           "Campaign.deadline",
@@ -68,6 +69,8 @@ public final class Encoder {
           "InFlight.interval",
           "InFlight.repeatAt",
           "ReadRounds.repeatAt",
+          // Used only for logging.
+          "ProposerContext.cause",
           // Write ids are arbitrary, so they are encoded relative to the id of the first write in
           // flight.
           "Acceptor.lastWrite",

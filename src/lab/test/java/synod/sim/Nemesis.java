@@ -182,6 +182,7 @@ public final class Nemesis {
           off,
           () -> {
             sim.network().cut(from, to, -1);
+            from.seemDownTo(to);
             afterwards(on, () -> flap(from, to, lasting - off - on));
           });
     }

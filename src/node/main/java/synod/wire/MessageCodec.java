@@ -99,8 +99,8 @@ public final class MessageCodec {
     kind(
         7,
         Message.Heartbeat.class,
-        (to, m) -> ballot(to, m.ballot()).varint(m.nonce()),
-        from -> new Message.Heartbeat(ballot(from), from.varint()));
+        (to, m) -> ballot(to, m.ballot()).varint(m.nonce()).varint(m.timeoutNanos()),
+        from -> new Message.Heartbeat(ballot(from), from.varint(), from.varint()));
     kind(
         8,
         Message.HeartbeatAck.class,
@@ -121,6 +121,7 @@ public final class MessageCodec {
         Message.Handover.class,
         (to, m) -> ballot(to, m.ballot()).varint(m.epoch()),
         from -> new Message.Handover(ballot(from), from.varint()));
+    kind(41, Message.DiskStalled.class, (to, m) -> {}, from -> new Message.DiskStalled());
     kind(40, Message.ProposerDown.class, (to, m) -> {}, from -> new Message.ProposerDown());
     kind(
         25,

@@ -58,6 +58,7 @@ public final class Messages {
         new Message.Trimmed(LARGE, Long.MAX_VALUE - 1, Long.MAX_VALUE),
         new Message.ProgressQuery(),
         new Message.ProposerDown(),
+        new Message.DiskStalled(),
         new Message.Progress(Long.MAX_VALUE, Long.MAX_VALUE),
         new Message.LeaderKnown(LARGE),
         new Message.Submit(Long.MAX_VALUE, Long.MAX_VALUE, value),

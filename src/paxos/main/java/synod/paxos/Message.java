@@ -54,8 +54,15 @@ public sealed interface Message {
    * campaign. The acknowledgments also confirm leadership for a round of reads.
    *
    * @param nonce increases within a ballot and is echoed in the acknowledgments
+   * @param timeoutNanos how long the leader may be silent before it is suspected, according to its
+   *     own measurements. The receiver's minimum election timeout applies if it is longer. 0 if the
+   *     heartbeat announces no timeout
    */
-  record Heartbeat(Ballot ballot, long nonce) implements Message {}
+  record Heartbeat(Ballot ballot, long nonce, long timeoutNanos) implements Message {
+    public Heartbeat(Ballot ballot, long nonce) {
+      this(ballot, nonce, 0);
+    }
+  }
 
   /**
    * The acceptor received the heartbeat with this nonce, and had promised no ballot above {@code
@@ -70,6 +77,9 @@ public sealed interface Message {
    */
   record ProposerDown() implements Message {}
 
+  /** Sent by an acceptor to the leader on its own node when a write does not complete. */
+  record DiskStalled() implements Message {}
+
   /**
    * Asks an acceptor whether it has also lost contact with the leader. A proposer sends this
    * request before raising its round.
@@ -79,8 +89,9 @@ public sealed interface Message {
   /**
    * An acceptor's reply to a {@link PreCampaign} request.
    *
-   * @param missesLeader true if, within the minimum election timeout, the acceptor has heard from
-   *     neither a leader nor the candidate that holds its promise
+   * @param missesLeader true if, within the election timeout, the acceptor has heard from neither a
+   *     leader nor the candidate that holds its promise, or if it has evidence that this node no
+   *     longer leads
    * @param promised the acceptor's promised ballot, so that a campaign can use a higher one
    */
   record PreCampaignReply(long nonce, boolean missesLeader, Ballot promised) implements Message {}

@@ -7,7 +7,8 @@ import java.time.Duration;
  *
  * @param heartbeatInterval the time between two heartbeats of a leader
  * @param electionTimeoutMin a leader that is silent for this long is suspected to be down, and a
- *     leader that hears from no phase-2 quorum for this long steps down
+ *     leader that hears from no phase-2 quorum for this long steps down. Proposers extend all
+ *     timeouts on slow networks and machines
  * @param electionTimeoutMax each wait before a campaign is drawn at random between the minimum and
  *     this value
  * @param retransmitInterval the time until an unanswered message is first sent again; it then
@@ -33,7 +34,7 @@ public record PaxosSettings(
    */
   public static final int CAUGHT_UP_SLOTS = 32;
 
-  /** The longest time between two retransmissions, as a multiple of the retransmit interval. */
+  /** The largest factor by which a retransmit interval or an election timeout is extended. */
   public static final int MAX_BACKOFF = 10;
 
   /**
@@ -54,5 +55,10 @@ public record PaxosSettings(
         || partBytes < 1) {
       throw new IllegalArgumentException("settings that can't work: " + this);
     }
+  }
+
+  /** How long a write to the leader's disk may take before the leader hands over. */
+  public Duration diskTimeout() {
+    return electionTimeoutMax.multipliedBy(3);
   }
 }

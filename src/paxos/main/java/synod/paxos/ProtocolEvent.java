@@ -9,8 +9,12 @@ public sealed interface ProtocolEvent {
    */
   record PreCampaignStarted(String proposer) implements ProtocolEvent {}
 
-  /** Phase 1 began: the round is durable and the prepares are sent. */
-  record CampaignStarted(Ballot ballot, long from) implements ProtocolEvent {}
+  /**
+   * Phase 1 began: the round is durable and the prepares are sent.
+   *
+   * @param cause why the proposer started an election
+   */
+  record CampaignStarted(Ballot ballot, long from, String cause) implements ProtocolEvent {}
 
   /**
    * Phase 1 completed. If there was a long log to recover, the leader began leading some time
@@ -24,6 +28,9 @@ public sealed interface ProtocolEvent {
 
   /** A leader or candidate stepped down. */
   record SteppedDown(Ballot ballot, String reason) implements ProtocolEvent {}
+
+  /** A leader began to hand over because its own disk does not complete writes. */
+  record LeaderDiskStalled(Ballot ballot) implements ProtocolEvent {}
 
   /** A follower heard from a new leader. */
   record LeaderObserved(Ballot ballot) implements ProtocolEvent {}

@@ -47,7 +47,7 @@ public final class Screenshots {
    * Makes the minimum election timeout nearly equal to the maximum, so that several candidates
    * campaign at once.
    */
-  private static final String DUEL = "synod.timing.election-timeout-min = 399 ms\n";
+  private static final String DUEL = "synod.timing.retransmit-interval = 1 ms\n";
 
   /** Duration of the read workload that fills the plots with data. */
   private static final Duration LOAD = Duration.ofSeconds(15);

@@ -106,6 +106,10 @@ final class Host extends Computer {
     crash();
   }
 
+  /** Does nothing: the simulated actors use no peer connections that could be refused. */
+  @Override
+  public void seemDownTo(Computer observer) {}
+
   @Override
   public void handOver() {
     if (isUp()) {

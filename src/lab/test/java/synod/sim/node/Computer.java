@@ -200,6 +200,9 @@ public abstract class Computer {
 
   public abstract void handOver();
 
+  /** Makes another node conclude, rightly or wrongly, that this node's process is gone. */
+  public abstract void seemDownTo(Computer observer);
+
   final void storageLost() {
     note("storage lost");
     sim.nemesis().storageLost(this);

@@ -29,6 +29,7 @@ public final class ProposerLife extends RoleLife {
             sim.mutant().values(node),
             bound -> sim.random().nextLong(bound),
             node.now());
+    proposer.start(node.now());
   }
 
   private Function<List<byte[]>, byte[]> newEncoder() {
@@ -61,6 +62,11 @@ public final class ProposerLife extends RoleLife {
 
   public Ballot ballot() {
     return proposer.ballot();
+  }
+
+  /** Announces that this proposer stops. */
+  void resign() {
+    proposer.stop().forEach(effect -> node.send((Effect.Send) effect));
   }
 
   void handOver() {

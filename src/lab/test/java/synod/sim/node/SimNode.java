@@ -1,6 +1,7 @@
 package synod.sim.node;
 
 import java.util.Arrays;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -8,6 +9,7 @@ import synod.model.request.Outcome;
 import synod.model.request.Request;
 import synod.paxos.Configuration;
 import synod.paxos.Effect;
+import synod.paxos.Message;
 import synod.paxos.ProtocolEvent;
 import synod.paxos.Role;
 import synod.paxos.Snapshot;
@@ -270,6 +272,9 @@ public final class SimNode extends Computer {
   public void stop(Role role, long downtime) {
     if (up && life(role) != null) {
       note(role.label() + " stops");
+      if (role == Role.PROPOSER) {
+        proposer().ifPresent(ProposerLife::resign);
+      }
       lives[role.ordinal()] = null;
       later(downtime, () -> begin(role));
     }
@@ -288,6 +293,21 @@ public final class SimNode extends Computer {
     up = false;
     effectsUntilCrash = -1;
     Arrays.fill(lives, null);
+    if (sim.random().nextBoolean()) {
+      // Only the process has ended, so its machine refuses connections.
+      for (Computer other : sim.nodes()) {
+        seemDownTo(other);
+      }
+    }
+  }
+
+  @Override
+  public void seemDownTo(Computer observer) {
+    SimNode other = (SimNode) observer;
+    for (Role role : List.of(Role.ACCEPTOR, Role.PROPOSER)) {
+      Effect.Send evidence = new Effect.Send(other.name(), role, new Message.ProposerDown());
+      sim.network().carry(this, other, evidence.message(), () -> other.receive(this, evidence));
+    }
   }
 
   @Override

@@ -20,7 +20,8 @@ import synod.sim.node.SimNode;
  * Checks that no proposer deposes a leader that is still reachable. A proposer may campaign only if
  * a phase-1 quorum reported the leader as missing, the leader requested a handover, or the proposer
  * was the leader when its epoch ended. An acceptor may report the leader as missing only after it
- * has heard from no leader for the minimum election timeout.
+ * has heard from no leader for the minimum election timeout, has evidence that the leader is down,
+ * or is asked by the leader's own node.
  */
 public final class CampaignsAreGranted implements Watcher {
   private static final String RULE = "campaigns are granted";
@@ -42,7 +43,7 @@ public final class CampaignsAreGranted implements Watcher {
 
   private record Question(long nonce, Set<String> missing) {}
 
-  private record Heard(AcceptorLife life, long at) {}
+  private record Heard(AcceptorLife life, String leader, long at) {}
 
   public CampaignsAreGranted(PaxosSettings settings) {
     this.timeoutNanos = settings.electionTimeoutMin().toNanos();
@@ -69,7 +70,16 @@ public final class CampaignsAreGranted implements Watcher {
     } else if (message instanceof Message.Heartbeat beat && role == Role.ACCEPTOR) {
       AcceptorLife life = node.acceptor().orElseThrow();
       if (!beat.ballot().isBelow(life.promised()) && beat.ballot().epoch() >= node.epoch()) {
-        heard.put(node, new Heard(life, node.now()));
+        heard.put(node, new Heard(life, from, node.now()));
+      }
+    } else if (role == Role.ACCEPTOR && heard.containsKey(node)) {
+      Heard last = heard.get(node);
+      if (message instanceof Message.ProposerDown && from.equals(last.leader())) {
+        heard.remove(node);
+      } else if (message instanceof Message.Prepare prepare
+          && !prepare.ballot().isBelow(last.life().promised())
+          && !from.equals(last.leader())) {
+        heard.remove(node); // the acceptor may now be in contact with the candidate instead
       }
     }
   }
@@ -92,6 +102,7 @@ public final class CampaignsAreGranted implements Watcher {
       boolean hears =
           last != null
               && last.life() == ((SimNode) from).life(Role.ACCEPTOR)
+              && !send.node().equals(last.leader())
               && from.now() - last.at() < timeoutNanos;
       if (hears && reply.missesLeader()) {
         throw new SimulationFailure(RULE, "%s says that it misses a leader that it hears", from);

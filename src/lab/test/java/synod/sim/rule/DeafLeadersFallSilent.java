@@ -22,7 +22,7 @@ import synod.sim.node.SimNode;
  */
 public final class DeafLeadersFallSilent implements Watcher {
   private final Epochs epochs;
-  private final long timeoutNanos;
+  private final long minTimeout;
 
   /** For each ballot, the time of each acceptor's last response, measured by the leader's clock. */
   private final Map<Ballot, Term> terms = new HashMap<>();
@@ -33,7 +33,7 @@ public final class DeafLeadersFallSilent implements Watcher {
     this.epochs = epochs;
     // Add a margin: timers fire slightly late, and a leader may count that delay as part of a pause
     // that follows.
-    this.timeoutNanos = settings.electionTimeoutMin().toNanos() + Swarm.MILLI;
+    this.minTimeout = settings.electionTimeoutMin().toNanos() + Swarm.MILLI;
   }
 
   @Override
@@ -57,6 +57,8 @@ public final class DeafLeadersFallSilent implements Watcher {
     if (send.message() instanceof Message.Heartbeat beat && send.role() == Role.PROPOSER) {
       long now = from.awake();
       Term term = terms.computeIfAbsent(beat.ballot(), any -> new Term(now, new HashMap<>()));
+      // A leader waits twice the timeout that it announces, which has just shrunk slightly.
+      long timeoutNanos = Math.max(minTimeout, beat.timeoutNanos() * 202 / 100 + Swarm.MILLI);
       Set<String> hears = new HashSet<>();
       term.heardAt()
           .forEach(

@@ -15,6 +15,7 @@ import org.slf4j.LoggerFactory;
 import synod.bytes.CodecException;
 import synod.node.message.ProposerMessage;
 import synod.node.runtime.NodeContext;
+import synod.node.runtime.Peers;
 import synod.node.runtime.RoleEnvironment;
 import synod.node.status.LogTime;
 import synod.paxos.Effect;
@@ -36,6 +37,7 @@ public final class ProposerActor implements RoleHandler<ProposerMessage> {
   private static final Logger LOG = LoggerFactory.getLogger(ProposerActor.class);
 
   private final NodeContext node;
+  private final Peers peers;
   private final Proposer proposer;
 
   /** Whether the node's status shows this proposer as the leader. */
@@ -63,6 +65,7 @@ public final class ProposerActor implements RoleHandler<ProposerMessage> {
   /** Recovers the last round from the log. Runs at every start and restart. */
   private ProposerActor(RoleEnvironment env, Supplier<LogTime> logTime) {
     this.node = env.node();
+    this.peers = env.peers();
     this.proposer =
         new Proposer(
             node.name(),
@@ -78,6 +81,11 @@ public final class ProposerActor implements RoleHandler<ProposerMessage> {
 
   private long progressTime() {
     return proposer.clock().read(node.now());
+  }
+
+  @Override
+  public void resumed() {
+    proposer.start(node.now());
   }
 
   @Override
@@ -169,6 +177,11 @@ public final class ProposerActor implements RoleHandler<ProposerMessage> {
 
   @Override
   public void close() {
+    for (Effect effect : proposer.stop()) {
+      if (effect instanceof Effect.Send send) {
+        peers.send(send.node(), send.role(), send.message());
+      }
+    }
     finishHandOver();
     node.status().load().proposer(0, 0);
     node.status().load().contacts(Map.of());

@@ -91,7 +91,13 @@ public final class EventLogger {
       LOG.info("{} steps down from ballot {}: {}", step.node(), down.ballot(), down.reason());
     } else if (event instanceof ProtocolEvent.CampaignStarted campaign) {
       LOG.info(
-          "{} prepares ballot {} from slot {}", step.node(), campaign.ballot(), campaign.from());
+          "{} prepares ballot {} from slot {}: {}",
+          step.node(),
+          campaign.ballot(),
+          campaign.from(),
+          campaign.cause());
+    } else if (event instanceof ProtocolEvent.LeaderDiskStalled) {
+      LOG.warn("{} hands over leadership because its disk does not complete writes", step.node());
     } else if (event instanceof ProtocolEvent.LeaderObserved leader) {
       LOG.info("{} follows the leader of ballot {}", step.node(), leader.ballot());
     } else if (event instanceof ProtocolEvent.SnapshotTaken taken) {

@@ -78,14 +78,7 @@ public final class Acceptor {
    */
   private final PendingBytes pendingBytes = new PendingBytes();
 
-  /**
-   * When this acceptor last heard from a leader, or from a candidate that is making progress in
-   * phase 1.
-   */
-  private long leaderHeardAt;
-
-  /** The latest unanswered pre-campaign request of each proposer. */
-  private final Map<String, Message.PreCampaign> questions = new TreeMap<>();
+  private final LeaderContact contact;
 
   private boolean lowSpace;
 
@@ -102,9 +95,7 @@ public final class Acceptor {
     this.promised = log.promised();
     this.trimmedBelow = log.trimmedBelow();
     this.entries = new LogOverlay(log, Math.max(log.lastSlot(), trimmedBelow - 1));
-    // A restarted acceptor does not know when it last heard from the leader. Assume recent
-    // contact, so that it does not help to depose a healthy leader.
-    this.leaderHeardAt = now;
+    this.contact = new LeaderContact(settings, promised, now);
   }
 
   /**
@@ -192,13 +183,15 @@ public final class Acceptor {
     } else if (message instanceof Message.Heartbeat heartbeat) {
       heartbeat(from, heartbeat, now, effects);
     } else if (message instanceof Message.PreCampaign question) {
-      questions.put(from, question);
+      contact.asked(from, question);
+    } else if (message instanceof Message.ProposerDown) {
+      contact.proposerDown(from);
     } else if (message instanceof Message.FetchAccepted fetch) {
       List<Entry> durable = log.entries(fetch.from(), settings.partBytes());
       effects.add(new Effect.Send(from, Role.LEARNER, new Message.AcceptedEntries(durable)));
     } else if (message instanceof Message.Durable report) {
       durable(from, report, effects);
-    } else if (!(message instanceof Message.ProposerDown)) {
+    } else {
       throw new IllegalArgumentException("not for an acceptor: " + message);
     }
     return effects;
@@ -229,7 +222,7 @@ public final class Acceptor {
 
   /** Whether {@link #flush} has pending work. */
   public boolean wantsFlush() {
-    return !questions.isEmpty();
+    return contact.hasQuestions();
   }
 
   /**
@@ -237,15 +230,7 @@ public final class Acceptor {
    * read, because after a pause the queue may contain heartbeats from the leader.
    */
   public List<Effect> flush(long now) {
-    boolean misses = now - leaderHeardAt >= settings.electionTimeoutMin().toNanos();
-    List<Effect> answers = new ArrayList<>();
-    questions.forEach(
-        (from, question) ->
-            answers.add(
-                toProposer(
-                    from, new Message.PreCampaignReply(question.nonce(), misses, promised))));
-    questions.clear();
-    return answers;
+    return contact.answer(promised, now);
   }
 
   /**
@@ -281,7 +266,7 @@ public final class Acceptor {
     }
     // A multi-part phase 1 may outlast the election timeouts of other proposers. Treat the
     // candidate as alive, or candidates would keep preempting each other.
-    leaderHeardAt = now;
+    contact.heard(ballot, now);
     List<DurableRecord> records = new ArrayList<>(1);
     List<Effect.Released> release = new ArrayList<>(2);
     if (ballot.isAbove(promised)) {
@@ -363,12 +348,15 @@ public final class Acceptor {
     Ballot ballot = heartbeat.ballot();
     boolean isPast = configuration != null && ballot.epoch() < configuration.epoch();
     if (!ballot.isBelow(promised) && !isPast) {
-      leaderHeardAt = now;
+      contact.heard(heartbeat, now);
     }
     if (!answers(ballot)) {
       return;
     }
     effects.add(toProposer(from, new Message.HeartbeatAck(ballot, heartbeat.nonce(), promised)));
+    if (from.equals(node) && pendingBytes.isStalled(settings.diskTimeout().toNanos(), now)) {
+      effects.add(toProposer(node, new Message.DiskStalled()));
+    }
   }
 
   private void reject(String from, Ballot ballot, List<Effect> effects) {

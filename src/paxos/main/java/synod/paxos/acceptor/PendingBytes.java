@@ -3,7 +3,7 @@ package synod.paxos.acceptor;
 import java.util.ArrayDeque;
 import java.util.Deque;
 
-/** Bounds the memory held by writes that wait for the disk. */
+/** Bounds the memory held by writes that wait for the disk, and detects a stalled disk. */
 final class PendingBytes {
   /**
    * Maximum number of bytes waiting to be written while the disk is stalled. A leader that needs
@@ -22,6 +22,13 @@ final class PendingBytes {
    */
   private long bytes;
 
+  /**
+   * The oldest pending write that {@link #isStalled} has seen, and since when it has been timed.
+   */
+  private long watched;
+
+  private long watchedSince;
+
   private record Write(long id, long bytes) {}
 
   /**
@@ -35,6 +42,21 @@ final class PendingBytes {
   void add(long id, int length) {
     writes.add(new Write(id, OVERHEAD + length));
     bytes += OVERHEAD + length;
+  }
+
+  /**
+   * Whether the same write has been the oldest pending write for the given time. The caller polls
+   * this method, which returns true once per timeout.
+   */
+  boolean isStalled(long timeout, long now) {
+    long oldest = writes.isEmpty() ? 0 : writes.peek().id();
+    boolean isSame = oldest != 0 && oldest == watched;
+    if (isSame && now - watchedSince < timeout) {
+      return false;
+    }
+    watched = oldest;
+    watchedSince = now;
+    return isSame;
   }
 
   /** Records that all writes up to the given ID are durable. */

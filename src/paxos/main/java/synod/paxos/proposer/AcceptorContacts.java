@@ -1,33 +1,56 @@
 package synod.paxos.proposer;
 
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
-import synod.paxos.PaxosSettings;
+import org.jspecify.annotations.Nullable;
+import synod.paxos.Quorums;
 
 /**
  * Tracks, for a leader, when each acceptor last responded and the highest slot that it has voted
- * for.
+ * for. Also measures the round trip to a phase-2 quorum.
  */
 final class AcceptorContacts {
-  private final PaxosSettings settings;
+  private final Quorums quorums;
   private final ProposerTimeouts timeouts;
   private final Map<String, Long> heardAt = new HashMap<>();
   private final Map<String, Long> votedUpTo = new HashMap<>();
 
-  AcceptorContacts(
-      Set<String> acceptors, PaxosSettings settings, ProposerTimeouts timeouts, long now) {
-    this.settings = settings;
+  /** The heartbeat whose round trip is being measured; null if there is none. */
+  private @Nullable Probe probe;
+
+  private record Probe(long nonce, long sentAt, Set<String> answered) {}
+
+  AcceptorContacts(Quorums quorums, ProposerTimeouts timeouts, long now) {
+    this.quorums = quorums;
     this.timeouts = timeouts;
-    acceptors.forEach(acceptor -> heardAt.put(acceptor, now));
+    quorums.acceptors().forEach(acceptor -> heardAt.put(acceptor, now));
   }
 
-  void heard(String acceptor, long now) {
+  void heartbeatSent(long nonce, long now) {
+    if (probe == null) {
+      probe = new Probe(nonce, now, new HashSet<>());
+    }
+  }
+
+  void acknowledged(String acceptor, long nonce, long now) {
     heardAt.put(acceptor, now);
+    if (probe == null || nonce < probe.nonce()) {
+      return;
+    }
+    probe.answered().add(acceptor);
+    if (quorums.isPhase2(probe.answered())) {
+      // A reply to a later heartbeat means that the probe was lost, not that it was slow.
+      if (nonce == probe.nonce()) {
+        timeouts.roundTrip(now - probe.sentAt());
+      }
+      probe = null;
+    }
   }
 
   void voted(String acceptor, long slot, long now) {
-    heard(acceptor, now);
+    heardAt.put(acceptor, now);
     votedUpTo.merge(acceptor, slot, Math::max);
   }
 
@@ -39,7 +62,7 @@ final class AcceptorContacts {
   /** Whether a node is an acceptor that has not answered within the shortest election timeout. */
   boolean isSilent(String node, long now) {
     Long at = heardAt.get(node);
-    return at != null && now - at > settings.electionTimeoutMin().toNanos();
+    return at != null && now - at > timeouts.silence();
   }
 
   /**

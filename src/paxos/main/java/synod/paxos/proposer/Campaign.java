@@ -46,7 +46,8 @@ final class Campaign implements ProposerState {
     Ballot ballot = context.nextBallot();
     Phase1 phase1 = new Phase1(ballot, from, configuration.quorums(), context.values);
     List<Effect.Released> release = new ArrayList<>(phase1.prepares());
-    release.add(new Effect.Publish(new ProtocolEvent.CampaignStarted(ballot, from)));
+    release.add(
+        new Effect.Publish(new ProtocolEvent.CampaignStarted(ballot, from, context.cause())));
     long write = context.nextWrite();
     effects.add(
         new Effect.Persist(write, List.of(new DurableRecord.Round(ballot.round())), release));
@@ -83,7 +84,12 @@ final class Campaign implements ProposerState {
   @Override
   public ProposerState tick(long now, List<Effect> effects) {
     if (now >= deadline) {
-      return Following.stepDown(context, ballot(), "no quorum of promises in time", now, effects);
+      Ballot ballot = ballot();
+      context.timeouts.expired(
+          context.acceptorsExcept(phase1.promisedBy()),
+          late -> late instanceof Message.Promise promise && promise.ballot().equals(ballot),
+          now);
+      return Following.stepDown(context, ballot, "no quorum of promises in time", now, effects);
     }
     if (now >= repeatAt) {
       repeatAt = now + context.timeouts.prepareInterval();

@@ -1,14 +1,15 @@
 package synod.paxos.proposer;
 
 import java.util.List;
+import java.util.Set;
 import synod.paxos.Ballot;
 import synod.paxos.Effect;
 import synod.paxos.ProtocolEvent;
 
 /**
  * The phase in which a proposer follows the leader and proposes nothing itself ("Paxos Made Simple"
- * §2.4). Each heartbeat restarts the phase. If no heartbeat arrives within the election timeout, a
- * {@link PreCampaign} begins.
+ * §2.4). Each heartbeat restarts the phase. A {@link PreCampaign} begins when there is evidence
+ * that the leader is down, or when no heartbeat arrives within the election timeout.
  */
 final class Following implements ProposerState {
   private final ProposerContext context;
@@ -22,16 +23,57 @@ final class Following implements ProposerState {
    */
   private long checkAt;
 
+  /** When this phase began. */
+  private final long since;
+
+  /** Whether a heartbeat began this phase, and no evidence against the leader has arrived since. */
+  private boolean hasLeader;
+
   Following(ProposerContext context, long now) {
+    this(context, context.timeouts.electionTimeout(), now);
+  }
+
+  private Following(ProposerContext context, long timeout, long now) {
     this.context = context;
-    this.deadline = now + context.timeouts.electionTimeout();
+    this.since = now;
+    this.deadline = now + timeout;
     this.checkAt = now + checkInterval();
+  }
+
+  static Following afterHeartbeat(ProposerContext context, long now) {
+    Following following = new Following(context, now);
+    following.hasLeader = true;
+    return following;
+  }
+
+  /** Waits briefly before the next pre-campaign, which cannot disturb a healthy leader. */
+  static Following briefly(ProposerContext context, long now) {
+    return new Following(context, context.timeouts.shortWait(), now);
+  }
+
+  /**
+   * Ends the wait early if the node is the leader. All followers receive the evidence at about the
+   * same time, so they take turns in the order of their names instead of competing.
+   */
+  ProposerState proposerDown(String node, long now, List<Effect> effects) {
+    if (!hasLeader || !node.equals(context.leader().proposer())) {
+      return this;
+    }
+    hasLeader = false;
+    context.setCause("the leader " + node + " has stopped or refuses connections");
+    long turn =
+        context.configuration().proposers().stream()
+            .filter(other -> !other.equals(node) && other.compareTo(context.node) < 0)
+            .count();
+    deadline = Math.min(deadline, now + turn * context.timeouts.retransmitInterval());
+    return tick(now, effects);
   }
 
   /** Abandons the proposer's ballot as a candidate or leader, and returns to following. */
   static Following stepDown(
       ProposerContext context, Ballot ballot, String reason, long now, List<Effect> effects) {
     effects.add(new Effect.Publish(new ProtocolEvent.SteppedDown(ballot, reason)));
+    context.setCause("ballot " + ballot + " was abandoned (" + reason + ")");
     return new Following(context, now);
   }
 
@@ -50,6 +92,12 @@ final class Following implements ProposerState {
     if (now < deadline) {
       checkAt = now + checkInterval();
       return this;
+    }
+    if (hasLeader) {
+      String leader = context.leader().proposer();
+      long millis = (now - since) / 1_000_000;
+      context.setCause("the leader " + leader + " sent no heartbeat for " + millis + " ms");
+      context.timeouts.expired(Set.of(leader), any -> true, now);
     }
     return context.mayLead()
         ? PreCampaign.start(context, now, effects)

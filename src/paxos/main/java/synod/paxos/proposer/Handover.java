@@ -37,7 +37,7 @@ final class Handover {
     this.successor = successor;
     this.asked = new HashSet<>(askedBefore);
     this.asked.add(successor);
-    this.deadline = now + context.settings.electionTimeoutMax().toNanos();
+    this.deadline = now + context.timeouts.handoverTimeout();
   }
 
   /**
@@ -93,7 +93,7 @@ final class Handover {
   }
 
   private void ask(long now, List<Effect> effects) {
-    repeatAt = now + context.settings.retransmitInterval().toNanos();
+    repeatAt = now + context.timeouts.retransmitInterval();
     Message request = new Message.Handover(context.leader(), context.configuration().epoch());
     effects.add(new Effect.Send(successor, Role.PROPOSER, request));
   }

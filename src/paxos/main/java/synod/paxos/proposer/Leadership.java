@@ -1,5 +1,6 @@
 package synod.paxos.proposer;
 
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -56,11 +57,16 @@ final class Leadership implements ProposerState {
     this.ballot = ballot;
     this.phase2 =
         new Phase2(
-            ballot, first, quorums, context.settings, context.assemble.get(), context.values);
+            ballot,
+            first,
+            quorums,
+            context.settings,
+            context.timeouts,
+            context.assemble.get(),
+            context.values);
     this.notices = new ChosenNotices(ballot, context.node, configuration.learners(), phase2);
     this.reads = new ReadRounds(ballot, quorums);
-    this.contacts =
-        new AcceptorContacts(quorums.acceptors(), context.settings, context.timeouts, now);
+    this.contacts = new AcceptorContacts(quorums, context.timeouts, now);
   }
 
   /** Starts leading, once a phase-1 quorum has promised and reported the first piece of the log. */
@@ -168,7 +174,7 @@ final class Leadership implements ProposerState {
 
   /** Handles a heartbeat reply from an acceptor that has promised no higher ballot. */
   void acknowledged(String acceptor, Message.HeartbeatAck ack, long now, List<Effect> effects) {
-    contacts.heard(acceptor, now);
+    contacts.acknowledged(acceptor, ack.nonce(), now);
     for (Effect.Send readIndex : reads.acknowledge(acceptor, ack)) {
       notices.sendPending(readIndex.node(), effects);
       effects.add(readIndex);
@@ -217,6 +223,19 @@ final class Leadership implements ProposerState {
     }
   }
 
+  /** Hands over if the disk of another proposer's node has stored more than this node's disk. */
+  void diskStalled(long now, List<Effect> effects) {
+    if (handover != null) {
+      return;
+    }
+    Set<String> noBetter = new HashSet<>(context.configuration().proposers());
+    noBetter.removeIf(other -> contacts.votedUpTo(other) > contacts.votedUpTo(context.node));
+    handover = Handover.start(context, contacts, noBetter, now, effects);
+    if (handover != null) {
+      effects.add(new Effect.Publish(new ProtocolEvent.LeaderDiskStalled(ballot)));
+    }
+  }
+
   boolean isHandingOver() {
     return handover != null;
   }
@@ -252,7 +271,14 @@ final class Leadership implements ProposerState {
 
   @Override
   public ProposerState tick(long now, List<Effect> effects) {
-    if (!phase2.quorums().isPhase2(contacts.responsive(now))) {
+    Set<String> responsive = contacts.responsive(now);
+    if (!phase2.quorums().isPhase2(responsive)) {
+      Ballot own = ballot;
+      context.timeouts.expired(
+          context.acceptorsExcept(responsive),
+          late -> late instanceof Message.HeartbeatAck ack && ack.ballot().equals(own),
+          now);
+      context.resign(effects);
       return stepDown("no quorum heard", now, effects);
     }
     if (phase2.slotsInFlight() == 0 && recovery == null) {
@@ -292,7 +318,10 @@ final class Leadership implements ProposerState {
 
   private void sendHeartbeats(long now, List<Effect> effects) {
     heartbeatAt = now + context.settings.heartbeatInterval().toNanos();
-    Message.Heartbeat heartbeat = new Message.Heartbeat(ballot, context.nextNonce());
+    context.timeouts.heartbeat(0);
+    Message.Heartbeat heartbeat =
+        new Message.Heartbeat(ballot, context.nextNonce(), context.timeouts.adaptive());
+    contacts.heartbeatSent(heartbeat.nonce(), now);
     for (String acceptor : phase2.quorums().acceptors()) {
       effects.add(new Effect.Send(acceptor, Role.ACCEPTOR, heartbeat));
     }
@@ -305,7 +334,7 @@ final class Leadership implements ProposerState {
   }
 
   private long retransmitAt(long now) {
-    return now + context.settings.retransmitInterval().toNanos();
+    return now + context.timeouts.retransmitInterval();
   }
 
   private Following stepDown(String reason, long now, List<Effect> effects) {

@@ -50,6 +50,7 @@ final class Phase2 {
   private final Quorums quorums;
 
   private final PaxosSettings settings;
+  private final ProposerTimeouts timeouts;
   private final Function<List<byte[]>, byte[]> assemble;
   private final ValueInspector values;
 
@@ -125,12 +126,14 @@ final class Phase2 {
       Phase1.Piece first,
       Quorums quorums,
       PaxosSettings settings,
+      ProposerTimeouts timeouts,
       Function<List<byte[]>, byte[]> assemble,
       ValueInspector values) {
     this.ballot = ballot;
     this.from = first.from();
     this.quorums = quorums;
     this.settings = settings;
+    this.timeouts = timeouts;
     this.assemble = assemble;
     this.values = values;
     this.recovered = first.entries();
@@ -274,7 +277,7 @@ final class Phase2 {
       lastOfEpoch = slot;
     }
     bytesInFlight += value.length;
-    long interval = settings.retransmitInterval().toNanos() * TimeoutBackoff.factor(value);
+    long interval = timeouts.retransmitInterval() * TimeoutBackoff.factor(value);
     inFlight.put(slot, new InFlight(value, keys, now, interval));
     for (String acceptor : quorums.acceptors()) {
       effects.add(accept(acceptor, slot, value));

@@ -58,14 +58,14 @@ final class PreCampaign implements ProposerState {
   }
 
   private void ask(long now, List<Effect> effects) {
-    repeatAt = now + context.settings.retransmitInterval().toNanos();
+    repeatAt = now + context.timeouts.retransmitInterval();
     for (String learner : context.configuration().learners()) {
       if (learner.equals(context.node) || !reported.contains(learner)) {
         effects.add(new Effect.Send(learner, Role.LEARNER, new Message.ProgressQuery()));
       }
     }
     for (String acceptor : context.configuration().quorums().acceptors()) {
-      if (!answered.contains(acceptor)) {
+      if (!missingLeader.contains(acceptor)) {
         effects.add(new Effect.Send(acceptor, Role.ACCEPTOR, new Message.PreCampaign(nonce)));
       }
     }
@@ -144,7 +144,12 @@ final class PreCampaign implements ProposerState {
       return campaign;
     }
     if (now >= deadline) {
-      return new Following(context, now);
+      context.timeouts.expired(
+          context.acceptorsExcept(answered),
+          late -> late instanceof Message.PreCampaignReply reply && reply.nonce() <= nonce,
+          now);
+      // A replica that is far behind gets a full timeout to catch up.
+      return context.isFarBehind() ? new Following(context, now) : Following.briefly(context, now);
     }
     ask(now, effects);
     return this;

@@ -89,6 +89,20 @@ public final class Proposer {
     context.startNoncesAfter(random.applyAsLong(Long.MAX_VALUE / 2));
   }
 
+  /** Shortens the first wait for a leader. Called once, before any message is received. */
+  public void start(long now) {
+    state = Following.briefly(context, now);
+  }
+
+  /** Returns the messages that let another node take over at once when this proposer stops. */
+  public List<Effect> stop() {
+    List<Effect> effects = new ArrayList<>();
+    if (hasOwnBallot()) {
+      context.resign(effects);
+    }
+    return effects;
+  }
+
   public Phase phase() {
     return state.phase();
   }
@@ -133,6 +147,7 @@ public final class Proposer {
     long late = now - state.wakeUpAt();
     if (late > TIMER_LATENESS) {
       state.discountPause(late, now);
+      context.timeouts.paused(late);
     }
     List<Effect> effects = new ArrayList<>();
     state = state.tick(now, effects);
@@ -185,6 +200,7 @@ public final class Proposer {
    */
   public List<Effect> receive(String from, Message message, long now) {
     List<Effect> effects = new ArrayList<>();
+    context.timeouts.received(from, message, now);
     if (message instanceof Message.Accepted accepted) {
       if (state instanceof Leadership leadership) {
         leadership.accepted(from, accepted, now, effects);
@@ -204,7 +220,7 @@ public final class Proposer {
     } else if (message instanceof Message.HeartbeatAck ack) {
       acknowledged(from, ack, now, effects);
     } else if (message instanceof Message.Heartbeat heartbeat) {
-      heartbeat(heartbeat.ballot(), now, effects);
+      heartbeat(heartbeat, now, effects);
     } else if (message instanceof Message.Promise promise) {
       promised(from, promise, now, effects);
     } else if (message instanceof Message.Rejected rejected) {
@@ -217,7 +233,15 @@ public final class Proposer {
       reported(from, progress, now, effects);
     } else if (message instanceof Message.Handover handover) {
       takeOver(from, handover, now, effects);
-    } else if (!(message instanceof Message.ProposerDown)) {
+    } else if (message instanceof Message.ProposerDown) {
+      if (state instanceof Following following) {
+        state = following.proposerDown(from, now, effects);
+      }
+    } else if (message instanceof Message.DiskStalled) {
+      if (state instanceof Leadership leadership) {
+        leadership.diskStalled(now, effects);
+      }
+    } else {
       throw new IllegalArgumentException("not for a proposer: " + message);
     }
     return effects;
@@ -239,7 +263,8 @@ public final class Proposer {
     }
   }
 
-  private void heartbeat(Ballot ballot, long now, List<Effect> effects) {
+  private void heartbeat(Message.Heartbeat heartbeat, long now, List<Effect> effects) {
+    Ballot ballot = heartbeat.ballot();
     if (ballot.isBelow(leader())
         || ballot.epoch() < context.configuration().epoch()
         || (state instanceof Campaign campaign && ballot.isBelow(campaign.ballot()))) {
@@ -257,7 +282,8 @@ public final class Proposer {
     if (isNewLeader) {
       effects.add(new Effect.Publish(new ProtocolEvent.LeaderObserved(ballot)));
     }
-    state = new Following(context, now);
+    context.timeouts.heartbeat(heartbeat.timeoutNanos());
+    state = Following.afterHeartbeat(context, now);
   }
 
   private void promised(String acceptor, Message.Promise promise, long now, List<Effect> effects) {
@@ -355,6 +381,7 @@ public final class Proposer {
     if (context.isFarBehind()) {
       effects.add(new Effect.Send(sender, Role.PROPOSER, context.progress()));
     } else {
+      context.setCause(sender + " hands over");
       state = Campaign.start(context, now, effects);
     }
   }

@@ -1,6 +1,8 @@
 package synod.paxos.proposer;
 
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import synod.paxos.Ballot;
@@ -8,6 +10,7 @@ import synod.paxos.Configuration;
 import synod.paxos.Effect;
 import synod.paxos.Message;
 import synod.paxos.PaxosSettings;
+import synod.paxos.Role;
 import synod.paxos.ValueInspector;
 
 /**
@@ -59,6 +62,9 @@ final class ProposerContext {
    * if it did not.
    */
   private long postponedAt;
+
+  /** Why this proposer would start an election now. */
+  private String cause = "no leader is known";
 
   private long nonce;
   private long lastWrite;
@@ -161,6 +167,33 @@ final class ProposerContext {
     long slot = postponedAt;
     postponedAt = 0;
     return slot;
+  }
+
+  String cause() {
+    return cause;
+  }
+
+  void setCause(String cause) {
+    this.cause = cause;
+  }
+
+  /** The acceptors of the current configuration, except for the given nodes. */
+  Set<String> acceptorsExcept(Set<String> nodes) {
+    Set<String> others = new HashSet<>(configuration.quorums().acceptors());
+    others.removeAll(nodes);
+    return others;
+  }
+
+  /** Notifies all acceptors and the other proposers that this proposer does not lead. */
+  void resign(List<Effect> effects) {
+    for (String acceptor : configuration.quorums().acceptors()) {
+      effects.add(new Effect.Send(acceptor, Role.ACCEPTOR, new Message.ProposerDown()));
+    }
+    for (String proposer : configuration.proposers()) {
+      if (!proposer.equals(node)) {
+        effects.add(new Effect.Send(proposer, Role.PROPOSER, new Message.ProposerDown()));
+      }
+    }
   }
 
   void startNoncesAfter(long start) {

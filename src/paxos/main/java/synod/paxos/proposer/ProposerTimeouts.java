@@ -1,39 +1,156 @@
 package synod.paxos.proposer;
 
+import java.util.Set;
 import java.util.function.LongUnaryOperator;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 import synod.paxos.Message;
 import synod.paxos.PaxosSettings;
 
 /**
  * Computes a proposer's timeouts, in nanoseconds. Timeouts affect only liveness, never safety
  * ("Paxos Made Simple" §2.4).
+ *
+ * <p>The configured timeouts are lower bounds. They are extended by long round trips, by pauses of
+ * this process and by false alarms, and they shrink again while heartbeats flow. The leader
+ * announces its value in every heartbeat, because only the leader measures round trips.
  */
 final class ProposerTimeouts {
+  /** The number of round trips for which a node may be silent before it is suspected. */
+  private static final int ROUND_TRIPS = 3;
+
+  /** Each heartbeat reduces {@link #adaptive} by this fraction, which halves it in 177 beats. */
+  private static final int DECAY = 256;
+
   final TimeoutBackoff backoff = new TimeoutBackoff();
 
   private final PaxosSettings settings;
   private final LongUnaryOperator random;
+
+  /**
+   * The timeout that recent observations call for. Invariant: at most {@link
+   * PaxosSettings#MAX_BACKOFF} times the minimum election timeout.
+   */
+  private long adaptive;
+
+  /** The latest expired timeout; null once it has proved to be a false alarm. */
+  private @Nullable Alarm alarm;
+
+  private record Alarm(Set<String> silent, Predicate<Message> isLate, long until) {}
 
   ProposerTimeouts(PaxosSettings settings, LongUnaryOperator random) {
     this.settings = settings;
     this.random = random;
   }
 
+  // Timeouts
+
+  long adaptive() {
+    return adaptive;
+  }
+
+  /** The shortest silence after which a node is suspected to be down. */
+  long silence() {
+    return Math.max(settings.electionTimeoutMin().toNanos(), adaptive);
+  }
+
   /** Draws a random timeout, so that two proposers rarely campaign at the same time. */
   long electionTimeout() {
     long min = settings.electionTimeoutMin().toNanos();
     long drawn = min + random.applyAsLong(settings.electionTimeoutMax().toNanos() - min);
-    return drawn * backoff.factor();
+    return scaled(drawn) * backoff.factor();
   }
 
-  /** How long a leader continues without hearing from a quorum. */
+  /** Draws a short wait before a pre-campaign, for a proposer that knows of no live leader. */
+  long shortWait() {
+    long heartbeat = settings.heartbeatInterval().toNanos();
+    return scaled(heartbeat + random.applyAsLong(heartbeat));
+  }
+
+  /** How long a leader waits for its successor to take over. */
+  long handoverTimeout() {
+    return scaled(settings.electionTimeoutMax().toNanos());
+  }
+
+  /**
+   * How long a leader continues without hearing from a quorum. This timeout grows twice as fast as
+   * the followers' timeout, because the replies are queued behind the leader's own data.
+   */
   long quorumTimeout() {
-    return settings.electionTimeoutMin().toNanos() * backoff.factor();
+    return Math.max(silence(), 2 * adaptive) * backoff.factor();
+  }
+
+  /** The time until an unanswered message is first sent again: at least 1.5 round trips. */
+  long retransmitInterval() {
+    long configured = settings.retransmitInterval().toNanos();
+    return Math.max(configured, Math.min(adaptive / 2, PaxosSettings.MAX_BACKOFF * configured));
   }
 
   /** The time until an unanswered prepare is sent again. */
   long prepareInterval() {
-    return settings.retransmitInterval().toNanos() * backoff.factor();
+    return retransmitInterval() * backoff.factor();
+  }
+
+  private long scaled(long configured) {
+    return (long) (configured * ((double) silence() / settings.electionTimeoutMin().toNanos()));
+  }
+
+  /**
+   * Extends a deadline to compensate for a process pause, which is detected as a late tick.
+   *
+   * <p>A paused proposer receives nothing: messages wait in its queue, and if the whole machine is
+   * paused, none are sent. The pause must therefore not count against other nodes. The deadline
+   * moves by the length of the pause, but to at most one heartbeat interval and one round trip from
+   * now, which is enough to hear from a live leader or acceptor.
+   *
+   * <p>The time before the tick was due still counts towards the timeout, so a proposer that is
+   * paused repeatedly eventually times out.
+   */
+  long afterPause(long deadline, long pause, long now) {
+    long latest = now + settings.heartbeatInterval().toNanos() + adaptive / ROUND_TRIPS;
+    return Math.max(deadline, Math.min(deadline + pause, latest));
+  }
+
+  // Observations
+
+  /** Records the time that a quorum needed to acknowledge a heartbeat. */
+  void roundTrip(long nanos) {
+    extend(ROUND_TRIPS * nanos);
+  }
+
+  /** Records a pause of this process. A starved machine is likely to pause again. */
+  void paused(long nanos) {
+    extend(2 * nanos);
+  }
+
+  /**
+   * Records that a heartbeat was sent or received.
+   *
+   * @param announced the timeout that the heartbeat carries; 0 if this proposer sent it
+   */
+  void heartbeat(long announced) {
+    adaptive = Math.min(Math.max(adaptive - adaptive / DECAY, announced), longest());
+  }
+
+  /**
+   * Records that a timeout has expired while this proposer was waiting for the given nodes.
+   *
+   * @param isLate whether a message from one of these nodes shows that the node was merely slow
+   */
+  void expired(Set<String> silent, Predicate<Message> isLate, long now) {
+    // A node that stays silent for much longer has really failed, even if it returns.
+    alarm = new Alarm(silent, isLate, now + 2 * silence());
+  }
+
+  /** Doubles the timeouts if the message shows that the latest timeout was a false alarm. */
+  void received(String from, Message message, long now) {
+    if (alarm != null
+        && now < alarm.until()
+        && alarm.silent().contains(from)
+        && alarm.isLate().test(message)) {
+      alarm = null;
+      extend(2 * silence());
+    }
   }
 
   /**
@@ -46,19 +163,12 @@ final class ProposerTimeouts {
     return backoff.factor() > before;
   }
 
-  /**
-   * Extends a deadline to compensate for a process pause, which is detected as a late tick.
-   *
-   * <p>A paused proposer receives nothing: messages wait in its queue, and if the whole machine is
-   * paused, none are sent. The pause must therefore not count against other nodes. The deadline
-   * moves by the length of the pause, but to at most one heartbeat interval from now, which is
-   * enough to hear from a live leader or acceptor.
-   *
-   * <p>The time before the tick was due still counts towards the timeout, so a proposer that is
-   * paused repeatedly eventually times out.
-   */
-  long afterPause(long deadline, long pause, long now) {
-    long latest = now + settings.heartbeatInterval().toNanos();
-    return Math.max(deadline, Math.min(deadline + pause, latest));
+  /** A single observation at most doubles the timeouts, so that an outlier has little effect. */
+  private void extend(long needed) {
+    adaptive = Math.max(adaptive, Math.min(needed, Math.min(2 * silence(), longest())));
+  }
+
+  private long longest() {
+    return PaxosSettings.MAX_BACKOFF * settings.electionTimeoutMin().toNanos();
   }
 }

@@ -398,6 +398,7 @@ class AcceptorTest {
 
   @Test
   void aRestartedAcceptorDoesNotMissTheLeaderAtOnce() {
+    complete(prepare(LOW, 1));
     now += millis(1_000);
     acceptor = restarted(Effects.SETTINGS);
 
@@ -409,7 +410,7 @@ class AcceptorTest {
   @Test
   void aLeaderWhoseHeartbeatIsQueuedAfterThePreCampaignIsNotMissed() {
     now += millis(100);
-    receive(new Message.PreCampaign(1));
+    acceptor.receive("z", new Message.PreCampaign(1), now);
     assertThat(acceptor.wantsFlush()).isTrue();
     heartbeat(LOW, 1);
 
@@ -422,7 +423,7 @@ class AcceptorTest {
   void thePreCampaignChangesNothingAndReportsThePromise() {
     complete(prepare(LOW, 1));
 
-    receive(new Message.PreCampaign(5));
+    acceptor.receive("z", new Message.PreCampaign(5), now);
     List<Effect> effects = acceptor.flush(now);
 
     assertThat(effects).hasSize(1);
@@ -559,7 +560,7 @@ class AcceptorTest {
   }
 
   private boolean missesLeader() {
-    receive(new Message.PreCampaign(1));
+    acceptor.receive("z", new Message.PreCampaign(1), now);
     return messages(acceptor.flush(now), Message.PreCampaignReply.class).get(0).missesLeader();
   }
 

@@ -274,7 +274,14 @@ class Phase2Test {
     Phase1 phase1 = new Phase1(MINE, from, THREE, Effects.VALUES);
     phase1.promise("a", new Message.Promise(MINE, from, List.of(reported), 0, 1));
     phase1.promise("b", new Message.Promise(MINE, from, List.of(), 0, 1));
-    return new Phase2(MINE, phase1.take(), THREE, settings, Phase2Test::join, Effects.VALUES);
+    return new Phase2(
+        MINE,
+        phase1.take(),
+        THREE,
+        settings,
+        new ProposerTimeouts(settings, bound -> 0),
+        Phase2Test::join,
+        Effects.VALUES);
   }
 
   private static byte[] join(List<byte[]> submissions) {

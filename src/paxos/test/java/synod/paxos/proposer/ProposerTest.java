@@ -143,7 +143,7 @@ class ProposerTest {
   @Test
   void aPreCampaignWithoutEnoughAnswersTimesOutAndIsRetried() {
     missTheLeader();
-    for (int i = 0; i < 12; i++) {
+    for (int i = 0; i < 11; i++) {
       now += millis(10);
       proposer.tick(now);
     }
@@ -201,7 +201,7 @@ class ProposerTest {
       receive("a", new Message.PreCampaignReply(question, true, OTHER));
       receive("c", new Message.PreCampaignReply(question, true, OTHER));
 
-      assertThat(now - before).isEqualTo(millis(400));
+      assertThat(now - before).isEqualTo(millis(800)); // doubled by the late promise
       assertThat(proposer.phase()).isEqualTo(expected);
     }
   }
@@ -363,11 +363,11 @@ class ProposerTest {
   }
 
   @Test
-  void aLeaderThatHearsNobodyAfterAPauseStepsDownAtItsSecondHeartbeat() {
+  void aLeaderThatHearsNobodyAfterAPauseStepsDownAfterTheExtendedTimeout() {
     elected(5);
     now += millis(300);
     proposer.tick(now);
-    pass(40);
+    pass(340);
 
     assertThat(proposer.phase()).isEqualTo(Phase.FOLLOWING);
   }
@@ -795,7 +795,7 @@ class ProposerTest {
   }
 
   @Test
-  void aLeaderThatHearsNoQuorumSendsNothingMoreAndStepsDown() {
+  void aLeaderThatHearsNoQuorumResignsAndSendsNothingElse() {
     elected(5);
     pass(100);
     now++;
@@ -803,7 +803,7 @@ class ProposerTest {
     List<Effect> effects = proposer.tick(now);
 
     assertThat(proposer.phase()).isEqualTo(Phase.FOLLOWING);
-    assertThat(effects).noneMatch(effect -> effect instanceof Effect.Send);
+    assertThat(messages(effects, Message.class)).containsOnly(new Message.ProposerDown());
   }
 
   @Test
