@@ -30,9 +30,6 @@ public final class KvLimits {
   /** Maximum TTL of a lease: about 285 years, as in etcd. */
   public static final long MAX_LEASE_TTL_MILLIS = 9_000_000_000_000L;
 
-  /** Maximum length of a client's address, which is kept in memory with its sessions. */
-  private static final int MAX_ADDRESS_LENGTH = 64;
-
   /** Maximum number of leases that one command renews. The minimum is 1. */
   public static final int MAX_RENEWALS = 1_000;
 
