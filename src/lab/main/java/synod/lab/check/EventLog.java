@@ -94,8 +94,8 @@ abstract class EventLog implements Lines.Parser {
   }
 
   /**
-   * Returns all operations read. An operation that never ends in the log may take effect at any
-   * time.
+   * Returns all operations that were parsed. An operation that never ends in the log may take
+   * effect at any time after its call.
    */
   final Subject<String, Op> subject() {
     running.forEach(

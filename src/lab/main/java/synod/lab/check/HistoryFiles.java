@@ -15,9 +15,9 @@ import synod.lab.history.Lines;
 import synod.lab.search.Budget;
 
 /**
- * Checks history files in three formats, detected by their content: Synod's own (see {@link
- * HistoryWriter}), Jepsen's logs of one register, and porcupine's logs of a map with put, get and
- * append.
+ * Checks history files. Three formats are supported and are detected from the file's content:
+ * Synod's own (see {@link HistoryWriter}), Jepsen's logs of one register, and Porcupine's logs of a
+ * map with put, get and append.
  */
 public final class HistoryFiles {
   private static final int LONGEST_BEGINNING = 4096;

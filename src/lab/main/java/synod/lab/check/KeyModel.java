@@ -91,7 +91,7 @@ final class KeyModel implements Model<KeyState, KeyModel.Op> {
     return before.absent() ? null : before.changedAt(applied.revision(), null);
   }
 
-  /** Narrows the state to the cases in which the condition holds. */
+  /** Narrows the key's possible states to those in which the condition holds. */
   private static KeyState holding(KeyState state, Condition condition) {
     if (condition instanceof Condition.ModRevision expected) {
       return state.at(expected.revision());
@@ -106,8 +106,8 @@ final class KeyModel implements Model<KeyState, KeyModel.Op> {
   }
 
   /**
-   * Narrows the state to the cases in which the condition fails and the key is at the reported
-   * revision.
+   * Narrows the key's possible states to those in which the condition fails and the key has the
+   * reported mod revision.
    */
   private static KeyState failed(KeyState state, Condition condition, long reported) {
     KeyState failing = null;
@@ -152,8 +152,9 @@ final class KeyModel implements Model<KeyState, KeyModel.Op> {
   }
 
   /**
-   * Returns whether the operation reports a revision that the key has already passed. Revisions
-   * never decrease, so such an operation cannot be linearized here or later.
+   * Returns whether the operation reports a revision that is older than the key's current revision.
+   * Revisions never decrease, so such an operation cannot be linearized in this state or any later
+   * one.
    */
   @Override
   public boolean lost(KeyState state, Op op) {
@@ -186,10 +187,10 @@ final class KeyModel implements Model<KeyState, KeyModel.Op> {
   }
 
   /**
-   * Returns the operations that must follow an acknowledged write: operations called after the
-   * write returned, changes with a higher revision than the write's, and reads that saw the write's
-   * revision or a later one. Open operations may also follow the write. All other operations
-   * precede the write or change nothing, so they can be omitted.
+   * Returns the operations that must follow an acknowledged write. These are the operations called
+   * after the write returned, the changes with a higher revision, and the reads that saw the
+   * write's revision or a later one. Operations with an unknown outcome may also follow the write.
+   * All other operations precede the write or change nothing, so they can be omitted.
    */
   @Override
   public Optional<Continuation<KeyState, Op>> after(

@@ -77,7 +77,10 @@ record KeyState(Bytes value, long lowest, boolean exact, List<Long> ruledOut) {
     return exact ? revision == lowest : revision >= lowest && !ruledOut.contains(revision);
   }
 
-  /** Returns the key's value. A state can cover only states that have the same value. */
+  /**
+   * Returns the key's value, which is used to group states: {@link #covers} applies only to states
+   * with the same value.
+   */
   Object shape() {
     return Objects.requireNonNullElse(value, INITIAL);
   }

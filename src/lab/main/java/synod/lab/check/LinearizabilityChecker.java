@@ -16,16 +16,16 @@ import synod.lab.search.Interval;
 import synod.lab.search.Subject;
 
 /**
- * Checks a history of a key-value store with revisions. Each key's operations must be linearizable,
- * where an operation of unknown outcome may take effect at any time after its call, or never.
+ * Checks a history of a key-value store with revisions. Each key's operations must be linearizable.
+ * An operation with an unknown outcome may take effect at any time after its call, or never.
  * Revisions must be unique and increase over time across keys ({@link RevisionCheck}). Stale reads
  * must have seen a state that existed earlier ({@link PrefixCheck}).
  *
- * <p>A history is linearizable if and only if each key's part is. A transaction is checked as one
- * operation per key: all of them take effect at the revision reported to the client, and a read
- * that reports the store's revision must have seen all of them or none. The revision and prefix
- * checks use only reported revisions; they don't test whether the revisions implied by writes of
- * unknown outcome on several keys are consistent. Thread-safe.
+ * <p>A history is linearizable if and only if the subhistory of every key is linearizable. A
+ * transaction is checked as one operation per key. All of these operations take effect at the
+ * revision reported to the client, and a read that reports the store's revision must have seen all
+ * of them or none. The revision and prefix checks use only reported revisions. They do not test
+ * whether writes with unknown outcomes imply consistent revisions across keys. Thread-safe.
  */
 public final class LinearizabilityChecker {
   private LinearizabilityChecker() {}

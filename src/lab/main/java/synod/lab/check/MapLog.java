@@ -7,8 +7,8 @@ import synod.lab.check.TextModel.Op;
 import synod.lab.history.Bytes;
 
 /**
- * Parses porcupine's log of a map of strings: {@code {:process P, :type :invoke|:ok, :f
- * :get|:put|:append, :key "K", :value "V"}}. A key that was never written reads as the empty
+ * Parses a Porcupine log of operations on a map of strings: {@code {:process P, :type :invoke|:ok,
+ * :f :get|:put|:append, :key "K", :value "V"}}. A key that was never written reads as the empty
  * string.
  */
 final class MapLog extends EventLog {

@@ -35,9 +35,9 @@ final class Observations {
   private Bytes anyUnseen;
 
   /**
-   * The first operation that saw a value with its revision.
+   * The earliest observation of a value together with its revision.
    *
-   * @param before the position of that operation's return
+   * @param before the position in the history at which the observing operation returned
    */
   private record Sighting(long revision, int before) {}
 

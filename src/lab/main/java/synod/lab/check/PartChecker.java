@@ -9,7 +9,10 @@ import synod.lab.search.Minimizer;
 import synod.lab.search.Search;
 import synod.lab.search.Subject;
 
-/** Checks the parts of a history one by one, and explains the first one that isn't linearizable. */
+/**
+ * Checks the independent parts of a history, one per key, and explains the first part that is not
+ * linearizable.
+ */
 final class PartChecker {
   private static final int SHOWN = 40;
 

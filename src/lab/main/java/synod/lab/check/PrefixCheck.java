@@ -108,7 +108,8 @@ final class PrefixCheck {
     }
     OperationHistory.Entry maker = key.made.get(seen.modRevision());
     if (maker != null) {
-      // The value itself was checked when the versions were collected.
+      // Only the timing needs checking here, because the value was checked when the key's versions
+      // were collected.
       return begunBefore(maker, reader);
     }
     boolean unreported = seen.modRevision() == Response.UNREPORTED;

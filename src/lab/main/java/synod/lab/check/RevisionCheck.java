@@ -24,7 +24,7 @@ final class RevisionCheck {
   private final Map<Long, OperationHistory.Entry> witnesses = new HashMap<>();
   private final Map<Long, OperationHistory.Entry> makers = new HashMap<>();
 
-  /** The transactions that each key is part of. */
+  /** For each key, the ids of the transactions that access the key. */
   private final Map<Bytes, Set<Long>> transactions = new HashMap<>();
 
   private final Map<Long, Reached> reachedAtCall = new HashMap<>();
@@ -33,7 +33,7 @@ final class RevisionCheck {
   /** The highest revision reported so far, and the operation that reported it. */
   private record Reached(long revision, OperationHistory.Entry by) {}
 
-  /** Two contradictory operations. */
+  /** Two operations whose outcomes contradict each other. */
   record Conflict(String what, OperationHistory.Entry one, OperationHistory.Entry other) {}
 
   /** Returns the first conflict, if any. */

@@ -3,7 +3,7 @@ package synod.lab.check;
 import synod.lab.search.Model;
 
 /**
- * Model of a single register in Jepsen's logs, or of a single key of the map in porcupine's logs.
+ * Model of a single register in Jepsen's logs, or of a single key of the map in Porcupine's logs.
  */
 record TextModel(String initial) implements Model<String, TextModel.Op> {
   enum Kind {
@@ -21,7 +21,7 @@ record TextModel(String initial) implements Model<String, TextModel.Op> {
    *     null
    * @param value the value to write or append; null for a read
    * @param open whether the outcome is unknown
-   * @param text the operation in a report; for a write, without its outcome
+   * @param text the operation's description for reports; for a write, it excludes the outcome
    */
   record Op(Kind kind, String expected, String value, boolean open, String text) {
     @Override

@@ -59,7 +59,7 @@ public record Verdict(
         steps);
   }
 
-  /** The summary, the explanation and the notes. */
+  /** Returns the summary, followed by the explanation and the notes. */
   @Override
   public String toString() {
     StringBuilder text = new StringBuilder(summary());

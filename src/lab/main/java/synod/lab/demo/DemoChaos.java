@@ -16,11 +16,11 @@ import synod.lab.workload.NodeStatuses;
 import synod.paxos.Quorums;
 
 /**
- * Stops roles according to a plan. During a run, the plan stops every role of every node once, as
- * many acceptors simultaneously as the cluster tolerates, and the leader's proposer. If the demo
- * owns the cluster, each node's chaos scheduler also stops random roles. In a shared cluster, a
- * quorum of acceptors always stays up, and the schedulers remain disabled so that no roles are
- * stopped after this program dies.
+ * Stops Paxos roles according to a plan. During a run, the plan stops every role of every node
+ * once. It also stops the leader's proposer, and as many acceptors at once as the cluster
+ * tolerates. If the demo owns the cluster, each node's chaos scheduler also stops random roles. In
+ * a shared cluster, a quorum of acceptors always stays up, and the schedulers remain disabled so
+ * that no roles are stopped after this program dies.
  */
 final class DemoChaos {
   /** Selects which roles are stopped. */
@@ -110,7 +110,7 @@ final class DemoChaos {
       }
     }
     Collections.shuffle(shots, random);
-    // Stops that have a precondition come first, so that the whole run is available for the
+    // Schedule the role stops that have a precondition first, which leaves the most time for the
     // precondition to be met.
     plan.add(new Shot(null, "acceptor"));
     if (mode == Mode.ALL) {
@@ -153,7 +153,7 @@ final class DemoChaos {
   }
 
   /**
-   * Performs the next planned stop if it is due. A stop that is not yet possible is retried
+   * Performs the next planned role stop if it is due. A stop that is not yet possible is retried
    * shortly, and later stops make up for the delay.
    */
   void proceed(long now, NodeStatuses statuses) {
@@ -218,7 +218,7 @@ final class DemoChaos {
       Map<String, String> order = Map.of("role", role, "downtime", downtime);
       return http.ask(Http.request("POST", node.url() + "/v1/chaos/kill", order)).isOk();
     } catch (IOException e) {
-      return false; // the node is unreachable
+      return false; // Ignore the error: the node is unreachable.
     }
   }
 
@@ -227,9 +227,10 @@ final class DemoChaos {
   }
 
   /**
-   * Returns the planned stops that were never performed, if any.
+   * Returns the planned role stops that were never performed, if any.
    *
-   * @param stops how often each role was stopped, keyed by names such as {@code n3 acceptor}
+   * @param stops the number of times each role was stopped, keyed by names such as {@code n3
+   *     acceptor}
    */
   List<String> missed(Map<String, Long> stops) {
     List<String> missed = new ArrayList<>();

@@ -100,7 +100,7 @@ final class DemoClient {
     };
   }
 
-  /** Returns a put whose value no other write uses. */
+  /** Returns a put operation with a unique value. */
   private Invocation visit(DataSet.Item item) {
     return put(item, item.value() + ", visit " + ++visits + " of " + name);
   }

@@ -35,7 +35,7 @@ import synod.storage.file.DurableFiles;
 public final class DemoCommand implements AddedCommand {
   /**
    * Launches short-lived nodes without the optimizing JIT compiler, which would use most of the CPU
-   * and not pay off in a one-minute run.
+   * and bring no benefit in a one-minute run.
    */
   private static final NodeLauncher LAUNCHER =
       new NodeLauncher(

@@ -72,7 +72,8 @@ final class DemoRun {
   private double perSecond;
 
   /**
-   * How often fault injection has stopped each role during this run. Valid after {@link #finish}.
+   * The number of times that fault injection stopped each role during this run. Valid after {@link
+   * #finish}.
    */
   private final Map<String, Long> stops = new TreeMap<>();
 

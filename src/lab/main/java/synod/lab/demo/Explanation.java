@@ -12,8 +12,8 @@ import synod.paxos.Quorums;
 
 /**
  * Explains a run in plain language: which nodes were the leader, which acceptors were down, whether
- * a quorum remained, and why no data was lost. As an example, it uses a slot that was chosen just
- * before some of the acceptors that voted for it stopped.
+ * a quorum remained, and why no data was lost. The explanation uses one slot as an example. That
+ * slot was chosen just before some of the acceptors that voted for it stopped.
  */
 final class Explanation {
   private final Quorums quorums;
@@ -24,10 +24,10 @@ final class Explanation {
 
   private Slot latest;
 
-  /** The slot for which the most voting acceptors were down at the same time. */
+  /** The example slot: the slot that had the largest number of its voters down at the same time. */
   private Slot example;
 
-  /** The acceptors that voted for the example slot and were then down. */
+  /** The acceptors that voted for the example slot and later stopped. */
   private Set<String> lost = Set.of();
 
   /** A chosen slot, and the acceptors whose votes were counted. */
@@ -47,8 +47,8 @@ final class Explanation {
       worst = down;
     }
     if (latest != null) {
-      // The slot comes from the previous poll, so it may be the last slot that these acceptors
-      // voted for before they stopped.
+      // The latest known slot comes from the previous status poll, so it may be the last slot that
+      // the stopped acceptors voted for.
       Set<String> gone = new TreeSet<>(latest.voters());
       gone.retainAll(down);
       if (gone.size() > lost.size()) {
@@ -66,8 +66,8 @@ final class Explanation {
   }
 
   /**
-   * Returns the explanation, with one or two sentences per line. It is valid only if no data was
-   * lost.
+   * Returns the explanation, with one or two sentences per line. The explanation is valid only if
+   * no data was lost.
    */
   List<String> lines() {
     List<String> lines = new ArrayList<>();

@@ -9,11 +9,11 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Matches the revisions of the reference history to the requests that caused them. Each revision
- * must have an author: an acknowledged write, the expiry or revocation of a lease, or a write with
- * an unknown outcome. No write may be the author of two revisions. Several deletes with unknown
- * outcomes may match the same revision, so such writes are assigned by bipartite matching, which
- * finds an assignment whenever one exists.
+ * Matches each revision in the reference history to its cause, called its author. An author is an
+ * acknowledged write, the expiry or revocation of a lease, or a write with an unknown outcome.
+ * Every revision must have an author, and no write may be the author of two revisions. Several
+ * deletes with unknown outcomes may match the same revision. Writes with unknown outcomes are
+ * therefore assigned by bipartite matching, which finds an assignment whenever one exists.
  */
 final class Authorship {
   /**
@@ -22,7 +22,7 @@ final class Authorship {
    */
   private static final int MAX_FAILURES = 20;
 
-  /** Time for a node to answer a write after applying it. */
+  /** Time allowed for a node to respond to a write after applying it. */
   private static final long ANSWER_NANOS = 1_000_000_000;
 
   private final BitSet acknowledged = new BitSet();
@@ -76,9 +76,10 @@ final class Authorship {
   }
 
   /**
-   * Counts the applied writes that timed out although their node had served a read at their
-   * revision at least a second earlier. These are not violations: a node that catches up from a
-   * snapshot has no results for the entries in it, and a fault can stop a node before it answers.
+   * Counts the writes whose responses were lost. A write is counted if it was applied and timed
+   * out, although its node had served a read at the write's revision at least one second before the
+   * timeout. Lost responses are not violations: a node that catches up from a snapshot has no
+   * results for the entries in the snapshot, and a fault can stop a node before it responds.
    *
    * @param readAtNode the revisions that reads have returned, by node
    */

@@ -111,8 +111,8 @@ final class EtcdChecker {
   }
 
   /**
-   * Checks real-time order: when the call started, no client may have seen a revision later than
-   * {@code base}, the revision on which the call operated.
+   * Checks real-time order. The call operated on revision {@code base}, so no client may have seen
+   * a later revision before the call started.
    */
   private void requireCurrent(Observation call, long base) {
     findings.require(

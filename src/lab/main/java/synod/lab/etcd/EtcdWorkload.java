@@ -40,8 +40,8 @@ public final class EtcdWorkload {
   private static final Duration SHORT_TIMEOUT = Duration.ofSeconds(2);
 
   /**
-   * Exceeds the time for which a fault pauses the leader, so that some clients receive responses
-   * after the leader resumes.
+   * A request timeout that is longer than any injected pause of the leader, so that some clients
+   * receive responses after the leader resumes.
    */
   private static final Duration LONG_TIMEOUT = Duration.ofSeconds(12);
 
@@ -69,7 +69,7 @@ public final class EtcdWorkload {
   private final AtomicLong revision = new AtomicLong(1);
 
   /**
-   * The first revision that the reference watch has not received. Compactions use only earlier
+   * The first revision that the reference watch has not received. Clients compact only earlier
    * revisions.
    */
   private final AtomicLong referencePosition = new AtomicLong(1);
@@ -143,8 +143,9 @@ public final class EtcdWorkload {
   /**
    * Returns the clients, each of which needs its own thread.
    *
-   * @param count the number of clients that use the small keys; nine more clients are added
-   * @param intervalNanos the interval at which each client of the small keys starts operations
+   * @param count the number of clients that use the shared keys with small values; nine other
+   *     clients are added
+   * @param intervalNanos the interval at which each of the {@code count} clients starts operations
    */
   public List<Runnable> clients(int count, long intervalNanos, BooleanSupplier working) {
     List<Runnable> clients = new ArrayList<>();
@@ -216,8 +217,8 @@ public final class EtcdWorkload {
     }
     recentLease = id;
     for (int left = random.nextInt(1, 4); left > 0; left--) {
-      // Use dedicated keys. Other clients attach the small keys to leases too, but most of those
-      // keys are overwritten before the lease ends.
+      // Attach dedicated keys to the lease. Other clients attach the shared keys to leases too, but
+      // most shared keys are overwritten before the lease ends.
       ByteString key = RandomRequests.text("t/leased/" + random.nextInt(64));
       client.call(KVGrpc.getPutMethod(), requests.put(0).setKey(key).setLease(id).build());
       Poll.pause(random.nextInt(1_500));
@@ -256,8 +257,8 @@ public final class EtcdWorkload {
   }
 
   /**
-   * Creates a missing large key. If all large keys exist, overwrites one of them or, rarely,
-   * deletes 3 MB of them.
+   * Creates one of the keys with large values, if any is missing. Otherwise overwrites one of these
+   * keys or, rarely, deletes 3 MB of them.
    */
   private static void writeLargeKeys(
       RecordingClient client, RandomRequests requests, Random random) {
@@ -298,8 +299,8 @@ public final class EtcdWorkload {
   }
 
   /**
-   * Lists several megabytes of large keys together with the frequently updated small keys, then
-   * watches for changes after the list's revision.
+   * Reads a range that contains both several megabytes of large values and the frequently updated
+   * small values. Then watches for changes after the revision of the range response.
    */
   private static void listThenWatch(
       RecordingClient client, RandomRequests requests, Random random) {

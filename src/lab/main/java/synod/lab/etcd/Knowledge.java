@@ -5,7 +5,7 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 
-/** What clients knew about revisions and compactions at each time. Times are in nanoseconds. */
+/** Tracks when clients first learned of each revision and compaction. Times are in nanoseconds. */
 final class Knowledge {
   /** A high-water mark that records the time of each increase. */
   static final class HighWater {
@@ -14,8 +14,8 @@ final class Knowledge {
     void raise(long value, long time) {
       if (time < reached(value)) {
         times.put(value, time);
-        // Observations may be recorded slightly out of order, so remove smaller values that were
-        // not seen earlier than the new value.
+        // Observations may arrive slightly out of order. Remove the entries that have a smaller
+        // value than the new entry but not an earlier time.
         while (times.lowerKey(value) != null && times.lowerEntry(value).getValue() >= time) {
           times.remove(times.lowerKey(value));
         }

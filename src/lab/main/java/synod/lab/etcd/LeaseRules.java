@@ -15,9 +15,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.LongStream;
 
 /**
- * Checks leases. A lease lasts until it is revoked or its TTL has elapsed, measured from when the
- * last acknowledged renewal was sent. All keys of the lease are then deleted in a single revision,
- * and the lease never reappears.
+ * Checks the guarantees of leases. A lease lasts until it is revoked or its TTL elapses. The TTL is
+ * measured from the time when the last acknowledged renewal was sent. When a lease ends, all its
+ * keys are deleted in a single revision, and the lease never reappears.
  */
 final class LeaseRules {
   static final String NOT_FOUND = "requested lease not found";

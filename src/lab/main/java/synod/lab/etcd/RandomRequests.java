@@ -40,8 +40,8 @@ final class RandomRequests {
   private long values;
 
   /**
-   * A key as this client last read it. Transaction conditions based on this state sometimes hold
-   * and sometimes fail.
+   * The last key-value pair that this client read. Transaction conditions are built from this pair,
+   * so they sometimes hold and sometimes fail.
    */
   private KeyValue known = KeyValue.newBuilder().setKey(text("t/k0/0")).build();
 
@@ -121,8 +121,8 @@ final class RandomRequests {
   }
 
   /**
-   * Returns a revision at most {@code back} before and at most {@code ahead} after the current
-   * revision.
+   * Returns a random revision between {@code back} revisions before the current revision and {@code
+   * ahead} revisions after it.
    */
   private long near(int back, int ahead) {
     return Math.max(1, revision.getAsLong() + random.nextInt(-back, ahead + 1));

@@ -216,7 +216,8 @@ final class RecordingClient implements AutoCloseable {
                     .maxInboundMessageSize(Integer.MAX_VALUE)
                     .disableRetry()
                     .build());
-    // After a long outage, gRPC would wait for up to two minutes before it connects again.
+    // Reset the backoff, because after a long outage gRPC would wait up to two minutes before
+    // reconnecting.
     channel.resetConnectBackoff();
     return channel;
   }

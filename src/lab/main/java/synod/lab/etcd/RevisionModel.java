@@ -11,7 +11,10 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 
-/** The keys at every revision, built from the reference watch's events. Nothing is compacted. */
+/**
+ * A model of the store's contents at every revision, built from the events of the reference watch.
+ * The model is never compacted.
+ */
 final class RevisionModel {
   static final Comparator<ByteString> KEY_ORDER = ByteString.unsignedLexicographicalComparator();
 
@@ -41,7 +44,7 @@ final class RevisionModel {
     return revisions.get((int) revision);
   }
 
-  /** The key as of a revision; null if it did not exist. */
+  /** Returns the key-value pair at the given revision, or null if the key did not exist. */
   KeyValue get(ByteString key, long revision) {
     Map.Entry<Long, Event> latest =
         keys.getOrDefault(key, Collections.emptyNavigableMap()).floorEntry(revision);

@@ -71,7 +71,7 @@ final class Transactions {
         .flatMap(op -> op.hasRequestTxn() ? operations(op.getRequestTxn()) : Stream.of(op));
   }
 
-  /** Whether the response says that a key was changed. */
+  /** Returns whether the response shows that a key was changed. */
   static boolean changed(TxnResponse response) {
     return response.getResponsesList().stream()
         .anyMatch(

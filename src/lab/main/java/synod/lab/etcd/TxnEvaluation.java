@@ -141,7 +141,10 @@ final class TxnEvaluation {
         .addAllPrevKvs(request.getPrevKv() ? found : List.of());
   }
 
-  /** The keys of a range, including the transaction's changes so far. */
+  /**
+   * Returns the key-value pairs in a range, including the changes that the transaction has made so
+   * far.
+   */
   private Collection<KeyValue> current(ByteString key, ByteString end) {
     Map<ByteString, KeyValue> found = model.range(key, end, base);
     for (Event event : events) {

@@ -6,7 +6,7 @@ import synod.cli.local.LocalNode;
 import synod.lab.fault.Fault.Effect;
 import synod.lab.machine.Network;
 
-/** Limits the bandwidth of all nodes, so that packets queue. */
+/** Limits the network bandwidth of all nodes, so that packets are queued. */
 final class BandwidthFault {
   private static final Pattern WAITED = Pattern.compile("overlimits (\\d+)");
 

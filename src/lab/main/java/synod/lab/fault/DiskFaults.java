@@ -15,18 +15,18 @@ import synod.lab.machine.Lab;
 import synod.lab.workload.NodeStatuses;
 import synod.lab.workload.Poll;
 
-/** Faults that cut the power of the nodes' disks or fill them up. */
+/** Faults that simulate power loss or full disks. */
 record DiskFaults(Lab lab, Disks disks) {
   /** How full the fault makes the disks. */
   enum Depth {
     /**
-     * Free space is below the low-space limit, but sufficient for the writes that a node still
-     * performs while it rejects new values.
+     * Free space is below the low-space limit, so the node rejects new values. Enough space remains
+     * for the node's other writes.
      */
     NEARLY,
     /** The disk fills up completely before the node's next free-space check. */
     FULL,
-    /** The disk is completely full, and the node is killed and restarted in this state. */
+    /** The disk is completely full, and the node is killed and restarted on the full disk. */
     STARTED_ON
   }
 
@@ -106,7 +106,7 @@ record DiskFaults(Lab lab, Disks disks) {
 
   /**
    * Adds the node to {@code refusing} if it is low on disk space, and to {@code failed} if it has
-   * exited or is not live. Returns whether the node reported its status or has exited.
+   * exited or fails its liveness check. Returns whether the node reported its status or has exited.
    */
   private boolean observe(LocalNode node, Set<LocalNode> refusing, Set<LocalNode> failed) {
     if (!node.isAlive()) {

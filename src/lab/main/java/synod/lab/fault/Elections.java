@@ -13,15 +13,15 @@ import java.util.Map;
 import synod.cli.io.CommandFailedException;
 
 /**
- * Finds the elections that were won in the nodes' logs. It follows the logs as they grow instead of
- * comparing timestamps, because faults change the nodes' clocks. Not thread-safe.
+ * Scans the nodes' logs for successful leader elections. This class follows the logs as they grow
+ * instead of comparing timestamps, because faults change the nodes' clocks. Not thread-safe.
  */
 final class Elections {
   private static final String WON = " leads at ballot ";
 
   private final Map<Path, Long> positions = new HashMap<>();
 
-  /** Returns the log line of each election that was won since the previous call. */
+  /** Returns the log line of each successful election since the previous call. */
   List<String> readNew(Collection<Path> logs) {
     List<String> won = new ArrayList<>();
     for (Path log : logs) {

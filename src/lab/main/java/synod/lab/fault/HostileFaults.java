@@ -56,8 +56,8 @@ final class HostileFaults {
               connection.connect(fault.lab(), victim, TIMEOUT_MILLIS);
               attack.send(connection);
             } catch (IOException refused) {
-              // The node is allowed to close the connection. Nemesis detects whether the node has
-              // exited.
+              // Ignore the error, because the node is allowed to close the connection. The Nemesis
+              // class detects whether the node has exited.
             }
           }
           sending.complete(null);

@@ -24,11 +24,12 @@ import synod.lab.workload.NodeStatuses;
 import synod.lab.workload.Poll;
 
 /**
- * One occurrence of a fault: its random choices, its duration, and its requests to the cluster.
- * Used by one thread.
+ * A single injection of a fault. Provides the fault's random choices, controls its duration and
+ * sends its requests to the cluster. Used by one thread.
  *
- * @param narration receives the fault's description when it has started
- * @param problems receives each missed time limit; the run continues, and fails at its end
+ * @param narration receives the fault's description after the fault has started
+ * @param problems receives a message for each missed time limit; the run continues but is reported
+ *     as failed
  */
 record Injection(Lab lab, Random random, Consumer<String> narration, Consumer<String> problems) {
   private static final long WATCH_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
@@ -85,8 +86,8 @@ record Injection(Lab lab, Random random, Consumer<String> narration, Consumer<St
   }
 
   /**
-   * Tries the nodes in turn until one returns a result, because a required role may be stopped on
-   * some nodes.
+   * Tries the nodes in turn until one returns a result. Several attempts may be needed, because a
+   * required role may be stopped on some nodes.
    *
    * @param what the expected outcome, for the error message
    * @throws CommandFailedException if there is no result within {@link Lab#RECOVERY_TIMEOUT}
@@ -160,7 +161,7 @@ record Injection(Lab lab, Random random, Consumer<String> narration, Consumer<St
     return NodeStatuses.read(lab.nodes(), lab.http()).leader().map(lab.cluster()::node);
   }
 
-  /** Like {@link #leader}, but waits for an election in progress. */
+  /** Like {@link #leader}, but waits for any election in progress to finish. */
   Optional<LocalNode> awaitLeader() {
     AtomicReference<LocalNode> found = new AtomicReference<>();
     Poll.until(

@@ -76,8 +76,8 @@ final class MemberFaults {
   }
 
   /**
-   * Replaces every original machine, shutting each one down as early as is allowed, and then
-   * resizes the cluster.
+   * Replaces every original machine, and then resizes the cluster. Each machine is shut down at the
+   * earliest permitted moment.
    */
   Effect turnOver() {
     List<LocalNode> first = fault.shuffledNodes();
@@ -134,8 +134,8 @@ final class MemberFaults {
     List<LocalNode> joined = new ArrayList<>();
     for (int i = 0; i < count; i++) {
       LocalNode node = lab.admitNew();
-      // Start the node now, because cluster.conf assigns it all roles only until the next node is
-      // admitted.
+      // Start the node before admitting the next one, because after that cluster.conf no longer
+      // assigns all roles to this node.
       lab.start(node);
       joined.add(node);
     }

@@ -57,7 +57,7 @@ public final class Nemesis {
   }
 
   /**
-   * Runs until the time is up and every kind of fault has occurred.
+   * Injects faults until the deadline has passed and every kind of fault has occurred.
    *
    * @throws CommandFailedException if a node doesn't recover
    */
@@ -163,7 +163,7 @@ public final class Nemesis {
     return List.copyOf(events);
   }
 
-  /** Returns the time limits that the cluster missed during faults. */
+  /** Returns a message for each time limit that the cluster missed during faults. */
   public List<String> problems() {
     return List.copyOf(problems);
   }
@@ -175,7 +175,10 @@ public final class Nemesis {
         + electionsWithoutFault.size();
   }
 
-  /** Describes each election between the recovery from one fault and the start of the next. */
+  /**
+   * Returns a description of each election that occurred after the cluster had recovered from one
+   * fault and before the next fault started.
+   */
   public List<String> electionsWithoutFault() {
     return List.copyOf(electionsWithoutFault);
   }

@@ -25,8 +25,8 @@ final class ProcessFaults {
   static final String PRLIMIT = "prlimit";
 
   /**
-   * Minimum duration of a pause. It exceeds synod.timing.request-timeout, which is the nodes'
-   * longest timeout.
+   * Minimum duration of a process pause. The value exceeds synod.timing.request-timeout, which is
+   * the nodes' longest timeout.
    */
   private static final int SHORTEST_PAUSE_MILLIS = 5_200;
 
@@ -121,7 +121,8 @@ final class ProcessFaults {
         victim
             .pid()
             .orElseThrow(() -> new CommandFailedException(victim.name() + " is not running"));
-    // Standard input, output and error already use all three file descriptors.
+    // A limit of three file descriptors leaves none free, because standard input, output and error
+    // use all three.
     Shell.run(PRLIMIT, "--pid", Long.toString(process), "--nofile=3:");
     List<Boolean> probes = new ArrayList<>();
     fault.hold(victim.name(), millis, () -> probes.add(answersNewClient(fault.lab(), victim)));

@@ -18,7 +18,10 @@ final class SlowFaults {
   private static final int SHORTEST_MILLIS = 6_000;
   private static final int LONGEST_MILLIS = 12_000;
 
-  /** Time for an election and a write, at the longest round trip or the lowest CPU limit. */
+  /**
+   * Time allowed for an election and a write under the highest injected latency or the lowest CPU
+   * limit.
+   */
   private static final Duration WRITE_TIMEOUT = Duration.ofSeconds(15);
 
   private SlowFaults() {}
@@ -26,7 +29,7 @@ final class SlowFaults {
   /**
    * Delays all packets between nodes.
    *
-   * @param killsLeader whether a new leader must be elected, at the longest round trip
+   * @param killsLeader whether to force a leader election under the highest injected latency
    */
   static Effect latency(Injection fault, Network network, boolean killsLeader) {
     int roundTrip =

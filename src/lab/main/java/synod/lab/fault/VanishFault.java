@@ -10,20 +10,24 @@ import synod.lab.machine.Lab;
 import synod.lab.machine.Network;
 
 /**
- * Machines vanish without closing their connections, and their addresses stop responding. Their
- * nodes return with the same disks and host names at new addresses, as the pods of a StatefulSet
- * do.
+ * A fault in which machines disappear without closing their connections, and their addresses stop
+ * responding. The nodes then restart at new addresses with the same disks and host names, like the
+ * pods of a Kubernetes StatefulSet.
  */
 final class VanishFault {
   /**
-   * Time limit for the nodes to serve once they answer HTTP requests. It excludes the start of the
-   * JVM, whose duration depends on the cores that the clients and the other nodes leave free.
+   * Time limit for the nodes to become available after they start responding to HTTP requests. JVM
+   * startup is excluded, because its duration depends on the CPU load from the clients and the
+   * other nodes.
    */
   private static final Duration SERVING_TIMEOUT = Duration.ofSeconds(5);
 
   private VanishFault() {}
 
-  /** Moves all nodes, or one node, which is the leader at least half of the time. */
+  /**
+   * Moves either all nodes or a single node to new addresses. A single node is the leader in at
+   * least half of the cases.
+   */
   static Effect apply(Injection fault, Network network, boolean all) {
     Lab lab = fault.lab();
     LocalNode any = fault.anyNode();

@@ -14,8 +14,8 @@ import java.util.function.LongSupplier;
 /**
  * Records a history to a file in real time, one line per event. Writes are unbuffered, so a killed
  * process loses at most part of the last line, which {@link HistoryReader} tolerates. A machine
- * crash may lose more, because the file is not synced. The writer assigns the timestamps itself, so
- * that the file is in real-time order. Thread-safe.
+ * crash may lose more data, because the file is not synced. The writer assigns the timestamps
+ * itself, so that the file is in real-time order. Thread-safe.
  */
 public final class HistoryWriter implements Recorder, AutoCloseable {
   private static final ObjectMapper JSON = new ObjectMapper();

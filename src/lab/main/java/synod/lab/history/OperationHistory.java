@@ -63,9 +63,9 @@ public final class OperationHistory {
   /**
    * Records the call of an operation.
    *
-   * @param process the client that calls it
-   * @param node the node that receives it; empty if irrelevant
-   * @param time no later than when the request was sent
+   * @param process the client that calls the operation
+   * @param node the node that receives the request; empty if irrelevant
+   * @param time a time no later than the sending of the request
    * @return the operation's id
    */
   public synchronized long invoke(String process, String node, Invocation operation, long time) {
@@ -76,8 +76,9 @@ public final class OperationHistory {
   }
 
   /**
-   * Records another operation of a transaction. It takes effect in the same revision as the first
-   * operation, or not at all. It must use a different key and is completed separately.
+   * Records an additional operation of a transaction. The operation takes effect in the same
+   * revision as the transaction's first operation, or not at all. Each operation must use a
+   * different key and is completed separately.
    *
    * @param first the id of the transaction's first operation, which must still be in flight
    * @return the operation's id

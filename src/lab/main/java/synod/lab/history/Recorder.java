@@ -14,7 +14,10 @@ public interface Recorder {
   /** Records the outcome, after the response has arrived. */
   void complete(long id, Response outcome);
 
-  /** Records in memory, with times from {@link System#nanoTime()}. */
+  /**
+   * Returns a recorder that adds operations to the given in-memory history, with times from {@link
+   * System#nanoTime()}.
+   */
   static Recorder of(OperationHistory history) {
     return new Recorder() {
       @Override

@@ -57,9 +57,9 @@ public sealed interface Response {
   }
 
   /**
-   * The write's condition didn't hold, so it changed nothing.
+   * The write's condition did not hold, so the write changed nothing.
    *
-   * @param modRevision the key's mod revision, 0 if it was absent, or {@link #UNREPORTED}
+   * @param modRevision the key's mod revision, 0 if the key was absent, or {@link #UNREPORTED}
    */
   record ConditionFailed(long modRevision) implements Response {
     public ConditionFailed {

@@ -5,8 +5,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * A separate program that verifies that libfaketime works. When the clock is set ahead, the
- * wall-clock time must be ahead, but timed waits must still take the requested time.
+ * A separate program that verifies that libfaketime works. With a positive clock offset, the wall
+ * clock must show a future time, but timed waits must still last as long as requested.
  */
 final class ClockProbe {
   /** The clock offset, in seconds, with which this program must be started. */

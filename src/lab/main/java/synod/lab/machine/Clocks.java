@@ -22,7 +22,7 @@ public final class Clocks {
   private final String library;
   private final Path directory;
 
-  /** How many seconds each clock is ahead. */
+  /** The offset of each node's clock from the correct time, in seconds. */
   private final Map<String, Long> ahead = new HashMap<>();
 
   private Clocks(String library, Path directory) {
@@ -76,7 +76,8 @@ public final class Clocks {
         // Cache the offset for one second. Otherwise, every clock read would read the offset file.
         "FAKETIME_CACHE_DURATION=1",
         "FAKETIME_DONT_FAKE_MONOTONIC=1",
-        // With libfaketime's default for this setting, timed waits in a JVM return immediately.
+        // Override libfaketime's default for this setting, which makes timed waits in a JVM return
+        // immediately.
         "FAKETIME_FORCE_MONOTONIC_FIX=0",
         "NO_FAKE_STAT=1");
   }
@@ -105,8 +106,8 @@ public final class Clocks {
   }
 
   /**
-   * Checks that changing the clock does not affect timed waits in a JVM. If it did, the test would
-   * prove nothing about Synod.
+   * Checks that changing the clock does not affect timed waits in a JVM. If timed waits were
+   * affected, the clock faults would prove nothing about Synod.
    */
   private void requireUnchangedWaits() {
     String probe = "probe";

@@ -17,7 +17,7 @@ public final class CpuLimits implements AutoCloseable {
   private static final String PROCESSES = "cgroup.procs";
   private static final String THROTTLED = "nr_throttled ";
 
-  /** One percent of the kernel's default period of 100 ms. */
+  /** One percent of the kernel's default CPU quota period of 100 ms. */
   private static final int PERCENT_MICROS = 1_000;
 
   private final boolean isVersion1 = Files.exists(VERSION_1.resolve("cpu.cfs_quota_us"));
@@ -52,7 +52,7 @@ public final class CpuLimits implements AutoCloseable {
     }
   }
 
-  /** Returns the number of 100 ms periods in which a process has reached its limit. */
+  /** Returns the number of 100 ms periods in which a process was throttled by its CPU limit. */
   public synchronized long throttled(long pid) {
     try {
       return Files.readAllLines(group(pid).resolve("cpu.stat")).stream()
@@ -87,7 +87,10 @@ public final class CpuLimits implements AutoCloseable {
     return root.resolve(name + "-" + pid);
   }
 
-  /** Returns this program's group, in which the nodes start. In a container, it may be the root. */
+  /**
+   * Returns this program's control group, in which the nodes also start. In a container, this may
+   * be the root control group.
+   */
   private Path ownGroup() {
     String controller = isVersion1 ? "\\d+:(.*,)?cpu(,.*)?:/.*" : "0::/.*";
     return Shell.run("cat", "/proc/self/cgroup")

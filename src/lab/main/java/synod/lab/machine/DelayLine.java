@@ -7,10 +7,10 @@ import java.util.List;
 import synod.cli.io.CommandFailedException;
 
 /**
- * Delays the packets that one node sends to some addresses, including the packets of existing
- * connections. Many kernels lack netem, so the packets are routed to a TUN device, from which a
- * Perl process forwards them later. The device and its routes disappear with that process, which
- * exits when its standard input is closed.
+ * Delays the packets that one node sends to selected addresses, including the packets of existing
+ * connections. Many kernels lack netem, so the packets are routed to a TUN device, and a Perl
+ * process forwards them after the delay. The Perl process exits when its standard input is closed,
+ * which also removes the device and its routes.
  */
 public final class DelayLine {
   /** The ioctl is TUNSETIFF with IFF_TUN and IFF_NO_PI. Socket option 25 is SO_BINDTODEVICE. */
@@ -45,10 +45,10 @@ public final class DelayLine {
   private final BufferedReader output;
 
   /**
-   * Starts to delay packets.
+   * Starts delaying packets.
    *
    * @param targets the destination addresses
-   * @throws CommandFailedException if this machine does not support it
+   * @throws CommandFailedException if this machine does not support delaying packets
    */
   public DelayLine(Network network, String node, List<String> targets, int millis) {
     List<String> command = new ArrayList<>(network.enter(node));
@@ -67,7 +67,10 @@ public final class DelayLine {
     }
   }
 
-  /** Delivers the waiting packets, ends the delay, and returns the number of delayed packets. */
+  /**
+   * Delivers the queued packets, stops delaying packets, and returns the number of packets that
+   * were delayed.
+   */
   public long end() {
     try (output) {
       process.getOutputStream().close();

@@ -135,7 +135,7 @@ public final class Disks implements AutoCloseable {
       if (left > 0) {
         throw new CommandFailedException("the disk of " + node + " can't be filled: " + e, e);
       }
-      // A failure on a full disk is expected, because the goal is to fill it.
+      // Ignore the write error, because the goal is to fill the disk.
     }
   }
 

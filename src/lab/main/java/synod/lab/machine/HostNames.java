@@ -17,7 +17,7 @@ import synod.cli.io.CommandFailedException;
  * keep their own DNS cache settings. Not thread-safe.
  */
 final class HostNames {
-  /** How long this program caches an address. */
+  /** The time for which this program caches a resolved address. */
   static final int CACHE_SECONDS = 1;
 
   private static final String PROPERTY = "jdk.net.hosts.file";
@@ -27,8 +27,8 @@ final class HostNames {
   private final Map<String, String> addresses = new TreeMap<>();
 
   /**
-   * Makes this JVM resolve all names with the file. This works only before it first uses the
-   * network.
+   * Makes this JVM resolve all host names from the given hosts file. Must be called before the JVM
+   * first uses the network.
    *
    * @throws CommandFailedException if the JVM does not use the file
    */
@@ -49,12 +49,12 @@ final class HostNames {
     return node + ".synod.test";
   }
 
-  /** The flag that makes a node's JVM use the file. */
+  /** Returns the flag that makes a node's JVM use the hosts file. */
   String jvmFlag() {
     return "-D" + PROPERTY + "=" + file;
   }
 
-  /** Sets a node's address. The file is replaced atomically. */
+  /** Sets a node's address. The hosts file is replaced atomically. */
   void set(String node, String address) {
     addresses.put(of(node), address);
     String lines =

@@ -61,7 +61,7 @@ public final class Lab implements AutoCloseable {
   private Http http;
   private volatile LocalCluster cluster;
 
-  /** The number in the name of the newest node. */
+  /** The numeric suffix of the newest node's name. */
   private int lastNumber;
 
   private boolean closed;
@@ -172,17 +172,20 @@ public final class Lab implements AutoCloseable {
   }
 
   /**
-   * Gives nodes that are not running new addresses, which their host names then resolve to. The old
-   * addresses stop responding.
+   * Assigns new addresses to stopped nodes and updates their host names to match. The old addresses
+   * stop responding.
    */
   public synchronized void move(List<LocalNode> nodes) {
     requireOpen();
     nodes.forEach(node -> machines.move(node.name()));
-    // Let the old addresses expire in this program's cache.
+    // Wait for the old addresses to expire from this program's DNS cache.
     Poll.pause(HostNames.CACHE_SECONDS * 1_000L);
   }
 
-  /** The longest time for which chaos stops a role; zero without role chaos. */
+  /**
+   * Returns the longest time for which fault injection stops a role, or zero if role faults are
+   * disabled.
+   */
   public Duration roleDowntime() {
     return Duration.ofMillis(roleChaos ? ROLE_DOWNTIME_MILLIS : 0);
   }
@@ -230,7 +233,7 @@ public final class Lab implements AutoCloseable {
     return cluster.nodes();
   }
 
-  /** The number of nodes, except during membership changes. */
+  /** Returns the normal number of nodes. The actual number may differ during membership changes. */
   public int size() {
     return size;
   }
@@ -245,8 +248,9 @@ public final class Lab implements AutoCloseable {
   }
 
   /**
-   * Describes each member that is not running, and each node that ever ran out of memory, even if a
-   * fault has restarted or removed it since.
+   * Returns a description of each member that is not running and of each node that has run out of
+   * memory. Out-of-memory errors are reported even if a fault has since restarted or removed the
+   * node.
    */
   public synchronized List<String> crashes() throws IOException {
     List<String> crashes = new ArrayList<>();
@@ -278,8 +282,8 @@ public final class Lab implements AutoCloseable {
   }
 
   /**
-   * Settings for a Java client. They list the current nodes, through which the client discovers
-   * nodes added later.
+   * Returns the settings for a Java client. The settings list the current nodes, through which the
+   * client discovers nodes that are added later.
    */
   public ClientSettings clientSettings() {
     ClientSettings.Builder settings = ClientSettings.builder();

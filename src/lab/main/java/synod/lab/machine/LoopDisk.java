@@ -26,9 +26,9 @@ final class LoopDisk {
       """;
 
   /**
-   * A script that removes the disk when the script's standard input is closed, which also happens
-   * if this program is killed. Processes with open files on the disk are killed first, because they
-   * would keep the device busy.
+   * A script that removes the disk when the script's standard input is closed, for example because
+   * this program was killed. The script first kills processes with open files on the disk, because
+   * they would keep the device busy.
    */
   private static final String JANITOR =
       """
@@ -87,8 +87,9 @@ final class LoopDisk {
   }
 
   /**
-   * Remounts the data that had reached the device, which replays the journal. A copy of the image
-   * is mounted, because another mount namespace may still hold the original, shut-down file system.
+   * Remounts the disk with only the data that reached the device before the power loss. Mounting
+   * replays the journal. A copy of the image is mounted, because another mount namespace may still
+   * hold the original file system, which was shut down.
    */
   void restorePower() {
     Shell.run("cp", "--sparse=always", image, image + ".new");

@@ -63,7 +63,8 @@ public final class Machines {
             FaultKind.BANDWIDTH,
             FaultKind.TURNOVER,
             FaultKind.TURNOVER_KILL);
-    // The names come first, because the JVM chooses its resolver when it first uses the network.
+    // Set up the host names first, because the JVM chooses its resolver when it first uses the
+    // network.
     names =
         tryFor(
             "host names",
@@ -116,7 +117,7 @@ public final class Machines {
     }
   }
 
-  /** Sets up the machine of one more node. */
+  /** Sets up the simulated machine for an additional node. */
   void add(String node, Path dataDirectory) {
     network().ifPresent(all -> all.add(node));
     publishAddress(node);
@@ -132,7 +133,7 @@ public final class Machines {
     network().ifPresent(all -> all.remove(node));
   }
 
-  /** Gives a node that is not running a new network namespace and a new address. */
+  /** Assigns a new network namespace and a new address to a stopped node. */
   void move(String node) {
     network.remove(node);
     network.add(node);

@@ -50,8 +50,8 @@ public final class Network implements AutoCloseable {
   private final Map<String, Integer> numbers = Collections.synchronizedMap(new LinkedHashMap<>());
 
   /**
-   * The available values for the last octet of an address. Values freed by removed nodes are reused
-   * last.
+   * The available values for the last octet of an IP address. Values freed by removed nodes are
+   * reused last.
    */
   private final Deque<Integer> unused =
       new ArrayDeque<>(IntStream.range(1, CLIENTS).boxed().toList());
@@ -111,7 +111,8 @@ public final class Network implements AutoCloseable {
    * is switched off.
    */
   void remove(String node) {
-    // Sockets that are still closing keep the namespace alive, and with it the interface.
+    // Delete the interface explicitly, because sockets that are still closing keep the namespace
+    // and its interface alive.
     ip("-n", bridgeNamespace(), "link", "del", node);
     ip("netns", "del", namespace(node));
     unused.add(numbers.remove(node));
@@ -265,8 +266,8 @@ public final class Network implements AutoCloseable {
   }
 
   /**
-   * Returns the iptables rules for a drop. If only a fraction of the packets is dropped, a second
-   * rule counts all matching packets.
+   * Returns the iptables rules that implement the given {@link Drop}. If only a fraction of the
+   * packets is dropped, a second rule counts all matching packets.
    */
   private static String rules(Drop drop) {
     String from = "-A INPUT -s " + drop.from() + "/32";

@@ -67,8 +67,8 @@ public final class PageServer implements AutoCloseable {
 
   private void answer(HttpExchange exchange) throws IOException {
     String path = exchange.getRequestURI().getPath();
-    // Prevents DNS rebinding: another site could point its name at this machine and read a
-    // recording.
+    // Check the Host header to prevent DNS rebinding, in which another site points its name at this
+    // machine to read a recording.
     if (!OWN_HOST
         .matcher(String.valueOf(exchange.getRequestHeaders().getFirst("Host")))
         .matches()) {

@@ -44,12 +44,12 @@ final class Sandbox {
   private int writes;
 
   /**
-   * The result of a schedule.
+   * The result of running a schedule.
    *
    * @param story the human-readable trace, line by line
    * @param log the final values of the log, in slot order
    * @param lost the acknowledged writes that are missing from the log
-   * @param acceptors the acceptors' disks after the last step
+   * @param acceptors the acceptors' durable state after the last step
    */
   record Outcome(
       List<String> story,
@@ -61,7 +61,7 @@ final class Sandbox {
   /**
    * An acceptor's durable state.
    *
-   * @param promised null if it has promised nothing
+   * @param promised the promised ballot, or null if the acceptor has made no promise
    */
   record Disk(String name, String promised, List<Vote> votes) {}
 

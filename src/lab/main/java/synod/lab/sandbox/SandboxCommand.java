@@ -40,7 +40,7 @@ public final class SandboxCommand implements AddedCommand {
 
   @ArgGroup private Choice choice = new Choice();
 
-  /** Mutually exclusive options that select the schedules to play. */
+  /** Mutually exclusive options that select the schedules to run. */
   private static final class Choice {
     @Option(
         names = "--seed",

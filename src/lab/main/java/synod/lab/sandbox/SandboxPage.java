@@ -58,7 +58,7 @@ public final class SandboxPage {
         outcomes(steps, null));
   }
 
-  /** A short schedule that loses the first write if the rule is broken. */
+  /** Returns a short schedule in which the first write is lost if the given rule is broken. */
   private static String example(Rule rule) {
     return switch (rule) {
       case MEMORY -> "p leads A B, p writes A B, B restarts, q leads B C, q writes B C";

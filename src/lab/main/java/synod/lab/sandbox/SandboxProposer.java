@@ -14,8 +14,8 @@ import synod.paxos.Role;
 import synod.paxos.proposer.Proposer;
 
 /**
- * Wraps the production proposer, which here starts an election only on request, never after a
- * timeout.
+ * Wraps the production proposer. In the sandbox, a proposer starts an election only on request,
+ * never after a timeout.
  */
 final class SandboxProposer {
   private static final String SOMEBODY = "somebody";
@@ -71,7 +71,7 @@ final class SandboxProposer {
    */
   void campaign(Ballot highest) {
     while (core.phase() != Proposer.Phase.FOLLOWING) {
-      core.tick(core.wakeUpAt()); // without responses, the proposer steps down
+      core.tick(core.wakeUpAt()); // Advance time until the proposer steps down.
     }
     receive(SOMEBODY, new Message.PreCampaignReply(-1, true, highest));
     receive(name, new Message.Progress(log().size() + 1, 0, configuration));

@@ -9,8 +9,8 @@ import java.util.Random;
 import java.util.stream.Collectors;
 
 /**
- * A step of a schedule. It specifies the participant and the acceptors reached, but not the
- * outcome, so the same schedule can be run with a rule obeyed or broken.
+ * A step of a schedule. A step specifies which participant acts and which acceptors it can reach,
+ * but not the outcome. The same schedule can therefore be run with a rule obeyed or broken.
  *
  * @param who a proposer, or an acceptor for {@link Kind#RESTARTS}
  * @param reached the acceptors that the proposer can communicate with; messages to all other

@@ -83,7 +83,7 @@ final class EventList {
     unlink(endOf(operation));
   }
 
-  /** Undoes the latest {@link #lift} that hasn't been undone. */
+  /** Reinserts the operation that was most recently removed by {@link #lift}. */
   void putBack(int operation) {
     link(endOf(operation));
     link(callOf(operation));

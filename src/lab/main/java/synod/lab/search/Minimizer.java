@@ -39,11 +39,11 @@ public final class Minimizer<S, O> {
   }
 
   /**
-   * A minimal part that can't be linearized.
+   * A minimal subset of a history that is not linearizable.
    *
    * @param needed operations whose outcomes contradict each other, in the order of their calls
-   * @param free number of additional operations that may or may not take effect, at any time after
-   *     their call
+   * @param free the number of additional operations that may or may not take effect, at any time
+   *     after their call
    */
   public record Core<O>(List<Interval<O>> needed, int free) {}
 

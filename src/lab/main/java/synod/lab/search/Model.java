@@ -47,8 +47,8 @@ public interface Model<S, O> {
   }
 
   /**
-   * Key for grouping states: one state can cover another only if their shapes are equal. Fewer
-   * distinct shapes make the search faster.
+   * Returns a key for grouping states. One state can cover another (see {@link #covers}) only if
+   * both have the same shape. Fewer distinct shapes make the search faster.
    */
   default Object shape(S state) {
     return state;
@@ -64,8 +64,8 @@ public interface Model<S, O> {
   }
 
   /**
-   * Returns the operations that follow {@code first} in every linearization, or empty if they are
-   * unknown.
+   * Returns the operations that follow {@code first} in every linearization, or empty if the model
+   * cannot determine them.
    */
   default Optional<Continuation<S, O>> after(Interval<O> first, List<Interval<O>> operations) {
     return Optional.empty();
@@ -80,8 +80,8 @@ public interface Model<S, O> {
   record Continuation<S, O>(S state, List<Interval<O>> operations) {}
 
   /**
-   * Returns whether the given open operation is a blind write, whose effect is the same in every
-   * state.
+   * Returns whether the given operation, whose outcome is unknown, is a blind write. A blind write
+   * has the same effect in every state.
    */
   default boolean blind(O operation) {
     return false;

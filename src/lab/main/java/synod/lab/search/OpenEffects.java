@@ -72,7 +72,10 @@ final class OpenEffects<S, O> {
     }
   }
 
-  /** Bit set of the open operations that have taken effect. */
+  /**
+   * Returns the bit set of the open operations (operations with an unknown outcome) that have taken
+   * effect.
+   */
   long[] used() {
     long[] words = new long[(used.length + 63) >> 6];
     for (int i = 0; i < used.length; i++) {

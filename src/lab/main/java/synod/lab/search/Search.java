@@ -128,10 +128,10 @@ public final class Search<S, O> {
   }
 
   /**
-   * Returns whether the current configuration has not been visited yet. All operations before the
-   * first pending operation are linearized, and no operation called after the earliest pending
-   * return is. The bit-set words between these two points therefore identify the set of linearized
-   * operations, regardless of the history's length.
+   * Returns whether the current search configuration has not been visited yet. All operations
+   * before the first pending operation are linearized, and all operations called after the earliest
+   * pending return are not. The part of the bit set between these two points therefore identifies
+   * the set of linearized operations, regardless of the history's length.
    */
   private boolean worthTrying(S state, EventList.Window window) {
     int first = window.candidates()[0];
@@ -173,8 +173,8 @@ public final class Search<S, O> {
     }
 
     /**
-     * Returns the next step to try, or null if none remains. Steps without open operations are
-     * tried first.
+     * Returns the next step to try, or null if none remains. Steps that involve only completed
+     * operations are tried first.
      */
     Step<S> next() {
       if (forced) {

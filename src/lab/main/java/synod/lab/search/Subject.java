@@ -14,13 +14,16 @@ public record Subject<S, O>(
     Model<S, O> model, List<Part<O>> parts, IntFunction<Line> lines, String timeUnit) {
 
   /**
-   * The operations of one key.
+   * The operations on one key.
    *
-   * @param name its name in a report
+   * @param name the name of this part in reports
    */
   public record Part<O>(String name, List<Interval<O>> operations) {}
 
-  /** An operation in a report. {@code to} is empty if it never returned. */
+  /**
+   * The description of an operation in a report. {@code to} is empty if the operation never
+   * returned.
+   */
   public record Line(String from, String to, String process, String node, String text) {}
 
   public int operations() {

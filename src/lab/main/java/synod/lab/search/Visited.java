@@ -8,10 +8,10 @@ import java.util.Map;
 
 /**
  * Cache of the configurations that the search has visited. A new configuration is redundant if a
- * visited configuration meets three conditions: it linearized the same completed operations, its
- * state covers the new state, and it used no open operation that the new configuration has left
- * unused. In that case, every continuation of the new configuration has already been tried without
- * success.
+ * visited configuration meets three conditions. First, both have linearized the same completed
+ * operations. Second, the visited state covers the new state. Third, every open operation used by
+ * the visited configuration is also used by the new one. In that case, every continuation of the
+ * new configuration has already been tried without success.
  */
 final class Visited<S> {
   private final Model<S, ?> model;

@@ -1,5 +1,5 @@
 /**
- * The linearizability search, for any model.
+ * The search for a linearization of a history, independent of any particular model.
  *
  * <p>Internal API: may change in any release.
  */

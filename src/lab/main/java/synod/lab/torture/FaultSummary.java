@@ -15,14 +15,17 @@ import synod.lab.workload.Availability;
  * Summary of all faults of one type. The durations cover only faults that had an effect.
  *
  * @param effective the number of faults that had an effect
- * @param elections the number of elections that were won during these faults and the recovery
+ * @param elections the number of successful elections during these faults and the recovery from
+ *     them
  * @param unavailable the longest time without an acknowledged write between the start of a fault
  *     and the next fault
  * @param back the time until all nodes were available again
  */
 record FaultSummary(
     String fault, int count, int effective, int elections, Millis unavailable, Millis back) {
-  /** The median and maximum of some durations, in milliseconds; 0 if there were none. */
+  /**
+   * The median and maximum of a set of durations, in milliseconds. Both are 0 if the set is empty.
+   */
   record Millis(long median, long max) {
     static Millis of(Stream<Long> millis) {
       List<Long> sorted = millis.sorted().toList();

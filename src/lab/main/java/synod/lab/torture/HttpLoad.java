@@ -31,8 +31,8 @@ final class HttpLoad implements TortureLoad {
           Duration.ofMillis(700), MARGIN, Duration.ofSeconds(15), Duration.ofSeconds(3));
 
   /**
-   * These timeouts exceed the time for which a fault pauses the leader, so that some clients
-   * receive responses after the leader resumes.
+   * Timeouts that are longer than any injected pause of the leader, so that some clients receive
+   * responses after the leader resumes.
    */
   private static final Failover.Timeouts LONG_TIMEOUTS =
       new Failover.Timeouts(Duration.ofSeconds(12), MARGIN, Duration.ofSeconds(25), Duration.ZERO);

@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import synod.lab.workload.RunReport;
 
-/** Counts the outcomes of all holders' leases. Thread-safe. */
+/** Counts the outcomes of the leases held by all clients. Thread-safe. */
 final class LeaseTally {
   private final List<String> problems = new ArrayList<>();
   private long granted;

@@ -3,15 +3,16 @@ package synod.lab.torture;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The earliest and latest times at which a lease may expire. Leases expire according to log time,
- * which never runs faster than the holder's clock. Log time pauses only while no log entries are
- * chosen, that is, when there is no leader or too many disks are full. Reads still work in the
- * latter case. All times come from {@link System#nanoTime()}. Not thread-safe.
+ * The earliest and latest times at which a lease may expire. Leases expire according to the
+ * replicated log's clock, which never runs faster than the holder's clock. The log's clock pauses
+ * only while no log entries are chosen, that is, when there is no leader or too many disks are
+ * full. Reads still work while disks are full. All times come from {@link System#nanoTime()}. Not
+ * thread-safe.
  */
 final class LeaseTerm {
   /**
-   * If the time between two responses, or since the last write, exceeds this limit, the gap counts
-   * as a possible outage.
+   * The longest gap between two responses, or since the last write, that is considered normal. A
+   * longer gap counts as a possible outage.
    */
   private static final long GAP_NANOS = TimeUnit.SECONDS.toNanos(1);
 
@@ -60,8 +61,8 @@ final class LeaseTerm {
   }
 
   /**
-   * Returns how long the expiry of a still-active lease is overdue, excluding possible outages. The
-   * result is negative if the expiry is not overdue. Must be called for every response since the
+   * Returns how long a lease that is still active has outlived its TTL, excluding possible outages.
+   * The result is negative if the TTL has not elapsed. Must be called for every response since the
    * last renewal.
    *
    * @param sent the time when the request was sent

@@ -14,10 +14,10 @@ import synod.client.recipe.Lock;
 import synod.client.recipe.Ownership;
 
 /**
- * Repeatedly competes with other clients for one lock and holds it briefly. Uses the Java client as
- * an application would.
+ * A client that repeatedly competes with other clients for one lock and holds the lock briefly. It
+ * uses the Java client library as an application would.
  *
- * @param working whether to continue
+ * @param working whether the client should continue
  */
 record LockHolder(
     String name, ClientSettings settings, LockTally tally, Random random, BooleanSupplier working)
@@ -45,8 +45,8 @@ record LockHolder(
   }
 
   /**
-   * Holds the lock for a while. Reads the clock before each check, so that a successful check
-   * proves that the lock was held at that time.
+   * Holds the lock for a while. Reads the clock before each ownership check, so that a successful
+   * check proves that the lock was held at the recorded time.
    */
   private void keep(Ownership owned) {
     try (owned) {

@@ -21,9 +21,9 @@ final class LockTally {
   record Term(String holder, long token, long from, long until) {}
 
   /**
-   * @param acquired how often the lock was acquired
-   * @param lost how often a holder lost the lock
-   * @param failed how often an attempt to acquire the lock failed
+   * @param acquired the number of times the lock was acquired
+   * @param lost the number of times a holder lost the lock
+   * @param failed the number of failed attempts to acquire the lock
    */
   record Counts(long acquired, long lost, long failed) {}
 

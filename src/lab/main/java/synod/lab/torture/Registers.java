@@ -9,9 +9,9 @@ import synod.lab.history.Bytes;
 
 /**
  * The small set of keys shared by all clients. A key is replaced after a fixed number of
- * operations, or when a write to it has an unknown outcome. Replacing keys bounds the checker's
- * search, which grows with the number of operations on a key and much faster with the number of
- * unknown outcomes. Thread-safe.
+ * operations, or when a write to it has an unknown outcome. Replacing keys limits the cost of the
+ * linearizability check. That cost grows with the number of operations on a key, and grows much
+ * faster with the number of unknown outcomes. Thread-safe.
  */
 final class Registers {
   static final int KEYS = 8;
@@ -51,7 +51,7 @@ final class Registers {
     return new Register(place, generation[place]);
   }
 
-  /** Replaces a key, if it is still in use. */
+  /** Replaces the register's key with a new key, unless the key has already been replaced. */
   synchronized void retire(Register register) {
     if (generation[register.place()] == register.generation()) {
       replace(register.place());

@@ -26,7 +26,7 @@ final class TortureClient {
   private long writes;
   private long lastRevision;
 
-  /** The key that this client used last, with its known revision. */
+  /** The register that this client used most recently and whose revision it knows. */
   private Registers.Register known = new Registers.Register(0, -1);
 
   private long knownRevision;
@@ -89,8 +89,8 @@ final class TortureClient {
   }
 
   /**
-   * Puts the first key, possibly with a condition, and puts or deletes the other keys in the same
-   * transaction.
+   * Writes several keys in one transaction. The first key is put, possibly with a condition, and
+   * each other key is put or deleted.
    */
   private void writeTogether(List<Registers.Register> drawn) {
     List<Registers.Register> registers = new ArrayList<>(drawn);

@@ -27,8 +27,8 @@ public record DiskAudit(String node, long slot, long revision, String sha256, in
   private static final int CHANGES_AT_ONCE = 1_000;
 
   /**
-   * Number of slots by which replicas may differ. Nodes stop one after another, and the remaining
-   * nodes may still write internal log entries, for example for their sessions.
+   * Maximum number of slots by which replicas may differ. Nodes stop one after another, and the
+   * nodes that are still running may write internal log entries, for example for their sessions.
    */
   private static final int SLOTS_WHILE_STOPPING = 10;
 

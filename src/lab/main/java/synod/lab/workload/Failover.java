@@ -19,7 +19,7 @@ import synod.cli.io.HttpNode;
  * thread-safe.
  */
 public final class Failover {
-  /** Backoff before the first retry. It doubles with each retry, to let nodes recover. */
+  /** Backoff before the first retry. The backoff doubles with each retry, to let nodes recover. */
   private static final long SHORTEST_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
   private static final long LONGEST_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(400);
@@ -32,7 +32,7 @@ public final class Failover {
   private final Random random;
 
   /**
-   * For each unresponsive node, the time until which it is avoided unless all nodes are
+   * For each unresponsive node, the time until which the node is avoided. Ignored if all nodes are
    * unresponsive.
    */
   private final Map<HttpNode, Long> silentUntil = new HashMap<>();
@@ -104,8 +104,8 @@ public final class Failover {
   }
 
   /**
-   * @param first the node to ask first
-   * @param at the nodes to choose from afterwards
+   * @param first the node to try first
+   * @param at the nodes to choose from for retries
    */
   Answer ask(HttpNode first, List<? extends HttpNode> at, Attempt attempt) {
     long start = System.nanoTime();

@@ -49,7 +49,8 @@ public record HistoryAudit(String node, int checked, int missing) {
     InputStream stream = http.open(Http.request(node.url() + path)).body();
     try (var reader = new BufferedReader(new InputStreamReader(stream, StandardCharsets.UTF_8))) {
       Iterator<String> lines = reader.lines().iterator();
-      // The stream never ends, but it delivers a line every few seconds even when idle.
+      // The change stream never ends, but it delivers a line every few seconds even when idle, so
+      // the deadline is checked regularly.
       while (missing.size() > 0 && System.nanoTime() < deadline && lines.hasNext()) {
         String line = lines.next();
         if (line.startsWith(DATA)) {

@@ -61,7 +61,7 @@ public record NodeStatuses(Map<String, JsonNode> nodes) {
     return new NodeStatuses(seen);
   }
 
-  /** Returns the node that is leader with the highest ballot. */
+  /** Returns the node that reports itself as leader with the highest ballot. */
   public Optional<String> leader() {
     String leader = null;
     long highest = -1;
@@ -148,8 +148,8 @@ public record NodeStatuses(Map<String, JsonNode> nodes) {
   }
 
   /**
-   * Returns how often fault injection has stopped each role, keyed by names such as {@code n3
-   * acceptor}.
+   * Returns the number of times that fault injection has stopped each role, keyed by names such as
+   * {@code n3 acceptor}.
    */
   public Map<String, Long> stops() {
     return ofRoles("stops", role -> true);

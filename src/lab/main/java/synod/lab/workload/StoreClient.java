@@ -143,7 +143,7 @@ public final class StoreClient {
     Done done = perform(kind, operations, at, attempt, reading, otherwise);
     if (done.outcome() instanceof Response.Unknown) {
       incarnation++;
-      session = null; // the outcome of the session's last write is unknown
+      session = null; // Abandon the session: its last write has an unknown outcome.
     }
     return done;
   }
@@ -261,7 +261,7 @@ public final class StoreClient {
         modRevision == 0 ? Seen.ABSENT : new Seen(value(result), modRevision), revision);
   }
 
-  /** The mod revision of the key that a transaction read. */
+  /** Returns the mod revision of the key in a transaction's read result. */
   private static long modRevision(JsonNode read) {
     if (read.path("more").asBoolean()) {
       return Response.UNREPORTED;

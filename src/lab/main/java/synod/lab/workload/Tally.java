@@ -75,8 +75,8 @@ public final class Tally {
   }
 
   /**
-   * Ends the measurement. The time since the last successful operation becomes the longest gap if
-   * it exceeds all earlier gaps.
+   * Ends the measurement. The time since the last successful operation counts as a final gap when
+   * the longest gap is computed.
    */
   public synchronized void stop(long nanos) {
     endGap(nanos);
