@@ -67,7 +67,10 @@ class DocumentLinksTest {
     }
   }
 
-  /** Looks for each code block in the file that was last linked before it. */
+  /**
+   * Checks that each code block appears in the source file that the nearest preceding link points
+   * to.
+   */
   @Test
   void theRulesOfThePaperAreQuotedAsTheyAppearInTheCode() throws IOException {
     Path document = Path.of("docs", "paxos.md");

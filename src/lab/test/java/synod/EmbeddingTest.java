@@ -60,7 +60,7 @@ class EmbeddingTest {
       """;
 
   /**
-   * An aggregator POM, so that one Maven run builds and tests all examples. The examples do not
+   * An aggregator POM that lets a single Maven run build and test all examples. The examples do not
    * inherit from this POM.
    */
   private static final String ALL =
@@ -96,7 +96,7 @@ class EmbeddingTest {
     repository = DIRECTORY.resolve("repository");
     run(Path.of(""), "rm", "-rf", DIRECTORY.toString());
     Files.createDirectories(DIRECTORY);
-    // Symlink the libraries, so that little is downloaded and the real repository stays unchanged.
+    // Symlink the libraries to minimize downloads and leave the real local repository unchanged.
     run(Path.of(""), "cp", "-rs", localRepository() + "/.", repository.toString());
     // Replace any Synod artifacts in the local repository with the artifacts under test.
     Path group = repository.resolve(group());
@@ -123,8 +123,8 @@ class EmbeddingTest {
       copy(example);
     }
     Files.writeString(DIRECTORY.resolve("pom.xml"), ALL);
-    // Maven runs online, because an external project reads the POMs of dependency versions that
-    // Synod's own build overrides.
+    // Maven must run online: an external project needs the POMs of dependency versions that Synod's
+    // own build overrides.
     run(
         DIRECTORY,
         System.getProperty("maven.command", "mvn"),

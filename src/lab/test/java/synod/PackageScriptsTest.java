@@ -16,8 +16,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Tests that the scripts of an unpacked package do not write to the package directory, which may
- * belong to another user. A stub script stands in for Java: it creates the requested class-data
- * archive and prints which archive it uses.
+ * belong to another user. Java is replaced by a stub script that creates the requested class-data
+ * archive and prints which archive is in use.
  */
 class PackageScriptsTest {
   private static final String JAVA =

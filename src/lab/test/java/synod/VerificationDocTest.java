@@ -17,11 +17,11 @@ import org.junit.jupiter.api.Test;
 import synod.sim.mutant.Mistake;
 
 /**
- * Checks that docs/verification.md names a test for every known mistake, and that all named tests
+ * Checks that docs/verification.md names a test for every known bug, and that all named tests
  * exist.
  */
 class VerificationDocTest {
-  /** Mistakes up to this number are numbered consecutively; later numbers may have gaps. */
+  /** The known bugs are numbered consecutively up to this number; later numbers may have gaps. */
   private static final int CLASSIC_MISTAKES = 29;
 
   private static final Pattern ROW = Pattern.compile("\\| (\\d+) \\|.*\\| ([^|]*) \\|");

@@ -22,10 +22,13 @@ import synod.paxos.Configuration;
  * be overlooked.
  */
 public final class Encoder {
-  /** Fields that cannot affect behavior in a world whose clock never advances. */
+  /**
+   * Fields that are not encoded, because they cannot affect behavior while the model's clock stands
+   * still.
+   */
   static final Set<String> LEFT_OUT =
       Set.of(
-          // These fields are constant within a world, except for the log, which is encoded
+          // These fields are constant during an exploration, except for the log, which is encoded
           // separately.
           "Acceptor.node",
           "Acceptor.hasLearner",
@@ -49,11 +52,11 @@ public final class Encoder {
           "Campaign.context",
           "Leadership.context",
           "Handover.context",
-          // The explored worlds have no learners.
+          // Exploration does not model learners.
           "Leadership.notices",
-          // The size of pending writes stays far below its limit in a small world.
+          // In a small model, the size of the pending writes stays far below the limit.
           "Acceptor.pendingBytes",
-          // The explored worlds have no pre-campaigns.
+          // Exploration does not model pre-campaigns.
           "Acceptor.contact",
           // Time values are irrelevant, because no timer fires unless the explorer triggers it.
           "Phase2.timeouts",
@@ -76,8 +79,8 @@ public final class Encoder {
           "Acceptor.lastWrite",
           "ProposerContext.lastWrite",
           "Campaign.write",
-          // Heartbeat sequence numbers and the choice of a handover target. The explored worlds
-          // omit heartbeat responses.
+          // These fields only number heartbeats and select a handover target. Exploration does not
+          // model heartbeat responses.
           "ProposerContext.nonce",
           "Leadership.contacts",
           "Handover.contacts",
@@ -89,8 +92,8 @@ public final class Encoder {
   static final Set<String> WRITES = Set.of("PendingWrite.id", "Persist.id");
 
   /**
-   * The field that holds the highest round seen. Its value matters only at the next campaign, and
-   * only if it exceeds the proposer's own round.
+   * The field that holds the highest round that a proposer has seen. This round affects only the
+   * next campaign, and only if it exceeds the proposer's own round.
    */
   static final String HEARD_OF = "ProposerContext.highestSeen";
 

@@ -12,8 +12,9 @@ import synod.explore.world.World;
 import synod.explore.world.Worlds;
 
 /**
- * Checks that every state of some small worlds satisfies every rule, and that every known mistake
- * is detected in one of these worlds. scripts/explore does the same with larger worlds.
+ * Model-checks several small configurations ("worlds"). Every reachable state must satisfy every
+ * rule, and every known bug must be detected in at least one world. scripts/explore runs the same
+ * checks on larger worlds.
  */
 @Tag("slow")
 class ExplorationTest {

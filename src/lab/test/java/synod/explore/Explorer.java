@@ -10,8 +10,8 @@ import synod.explore.world.Successors;
 import synod.explore.world.World;
 
 /**
- * Visits every state of a world breadth-first, so that the path to the first violation found is as
- * short as possible.
+ * Visits every state of a {@code World} in breadth-first order, so that the first violation found
+ * has the shortest possible path.
  */
 final class Explorer {
   private static final long REPORT_NANOS = 2_000_000_000L;
@@ -62,7 +62,7 @@ final class Explorer {
   /**
    * @param alike whether states that differ only in the acceptors' names count as one
    * @param limit the number of states at which the exploration stops
-   * @param progress receives a line every two seconds
+   * @param progress receives a progress message every two seconds
    */
   static Exploration explore(
       World world, Mutant mutant, boolean alike, int limit, Consumer<String> progress) {
@@ -143,7 +143,7 @@ final class Explorer {
     }
   }
 
-  /** Describes the path to the move that broke the rule. */
+  /** Describes the sequence of moves that led to the violation. */
   private List<String> story() {
     List<Integer> path = new ArrayList<>();
     for (int at = expanding; at >= 0; at = visited.parent(at)) {

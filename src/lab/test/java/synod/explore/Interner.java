@@ -13,7 +13,7 @@ final class Interner<T> {
   private final List<T> things = new ArrayList<>();
 
   /**
-   * @param limit the exclusive upper bound of the numbers
+   * @param limit the exclusive upper bound on the assigned numbers
    */
   Interner(String what, int limit) {
     this.what = what;

@@ -26,7 +26,8 @@ public interface Mutant {
    * Delivers a message to a role.
    *
    * @param at the receiver's current ballot
-   * @param core receives the sender's name and the message; may be called any number of times
+   * @param core passes a sender's name and a message to the protocol core; may be called any number
+   *     of times
    */
   default void deliver(String from, Message message, Ballot at, BiConsumer<String, Message> core) {
     core.accept(from, message);

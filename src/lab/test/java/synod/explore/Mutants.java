@@ -14,12 +14,12 @@ import synod.paxos.Message;
 import synod.paxos.ValueInspector;
 
 /**
- * The classic mistakes that exploration must find.
+ * The classic Paxos bugs that the model checker must find.
  *
- * @param row the mistake's number in the table of docs/verification.md
- * @param world a small world that exposes the mistake
- * @param steps the length of the shortest path that breaks any rule
- * @param rule the rule that this path breaks
+ * @param row the bug's number in the table in docs/verification.md
+ * @param world a small model that exposes the bug
+ * @param steps the length of the shortest path that violates any rule
+ * @param rule the rule that this path violates
  * @param stepsToHarm the length of the shortest path on which two values are chosen for one slot; 0
  *     if the cores' own invariant checks prevent this outcome in the given world
  */
@@ -79,7 +79,7 @@ record Mutants(
     return name;
   }
 
-  /** Leaders keep proposing after a membership change, as if it were an ordinary value. */
+  /** Leaders treat a membership change as an ordinary value and keep proposing in later slots. */
   private static final class NoEnd implements Mutant {
     @Override
     public ValueInspector values() {
@@ -108,7 +108,7 @@ record Mutants(
     }
   }
 
-  /** A restarted proposer has forgotten its round, and uses it again. */
+  /** A proposer forgets its round number when it restarts, and reuses that round. */
   private static final class ForgottenRound implements Mutant {
     @Override
     public long roundFound(long round) {
@@ -142,7 +142,10 @@ record Mutants(
     }
   }
 
-  /** An acceptor accepts a value at a ballot above its promise without raising the promise. */
+  /**
+   * An acceptor accepts a value at a ballot higher than its promised ballot, but does not raise the
+   * promised ballot.
+   */
   private static final class AcceptWithoutPromise implements Mutant {
     @Override
     public List<Effect> effects(List<Effect> effects) {
@@ -177,7 +180,7 @@ record Mutants(
     }
   }
 
-  /** The first part of a promise is treated as the whole promise. */
+  /** The first part of a multi-part promise is treated as the complete promise. */
   private static final class PartForTheWhole implements Mutant {
     @Override
     public void deliver(String from, Message message, Ballot at, BiConsumer<String, Message> core) {

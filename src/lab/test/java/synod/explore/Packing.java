@@ -9,8 +9,8 @@ import synod.explore.world.Situation;
 import synod.explore.world.World;
 
 /**
- * Packs a state of the world losslessly into two numbers. States that differ only in the acceptors'
- * names are equivalent, and are represented by the state with the lowest packed numbers.
+ * Packs a global state losslessly into two numbers. States that differ only in the acceptors' names
+ * are equivalent; the state with the lowest packed numbers represents all of them.
  */
 public final class Packing {
   private static final int BITS = 24;
@@ -23,8 +23,8 @@ public final class Packing {
   private final Interner<Header> headers = new Interner<>("sets of bounds", 1 << BITS);
 
   /**
-   * Numbers the combined states of the third and fourth acceptors, which are packed together.
-   * Acceptors are never renamed in a world that has four of them.
+   * Assigns an id to each combined state of the third and fourth acceptors, which are packed
+   * together. Acceptors are never renamed in a model with four acceptors.
    */
   private final Interner<List<Block>> pairs = new Interner<>("states of two acceptors", 1 << BITS);
 
@@ -72,8 +72,9 @@ public final class Packing {
   }
 
   /**
-   * Adopts the candidate permutation and returns true if it gives the lowest packed numbers so far.
-   * Sets {@link #isLowest} if it ties with the best permutation.
+   * Tries a permutation of the acceptors. If the permutation gives the lowest packed numbers so
+   * far, adopts it and returns true. Sets {@link #isLowest} if the permutation ties with the best
+   * one so far.
    */
   private boolean consider(Situation state, int header, Order candidate) {
     long p = cast.proposers[0].renamed(state.proposers[0], candidate);
@@ -109,7 +110,7 @@ public final class Packing {
     return order;
   }
 
-  /** The number of states that the packed state represents. */
+  /** Returns the number of equivalent states that the packed state represents. */
   int lookalikes() {
     return lookalikes;
   }

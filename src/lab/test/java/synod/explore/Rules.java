@@ -11,10 +11,10 @@ import synod.explore.world.World;
 import synod.paxos.Message;
 
 /**
- * The rules that involve several roles, checked at every step. Only one value is chosen per slot,
- * based on all votes that were ever durable. Only one value is proposed per ballot and slot. A
- * proposer proposes only with a quorum of promises that cover the slot. A value that a proposer
- * reports as chosen really is chosen.
+ * Checks the invariants that involve several roles, at every step. Only one value is chosen per
+ * slot, counting all votes that were ever durable. Only one value is proposed per ballot and slot.
+ * A proposer proposes only after a quorum has sent promises that cover the slot. Every value that a
+ * proposer reports as chosen is in fact chosen.
  */
 public final class Rules {
   private final Messages messages;

@@ -16,7 +16,10 @@ import synod.explore.world.World;
 import synod.paxos.Entry;
 import synod.paxos.Message;
 
-/** A readable description of a path through a world: one line per step, with the messages sent. */
+/**
+ * A readable description of a sequence of state transitions. Each line shows one step and the
+ * messages sent in that step.
+ */
 final class Story {
   private final Cast cast;
   private final List<String> lines = new ArrayList<>();

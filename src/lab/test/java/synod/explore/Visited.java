@@ -3,8 +3,8 @@ package synod.explore;
 import java.util.Arrays;
 
 /**
- * The states visited so far, in order, each with the state from which it was first reached. Uses
- * about 27 bytes per state.
+ * The states visited so far, in visiting order. Each state is stored with the predecessor from
+ * which it was first reached. Uses about 27 bytes per state.
  */
 final class Visited {
   private static final int CHUNK = 1 << 20;
@@ -14,7 +14,7 @@ final class Visited {
   private int[][] parents = new int[1][];
   private int size;
 
-  /** A hash table of state indices plus one; 0 marks a free entry. */
+  /** A hash table whose entries hold a state's index plus one, so that 0 can mark a free entry. */
   private int[] table = new int[1 << 16];
 
   int size() {

@@ -17,8 +17,8 @@ import synod.store.log.SessionCommand;
 
 /**
  * Records which command created each revision, according to the first replica that applied each
- * slot. Checks that a session's command takes effect once, however often it appears in the log, and
- * that every acknowledgement matches the log.
+ * slot. Checks that a session's command takes effect only once, even if it appears in the log
+ * several times. Also checks that every acknowledgement matches the log.
  */
 public final class Chronicle implements Watcher {
   private final Map<Long, Command> byRevision = new HashMap<>();
@@ -77,8 +77,8 @@ public final class Chronicle implements Watcher {
 
   /**
    * Returns the original result of the put or delete that created a revision, including the key's
-   * previous value as read by a replica. A retry cannot return the previous value after it has been
-   * compacted.
+   * previous value as read by a replica. The result of a retry lacks the previous value if that
+   * value has been compacted.
    */
   public Result.Applied firstResult(long revision) {
     return firstResults.get(revision);

@@ -3,8 +3,8 @@ package synod.sim;
 import java.util.PriorityQueue;
 
 /**
- * Virtual time in nanoseconds, with its scheduled events. Events with the same time run in the
- * order in which they were scheduled.
+ * A virtual clock, in nanoseconds, and a queue of scheduled events. Events with the same time run
+ * in the order in which they were scheduled.
  */
 public final class EventQueue {
   private final PriorityQueue<Event> events = new PriorityQueue<>(512);

@@ -12,8 +12,9 @@ import synod.paxos.acceptor.Formation.Report;
 import synod.paxos.acceptor.Formation.Standing;
 
 /**
- * Shows why a new cluster waits for all of its initial members. In each scenario a and b try to get
- * a value chosen, b loses its disk, and then b and c try to get another value chosen without a.
+ * Shows why a new cluster waits for all of its initial members. In each scenario, nodes a and b try
+ * to get a value chosen, and b loses its disk. Nodes b and c then try to get a different value
+ * chosen without node a.
  */
 class FormationStoriesTest {
   private static final List<String> ALL = List.of("a", "b", "c");
@@ -63,7 +64,7 @@ class FormationStoriesTest {
     }
   }
 
-  /** Lets the running nodes exchange reports, and admits the acceptors of the members. */
+  /** Lets the running nodes exchange reports, and allows the members' acceptors to vote. */
   private void meet(List<String> running, List<String> awaited) {
     for (int round = 0; round < 4; round++) {
       for (String node : running) {

@@ -10,7 +10,9 @@ import synod.paxos.Role;
 import synod.sim.Swarm.Fault;
 import synod.sim.node.Computer;
 
-/** Injects the schedule's faults at random times, and repairs everything at the end. */
+/**
+ * Injects the schedule's faults at random times, and repairs all of them when the fault phase ends.
+ */
 public final class Nemesis {
   private static final long MILLI = Swarm.MILLI;
   private static final long AT_ONCE = MILLI / 20;
@@ -20,7 +22,7 @@ public final class Nemesis {
   private static final Set<Fault> ENDING =
       EnumSet.of(Fault.NODE_CRASH, Fault.CRASH_MIDWAY, Fault.TAKEOVER, Fault.FAILED_WRITE);
 
-  /** The directions in which a node's links are cut. */
+  /** The directions in which a node's network traffic is blocked. */
   private enum Ways {
     IN,
     OUT,
@@ -103,7 +105,7 @@ public final class Nemesis {
     return Role.values()[random.nextInt(Role.values().length)];
   }
 
-  // Roles and processes
+  // Role and process faults
 
   private void stopInWrite(Computer victim) {
     int what = random.nextInt(3);
@@ -138,7 +140,7 @@ public final class Nemesis {
     }
   }
 
-  // The network
+  // Network faults
 
   private void partition(Computer victim, long lasting) {
     int kind = random.nextInt(6);
@@ -238,14 +240,14 @@ public final class Nemesis {
     }
   }
 
-  // The machine
+  // Machine faults
 
   private long skew() {
     long[] skews = {0, -3_600_000, -5_000, 5_000, 100_000, 3_600_000};
     return skews[random.nextInt(skews.length)];
   }
 
-  // End of the faults
+  // End of the fault phase
 
   /** Schedules an action, which is skipped if the fault phase has ended by then. */
   private void afterwards(long delay, Runnable action) {

@@ -18,12 +18,12 @@ import synod.sim.mutant.RecipeMistake;
 import synod.sim.rule.RecipeRules;
 
 /**
- * Runs applications that use the production client, leases and recipes in the schedules of a {@link
- * Simulation}. {@code -Dsynod.sim.recipes.seed} sets the first seed, and {@code
- * -Dsynod.sim.recipes.schedules} the number of schedules.
+ * Tests applications that use the production client, leases and recipes, by running them in a
+ * {@link Simulation}. {@code -Dsynod.sim.recipes.seed} sets the first seed, and {@code
+ * -Dsynod.sim.recipes.schedules} sets the number of schedules.
  */
 class RecipeSimulationTest {
-  /** One plain client is enough to change the keys that are cached. */
+  /** A single ordinary client is enough to modify the keys that the applications cache. */
   private static final Reduction ONE_CLIENT = new Reduction(false, Set.of(), Integer.MAX_VALUE, 1);
 
   /**
@@ -49,7 +49,7 @@ class RecipeSimulationTest {
       }
     }
     System.out.printf("%,d schedules: %,d locks granted, %,d lost%n", schedules, grants, losses);
-    // The faults must have had an effect.
+    // Verify that the injected faults had an effect.
     assertThat(losses).isGreaterThanOrEqualTo(schedules / 10);
   }
 

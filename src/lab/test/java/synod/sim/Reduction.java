@@ -7,8 +7,9 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Scales down a seed's schedule, to minimize a failure or to run more seeds. It omits some kinds of
- * faults and limits the operations and clients. The same seed and reduction give the same run.
+ * Scales down the schedule generated from a seed, either to minimize a failing run or to run more
+ * seeds. A reduction omits some kinds of faults and limits the number of operations and clients.
+ * The same seed and reduction always give the same run.
  *
  * @param small whether to start from a {@linkplain Swarm#small small} schedule
  * @param without the names of the {@link Swarm.Fault} and {@link Weather} constants to omit
@@ -21,7 +22,10 @@ public record Reduction(boolean small, Set<String> without, int operations, int 
   static final Reduction SMALL =
       new Reduction(true, Set.of(), Integer.MAX_VALUE, Integer.MAX_VALUE);
 
-  /** Background faults of the network and the disks, which the nemesis doesn't control. */
+  /**
+   * Background network and disk faults, which occur independently of the faults that {@link
+   * Nemesis} injects.
+   */
   enum Weather {
     LOSS,
     DOUBLES,

@@ -99,10 +99,10 @@ public abstract class Schedule {
   }
 
   /**
-   * Sends a client's request to a node, whose responses go to {@link Client#answered}.
+   * Sends a client's request to a node. Responses are passed to {@link Client#answered}.
    *
-   * @return whether a second node also receives the request, so that it may take effect although
-   *     one node refuses it
+   * @return whether a second node also receives the request, in which case the request may take
+   *     effect even if one node refuses it
    */
   public abstract boolean ask(Client client, Computer gateway, Request request);
 
@@ -183,7 +183,10 @@ public abstract class Schedule {
     return 1;
   }
 
-  /** The time at which all process pauses and all scheduled role downtimes are over. */
+  /**
+   * Returns the time by which all paused processes will have resumed and all scheduled role
+   * downtimes will have ended.
+   */
   protected long allAwakeAt() {
     return nodes.stream().mapToLong(Computer::pausedUntil).reduce(queue.now(), Math::max);
   }
@@ -268,7 +271,7 @@ public abstract class Schedule {
     return Collections.unmodifiableList(nodes);
   }
 
-  /** The nodes whose machines aren't permanently lost. */
+  /** Returns the nodes whose machines have not been permanently destroyed. */
   public final List<Computer> present() {
     return nodes.stream().filter(node -> !node.isLost()).toList();
   }

@@ -38,7 +38,10 @@ public final class Schedules {
     this.schedule = schedule;
   }
 
-  /** Returns schedules whose nodes run the protocol cores directly, without actors. */
+  /**
+   * Returns a runner for simulations in which nodes run the protocol cores directly, without
+   * actors.
+   */
   static Schedules ofCores(Reduction reduction) {
     return new Schedules(seed -> Simulation.run(seed, Mutant.NONE, reduction, false));
   }
@@ -93,7 +96,7 @@ public final class Schedules {
     }
   }
 
-  /** Replaces a file's contents, through a temporary file. */
+  /** Replaces a file's contents by way of a temporary file. */
   public static void write(Path file, String text) {
     try {
       Path parent = file.toAbsolutePath().getParent();

@@ -27,7 +27,10 @@ final class Shrinker {
     this.rule = failure.rule();
   }
 
-  /** Minimizes a failed schedule, saves its trace, and returns instructions to reproduce it. */
+  /**
+   * Minimizes a failed schedule, saves its trace, and returns instructions for reproducing the
+   * failure.
+   */
   static String explain(Schedules.Failed failed, Reduction reduction) {
     long seed = failed.seed();
     Reduction smallest = new Shrinker(seed, null, reduction, failed.getCause()).shrink();
@@ -48,7 +51,7 @@ final class Shrinker {
     }
   }
 
-  /** The smallest reduction found that breaks the same rule. */
+  /** Returns the smallest schedule found that still violates the original rule. */
   Reduction shrink() {
     Swarm swarm = Simulation.swarm(seed);
     boolean smaller = true;

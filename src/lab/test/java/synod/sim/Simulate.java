@@ -198,7 +198,10 @@ final class Simulate implements Callable<Integer> {
     return 0;
   }
 
-  /** Shows a progress bar on a terminal, and otherwise prints an occasional line. */
+  /**
+   * Shows a progress bar if the output is a terminal; otherwise prints a progress message
+   * periodically.
+   */
   private long showProgress(long done, int count, Schedules sums, long nextLine) {
     String progress = "%,d of %,d, %.0f a second".formatted(done, count, sums.perSecond());
     if (System.console() != null) {

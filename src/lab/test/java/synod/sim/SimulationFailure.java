@@ -25,13 +25,13 @@ public final class SimulationFailure extends AssertionError {
     return rule;
   }
 
-  /** Attaches the trace up to the failure. */
+  /** Attaches the trace of the events that led to the failure. */
   public SimulationFailure in(Trace run) {
     trace = run.text();
     return this;
   }
 
-  /** The trace up to the failure, if it was recorded. */
+  /** Returns the trace of the events that led to the failure, if a trace was recorded. */
   public String trace() {
     return trace;
   }

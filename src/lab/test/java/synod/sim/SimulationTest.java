@@ -55,7 +55,7 @@ class SimulationTest {
   private static void simulate(int count) {
     Schedules schedules = run(count, Reduction.NONE);
 
-    // The faults must have had an effect, and the clients must still have made progress.
+    // Verify that the injected faults had an effect, and that the clients still made progress.
     assertThat(schedules.elections()).isGreaterThan(3);
     assertThat(schedules.installed()).isGreaterThan(schedules.run());
     assertThat(schedules.operations()).isGreaterThan(100);

@@ -77,7 +77,7 @@ final class Stage {
     return this;
   }
 
-  /** Hides from the proposers that a value ends an epoch. */
+  /** Makes the proposers unaware that a value can end an epoch. */
   Stage withIgnorantProposers() {
     knownToProposers = (value, epoch) -> false;
     return this;
@@ -113,13 +113,13 @@ final class Stage {
     disks.remove(name);
   }
 
-  /** Informs a proposer of a round, so that its next campaign uses a higher round. */
+  /** Informs a proposer of a round, so that its next campaign uses a round above the given one. */
   void hearsOfRound(String name, long round) {
     Ballot heard = new Ballot(round, "x", 0);
     proposer(name).receive("x", new Message.PreCampaignReply(-1, true, heard), 0);
   }
 
-  /** Makes a node campaign in its current epoch, starting at its first unchosen slot. */
+  /** Makes a node start a campaign in its current epoch, beginning at its first unchosen slot. */
   void campaigns(String name, int epoch, long from, String... promisedBy) {
     Proposer proposer = proposer(name);
     proposer.receive(name, new Message.Progress(from, 0, epochs.get(epoch)), 0);
@@ -143,7 +143,7 @@ final class Stage {
     follow(name, proposer(name).flush(0));
   }
 
-  /** Delivers a proposer's accept for a slot to some acceptors. */
+  /** Delivers a proposer's accept message for a slot to the given acceptors. */
   void accept(String proposer, long slot, String... acceptedBy) {
     for (String acceptor : acceptedBy) {
       ask(proposer, acceptor, proposed.get(proposer).get(slot));

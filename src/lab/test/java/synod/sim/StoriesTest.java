@@ -9,8 +9,8 @@ import org.junit.jupiter.api.Test;
 import synod.sim.mutant.EpochMutants;
 
 /**
- * Hand-written scenarios of membership and leader changes that random schedules find too rarely.
- * Each scenario runs twice: with the correct code, and with the bug that it targets, which must
+ * Hand-written scenarios of membership and leader changes that random schedules produce too rarely.
+ * Each scenario runs twice: once with the correct code, and once with an injected bug that must
  * cause a violation.
  */
 class StoriesTest {
@@ -28,7 +28,8 @@ class StoriesTest {
   }
 
   /**
-   * The second leader doesn't learn of the first leader's ten slots in flight, but the third does.
+   * The first leader leaves ten slots in flight. The second leader does not learn of these slots,
+   * but the third leader does.
    */
   private static void deposedTwice(Stage stage, long slotOfRenewal) {
     List.of("a", "b", "c").forEach(name -> stage.enters(name, 0));
@@ -60,7 +61,7 @@ class StoriesTest {
     assertThat(wrong.chosen(2)).containsExactlyInAnyOrder("w", "x");
   }
 
-  /** One acceptor holds a membership change, and a later slot is chosen. */
+  /** Only one acceptor has accepted a membership change when a value is chosen in a later slot. */
   private static void passedBy(Stage stage) {
     for (String name : new String[] {"a", "b", "c"}) {
       stage.enters(name, 0);
@@ -87,7 +88,10 @@ class StoriesTest {
     assertThat(wrong.chosen(2)).containsExactlyInAnyOrder("new", "left");
   }
 
-  /** A high-round entry is held by only one acceptor, which remains a member after the change. */
+  /**
+   * Only one acceptor holds an entry with a high round number, and that acceptor remains a member
+   * after the membership change.
+   */
   private static void leftOver(Stage stage) {
     for (String name : new String[] {"a", "b", "c"}) {
       stage.enters(name, 0);
@@ -125,7 +129,7 @@ class StoriesTest {
     assertThat(wrong.chosen(1)).containsExactlyInAnyOrder("end 0", "w");
   }
 
-  /** The only acceptor loses its disk while it is not a member, and is then admitted again. */
+  /** The cluster's only acceptor is removed, loses its disk, and is then added again. */
   private static void forgotten(Stage stage, int answers) {
     stage.enters("a", 0);
     stage.campaigns("a", 0, 1, "a");

@@ -46,10 +46,10 @@ public record Swarm(
   public enum Fault {
     /** A role stops and later restarts. */
     ROLE_STOP,
-    /** A role or the process stops during a write, and restarts immediately. */
+    /** A role or the whole process stops during a disk write, and restarts immediately. */
     STOP_IN_WRITE,
     NODE_CRASH,
-    /** The process crashes between two effects of one step. */
+    /** The process crashes after executing only some of the effects of a protocol step. */
     CRASH_MIDWAY,
     PARTITION,
     FLAPPING_LINK,
@@ -80,7 +80,7 @@ public record Swarm(
   private static final Set<Fault> OF_MEMBERS =
       EnumSet.of(Fault.CHANGE, Fault.DISK_LOSS, Fault.MACHINE_LOSS);
 
-  /** The faults that do harm only if they last a while. */
+  /** The faults that have an effect only if they persist for some time. */
   private static final Set<Fault> LASTING =
       EnumSet.of(Fault.PARTITION, Fault.LAG, Fault.TAKEOVER, Fault.PAUSE, Fault.PAUSE_ALL);
 
@@ -157,8 +157,9 @@ public record Swarm(
         more.put(loss, pick(random, 200, 1_000) * MILLI);
       }
     }
-    // The smallest part size transfers one value at a time. In a cluster of this size, a lagging
-    // replica would then fail to catch up between the end of the faults and the deadline.
+    // With the smallest part size, values are transferred one at a time. In a cluster of this size,
+    // that would be too slow for a lagging replica to catch up between the end of the fault phase
+    // and the deadline.
     PaxosSettings roomier =
         new PaxosSettings(
             settings.heartbeatInterval(),

@@ -1,8 +1,8 @@
 package synod.sim;
 
 /**
- * The record of a run. A trace always keeps a hash of all events, so that two runs can be compared.
- * It keeps readable lines only on request.
+ * The record of a simulation run. A trace always keeps a hash of all events, so that two runs can
+ * be compared. Human-readable lines are recorded only on request.
  */
 public final class Trace {
   private static final int MAX_LINES = 2_000_000;

@@ -8,8 +8,8 @@ import synod.paxos.Message;
 import synod.paxos.acceptor.Acceptor;
 
 /**
- * An acceptor in an explored world. It does not know its own name, because acceptors that run no
- * other role are interchangeable.
+ * An acceptor in the model checker. The acceptor does not know its own name, because acceptors that
+ * run no other role are interchangeable.
  */
 final class AcceptorRole extends LocalRole {
   private static final String AHEAD = "nothing leaves ahead of the disk";

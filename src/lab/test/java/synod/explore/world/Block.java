@@ -3,8 +3,8 @@ package synod.explore.world;
 import java.util.Arrays;
 
 /**
- * An acceptor with the messages in flight to and from it, and all votes that its disk has ever
- * held. The arrays are sorted and never modified.
+ * The state of an acceptor, the messages in flight to and from it, and all votes that its disk has
+ * ever held. The arrays are sorted and never modified.
  *
  * @param local the acceptor's state
  */

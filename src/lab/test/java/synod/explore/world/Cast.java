@@ -2,7 +2,10 @@ package synod.explore.world;
 
 import synod.explore.Mutant;
 
-/** The roles of a world under exploration, with all their states and messages found so far. */
+/**
+ * The proposers and acceptors of the model being explored, with all the states and messages
+ * discovered so far.
+ */
 public final class Cast {
   public static final int PROPOSER_BITS = 14;
 
@@ -27,7 +30,7 @@ public final class Cast {
     }
   }
 
-  /** Whether the states of both proposers are free of references to specific acceptors. */
+  /** Whether neither proposer's state refers to a specific acceptor. */
   public boolean isBlind(Situation at) {
     return proposers[0].isBlind(at.proposers[0]) && proposers[1].isBlind(at.proposers[1]);
   }

@@ -8,10 +8,10 @@ import synod.paxos.Message;
  * Discards messages and votes that can no longer affect the outcome, so that states that differ
  * only in such items count as one.
  *
- * <p>Discarding is sound because durable promises and a proposer's ballots only increase, which is
- * checked at every step. A message therefore stays obsolete once its ballot is below the acceptor's
- * durable promise or is no longer the proposer's current ballot. As a safeguard, each such message
- * is delivered to the core, and is kept if the core does not ignore it.
+ * <p>A message is obsolete once its ballot is below the acceptor's durable promise or is no longer
+ * the proposer's current ballot. The message then stays obsolete, because durable promises and a
+ * proposer's ballots only increase (which is checked at every step). As a safeguard, each obsolete
+ * message is delivered to the core and is discarded only if the core ignores it.
  */
 final class Forgetting {
   private final Cast cast;

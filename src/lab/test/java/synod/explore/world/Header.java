@@ -2,7 +2,10 @@ package synod.explore.world;
 
 import java.util.Arrays;
 
-/** The remaining campaigns and crashes, and the chosen values. The array is never modified. */
+/**
+ * The global part of a state: the number of campaigns and crashes still allowed, and the chosen
+ * values. The array is never modified.
+ */
 public record Header(int[] numbers) {
   private static final int CAMPAIGNS = 0;
   private static final int PROPOSER_CRASHES = 2;
@@ -56,7 +59,7 @@ public record Header(int[] numbers) {
     return with(CHOSEN + slot - 1, value);
   }
 
-  /** Returns the highest slot up to which all slots are chosen. */
+  /** Returns the last slot of the contiguous prefix of chosen slots. */
   int chosenUpTo() {
     int slot = 0;
     while (CHOSEN + slot < numbers.length && numbers[CHOSEN + slot] != 0) {

@@ -1,11 +1,14 @@
 package synod.explore.world;
 
 /**
- * Encodes the inputs of a role as numbers. Received messages are at least 0, and all other inputs
- * are negative.
+ * Encodes the inputs of a role as integers. Received messages have non-negative codes, and all
+ * other inputs have negative codes.
  */
 public final class Input {
-  /** The oldest write in flight becomes durable, and the messages that wait for it are sent. */
+  /**
+   * The oldest write in flight becomes durable, and the messages that depend on that write are
+   * sent.
+   */
   public static final int COMPLETE = -1;
 
   /** The role stops, loses its memory and its unfinished writes, and restarts. */

@@ -14,9 +14,9 @@ import synod.paxos.Entry;
 import synod.paxos.acceptor.MemoryAcceptorLog;
 
 /**
- * A role of the world: a production core with its disk and its writes in flight. Each input is one
- * step. Every step checks the local rules: the disk's state never regresses, and no message is sent
- * before the write that it depends on is durable.
+ * A role in the model checker: a production protocol core with its disk and its writes in flight.
+ * Each input is processed in one step. Every step checks two local invariants: the disk's state
+ * never regresses, and no message is sent before the write that it depends on is durable.
  */
 public abstract class LocalRole {
   private static final String NEVER_BACK = "the disk never goes back";
@@ -36,7 +36,7 @@ public abstract class LocalRole {
 
     final List<Integer> sent = new ArrayList<>();
 
-    /** Acceptances that became durable. */
+    /** The votes that became durable in this step. */
     final List<Integer> votes = new ArrayList<>();
 
     /** The values that a proposer reports as chosen; see {@link #claim}. */
@@ -68,7 +68,10 @@ public abstract class LocalRole {
   /** Delivers a message or starts a campaign. */
   abstract void act(int input);
 
-  /** Does the work that the enclosing actor does in production after each call to the core. */
+  /**
+   * Performs the follow-up work that, in production, the enclosing actor performs after each call
+   * to the core.
+   */
   void settle() {}
 
   abstract void persisted(long id);
@@ -78,8 +81,8 @@ public abstract class LocalRole {
   abstract List<Object> state();
 
   /**
-   * Returns the rank of a proposer's current ballot or of an acceptor's durable promise, or -1 if
-   * there is none.
+   * Returns the rank (position in ballot order) of a proposer's current ballot or of an acceptor's
+   * durable promise, or -1 if there is no such ballot.
    */
   abstract int rank();
 

@@ -20,7 +20,7 @@ import synod.paxos.InvariantViolation;
 public final class Machine {
   static final int ROOT = 0;
 
-  /** The maximum number of role states that fit in a packed world state. */
+  /** The maximum number of distinct role states that the packed representation can encode. */
   private final int limit;
 
   private final Supplier<? extends LocalRole> birth;
@@ -148,7 +148,7 @@ public final class Machine {
     return known;
   }
 
-  /** Whether a proposer's state is free of references to specific acceptors. */
+  /** Whether a proposer's state does not refer to any specific acceptor. */
   boolean isBlind(int state) {
     Boolean known = blind.get(state);
     if (known == null) {

@@ -13,8 +13,8 @@ import synod.paxos.Message;
 
 /**
  * Assigns ids to the distinct messages, values and votes found so far. Every message belongs to a
- * ballot, and every ballot to a proposer, so a message identifies the proposer that sends or
- * receives it.
+ * ballot, and every ballot belongs to a proposer, so the proposer that sends or receives a message
+ * can be derived from the message.
  */
 public final class Messages {
   /** An upper bound on the number of rounds per epoch in any world. */
@@ -40,7 +40,7 @@ public final class Messages {
     value(Entry.NO_OP);
   }
 
-  /** Maps ballots to numbers, preserving their order. */
+  /** Returns a ballot's rank: an integer that sorts in the same order as the ballot. */
   public static int rank(Ballot ballot) {
     int round = (int) (ballot.epoch() * ROUNDS + ballot.round());
     return round * 2 + World.PROPOSERS.indexOf(ballot.proposer());

@@ -1,7 +1,7 @@
 package synod.explore.world;
 
 /**
- * A move of one role from a state of the world.
+ * A transition made by one role from a given global state.
  *
  * @param inputs the role's inputs in order; only the last input has effects that other roles can
  *     observe

@@ -10,8 +10,8 @@ import synod.paxos.ProtocolEvent;
 import synod.paxos.proposer.Proposer;
 
 /**
- * A proposer in an explored world. As soon as it becomes leader, it receives a command for each
- * slot that recovery leaves free. The commands differ from ballot to ballot.
+ * A proposer in the model checker. On becoming leader, the proposer immediately receives a command
+ * for each slot that is still free after recovery. Each ballot gets different commands.
  */
 final class ProposerRole extends LocalRole {
   private final String name;

@@ -2,7 +2,7 @@ package synod.explore.world;
 
 import java.util.Arrays;
 
-/** A state of the whole world, unpacked so that it can be modified. */
+/** The global state of the model, unpacked so that it can be modified. */
 public final class Situation {
   public final Block[] blocks;
   public final int[] proposers;

@@ -8,12 +8,12 @@ import synod.explore.Rules;
 import synod.paxos.Message;
 
 /**
- * Generates the successors of a state of the world.
+ * Generates the successors of a global state.
  *
- * <p>A proposer's unobservable steps, such as counting a promise and waiting for more, are deferred
- * until just before its next observable step. Such steps commute with the steps of all other roles,
- * because messages stay in the network. As a result, no promise is counted until the promise that
- * completes the quorum arrives.
+ * <p>Some steps of a proposer, such as counting a promise and waiting for more, cannot be observed
+ * by other roles. These steps are deferred until just before the proposer's next observable step.
+ * They commute with the steps of all other roles, because messages stay in the network. As a
+ * result, no promise is counted until the promise that completes the quorum arrives.
  */
 public final class Successors {
   private final Cast cast;
@@ -32,7 +32,7 @@ public final class Successors {
   private final int[] inputs = new int[64];
   private int inputCount;
 
-  /** Receives the successors. */
+  /** A callback that receives the generated successor states. */
   public interface Sink {
     /**
      * Receives a successor that differs from its predecessor. The {@link Packing} is valid only
@@ -57,9 +57,10 @@ public final class Successors {
     sink = to;
     boolean alike = cast.alike && cast.isBlind(state);
     for (int i = 0; i < base.blocks.length; i++) {
+      // Skip duplicate acceptor states, whose successors would differ only in the acceptors' names.
       if (!alike || i == 0 || state.blocks[i] != state.blocks[i - 1]) {
         acceptorMoves(i);
-      } // skip an acceptor that is identical to another; its successors would differ only in names
+      }
     }
     for (int p = 0; p < 2; p++) {
       ofAcceptor = false;

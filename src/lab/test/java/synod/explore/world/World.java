@@ -58,20 +58,22 @@ public record World(
   /** Optional features of a world. */
   public enum Option {
     /**
-     * A write completes some steps after it starts, and a crash loses all incomplete writes.
-     * Without this option, writes complete immediately. Only the timing of replies differs, because
-     * a message whose write is lost is equivalent to a message that never arrived.
+     * A write completes several steps after it starts, and a crash loses all incomplete writes.
+     * Without this option, writes complete immediately. The option affects only the timing of
+     * replies, because losing the write for a message is equivalent to never receiving the message.
      */
     SLOW_WRITES,
     /**
-     * Proposers receive refusals, step down, and learn of higher rounds only from refusals. Without
-     * this option refusals are lost, so a proposer merely keeps trying for longer.
+     * Proposers receive refusals and step down in response. Refusals are then their only source of
+     * information about other rounds. Without this option, refusals are lost, which merely makes a
+     * proposer keep trying for longer.
      */
     REFUSALS,
     /**
-     * Leaders receive votes and propose one slot at a time, and their reports of chosen values are
-     * checked. Without this option, a leader proposes all slots at once. The leader then has
-     * nothing more to send and restarts as a follower, which reduces the number of states.
+     * Leaders receive votes and propose one slot at a time, and the values that they report as
+     * chosen are checked. Without this option, a leader proposes values for all slots at once and,
+     * having nothing more to send, restarts as a follower. The restart reduces the number of
+     * states.
      */
     VOTES,
     /** A promise is sent in parts, each with one entry. */
@@ -82,10 +84,12 @@ public record World(
      * slots up to the change are chosen.
      */
     CHANGE,
-    /** With {@link #CHANGE}: acceptor c is the only new member. */
+    /** Combined with {@link #CHANGE}, makes acceptor c the only member of the new epoch. */
     CHANGE_OF_ALL,
 
-    /** With {@link #CHANGE_OF_ALL}: acceptors c and d are the new members. */
+    /**
+     * Combined with {@link #CHANGE_OF_ALL}, makes acceptors c and d the members of the new epoch.
+     */
     TWO_BY_TWO,
     /**
      * Checks only the rule that one value is chosen per slot; used with mutants. A role that

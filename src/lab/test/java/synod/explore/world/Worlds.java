@@ -4,9 +4,9 @@ import java.util.List;
 import java.util.stream.Stream;
 import synod.explore.world.World.Option;
 
-/** The worlds that are explored. */
+/** The predefined model configurations that the model checker explores. */
 public final class Worlds {
-  /** The worlds that are small enough for every test run. */
+  /** The configurations that are small enough to be explored in every test run. */
   public static final List<World> SMALL =
       List.of(
           World.of("duel", 1, 2, 1),

@@ -139,7 +139,8 @@ class AgreementWithBruteForceTest {
     for (OperationHistory.Event event : OperationHistory.events(original.entries())) {
       OperationHistory.Entry entry = event.entry();
       if (event.invocation()) {
-        // Ids are assigned in call order, which virtual time never changes.
+        // Ids are assigned in call order. Replaying the events preserves that order, so the ids
+        // must match.
         assertThat(
                 history.invoke(entry.process(), entry.node(), entry.operation(), entry.invokedAt()))
             .isEqualTo(entry.id());
@@ -214,7 +215,7 @@ class AgreementWithBruteForceTest {
     return 1 + random.nextInt(4);
   }
 
-  /** Calls and returns are distinct positions in one total order. */
+  /** Each call and each return has its own position in a single total order of events. */
   private static <O> Interval<O> interval(
       Model<?, O> model, O operation, Random random, int index) {
     int call = 10 * random.nextInt(10) + index;

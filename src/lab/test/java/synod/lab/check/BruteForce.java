@@ -15,8 +15,8 @@ import synod.lab.search.Model;
 /**
  * Checks tiny single-key histories for linearizability by exhaustive search. The search tries every
  * order, every subset of the operations with an unknown outcome, and every revision that those
- * operations may have created. It is independent of the real checker: states are concrete, and only
- * impossible outcomes are pruned.
+ * operations may have created. The search is independent of the real checker: it uses concrete
+ * states and prunes only impossible outcomes.
  */
 final class BruteForce {
   private BruteForce() {}

@@ -29,7 +29,10 @@ import synod.lab.history.OperationHistory;
 import synod.lab.history.Response;
 import synod.lab.history.Seen;
 
-/** Tests that history files can be read back, and that errors in damaged files are located. */
+/**
+ * Tests that history files can be read back, and that the location of an error in a damaged file is
+ * reported.
+ */
 class HistoryFilesTest {
   private static final Bytes KEY = Bytes.utf8("key \"1\" \\ ü 😀");
   private static final Bytes BINARY = Bytes.of(new byte[] {0, -1, 10, 13, 127});

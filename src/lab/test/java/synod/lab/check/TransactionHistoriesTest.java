@@ -10,7 +10,7 @@ import synod.lab.history.OperationHistory;
 import synod.lab.history.Response;
 import synod.lab.history.Seen;
 
-/** Histories with a transaction that puts two keys. */
+/** Tests the checker on histories with a transaction that writes two keys. */
 class TransactionHistoriesTest {
   private static final Bytes ONE = Bytes.utf8("one");
   private static final Bytes OTHER = Bytes.utf8("other");

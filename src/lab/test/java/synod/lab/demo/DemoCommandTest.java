@@ -16,7 +16,7 @@ import picocli.CommandLine;
 import synod.testkit.PackagedNodes;
 
 /**
- * Runs a short demo in which the acceptors of three real processes stop repeatedly, and checks that
+ * Runs a short demo on three real processes whose acceptors are stopped repeatedly, and checks that
  * no data is lost.
  */
 class DemoCommandTest {

@@ -117,7 +117,7 @@ class ExerciseCommandTest {
               "--cluster",
               directory.resolve("cluster/cluster.conf").toString(),
               "--duration",
-              "2s", // too short for all planned stops
+              "2s", // too short to complete all scheduled acceptor stops
               "--json",
               result.toString());
 

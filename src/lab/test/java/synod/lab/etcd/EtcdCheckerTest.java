@@ -164,7 +164,7 @@ class EtcdCheckerTest {
             "wide",
             "key:'t/a' range_end:'t/c'",
             "key:'t/b'");
-    // The following delete could have created one of two revisions. The checker tries revision 7
+    // The following delete could have created either of two revisions. The checker tries revision 7
     // first.
     String either =
         "compare{key:'t/a' result:GREATER version:0} success{request_delete_range{key:'t/a'}} failure{request_delete_range{key:'t/b'}}";

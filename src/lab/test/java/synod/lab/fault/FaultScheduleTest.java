@@ -11,7 +11,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import synod.lab.machine.FaultKind;
 
-/** Tests the order of faults. */
+/** Tests the order in which faults are scheduled. */
 class FaultScheduleTest {
   private static Fault named(FaultKind kind, String variant) {
     return new Fault(

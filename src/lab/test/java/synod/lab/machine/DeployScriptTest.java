@@ -34,16 +34,16 @@ import synod.testkit.Certificates.Ended;
 import synod.testkit.PackagedNodes;
 
 /**
- * Tests {@code scripts/deploy} against machines in network namespaces, each with an sshd. The
- * script installs, runs and removes a cluster, and reports the result for each machine. The
- * machines share one file system, so each node has its own directory.
+ * Tests {@code scripts/deploy} against simulated machines, each a network namespace with its own
+ * sshd. The script installs, runs and removes a cluster, and reports the result for each machine.
+ * The machines share one file system, so each node has its own directory.
  */
 @Tag("slow")
 @Timeout(400)
 class DeployScriptTest {
   private static final List<String> NODES = List.of("n1", "n2", "n3");
 
-  /** A machine that has no node yet. */
+  /** The name of a spare machine on which no node is installed yet. */
   private static final String SPARE = "n4";
 
   private static final Duration TIMEOUT = Duration.ofSeconds(20);
@@ -161,7 +161,10 @@ class DeployScriptTest {
     return Files.writeString(directory.resolve(name), text + more);
   }
 
-  /** Skips building the class-data archive for fast starts, to save time. */
+  /**
+   * Saves test time by skipping the creation of the class-data archive, which only speeds up JVM
+   * startup.
+   */
   private void skipArchive(String node) throws IOException {
     String app = directory.toRealPath().resolve("m-" + node + "/app").toString();
     Path archive = directory.resolve("m-" + node + "/cache/" + app.replace('/', '-') + ".jsa");
@@ -182,7 +185,7 @@ class DeployScriptTest {
     return new Ended(process.onExit().join().exitValue(), said);
   }
 
-  /** The output line for a node. */
+  /** Returns the line of the script's output that reports on the given node. */
   private static String line(Ended ended, String node) {
     return ended.said().lines().filter(line -> line.startsWith(node + " ")).findAny().orElse("");
   }
@@ -251,7 +254,7 @@ class DeployScriptTest {
     assertThat(deploy(hosts, "logs").said()).contains("== n1 ", "n1 serves at https://");
 
     kill("n2");
-    Files.writeString(directory.resolve("m-n3/node.log"), ""); // empty, as just after startup
+    Files.writeString(directory.resolve("m-n3/node.log"), ""); // simulate a fresh log
     Ended status = deploy(hosts, "status");
     assertThat(status.exitCode()).isEqualTo(1);
     assertThat(line(status, "n1")).contains("serves at https://");

@@ -32,7 +32,7 @@ class NetworkTest {
     try {
       network = Network.create(name, List.of("n1", "n2"));
     } catch (CommandFailedException e) {
-      // If the network could be created, it must work.
+      // Skip the test only if namespaces are unavailable. An unreachable machine is a test failure.
       assertThat(e).hasMessageNotContaining("is not reachable");
       abort("no network namespaces here: " + e.getMessage());
     }

@@ -21,8 +21,8 @@ import synod.node.config.Ports;
 import synod.page.Browser;
 
 /**
- * Takes the screenshots in docs/images by following docs/tutorial.md on the web page of real
- * five-process clusters. Usage: Screenshots WORK DIRECTORY
+ * Takes the screenshots in docs/images. Starts real five-process clusters and follows the steps of
+ * docs/tutorial.md in their web UI. Usage: Screenshots WORK DIRECTORY
  */
 public final class Screenshots {
   /** A script that tests whether the page shows the same applied slot for all reachable nodes. */
@@ -199,7 +199,7 @@ public final class Screenshots {
     browser.await("connection", "live, from " + node, TIMEOUT);
   }
 
-  /** Performs a write and shows its message sequence. */
+  /** Performs a write and shows the sequence of messages that the write causes. */
   private void follow() {
     browser.driver().executeScript("document.getElementById('motion-note').textContent = ''");
     browser.id("follow").click();
@@ -221,7 +221,8 @@ public final class Screenshots {
   }
 
   /**
-   * Makes the window taller than any page and moves the mouse away, since hovering pauses the log.
+   * Makes the window tall enough for any page. Also moves the mouse away, because hovering pauses
+   * the log view.
    */
   private void show(int width, String scheme) {
     browser.colours(scheme);
@@ -231,7 +232,8 @@ public final class Screenshots {
     browser.await(PLOTTED, TIMEOUT);
     browser.driver().executeAsyncScript("const done = arguments[0]; setTimeout(done, 600)");
     browser.await(PLOTTED, TIMEOUT);
-    // Nodes report their progress once a second, but not in sync, so wait until the reports agree.
+    // Nodes report their progress once a second, each at a different moment, so wait until the
+    // reports agree.
     browser.await(PROGRESS_AGREES, TIMEOUT);
   }
 

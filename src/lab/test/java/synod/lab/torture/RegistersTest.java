@@ -8,7 +8,10 @@ import java.util.Random;
 import org.junit.jupiter.api.Test;
 import synod.lab.torture.Registers.Register;
 
-/** Tests that few keys are in use at a time, and that each gets a bounded number of operations. */
+/**
+ * Tests that only a few keys are in use at a time, and that each key receives a bounded number of
+ * operations.
+ */
 class RegistersTest {
   private final Registers registers = new Registers();
   private final Random random = new Random(3);

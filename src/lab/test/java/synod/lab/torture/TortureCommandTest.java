@@ -22,7 +22,9 @@ import synod.lab.machine.FaultKind;
 import synod.lab.machine.Shell;
 import synod.testkit.PackagedNodes;
 
-/** A short run on real processes, with as many kinds of faults as this machine supports. */
+/**
+ * Runs a short torture test on real processes, with every kind of fault that this machine supports.
+ */
 class TortureCommandTest {
   @TempDir Path directory;
 
@@ -74,7 +76,7 @@ class TortureCommandTest {
   void clientsOfEtcdSeeACorrectHistoryThroughPowerLossAndHostileRequests() throws Exception {
     PackagedNodes.use();
     Path result = directory.resolve("result.json");
-    // With this seed, all nodes lose power after the first hostile request.
+    // With this seed, all nodes lose power after the first malicious request has been sent.
     String options =
         "--interface=etcd --nodes=3 --seed=4096 --duration=25s --faults=power-loss,hostile --clients=8 --rate=100 --at-least=10";
 

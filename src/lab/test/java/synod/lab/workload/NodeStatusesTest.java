@@ -25,8 +25,7 @@ class NodeStatusesTest {
   }
 
   /**
-   * Downtime counts against the store's availability if an acceptor failed on its own or is slow to
-   * restart.
+   * Downtime is not excused if an acceptor failed without an injected fault, or is slow to restart.
    */
   @Test
   void onlyAcceptorsThatChaosStoppedExcuseTheLackOfAQuorum() {

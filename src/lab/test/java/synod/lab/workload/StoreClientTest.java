@@ -45,7 +45,7 @@ class StoreClientTest {
   private final OperationHistory history = new OperationHistory();
   private final Acknowledged acknowledged = new Acknowledged();
 
-  /** The responses to transactions. */
+  /** The queued responses that are returned for transaction requests. */
   private final Deque<Answer> answers = new ArrayDeque<>();
 
   private final List<String> sequences = new ArrayList<>();

@@ -31,7 +31,7 @@ class TallyTest {
     tally.withoutQuorum(400 * MILLI, 600 * MILLI);
     succeedAt(600);
     succeedAt(900);
-    // The first 50 ms of the next interval precede the success at 900 ms.
+    // This period without a quorum starts 50 ms before the successful operation at 900 ms.
     tally.withoutQuorum(850 * MILLI, 950 * MILLI);
     tally.stop(1_250 * MILLI);
 

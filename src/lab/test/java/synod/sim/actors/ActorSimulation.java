@@ -33,7 +33,8 @@ import synod.sim.node.Computer;
 /** A schedule whose nodes consist of the production actors, each node in its own actor system. */
 final class ActorSimulation extends Schedule {
   /**
-   * Real actors are a hundred times slower than the cores alone, so their schedules are shorter.
+   * Simulating real actors is a hundred times slower than simulating only the protocol cores, so
+   * actor schedules are kept short.
    */
   private static final Reduction SHORT = new Reduction(false, Set.of(), 80, 5);
 
@@ -93,9 +94,9 @@ final class ActorSimulation extends Schedule {
   }
 
   /**
-   * Whether the acceptor's log can safely be replaced with the outdated copy. The cluster must
-   * tolerate losing the acceptor. Also, enough other acceptors must know that the copy is outdated,
-   * so that the restored acceptor hears from one of them before it may vote.
+   * Whether the acceptor's log can safely be replaced with the outdated copy. The cluster must be
+   * able to tolerate the loss of the acceptor. Enough other acceptors must also know that the copy
+   * is outdated, so that one of them informs the restored acceptor before it is allowed to vote.
    */
   private boolean isDispensable(Host victim, MemoryAcceptorLog copy) {
     Quorums quorums = swarm().quorums();

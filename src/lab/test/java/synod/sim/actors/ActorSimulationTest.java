@@ -20,10 +20,10 @@ import synod.sim.Schedules;
 import synod.sim.SimulationFailure;
 
 /**
- * Runs nodes built from real actors under faults, with new random seeds, to check that the actors
- * add no bugs to the cores. {@code -Dsynod.sim.actors.seed=N} reruns schedule N and writes its
- * trace to target/simulation. {@code -Dsynod.sim.actors.schedules=N} sets the number of schedules;
- * the default number takes a few seconds.
+ * Runs nodes built from real actors under injected faults, with new random seeds each time, to
+ * detect bugs in the actors that wrap the protocol cores. {@code -Dsynod.sim.actors.seed=N} reruns
+ * schedule N and writes its trace to target/simulation. {@code -Dsynod.sim.actors.schedules=N} sets
+ * the number of schedules; the default number takes a few seconds.
  */
 @Tag("slow")
 class ActorSimulationTest {
@@ -72,7 +72,7 @@ class ActorSimulationTest {
     if (given != null) {
       System.out.println("Trace of seed " + first + ": " + write(first, ""));
     } else if (schedules.run() >= 30) {
-      // The faults must have had an effect, and the clients must still have made progress.
+      // Verify that the injected faults had an effect, and that the clients still made progress.
       assertThat(schedules.elections()).isGreaterThan(2);
       if (schedules.run() >= 200) {
         // In about one schedule in ten, a learner lags far enough to need a snapshot.

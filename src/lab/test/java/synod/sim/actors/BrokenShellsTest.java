@@ -17,8 +17,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.slf4j.LoggerFactory;
 
 /**
- * Checks that the simulation of real actors finds bugs: each of these deliberate mistakes in an
- * actor is caught within its budget of schedules.
+ * Checks that the simulation of real actors finds bugs. Each bug is deliberately injected into an
+ * actor and must be detected within a given number of schedules.
  */
 @Tag("slow")
 class BrokenShellsTest {
@@ -83,7 +83,7 @@ class BrokenShellsTest {
   }
 
   /**
-   * Mistakes that only a few percent of schedules expose. RoleActorTest tests for them directly.
+   * Bugs that only a few percent of schedules expose. RoleActorTest tests for these bugs directly.
    */
   static Stream<Arguments> rareMistakes() {
     return Stream.of(

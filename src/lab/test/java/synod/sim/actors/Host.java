@@ -98,8 +98,8 @@ final class Host extends Computer {
   }
 
   /**
-   * Ignores {@code effects}, because the process already crashes at a random point between two runs
-   * of its actors.
+   * Ignores {@code effects}, because the process already crashes at a random point between two
+   * actor executions.
    */
   @Override
   public void crashAfter(long effects) {
@@ -147,8 +147,8 @@ final class Host extends Computer {
   }
 
   /**
-   * Checks that the roles that write to a failed disk have stopped permanently and report the
-   * failure.
+   * Checks that, after a disk failure, the roles that write to the disk have stopped permanently
+   * and report the failure.
    */
   private void checkStorageIsGivenUp() {
     if (sim.queue().now() < pausedUntil() + NOTICED_WITHIN) {
@@ -190,7 +190,7 @@ final class Host extends Computer {
     }
   }
 
-  /** Handles an event of the node. */
+  /** Handles an event that the node published. */
   void happened(NodeEvent event) {
     sim.trace().add(2, index() * 100L + event.getClass().getSimpleName().hashCode() % 100);
     if (event instanceof NodeEvent.Protocol step) {

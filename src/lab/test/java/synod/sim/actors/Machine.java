@@ -126,8 +126,8 @@ final class Machine {
   }
 
   /**
-   * Runs one of Akka's internal tasks. Creating an actor system waits for some of these tasks, so
-   * they run immediately until the system exists.
+   * Runs one of Akka's internal tasks. Actor system startup blocks on some of these tasks, so they
+   * run immediately until startup is complete.
    */
   void executeStart(Runnable turn) {
     if (node == null) {
@@ -137,7 +137,7 @@ final class Machine {
     }
   }
 
-  /** Runs an action after a delay measured by the process's clock. */
+  /** Runs an action after a delay, as measured by the process's clock. */
   void afterLocal(long nanos, Runnable action) {
     long wait = host.untilLocal(host.now() + nanos);
     host.later(wait + sim.random().nextInt(1_000_000), action);

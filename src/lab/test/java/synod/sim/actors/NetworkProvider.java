@@ -12,8 +12,8 @@ import akka.event.EventStream;
 import scala.runtime.BoxedUnit;
 
 /**
- * Replaces Akka's remoting: actors of other systems are reached through the simulated network,
- * under the names of the simulated hosts. Akka instantiates this class from the configuration.
+ * Replaces Akka's remoting with the simulated network. Actors in other systems are addressed by the
+ * names of the simulated hosts. Akka instantiates this class from the configuration.
  */
 public final class NetworkProvider extends LocalActorRefProvider {
   private final Machine machine;

@@ -29,7 +29,8 @@ final class SabotagedNode extends ClassLoader {
   }
 
   /**
-   * @param words pairs of a snippet that occurs exactly once in the source and its replacement
+   * @param words pairs of strings: a snippet that occurs exactly once in the source, followed by
+   *     its replacement
    * @param directory an empty directory for the compiled class
    */
   SabotagedNode(String className, Path directory, String... words) {

@@ -9,8 +9,8 @@ import scala.concurrent.ExecutionContext;
 import scala.concurrent.duration.FiniteDuration;
 
 /**
- * Runs Akka's timers in virtual time, by the process's clock. Akka instantiates this class from the
- * configuration.
+ * Runs Akka's timers in virtual time, using the simulated process's clock. Akka instantiates this
+ * class from the configuration.
  */
 public final class VirtualScheduler implements Scheduler {
   private final Machine machine;

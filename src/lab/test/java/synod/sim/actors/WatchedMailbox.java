@@ -11,8 +11,8 @@ import com.typesafe.config.Config;
 import scala.Option;
 
 /**
- * The mailboxes of a simulated process: they let the simulation observe the messages between its
- * actors. Akka instantiates this class from the configuration.
+ * A mailbox type that lets the simulation observe the messages between the actors of a simulated
+ * process. Akka instantiates this class from the configuration.
  */
 public final class WatchedMailbox
     implements MailboxType, ProducesMessageQueue<UnboundedMailbox.MessageQueue> {

@@ -7,9 +7,12 @@ import synod.store.KvStateMachine;
 import synod.store.backend.MemoryStore;
 import synod.store.backend.OrderedStore;
 
-/** The state of a node's learner. Each commit is compared with the expected state. */
+/**
+ * The store that holds a learner's state. After each commit, the state is compared with the
+ * expected state.
+ */
 final class WatchedStore implements OrderedStore {
-  /** The message of the commit failures that are injected occasionally. */
+  /** The error message of the injected commit failures. */
   static final String NO_FILE = "no file can be opened";
 
   private static final int COMMITS_PER_FAILURE = 100;

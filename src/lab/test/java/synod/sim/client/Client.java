@@ -23,9 +23,9 @@ import synod.sim.Swarm;
 import synod.sim.node.Computer;
 
 /**
- * A simulated client. It issues one operation at a time, with or without a session, and retries
- * unanswered requests at other nodes where that is safe. It records its requests and their
- * responses.
+ * A simulated client that issues one operation at a time, with or without a session. The client
+ * retries unanswered requests on other nodes when it is safe to do so, and records all its requests
+ * and their responses.
  */
 public final class Client {
   /** Marks a housekeeping command, such as opening a session, which the history doesn't record. */
@@ -162,7 +162,10 @@ public final class Client {
         || (command instanceof Command.Transact transact && !Churn.owns(transact)));
   }
 
-  /** Records an operation's invocations and returns the first id; the other ids are consecutive. */
+  /**
+   * Records an operation's invocations in the history. The invocations get consecutive ids, and the
+   * first id is returned.
+   */
   private long record(Operation operation) {
     List<synod.lab.history.Invocation> recorded = recorded(operation);
     long first =
@@ -264,7 +267,7 @@ public final class Client {
             : new synod.lab.history.Response.Refused("gave up"));
   }
 
-  // Answers
+  // Responses
 
   private void written(Result result) {
     Command command = call.command();

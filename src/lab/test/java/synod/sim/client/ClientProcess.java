@@ -48,7 +48,7 @@ public final class ClientProcess implements Worker, ClientCore.Shell, Scheduler 
   private final ClientCore core;
   private final CompletableFuture<Void> stopped = new CompletableFuture<>();
 
-  /** The clock's speed, in thousandths of real speed. */
+  /** The clock rate, in thousandths of real time (1000 means no drift). */
   private final long clockRate;
 
   private long clockOffset;
@@ -102,12 +102,18 @@ public final class ClientProcess implements Worker, ClientCore.Shell, Scheduler 
     planFault();
   }
 
-  /** Whether the process has run for long enough since its last pause to have fired its timers. */
+  /**
+   * Whether the process has been running long enough since its last pause for its timers to have
+   * fired.
+   */
   public boolean isAwake() {
     return sim.queue().now() > pausedUntil + 10 * Swarm.MILLI;
   }
 
-  /** Runs a task after this many nanoseconds. After a pause, threads resume in any order. */
+  /**
+   * Runs a task after the given delay in nanoseconds. After a pause, threads resume in arbitrary
+   * order.
+   */
   private void after(long delay, Runnable task) {
     sim.queue().after(delay, () -> whenAwake(task));
   }
@@ -185,7 +191,7 @@ public final class ClientProcess implements Worker, ClientCore.Shell, Scheduler 
     }
   }
 
-  /** A batch in flight. */
+  /** A batch of requests that is awaiting a response. */
   private final class Exchange {
     private final Batch batch;
     private int unanswered;

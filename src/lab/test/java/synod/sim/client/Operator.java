@@ -37,7 +37,7 @@ public final class Operator {
   private final Epochs epochs;
   private final List<Asked> asked = new ArrayList<>();
 
-  /** The highest epoch that had a leader. */
+  /** The highest epoch in which a leader has been elected. */
   private long led;
 
   private int disksLost;
@@ -82,7 +82,8 @@ public final class Operator {
     int phase2 = random.nextInt(4) == 0 ? 1 + random.nextInt(n) : n / 2 + 1;
     byte[] members = Epochs.encode(Math.max(n / 2 + 1, n - phase2 + 1), phase2, disks);
     long present = epochs.latest().epoch();
-    // Two operators may change the members at once, or one may act on an outdated epoch.
+    // Simulate two operators who change the membership concurrently, or an operator who acts on an
+    // outdated epoch.
     long from = random.nextInt(6) > 0 ? present : Math.max(0, present - 1 + random.nextInt(3));
     asked.add(new Asked(from, epochs.decode(new Epoch(from + 1, 1, members))));
     SimNode gateway = (SimNode) sim.anyNode();

@@ -21,14 +21,14 @@ import synod.sim.Simulation;
 import synod.sim.rule.RecipeRules;
 
 /**
- * An application that uses all production recipes at once, and reports their results to {@link
- * RecipeRules}. Its lock and its election have the same name, so they are mutually exclusive. After
- * the fault phase, each recipe must succeed once more.
+ * A simulated application that uses all production recipes at once, and reports their results to
+ * {@link RecipeRules}. The application's lock and election have the same name, so they are mutually
+ * exclusive. After the fault phase, each recipe must succeed once more.
  */
 public final class RecipeUser {
   private static final String NAME = "office";
 
-  /** The prefix of the keys of the {@link Workload}. */
+  /** The common prefix of the keys that the {@link Workload} uses. */
   private static final String CACHED = "k";
 
   private final Simulation sim;

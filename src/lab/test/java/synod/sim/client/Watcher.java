@@ -46,7 +46,9 @@ public interface Watcher {
   default void applied(
       SimNode node, long firstSlot, List<byte[]> values, List<AppliedCommand> results) {}
 
-  /** Offers a replica's state for comparison with other replicas at the same slot. */
+  /**
+   * Submits a replica's state for comparison with the states of other replicas at the same slot.
+   */
   default void compared(Computer node, KvStateMachine machine) {}
 
   /** Called when a client receives the result of a write. */

@@ -40,9 +40,9 @@ import synod.store.KvStateMachine;
 import synod.store.log.AppliedCommand;
 
 /**
- * Passes each event to all rules of a run, starting with the ledger. The first violation is stored
- * until the simulation asks for it, because Akka's supervision would treat an exception thrown
- * inside an actor as a failure of that actor.
+ * Passes each event to all rule checkers of a run, starting with the ledger. The first violation is
+ * stored until the simulation asks for it. Throwing it immediately would not work, because Akka's
+ * supervision would treat the exception as a failure of the current actor.
  */
 public final class Watchers implements Watcher {
   private final Epochs epochs;
@@ -113,7 +113,7 @@ public final class Watchers implements Watcher {
     }
   }
 
-  /** Records a violation that was found elsewhere. */
+  /** Records a violation that was detected outside the watchers. */
   public void broken(SimulationFailure breach) {
     if (broken == null) {
       broken = breach;

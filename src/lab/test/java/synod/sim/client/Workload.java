@@ -31,7 +31,7 @@ public final class Workload {
   private long lastSeen;
 
   /**
-   * @param raisesVersion whether to raise the cluster's version now and then
+   * @param raisesVersion whether to raise the cluster version occasionally
    */
   public Workload(SplittableRandom random, int keys, int operations, boolean raisesVersion) {
     this.random = random;
@@ -75,15 +75,15 @@ public final class Workload {
     return Optional.of(new Operation.StaleRead(new Query.Get(key), atLeast));
   }
 
-  /** A put of a unique value. */
+  /** Returns a put operation that writes a unique value. */
   Operation put(byte[] key, Client client, Condition condition) {
     return new Operation.Write(
         new Command.Put(key, value(client), condition, random.nextInt(4) == 0));
   }
 
   /**
-   * A transaction that puts one key and puts or deletes another. It sometimes requires the first
-   * key to be at a certain revision or absent.
+   * Returns a transaction that puts one key and puts or deletes another. Some transactions require
+   * the first key to be absent or to have a given revision.
    */
   private Command transaction(Client client) {
     int first = random.nextInt(keys);
@@ -107,7 +107,7 @@ public final class Workload {
             List.of()));
   }
 
-  /** A unique value. */
+  /** Returns a value that no other operation writes. */
   private byte[] value(Client client) {
     return Payloads.bytes(client.name() + "." + ++values);
   }

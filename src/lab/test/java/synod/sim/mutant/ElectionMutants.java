@@ -31,7 +31,10 @@ final class ElectionMutants {
     }
   }
 
-  /** An acceptor grants every pre-campaign, even if it still hears from the leader. */
+  /**
+   * An acceptor grants every pre-campaign, even while it is still receiving messages from the
+   * leader.
+   */
   static final class AlwaysMissesTheLeader implements Mutant {
     @Override
     public List<Effect> effects(SimNode node, Role role, List<Effect> effects) {
@@ -49,7 +52,7 @@ final class ElectionMutants {
     }
   }
 
-  /** A candidate campaigns without noticing that its replica is far behind the log. */
+  /** A candidate starts a campaign even though its replica lags far behind the log. */
   static final class CampaignsFarBehind implements Mutant {
     @Override
     public void deliver(
@@ -110,7 +113,10 @@ final class ElectionMutants {
     }
   }
 
-  /** A proposer that was preempted campaigns again at once, with a higher ballot. */
+  /**
+   * A preempted proposer immediately starts a new campaign with a ballot above the one that
+   * preempted it.
+   */
   static final class DuelsForEver implements Mutant {
     @Override
     public List<Effect> effects(SimNode node, Role role, List<Effect> effects) {

@@ -29,8 +29,8 @@ public final class EpochMutants {
   private EpochMutants() {}
 
   /**
-   * A leader proposes in slots after its membership change, and counts the old members' votes for
-   * them.
+   * A leader keeps proposing in the slots after its own membership change, and counts the old
+   * members' votes for those slots.
    */
   static final class ProposesAfterTheEnd implements Mutant {
     @Override
@@ -81,7 +81,10 @@ public final class EpochMutants {
     }
   }
 
-  /** Of two reported entries, the entry with the higher round wins regardless of its epoch. */
+  /**
+   * When promises report two entries for a slot, the leader picks the entry with the higher round
+   * and ignores the epochs.
+   */
   public static final class RoundBeforeEpoch extends Reranks {
     @Override
     Ballot ballot(Entry entry, Ballot mine) {
@@ -113,7 +116,7 @@ public final class EpochMutants {
     }
   }
 
-  /** An acceptor answers messages of epochs that its node hasn't entered. */
+  /** An acceptor responds to messages from epochs that its node has not yet entered. */
   static final class AnswersLaterEpochs implements Mutant {
     private final Map<String, Long> lastWrites = new HashMap<>();
 
@@ -177,7 +180,7 @@ public final class EpochMutants {
     }
   }
 
-  /** A node enters an epoch before its state is durable. */
+  /** A node enters an epoch before the node's state is durable. */
   static final class EntersBeforeTheDisk implements Mutant {
     @Override
     public boolean syncsEpochs() {
@@ -202,8 +205,8 @@ public final class EpochMutants {
   }
 
   /**
-   * A proposer combines its replica's current slot with the membership from a slightly earlier
-   * state.
+   * A proposer combines its replica's current slot with a membership that was read from a slightly
+   * older state of the replica.
    */
   static final class MixesMoments implements Mutant {
     private static final int REPORTS = 5;

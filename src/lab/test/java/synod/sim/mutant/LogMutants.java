@@ -7,7 +7,7 @@ import synod.paxos.Role;
 import synod.paxos.learner.ChosenLog;
 import synod.sim.node.SimNode;
 
-/** Mistakes in the learner's use of the log, one class each. */
+/** Bugs in the learner's use of the log, one class each. */
 final class LogMutants {
   private LogMutants() {}
 

@@ -7,14 +7,17 @@ import synod.sim.Simulation;
 import synod.sim.SimulationFailure;
 
 /**
- * A known bug of Paxos stores, with the mutant that injects it.
+ * A known bug in Paxos-based stores, with the mutant that injects it.
  *
- * @param row the bug's number in the table of docs/verification.md
+ * @param row the bug's number in the table in docs/verification.md
  * @param budget the number of schedules, starting at seed 1, within which the simulation must
  *     detect the bug
  */
 public record Mistake(int row, String name, int budget, Supplier<Mutant> mutant) {
-  /** All bugs in the cores, in the sessions, and in the cores' assumptions about their disks. */
+  /**
+   * All injectable bugs in the protocol cores, in session handling, and in the cores' assumptions
+   * about their disks.
+   */
   public static final List<Mistake> ALL =
       List.of(
           new Mistake(1, "replies before they are durable", 20, Mutants.RepliesBeforeDurable::new),
@@ -104,7 +107,9 @@ public record Mistake(int row, String name, int budget, Supplier<Mutant> mutant)
               62, "a view without a snapshot", 300, StateMutants.ViewsWithoutSnapshots::new),
           new Mistake(60, "a node's own limit applied", 50, StateMutants.AppliesItsOwnLimit::new));
 
-  /** The number of schedules until a bug was detected, and the rule that it broke. */
+  /**
+   * The number of schedules that ran until a bug was detected, and the rule that the bug violated.
+   */
   public record Caught(int schedules, String rule) {}
 
   /**

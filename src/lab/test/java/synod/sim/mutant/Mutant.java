@@ -22,7 +22,10 @@ import synod.store.log.EntryCodec;
  * inputs and outputs. The default methods change nothing. Each instance is used for one run.
  */
 public interface Mutant {
-  /** The origin of the commands that a mutant submits itself. Their results go to no client. */
+  /**
+   * The origin name of the commands that a mutant submits itself. The results of these commands are
+   * not sent to any client.
+   */
   String ORIGIN = "mutant";
 
   /** The mutant that injects no bug. */
@@ -36,7 +39,8 @@ public interface Mutant {
   /**
    * Delivers a message to a role.
    *
-   * @param core receives the sender's name and the message; may be called any number of times
+   * @param core passes a sender's name and a message to the protocol core; may be called any number
+   *     of times
    */
   default void deliver(
       SimNode node, Role role, String from, Message message, BiConsumer<String, Message> core) {
@@ -133,14 +137,14 @@ public interface Mutant {
     return false;
   }
 
-  /** Whether a failed write goes unreported, and later writes continue. */
+  /** Whether a failed write goes unreported while later writes continue to be processed. */
   default boolean hidesFailedWrites() {
     return false;
   }
 
   /**
-   * Whether a role restarts while writes of its earlier incarnations are in flight, and mistakes
-   * their completions for completions of its own writes.
+   * Whether a role may restart while writes from before the restart are still in flight. The
+   * restarted role then mistakes the completion of those writes for the completion of its own.
    */
   default boolean mixesLives() {
     return false;

@@ -22,8 +22,8 @@ import synod.sim.node.AcceptorLife;
 import synod.sim.node.SimNode;
 
 /**
- * Classic bugs in agreeing on a log, one class each. They affect acceptors, proposers, and their
- * access to the disk. The simulation must detect all of them.
+ * Classic bugs in log consensus, one class each. The bugs affect acceptors, proposers, and their
+ * disk access. The simulation must detect all of them.
  */
 final class Mutants {
   private Mutants() {}
@@ -105,7 +105,7 @@ final class Mutants {
     }
   }
 
-  /** A restarted proposer has forgotten its round, and uses it again. */
+  /** A proposer forgets its round number when it restarts, and reuses that round. */
   static final class ForgetsItsRound implements Mutant {
     @Override
     public long roundFound(SimNode node, long round) {
@@ -135,7 +135,7 @@ final class Mutants {
     }
   }
 
-  /** An acceptor accepts a value at a ballot above its promise without raising the promise. */
+  /** An acceptor accepts a value above its promised ballot without raising that ballot. */
   static final class AcceptDoesNotPromise implements Mutant {
     @Override
     public List<Effect> effects(SimNode node, Role role, List<Effect> effects) {
@@ -190,7 +190,7 @@ final class Mutants {
     return acceptors.get((acceptors.indexOf(name) + 1) % acceptors.size());
   }
 
-  /** An acceptor that lost its disk keeps voting as if it were new. */
+  /** An acceptor that lost its disk keeps voting as if it were a new acceptor. */
   static final class VotesAfterForgetting implements Mutant {
     private final Set<String> started = new HashSet<>();
 
@@ -202,7 +202,7 @@ final class Mutants {
     }
   }
 
-  /** An acceptor keeps voting after its disk is restored from a copy made before its last run. */
+  /** An acceptor keeps voting after its disk is restored from a backup older than its last run. */
   static final class VotesWithAnOlderCopy implements Mutant {
     private final Map<String, MemoryAcceptorLog> copies = new HashMap<>();
 
@@ -217,7 +217,7 @@ final class Mutants {
     }
   }
 
-  /** The first part of a promise is treated as the whole promise. */
+  /** The first part of a multi-part promise is treated as the complete promise. */
   static final class TakesAPartForTheWhole implements Mutant {
     @Override
     public void deliver(
@@ -339,7 +339,7 @@ final class Mutants {
     }
   }
 
-  /** A response to an earlier read round counts for the current round. */
+  /** A response to an earlier round of read confirmations is counted toward the current round. */
   static final class MixesRoundsOfReads implements Mutant {
     private final Map<String, Message.Heartbeat> present = new HashMap<>();
 
@@ -379,7 +379,9 @@ final class Mutants {
     }
   }
 
-  /** A failed write is hidden: the acceptor continues although its disk lacks the write. */
+  /**
+   * A write failure is not reported, so the acceptor continues although the data is not on disk.
+   */
   static final class HidesFailedWrites implements Mutant {
     @Override
     public boolean hidesFailedWrites() {
@@ -423,8 +425,8 @@ final class Mutants {
   }
 
   /**
-   * A role restarts at once, and mistakes the completed writes of its earlier incarnations for its
-   * own.
+   * A role restarts immediately, and mistakes the completion of writes issued before the restart
+   * for the completion of its own writes.
    */
   static final class MixesLives implements Mutant {
     @Override

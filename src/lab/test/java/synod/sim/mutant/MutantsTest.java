@@ -8,7 +8,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import synod.sim.Reduction;
 
-/** Checks that the simulation detects each of these bugs within its budget of schedules. */
+/**
+ * Checks that the simulation detects each injected bug within the number of schedules allowed for
+ * that bug.
+ */
 @Tag("slow")
 class MutantsTest {
   static List<Mistake> mistakes() {

@@ -8,7 +8,10 @@ import synod.model.request.Operation;
 import synod.model.request.Outcome;
 import synod.sim.rule.RecipeRules;
 
-/** A deliberate mistake between the recipes and the store, which {@link RecipeRules} must catch. */
+/**
+ * A deliberate bug, injected between the recipes and the store, that {@link RecipeRules} must
+ * detect.
+ */
 public enum RecipeMistake {
   NONE,
   /** A lease holder measures the remaining TTL with a clock that stops during process pauses. */

@@ -13,7 +13,7 @@ import synod.store.backend.OrderedStore.Change;
 import synod.store.backend.StoreKeys;
 import synod.store.backend.StoreReader.Cursor;
 
-/** The classic mistakes in snapshots and trimming, one class each. */
+/** Classic bugs in snapshots and log trimming, one class each. */
 final class SnapshotMutants {
   private SnapshotMutants() {}
 
@@ -49,7 +49,7 @@ final class SnapshotMutants {
     }
   }
 
-  /** Acceptors also trim the first slot after a snapshot. */
+  /** Acceptors trim one slot too many: the first slot after the snapshot. */
   static final class TrimsOneTooMany implements Mutant {
     @Override
     public void deliver(
@@ -62,7 +62,7 @@ final class SnapshotMutants {
     }
   }
 
-  /** Acceptors trim slots as soon as a single learner holds them. */
+  /** Acceptors trim slots as soon as a single learner has stored them. */
   static final class TrimsWhatOneHolds implements Mutant {
     @Override
     public Quorums quorums(SimNode node, Quorums configured) {

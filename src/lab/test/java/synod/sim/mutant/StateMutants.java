@@ -16,7 +16,7 @@ import synod.store.log.EntryCodec;
 import synod.store.log.LogClock;
 import synod.store.log.SessionCommand;
 
-/** The classic mistakes in applying a log to a state with sessions, one class each. */
+/** Classic bugs in applying the log to a state machine with client sessions, one class each. */
 final class StateMutants {
   private StateMutants() {}
 
@@ -48,7 +48,7 @@ final class StateMutants {
 
   /** The retry of a command whose session has expired is applied as a new command. */
   static final class AppliesExpired implements Mutant {
-    /** The session that is used instead of expired sessions. All replicas open it at slot 1. */
+    /** The session that replaces expired sessions. All replicas open this session at slot 1. */
     private SessionId standIn;
 
     @Override
@@ -92,7 +92,10 @@ final class StateMutants {
     }
   }
 
-  /** The applied slot is written after the changes, not atomically with them. */
+  /**
+   * The number of the last applied slot is written after the state changes, instead of atomically
+   * with them.
+   */
   static final class AppliedSlotApart implements Mutant {
     @Override
     public OrderedStore store(SimNode node, OrderedStore store) {
@@ -202,7 +205,7 @@ final class StateMutants {
     }
   }
 
-  /** The leader's clock keeps running while no entry can be chosen. */
+  /** The leader's clock keeps advancing log time during stalls, when no entry can be chosen. */
   static final class CountsStalls implements Mutant {
     @Override
     public Function<List<byte[]>, byte[]> clock(

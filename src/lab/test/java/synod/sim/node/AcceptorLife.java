@@ -14,7 +14,9 @@ import synod.storage.WatchedReads;
 public final class AcceptorLife extends RoleLife {
   private Acceptor acceptor;
 
-  /** Whether the acceptor has declared that the current message may read its log. */
+  /**
+   * Whether the acceptor has declared that it may read its log while handling the current message.
+   */
   private boolean mayRead;
 
   AcceptorLife(SimNode node, int number) {

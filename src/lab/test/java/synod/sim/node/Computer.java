@@ -16,7 +16,7 @@ public abstract class Computer {
   private final SimDisk disk;
   private final long clockOffset;
 
-  /** The clock's speed, in thousandths of real speed. */
+  /** The clock rate, in thousandths of real time (1000 means no drift). */
   private final long clockRate;
 
   private long wallSkewMillis;
@@ -26,8 +26,8 @@ public abstract class Computer {
   private long paused;
 
   /**
-   * The number of processes that have ended on this computer. Their scheduled actions are
-   * discarded.
+   * The number of processes that have terminated on this computer. Actions scheduled by a
+   * terminated process are discarded.
    */
   private int processesEnded;
 
@@ -111,7 +111,7 @@ public abstract class Computer {
 
   public abstract boolean isUp();
 
-  /** Starts a process, if there is none. */
+  /** Starts the node's process unless it is already running. */
   public final void start() {
     if (!isUp() && !isLost) {
       note("starts");
@@ -193,14 +193,17 @@ public abstract class Computer {
   public abstract void stop(Role role, long downtime);
 
   /**
-   * Makes the process crash in the middle of a role's step, after the given number of further
-   * effects.
+   * Makes the process crash in the middle of a role's step, after the given number of additional
+   * effects have been executed.
    */
   public abstract void crashAfter(long effects);
 
   public abstract void handOver();
 
-  /** Makes another node conclude, rightly or wrongly, that this node's process is gone. */
+  /**
+   * Makes the observer believe that this node's process has terminated, whether or not that is
+   * true.
+   */
   public abstract void seemDownTo(Computer observer);
 
   final void storageLost() {
@@ -231,8 +234,8 @@ public abstract class Computer {
   protected abstract OrderedStore opened(MemoryStore state);
 
   /**
-   * Returns the extra latency of a write that is interrupted by stopping a role or process. The
-   * delay lets the role restart before the write completes.
+   * Returns the extra latency of a write that is in flight when a role or process stops. The delay
+   * lets the role restart before the write completes.
    */
   protected long interruption() {
     return 0;

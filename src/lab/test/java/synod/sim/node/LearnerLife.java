@@ -20,10 +20,13 @@ import synod.store.Replica;
 import synod.store.log.AppliedCommand;
 import synod.store.log.EntryCodec;
 
-/** One incarnation of a learner, with the state machine that it feeds. */
+/**
+ * One incarnation of a learner, together with the state machine to which it applies chosen values.
+ */
 public final class LearnerLife extends RoleLife {
   /**
-   * Number of slots between state comparisons, which are costly because a digest reads everything.
+   * Number of slots between state comparisons. Comparisons are expensive, because computing a
+   * digest reads the entire state.
    */
   private static final int SLOTS_PER_DIGEST = 50;
 
@@ -78,9 +81,9 @@ public final class LearnerLife extends RoleLife {
   private void applyInGroups(long slot, List<byte[]> values) {
     int from = 0;
     while (from < values.size()) {
-      // The state must not depend on how slots are batched, so batch them randomly. A batch ends at
-      // each slot where states are compared. Mutants get one slot at a time, so that they see the
-      // state before each slot.
+      // The state must not depend on how slots are batched, so batch them randomly. A batch always
+      // ends at a slot where states are due to be compared. Mutants receive one slot at a time, so
+      // that they see the state before each slot.
       long untilDigest = SLOTS_PER_DIGEST - (slot + from - 1) % SLOTS_PER_DIGEST;
       int most = (int) Math.min(values.size() - from, untilDigest);
       boolean alone = most == 1 || sim.mutant() != Mutant.NONE;

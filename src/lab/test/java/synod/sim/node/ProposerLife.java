@@ -47,7 +47,7 @@ public final class ProposerLife extends RoleLife {
     return proposer.phase() == Proposer.Phase.LEADING;
   }
 
-  /** Whether this proposer is the leader of an epoch earlier than that of {@code next}. */
+  /** Whether this proposer is the leader of an epoch that precedes the epoch of {@code next}. */
   public boolean leadsBefore(Configuration next) {
     return leads() && ballot().epoch() < next.epoch();
   }
@@ -64,7 +64,7 @@ public final class ProposerLife extends RoleLife {
     return proposer.ballot();
   }
 
-  /** Announces that this proposer stops. */
+  /** Announces that this proposer is stopping. */
   void resign() {
     proposer.stop().forEach(effect -> node.send((Effect.Send) effect));
   }

@@ -10,9 +10,8 @@ import synod.store.ReadViews;
 import synod.store.log.AppliedCommand;
 
 /**
- * Rereads the previous values of written keys, as a slow gateway would. The reads use a view
- * reservation made before the writes were applied, and happen only after several more writes have
- * been applied.
+ * Simulates a slow gateway that reads the previous values of written keys. A read view is reserved
+ * before the writes are applied, but the values are read only after several more writes.
  */
 final class ReservedViews {
   private static final int WRITES_PER_RESERVATION = 3;

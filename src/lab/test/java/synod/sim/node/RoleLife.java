@@ -11,9 +11,9 @@ import synod.sim.Simulation;
 import synod.sim.mutant.Mutant;
 
 /**
- * One incarnation (life) of a role on a simulated node: the protocol core and the state needed to
- * drive it. Effects are executed in order. Effects that depend on a write are released when the
- * write is durable, and only in the incarnation that issued the write.
+ * One incarnation of a role on a simulated node, from start to stop: the protocol core and the
+ * state needed to drive it. Effects are executed in order. An effect that depends on a write is
+ * executed once the write is durable, and only by the incarnation that issued the write.
  */
 public abstract class RoleLife {
   /** Minimum delay of a wake-up, in nanoseconds. */

@@ -23,12 +23,12 @@ import synod.store.backend.OrderedStore;
 
 /**
  * An in-memory simulation of a node's disk. Log writes that are queued during a write form the next
- * batch, which becomes durable after a delay. After a failed write, nothing completes until the
- * next process starts.
+ * batch, which becomes durable after a delay. After a failed write, no further writes complete
+ * until the process restarts.
  *
- * <p>A crash loses all queued writes, and the records of chosen slots that are waiting for a write.
- * A random prefix of the batch in flight survives; each write is atomic. Any unflushed suffix of
- * the writes to the learner's state may be lost.
+ * <p>A crash loses all queued writes, as well as any unwritten records of chosen slots. A random
+ * prefix of the batch in flight survives; each write is atomic. Any unflushed suffix of the writes
+ * to the learner's state may be lost.
  */
 public final class SimDisk implements NodeStorage {
 
@@ -40,7 +40,7 @@ public final class SimDisk implements NodeStorage {
   private LearnerLog learnerLog = openLearnerLog();
   private Formation.Report standing = new Formation.Report(Formation.Standing.MEMBER, "cluster");
 
-  /** The current process's view of the state; null until it is first requested. */
+  /** The current process's view of the learner's state; null until first requested. */
   private OrderedStore opened;
 
   private final Deque<Write> queue = new ArrayDeque<>();
@@ -277,7 +277,7 @@ public final class SimDisk implements NodeStorage {
     opened = null;
   }
 
-  // The machine
+  // Disk usage and faults
 
   @Override
   public DiskUse diskUse() {
@@ -302,8 +302,8 @@ public final class SimDisk implements NodeStorage {
   }
 
   /**
-   * Checks the disk after a crash. There must be no gap between the state and the log, and the
-   * state must have reached the epoch that the process had entered.
+   * Checks the disk after a crash. No slots may be missing between the learner's state and the log.
+   * The state must also have reached the epoch that the crashed process had entered.
    */
   void checkAfterCrash(long enteredEpoch) {
     long applied = StoredPosition.read(state).applied();
@@ -327,7 +327,7 @@ public final class SimDisk implements NodeStorage {
     duringNextWrite = action;
   }
 
-  /** Sets whether the next write fails instead of completing. */
+  /** Sets whether the next write fails. */
   public void failNextWrite(boolean fails) {
     failNext = fails;
   }

@@ -6,14 +6,14 @@ import synod.sim.Schedule;
 import synod.sim.Swarm;
 
 /**
- * Carries messages between nodes. Messages may be lost, duplicated, delayed or reordered. Links can
- * be cut in one or both directions, and messages in flight on a cut link are lost.
+ * Delivers messages between nodes. Messages may be lost, duplicated, delayed or reordered. A link
+ * can be blocked in one or both directions, and messages in flight on a blocked link are lost.
  */
 public final class SimNetwork {
   private final Schedule sim;
   private final SplittableRandom random;
 
-  /** The number of active faults that cut each directed link. */
+  /** For each directed link, the number of active faults that block it. */
   private final int[][] cuts;
 
   /** The extra delay of each directed link. */
@@ -49,9 +49,9 @@ public final class SimNetwork {
   }
 
   /**
-   * Carries a message to another node.
+   * Sends a message to another node.
    *
-   * @param delivery runs for each copy that arrives
+   * @param delivery runs once for each copy of the message that arrives
    */
   public void carry(Computer from, Computer to, Object message, Runnable delivery) {
     if (isCut(from, to) || happens(net.lossPerMille())) {
@@ -80,7 +80,9 @@ public final class SimNetwork {
             });
   }
 
-  /** Carries a message between a client and a node. It may be lost but is never duplicated. */
+  /**
+   * Sends a message between a client and a node. The message may be lost but is never duplicated.
+   */
   public void carryForClient(Runnable delivery) {
     if (!happens(net.lossPerMille())) {
       sim.queue().after(delay(), delivery);

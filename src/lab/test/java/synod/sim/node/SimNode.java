@@ -20,8 +20,8 @@ import synod.store.backend.MemoryStore;
 import synod.store.backend.OrderedStore;
 
 /**
- * A node built from the production cores. A single role or the whole process can stop, and restarts
- * with only its durable state.
+ * A simulated node built from the production protocol cores. A single role or the whole process can
+ * be stopped, and only durable state survives the restart.
  */
 public final class SimNode extends Computer {
   private static final long HERE = 5_000;
@@ -54,7 +54,7 @@ public final class SimNode extends Computer {
     return roles.contains(role);
   }
 
-  /** Replaces this node's state with a snapshot, and restarts the learner on it. */
+  /** Replaces this node's state with a snapshot, and restarts the learner from the new state. */
   void install(Snapshot snapshot) {
     disk().snapshots().install(snapshot);
     note("installs a snapshot of slot " + snapshot.slot());
@@ -294,7 +294,8 @@ public final class SimNode extends Computer {
     effectsUntilCrash = -1;
     Arrays.fill(lives, null);
     if (sim.random().nextBoolean()) {
-      // Only the process has ended, so its machine refuses connections.
+      // The machine is still up although the process has exited, so connection attempts are
+      // refused.
       for (Computer other : sim.nodes()) {
         seemDownTo(other);
       }

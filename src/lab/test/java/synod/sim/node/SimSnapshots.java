@@ -13,8 +13,9 @@ import synod.store.KvStateMachine;
 import synod.store.backend.MemoryStore;
 
 /**
- * The snapshots on a node's disk. Operations take time, and a crash loses unfinished operations. An
- * old snapshot is deleted once a newer snapshot exists, though usually not while it is being read.
+ * The snapshots on a node's disk. Operations take simulated time, and a crash discards unfinished
+ * operations. An old snapshot is deleted once a newer one exists, but deletion is usually postponed
+ * while the old snapshot is being read.
  */
 public final class SimSnapshots extends MemorySnapshotStore {
   private static final long READ_WITHIN = 300 * Swarm.MILLI;
@@ -26,11 +27,12 @@ public final class SimSnapshots extends MemorySnapshotStore {
   private final Computer computer;
   private final Map<Snapshot, Long> readAt = new HashMap<>();
 
-  /** The completion time of the last write started. Writes complete in order. */
+  /** The time at which the most recently started write completes. Writes complete in order. */
   private long writtenAt;
 
   /**
-   * The slot up to which this node's state is durable. No crash may roll the state back further.
+   * The slot up to which this node's state is durable. A crash must never roll the state back to an
+   * earlier slot.
    */
   private long held;
 

@@ -17,11 +17,14 @@ import synod.sim.node.Computer;
 import synod.sim.node.SimNode;
 
 /**
- * Checks that no proposer deposes a leader that is still reachable. A proposer may campaign only if
- * a phase-1 quorum reported the leader as missing, the leader requested a handover, or the proposer
- * was the leader when its epoch ended. An acceptor may report the leader as missing only after it
- * has heard from no leader for the minimum election timeout, has evidence that the leader is down,
- * or is asked by the leader's own node.
+ * Checks that no proposer deposes a leader that is still reachable.
+ *
+ * <p>A proposer may campaign in only three cases: a phase-1 quorum reported the leader as missing,
+ * the leader requested a handover, or the proposer was the leader when its epoch ended.
+ *
+ * <p>An acceptor may report the leader as missing in only three cases: the acceptor has heard from
+ * no leader for the minimum election timeout, it has evidence that the leader is down, or the
+ * request comes from the leader's own node.
  */
 public final class CampaignsAreGranted implements Watcher {
   private static final String RULE = "campaigns are granted";
@@ -79,7 +82,7 @@ public final class CampaignsAreGranted implements Watcher {
       } else if (message instanceof Message.Prepare prepare
           && !prepare.ballot().isBelow(last.life().promised())
           && !from.equals(last.leader())) {
-        heard.remove(node); // the acceptor may now be in contact with the candidate instead
+        heard.remove(node); // the candidate may have replaced the leader
       }
     }
   }

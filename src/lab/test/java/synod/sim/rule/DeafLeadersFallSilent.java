@@ -16,9 +16,9 @@ import synod.sim.node.Computer;
 import synod.sim.node.SimNode;
 
 /**
- * Checks that a leader sends heartbeats to the other proposers only while it hears from a phase-2
- * quorum. Otherwise a leader that can send but not receive would suppress elections forever. Time
- * during which the leader is paused doesn't count.
+ * Checks that a leader sends heartbeats to the other proposers only while it receives responses
+ * from a phase-2 quorum. Otherwise, a leader that can send but not receive would suppress elections
+ * indefinitely. Time during which the leader is paused does not count.
  */
 public final class DeafLeadersFallSilent implements Watcher {
   private final Epochs epochs;
@@ -31,8 +31,8 @@ public final class DeafLeadersFallSilent implements Watcher {
 
   public DeafLeadersFallSilent(Epochs epochs, PaxosSettings settings) {
     this.epochs = epochs;
-    // Add a margin: timers fire slightly late, and a leader may count that delay as part of a pause
-    // that follows.
+    // Add a margin, because timers fire slightly late and a leader may attribute that delay to a
+    // subsequent pause.
     this.minTimeout = settings.electionTimeoutMin().toNanos() + Swarm.MILLI;
   }
 
@@ -57,7 +57,8 @@ public final class DeafLeadersFallSilent implements Watcher {
     if (send.message() instanceof Message.Heartbeat beat && send.role() == Role.PROPOSER) {
       long now = from.awake();
       Term term = terms.computeIfAbsent(beat.ballot(), any -> new Term(now, new HashMap<>()));
-      // A leader waits twice the timeout that it announces, which has just shrunk slightly.
+      // A leader waits for twice the timeout announced in its heartbeats. Add a margin, because the
+      // announced timeout may have just decreased slightly.
       long timeoutNanos = Math.max(minTimeout, beat.timeoutNanos() * 202 / 100 + Swarm.MILLI);
       Set<String> hears = new HashSet<>();
       term.heardAt()

@@ -11,9 +11,9 @@ import synod.sim.client.Watcher;
 import synod.sim.node.Computer;
 
 /**
- * Checks that the promise, the round, the trim point and each slot's ballot never decrease on a
- * disk. Every entry must be written with or after a promise of exactly its ballot, and not below
- * the trim point.
+ * Checks that the promised ballot, the round, the trim point and each slot's ballot never decrease
+ * on a disk. An entry may be written only together with, or after, a promise for the same ballot.
+ * No entry may be written below the trim point.
  */
 public final class DiskNeverGoesBack implements Watcher {
   private static final String RULE = "the disk never goes back";

@@ -12,8 +12,9 @@ import synod.sim.client.Watcher;
 import synod.sim.node.SimNode;
 
 /**
- * Checks that a proposer doesn't campaign while it knows that its replica is far behind, unless the
- * replica has made no progress for at least the minimum election timeout.
+ * Checks that a proposer does not campaign while it knows that its replica lags far behind the log.
+ * Campaigning is allowed if the replica has made no progress for at least the minimum election
+ * timeout.
  */
 public final class LaggardsCatchUpFirst implements Watcher {
   private final long timeoutNanos;
@@ -26,8 +27,8 @@ public final class LaggardsCatchUpFirst implements Watcher {
     private long chosenUpTo;
 
     /**
-     * The time since which the replica has been far behind without making progress, or 0 if the
-     * replica is not stalled.
+     * The time at which the lagging replica stopped making progress, or 0 if the replica is not
+     * stalled.
      */
     private long stuckSince;
   }

@@ -17,13 +17,14 @@ import synod.sim.node.Computer;
  * may not have notified any learner.
  */
 public final class LearnersAreNotified implements Watcher {
-  /** The notice delay, with a margin for slow clocks. */
+  /** The maximum delay before learners are notified, with a margin for slow clocks. */
   private static final long TIMEOUT_NANOS = PaxosSettings.NOTICE_DELAY.toNanos() / 10 * 12;
 
   private final Map<Ballot, Term> terms = new HashMap<>();
 
   /**
-   * @param knownAt for each slot, when the leader's own learner was first notified up to that slot
+   * @param knownAt for each slot, the time at which the leader's own learner was first notified
+   *     that the slots up to that one are chosen
    * @param notifiedUpTo the highest slot announced to each node
    */
   private record Term(TreeMap<Long, Long> knownAt, Map<String, Long> notifiedUpTo) {}

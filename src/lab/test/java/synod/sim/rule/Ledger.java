@@ -12,14 +12,14 @@ import synod.sim.node.Computer;
 
 /**
  * Records everything that the acceptors' disks have ever held, and derives the chosen values. A
- * value is chosen once a phase-2 quorum of disks has held it at one ballot, even if no node knows
- * this yet.
+ * value is chosen once a phase-2 quorum of disks has stored it with the same ballot, even if no
+ * node has learned of the choice yet.
  */
 public final class Ledger implements Watcher {
   private final Epochs epochs;
   private final Watcher listener;
 
-  /** The bit that represents each disk in the bit sets below. */
+  /** Maps each disk to the bit that represents it in the sets of voters, promises and votes. */
   private final Map<String, Long> bits = new HashMap<>();
 
   /** Maps each epoch to the bit set of the disks that may vote in that epoch. */

@@ -12,7 +12,10 @@ import synod.store.log.AppliedCommand;
  * no session expires early.
  */
 public final class LogTimeIsMeasured implements Watcher {
-  /** The maximum speed of a simulated monotonic clock, in thousandths of real speed. */
+  /**
+   * The maximum rate of a simulated monotonic clock, in thousandths of real time (1000 means no
+   * drift).
+   */
   private static final long FASTEST = 1_050;
 
   private long first = Long.MAX_VALUE;
@@ -22,7 +25,7 @@ public final class LogTimeIsMeasured implements Watcher {
       SimNode node, long firstSlot, List<byte[]> values, List<AppliedCommand> results) {
     long logTime = node.logTime();
     if (logTime < 0) {
-      return; // only no-ops so far
+      return; // only no-ops have been applied so far
     }
     first = Math.min(first, logTime);
     long passed = node.sim().queue().now() / Swarm.MILLI * FASTEST / 1_000 + 1;

@@ -12,8 +12,9 @@ import synod.sim.client.Watcher;
 import synod.sim.node.Computer;
 
 /**
- * Checks that an earlier leader never proposes a new value in a higher slot than a later leader's
- * new value. If both values were chosen, log time could jump and leases would expire early.
+ * Checks that an earlier leader never proposes a new value in a slot above one in which a later
+ * leader proposed a new value. If both values were chosen, log time could jump and leases would
+ * expire early.
  */
 public final class PrimaryOrder implements Watcher {
   private record Proposal(long slot, ByteBuffer value) {}

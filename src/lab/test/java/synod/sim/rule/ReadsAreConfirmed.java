@@ -13,15 +13,16 @@ import synod.sim.node.Computer;
 import synod.sim.node.SimNode;
 
 /**
- * Checks that a leader returns a read index only after enough acceptors have confirmed its ballot
- * to intersect every phase-1 quorum. Only confirmations made after the reads arrived count.
+ * Checks that a leader returns a read index only after a set of acceptors that intersects every
+ * phase-1 quorum has confirmed the leader's ballot. A confirmation counts only if it was made after
+ * the reads arrived.
  */
 public final class ReadsAreConfirmed implements Watcher {
   private final Epochs epochs;
 
   /**
-   * For each ballot, the time at which each acceptor last confirmed that it had promised no higher
-   * ballot.
+   * For each ballot, the time at which each acceptor last confirmed that it had made no promise
+   * above that ballot.
    */
   private final Map<Ballot, Map<String, Long>> stoodBy = new HashMap<>();
 

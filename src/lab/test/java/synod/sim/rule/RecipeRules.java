@@ -24,8 +24,9 @@ import synod.store.backend.MemoryStore;
 import synod.store.log.AppliedCommand;
 
 /**
- * Checks the recipes' guarantees against a replica that keeps every change. Violations are passed
- * to the {@link Watchers} instead of thrown, because a future would swallow them.
+ * Checks the recipes' guarantees against a replica that retains the full change history. Violations
+ * are passed to the {@link Watchers} instead of being thrown, because a future would swallow the
+ * exception.
  */
 public final class RecipeRules implements Watcher {
   public static final String ONE_HOLDER = "one holder at a time";
@@ -42,7 +43,7 @@ public final class RecipeRules implements Watcher {
   private int grants;
   private int losses;
 
-  /** The number of additions that were started and not refused. */
+  /** The number of counter increments that were started and not refused. */
   private int additions;
 
   private record Holder(ClientProcess process, Ownership held) {}

@@ -12,8 +12,8 @@ import synod.store.Replica;
 import synod.store.backend.MemoryStore;
 
 /**
- * An independent replica that applies the values chosen according to the disks. It provides the
- * expected state after every slot and the expected result of every command.
+ * An independent replica that applies the chosen values, as derived from the acceptors' disks. This
+ * replica provides the expected state after every slot and the expected result of every command.
  */
 public final class ReferenceReplica implements Watcher {
   private final ReplicasAgree replicas;

@@ -17,10 +17,11 @@ import synod.sim.node.SimNode;
 import synod.store.log.EntryCodec;
 
 /**
- * Checks that log time advances between two entries of a leader by at most the time that has passed
- * on the leader's clock, minus its stalls. A stall begins when the leader has had an entry in
- * flight for {@link ProgressClock#GRACE} without getting any slot chosen. Leases therefore neither
- * expire early nor lose the time during which they cannot be renewed.
+ * Checks that log time does not advance while a leader is stalled. Between two entries of the same
+ * leader, log time may advance by at most the time elapsed on the leader's clock, excluding stalls.
+ * A stall begins when the leader has had an entry in flight for {@link ProgressClock#GRACE} without
+ * getting any slot chosen. As a result, leases do not expire early, and their TTL does not run down
+ * while they cannot be renewed.
  */
 public final class StallsAreNotCounted implements Watcher {
   private final Map<Ballot, Term> terms = new HashMap<>();
@@ -33,7 +34,10 @@ public final class StallsAreNotCounted implements Watcher {
 
     long updatedAt;
 
-    /** The timestamp of the latest entry, and the nanoseconds that may be counted since. */
+    /**
+     * The timestamp of the latest entry, and the number of nanoseconds by which log time may have
+     * advanced since that entry.
+     */
     long timestamp;
 
     long countable;
@@ -56,7 +60,8 @@ public final class StallsAreNotCounted implements Watcher {
     } else {
       term.update(node.now());
       long latest = term.timestamp + term.countable / Swarm.MILLI + 1;
-      // A new leader also adopts the time of earlier leaders' entries as it applies them.
+      // A new leader also adopts the timestamps of its predecessors' entries when it applies those
+      // entries.
       if (timestamp > Math.max(latest, node.logTime())) {
         throw new SimulationFailure(
             "stalls are not counted",

@@ -10,10 +10,11 @@ import synod.sim.client.Watcher;
 import synod.sim.node.Computer;
 
 /**
- * Checks that an acceptor trims only slots that are durably applied on enough acceptor nodes to
- * intersect every phase-1 quorum. An acceptor that lost its disk can no longer be part of such a
- * quorum, and every voter of an epoch holds everything chosen before that epoch. Also checks that
- * no acceptor trims the value that ends its node's current epoch.
+ * Checks that an acceptor trims a slot only after enough acceptor nodes have durably applied the
+ * slot to intersect every phase-1 quorum. An acceptor that lost its disk can no longer be part of
+ * such a quorum. Every voter of an epoch holds all values chosen before that epoch.
+ *
+ * <p>Also checks that no acceptor trims the value that ends its node's current epoch.
  */
 public final class TrimmedIsHeld implements Watcher {
   private final Epochs epochs;
