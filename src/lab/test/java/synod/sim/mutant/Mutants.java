@@ -379,9 +379,7 @@ final class Mutants {
     }
   }
 
-  /**
-   * A write failure is not reported, so the acceptor continues although the data is not on disk.
-   */
+  /** A write failure goes unreported, so the acceptor continues without the data on disk. */
   static final class HidesFailedWrites implements Mutant {
     @Override
     public boolean hidesFailedWrites() {
