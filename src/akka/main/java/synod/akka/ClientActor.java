@@ -33,7 +33,7 @@ public final class ClientActor extends AbstractBehavior<ClientActor.Command> {
   public record Execute(Operation operation, @Nullable Duration timeout, ActorRef<Outcome> replyTo)
       implements Command {}
 
-  /** Ends unfinished operations, closes the session and stops the actor. */
+  /** Aborts unfinished operations, closes the session and stops the actor. */
   public record Close() implements Command {}
 
   private final SynodClient client;

@@ -73,7 +73,8 @@ final class LeaseClients implements Extension {
     }
     SynodClient client = SynodClient.connect(settings.build());
     system.registerOnTermination(client::closeAsync);
-    // This read exposes a wrong setting at startup rather than during a network partition.
+    // Send a test read, so that a misconfiguration is detected at startup rather than during a
+    // network partition.
     client
         .get(key)
         .whenComplete(

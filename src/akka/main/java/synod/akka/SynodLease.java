@@ -21,13 +21,14 @@ import synod.model.Query.KeyAnswer;
 import synod.model.request.Operation;
 
 /**
- * Akka's coordination lease on Synod, for Cluster Singleton, Cluster Sharding and the Split Brain
- * Resolver. Its settings are under {@code akka.coordination.lease.synod}. Thread-safe.
+ * An implementation of Akka's coordination lease that is backed by Synod, for Cluster Singleton,
+ * Cluster Sharding and the Split Brain Resolver. Its settings are under {@code
+ * akka.coordination.lease.synod}. Thread-safe.
  *
- * <p>The Akka lease is a key that holds the owner's name and is attached to a Synod lease. An owner
- * that cannot renew the Synod lease considers it lost after three quarters of {@code
- * heartbeat-timeout}, by its own monotonic clock. Other owners can acquire it only after the full
- * timeout.
+ * <p>The Akka lease is stored as a key that holds the owner's name and is attached to a Synod
+ * lease. An owner that cannot renew the Synod lease considers it lost after three quarters of
+ * {@code heartbeat-timeout}, measured on the owner's monotonic clock. Other owners can acquire the
+ * Akka lease only after the full timeout.
  */
 public final class SynodLease extends Lease {
   private final LeaseSettings settings;
@@ -56,7 +57,9 @@ public final class SynodLease extends Lease {
     return settings;
   }
 
-  /** Checks only the local clock and sends no request. */
+  /**
+   * Returns whether this owner holds the lease. Checks only the local clock and sends no request.
+   */
   @Override
   public boolean checkLease() {
     synod.client.Lease lease = held;
@@ -105,7 +108,7 @@ public final class SynodLease extends Lease {
         });
   }
 
-  /** Takes the key, unless another owner has it. */
+  /** Acquires the lease's key, unless another owner holds it. */
   private CompletionStage<Boolean> take(CompletableFuture<Boolean> outcome) {
     return client
         .get(key)
@@ -155,7 +158,10 @@ public final class SynodLease extends Lease {
     }
   }
 
-  /** Records the lease as held. Returns false if it is lost or the operation has timed out. */
+  /**
+   * Records the lease as held. Returns false if the lease is already lost or the acquire operation
+   * has timed out.
+   */
   private boolean hold(synod.client.Lease lease, CompletableFuture<Boolean> outcome) {
     held = lease;
     if (!lease.isAlive() || !outcome.complete(true)) {
@@ -184,8 +190,9 @@ public final class SynodLease extends Lease {
   }
 
   /**
-   * Starts an operation after the previous one has finished. The result completes within {@code
-   * lease-operation-timeout}; an operation that takes longer does not make this owner the holder.
+   * Starts an operation after the previous operation has finished. The result completes within
+   * {@code lease-operation-timeout}. An operation that exceeds this timeout never acquires the
+   * lease.
    */
   private synchronized CompletionStage<Boolean> enqueue(Step step) {
     CompletableFuture<Boolean> outcome = new CompletableFuture<>();

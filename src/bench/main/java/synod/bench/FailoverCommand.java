@@ -120,8 +120,8 @@ final class FailoverCommand extends BenchmarkCommand<FailoverReport> {
   @Mixin private EtcdOption etcd;
 
   /**
-   * One planned measurement. Its cluster is created just before the measurement, so that the chosen
-   * ports are still free.
+   * One planned measurement. The cluster is created just before the measurement, so that the ports
+   * chosen for it are still free when it starts.
    */
   private record Plan(String target, String how, Supplier<Setup> setup) {}
 
@@ -205,7 +205,10 @@ final class FailoverCommand extends BenchmarkCommand<FailoverReport> {
     return plans;
   }
 
-  /** Creates the network namespaces, or reports before the first trial that this isn't possible. */
+  /**
+   * Creates the network namespaces for the network partition fault. If they cannot be created,
+   * reports the problem before the first trial.
+   */
   private Optional<Setup> cut() {
     try {
       IsolatedSynodServers servers = directory.hold(isolated.apply(directory.next(), nodes));

@@ -174,7 +174,10 @@ final class RecoveryCommand extends BenchmarkCommand<RecoveryReport> {
     }
   }
 
-  /** Fails early instead of filling a disk that other programs may use. */
+  /**
+   * Checks the free disk space, so that the benchmark fails early instead of filling a disk that
+   * other programs may use.
+   */
   private void requireSpace(Path directory) {
     try {
       long needed = stateBytes * nodes * SPACE_PER_BYTE;

@@ -153,8 +153,8 @@ final class TargetOptions {
   }
 
   /**
-   * Returns the node, either a follower or the leader, that receives all requests if only one node
-   * can be used.
+   * Returns the node that receives all requests when a client can use only one node. This node may
+   * be a follower or the leader.
    */
   private Member one(SynodServers servers) {
     if (!node.equals(FOLLOWER)) {

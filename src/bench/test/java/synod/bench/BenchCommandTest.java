@@ -73,9 +73,9 @@ class BenchCommandTest {
       assertThat(round.path("failed").asInt()).isZero();
       assertThat(round.path("serverCpuMillisPer1000").asDouble()).isPositive();
       assertThat(round.path("residentMiB").asDouble()).isPositive();
-      // A put is flushed on two of the three nodes, and a get causes no flush. A round may also
-      // include up to 15 periodic flushes: three state reports and one tick, each on three disks,
-      // plus three disk marks.
+      // A put is flushed to disk on two of the three nodes, and a get causes no flush. A round may
+      // also include up to 15 periodic background flushes: on each of the three disks, three for
+      // state reports, one for a tick and one for a disk mark.
       double flushes = round.path("flushesPerOperation").asDouble();
       if (round.path("operation").asText().equals("get")) {
         assertThat(flushes * 1.25 * round.path("perSecond").asDouble()).isLessThan(15.5);

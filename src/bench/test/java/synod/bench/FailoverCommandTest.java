@@ -63,7 +63,8 @@ class FailoverCommandTest {
     for (JsonNode fault : faults) {
       assertThat(fault.path("trials")).hasSize(1);
       for (JsonNode trial : fault.path("trials")) {
-        // A failover takes some time, because the old leader's failure must be detected first.
+        // A failover takes a minimum amount of time, because the old leader's failure must be
+        // detected first.
         double least = fault.path("how").asText().equals("replace-follower") ? 0 : 20;
         assertThat(trial.path("gapMillis").asDouble()).isBetween(least, 60_000.0);
         assertThat(trial.path("clientGapMillis").asDouble())

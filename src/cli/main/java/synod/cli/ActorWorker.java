@@ -63,7 +63,8 @@ final class ActorWorker implements Worker {
                     replyTo -> new ClientActor.Execute(operation, timeout, replyTo),
                     LONGEST,
                     system.scheduler())
-                // Run inline, or Scala's future would start a thread per reply on small machines.
+                // Run the callback inline. Otherwise, on small machines, Scala's future would start
+                // a new thread for each reply.
                 .thenAcceptAsync(whenDone, Runnable::run));
   }
 

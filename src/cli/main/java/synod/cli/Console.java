@@ -122,7 +122,7 @@ final class Console {
     } finally {
       synchronized (this) {
         running = null;
-        // A Ctrl-C just after the command has ended must not cancel the next one.
+        // Clear the interrupt, so that a late Ctrl-C does not cancel the next command.
         Thread.interrupted();
       }
     }

@@ -86,7 +86,8 @@ public final class ConsoleCommand implements Callable<Integer> {
   }
 
   private int runInteractive() throws IOException {
-    // Probing for grapheme clusters would consume input that was typed or pasted ahead.
+    // Disable the grapheme cluster probe, which would consume input that the user has already typed
+    // or pasted.
     TerminalBuilder builder = TerminalBuilder.builder().name("synod").graphemeCluster(false);
     try (Terminal terminal = builder.dumb(true).build()) {
       Console console = new Console(terminal, System.getenv("NO_COLOR") == null, history);

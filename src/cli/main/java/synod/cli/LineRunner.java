@@ -16,7 +16,7 @@ import synod.cli.io.Streams;
 import synod.cli.io.Table;
 import synod.cli.remote.ClusterAccess;
 
-/** Runs one line of the console, typed or from a pipe. */
+/** Runs one line of console input, which is either typed or read from a pipe. */
 final class LineRunner {
   static final String HELP = "help";
   static final String HISTORY = "history";

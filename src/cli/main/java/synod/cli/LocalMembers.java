@@ -126,7 +126,7 @@ public final class LocalMembers {
   }
 
   /**
-   * Starts a new node and makes it a voter. If this method fails, the next call continues with the
+   * Starts a new node and makes it a voter. If this method fails, the next call resumes adding the
    * same node.
    */
   private String startVoter(Consumer<String> giveVote) {

@@ -16,8 +16,9 @@ import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
 
 /**
- * Configures Logback for the command line and its nodes. This is code because reading an XML file
- * loads 500 more classes at every start. Logback finds this class as a service.
+ * Configures Logback for the command line and its nodes. The configuration is written in Java,
+ * because reading an XML file would load 500 more classes at every start. Logback finds this class
+ * as a service.
  *
  * <p>System properties: {@code synod.log.level} (INFO), {@code synod.log.akka} for Akka's loggers
  * (WARN), and {@code synod.log.target} (System.out or System.err). {@code
@@ -26,7 +27,10 @@ import java.time.format.DateTimeFormatter;
 public final class Logging extends ContextAwareBase implements Configurator {
   private static volatile boolean enabled;
 
-  /** Must be called before anything is logged. Other programs keep their own configuration. */
+  /**
+   * Enables this configuration. Must be called before anything is logged. Programs that do not call
+   * this method keep their own logging configuration.
+   */
   static void enable() {
     enabled = System.getProperty("logback.configurationFile") == null;
   }
@@ -47,12 +51,12 @@ public final class Logging extends ContextAwareBase implements Configurator {
     logs.getLogger("akka.cluster.Cluster").setLevel(level);
     // This logger would report a down node every second; the membership log reports it once.
     logs.getLogger("akka.stream.Materializer").setLevel(Level.ERROR);
-    // Warns if it finds no network card to derive connection ids from, which is harmless.
+    // This logger emits a harmless warning if no MAC address is available for connection IDs.
     logs.getLogger("io.netty.util.internal.MacAddressUtil").setLevel(Level.ERROR);
     logs.getLogger("io.netty.synod.util.internal.MacAddressUtil").setLevel(Level.ERROR);
-    // Logs every malformed first HTTP/2 frame, which any client can send.
+    // This logger reports every malformed first HTTP/2 frame, which any client can send.
     logs.getLogger("io.vertx.core.net.impl.ConnectionBase").setLevel(Level.OFF);
-    // Any client can make it log stack traces by flooding it with HTTP/2 frames.
+    // Any client could make this logger print stack traces by sending a flood of HTTP/2 frames.
     logs.getLogger("io.netty.handler.codec.http2").setLevel(Level.WARN);
     return ExecutionStatus.DO_NOT_INVOKE_NEXT_IF_ANY;
   }
@@ -85,7 +89,7 @@ public final class Logging extends ContextAwareBase implements Configurator {
           .append(' ')
           .append(level)
           .append(" ".repeat(6 - level.length()))
-          // Read for each line, because the log may begin before the node's name is known.
+          // Read the node name for each line, because logging may start before the name is known.
           .append(System.getProperty("synod.node", "-"))
           .append(' ')
           .append(logger.substring(logger.lastIndexOf('.') + 1))

@@ -138,14 +138,16 @@ public final class Main {
   }
 
   public static void main(String[] args) {
-    // A node may return at a new address. By default, the JVM would keep the old one for 30 s.
+    // A node may restart with a new IP address. By default, the JVM would cache the old address for
+    // 30 s.
     Security.setProperty("networkaddress.cache.ttl", "1");
     Security.setProperty("networkaddress.cache.negative.ttl", "1");
     Logging.enable();
     // Some locales format numbers with non-ASCII digits, which would corrupt addresses and files.
     Locale.setDefault(Locale.ROOT);
     if (args.length > 0 && args[0].equals("etcd")) {
-      // This command reads its own flags, and picocli's classes can't be archived.
+      // Bypass picocli, whose classes can't be stored in the class data archive. The etcd command
+      // parses its own flags.
       System.exit(EtcdCommand.execute(List.of(args).subList(1, args.length)));
     }
     CommandLine synod = commandLineFor(args);

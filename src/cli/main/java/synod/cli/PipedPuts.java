@@ -22,13 +22,13 @@ import synod.model.KeyRange;
 import synod.model.RequestLimits;
 
 /**
- * Batches consecutive {@code put} lines from a pipe into one transaction. This saves a round trip
- * per line, and no reader sees the effect of a line without the effects of earlier lines.
+ * Batches consecutive {@code put} lines from a pipe into one transaction, which saves a round trip
+ * per line. A reader never sees the effect of a line without the effects of all earlier lines.
  */
 final class PipedPuts {
   /**
-   * Minimum batch size. In a shorter sequence, each put is executed separately and gets its own
-   * revision.
+   * Minimum batch size. If there are fewer consecutive puts, each put is executed separately and
+   * gets its own revision.
    */
   static final int MIN = 16;
 

@@ -97,8 +97,8 @@ final class RehearseCommand implements Runnable {
   /**
    * Waits until all nodes serve reads and writes.
    *
-   * @throws CommandFailedException if the timeout elapses; the message says why a node is not
-   *     serving
+   * @throws CommandFailedException if the timeout elapses; the message explains why a node is
+   *     unavailable
    */
   static void awaitServing(List<LocalNode> nodes, Duration timeout) {
     long deadline = System.nanoTime() + timeout.toNanos();
@@ -112,12 +112,15 @@ final class RehearseCommand implements Runnable {
         }
         Waiting.pause(POLL);
       }
-      // Loads the classes that report the status.
+      // Request the status, so that the classes for status reporting are loaded.
       node.status();
     }
   }
 
-  /** Loads the hundreds of gRPC classes that would otherwise stall a node's first gRPC call. */
+  /**
+   * Sends a put over gRPC, to load the hundreds of classes that would otherwise delay a node's
+   * first gRPC call.
+   */
   private static void putOverGrpc(int port) {
     byte[] put =
         PutRequest.newBuilder().setKey(ByteString.copyFromUtf8("rehearsal")).build().toByteArray();

@@ -30,7 +30,7 @@ final class Words {
     return line.startsWith("#") || words.split() ? Optional.of(words.words) : Optional.empty();
   }
 
-  /** Returns false if the line is incomplete. */
+  /** Splits the line into words. Returns false if the line is incomplete. */
   private boolean split() {
     while (at < line.length()) {
       char c = line.charAt(at++);
@@ -58,7 +58,7 @@ final class Words {
     return true;
   }
 
-  /** Returns false if the quote isn't closed. */
+  /** Reads a quoted string. Returns false if the closing quote is missing. */
   private boolean quoted(char quote) {
     while (at < line.length()) {
       char c = line.charAt(at++);

@@ -192,7 +192,7 @@ class ConsoleTest {
     CompletableFuture<Integer> exitCode =
         CompletableFuture.supplyAsync(
             () -> console.execute("console", "--cluster", file.toString()));
-    // On a busy machine, a late answer may make the console fail over to the other node.
+    // On a busy machine, a slow response may make the console fail over to the other node.
     int firsts;
     int seconds;
     int revision = 0;

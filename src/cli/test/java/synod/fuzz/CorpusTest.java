@@ -17,7 +17,9 @@ import synod.node.cluster.AkkaFuzzTargets;
 import synod.store.expiry.StoreFuzzTargets;
 import synod.testkit.FuzzTarget;
 
-/** Runs the fuzzers' corpus without Jazzer, whose agent would slow the other tests of this JVM. */
+/**
+ * Runs the fuzzing corpus without Jazzer, whose agent would slow down the other tests in this JVM.
+ */
 class CorpusTest {
   private static final AkkaFuzzTargets AKKA = new AkkaFuzzTargets();
 

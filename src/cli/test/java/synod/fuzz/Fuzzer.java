@@ -37,8 +37,8 @@ public final class Fuzzer {
   }
 
   /**
-   * Runs one input. An input that gets closer to the memory allocation limit than earlier inputs
-   * counts as new coverage.
+   * Runs one input. If the input allocates a larger share of its memory limit than any earlier
+   * input, it counts as new coverage.
    */
   public static void fuzzerTestOneInput(byte[] input) {
     try {
@@ -52,9 +52,9 @@ public final class Fuzzer {
   }
 
   /**
-   * Classifies an input by the reason why it is rejected. Progress toward the allocation limit is
-   * tracked per class, so that one expensive but valid input does not mask progress in other
-   * classes.
+   * Classifies an input by the reason for its rejection. The fuzzer tracks the highest memory
+   * allocation per category, so that one expensive but valid input does not hide increases in other
+   * categories.
    */
   private static int outcome(byte[] input) {
     try {

@@ -20,8 +20,8 @@ import org.openqa.selenium.logging.LoggingPreferences;
 
 /**
  * A headless Chromium, as packaged by Debian, with a new profile. When run as root, Chromium raises
- * its priority (nice -8) and gets six times the CPU share of the nodes on the same machine, which
- * then lose contact with each other. This class prevents the priority change.
+ * its priority (nice -8) and gets six times the CPU share of the nodes on the same machine. The
+ * starved nodes then lose contact with each other, so this class prevents the priority change.
  */
 public final class Browser implements AutoCloseable {
   private static final Path CHROMIUM = Path.of("/usr/bin/chromium");
@@ -165,7 +165,7 @@ public final class Browser implements AutoCloseable {
 
   /**
    * Takes a screenshot from the section that contains {@code first} to the section that contains
-   * {@code last}. The window must be at least as high as the page.
+   * {@code last}. The window must be at least as tall as the page.
    */
   public void screenshot(Path file, String first, String last) {
     String edge = "return document.getElementById('%s').closest('section').getBoundingClientRect()";
@@ -174,7 +174,7 @@ public final class Browser implements AutoCloseable {
     capture(file, Math.max(0, top - MARGIN), bottom + MARGIN);
   }
 
-  /** Takes a screenshot of the whole page, if the window is high enough. */
+  /** Takes a screenshot of the whole page, provided that the window is tall enough. */
   public void screenshot(Path file) {
     capture(file, 0, edge("return document.documentElement.getBoundingClientRect().height"));
   }

@@ -144,7 +144,7 @@ class LivePageTest {
     String read = get("n3", "/v1/kv/%3Cimg%20src%3Dx%20onerror%3Dalert%281%29%3E");
     assertThat(read).isEqualTo("<b>bold</b> & \"quoted\"");
     browser.await("keys", "<b>bold<.b> & \"quoted\"", TIMEOUT);
-    // The table is updated while it is on the screen.
+    // The table of keys is updated live while it is visible.
     put("n2", "elsewhere", "seen");
     browser.await("keys", "elsewhere *seen", TIMEOUT);
     assertThat(browser.driver().findElements(By.cssSelector("#keys img, #keys b, main img")))
@@ -422,7 +422,10 @@ class LivePageTest {
     }
   }
 
-  /** Whether a log entry reports a refused connection, which the browser logs for any page. */
+  /**
+   * Whether a browser log entry reports a refused connection. The browser logs such errors
+   * regardless of the page's code.
+   */
   private static boolean isOfAnOutage(LogEntry entry) {
     return Stream.of("ERR_CONNECTION", "ERR_INCOMPLETE", "ERR_EMPTY")
         .anyMatch(entry.getMessage()::contains);

@@ -15,12 +15,12 @@ import synod.model.request.Operation;
 import synod.model.request.Outcome;
 
 /**
- * A lease that this client keeps alive until the lease is revoked or the client is closed. Its keys
- * are then deleted. Use leases for ephemeral data. Thread-safe.
+ * A lease that this client keeps alive until the lease is revoked or the client is closed. The
+ * lease's keys are then deleted. Use leases for ephemeral data. Thread-safe.
  *
- * <p>If renewals fail, this process considers the lease {@link #lost} by its own clock, a quarter
- * of the TTL before the store may delete the keys. That leaves time to stop work that depends on
- * the lease.
+ * <p>If renewals fail, the client uses its local clock to declare the lease {@link #lost} a quarter
+ * of the TTL before the store may delete the keys. This margin leaves time to stop work that
+ * depends on the lease.
  */
 public final class Lease implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Lease.class);
@@ -34,12 +34,15 @@ public final class Lease implements AutoCloseable {
   private final Duration ttl;
 
   /**
-   * Completes when the lease is lost. Replaced for each borrower, so that the callbacks of earlier
-   * borrowers are not retained.
+   * Completes when the lease is lost. The future is replaced each time the lease is borrowed from
+   * the pool, so that the callbacks of earlier borrowers are not retained.
    */
   private volatile CompletableFuture<String> lost = new Pending<>();
 
-  /** Time just before the last successful renewal was sent. The TTL starts no earlier. */
+  /**
+   * The time just before the last successful renewal was sent. The store cannot have restarted the
+   * TTL before this time.
+   */
   private volatile long renewedAt;
 
   private volatile boolean isReleased;
@@ -62,7 +65,7 @@ public final class Lease implements AutoCloseable {
     return id;
   }
 
-  /** The id in hexadecimal, as in the keys of locks and in etcdctl's output. */
+  /** Returns the lease ID in hexadecimal, as it appears in lock keys and in etcdctl's output. */
   public String name() {
     return Long.toHexString(id);
   }
@@ -82,7 +85,7 @@ public final class Lease implements AutoCloseable {
 
   /**
    * Returns how long the lease is guaranteed to last without another renewal. {@link #isAlive}
-   * becomes false a quarter of the TTL before that time runs out.
+   * returns false once only a quarter of the TTL remains.
    */
   public Duration remaining() {
     long nanos = renewedAt + ttl.toNanos() - scheduler.nanoTime();
@@ -178,7 +181,8 @@ public final class Lease implements AutoCloseable {
   }
 
   /**
-   * Stops renewing the lease. Its keys remain for at most the TTL, even if the client is closed.
+   * Stops renewing the lease without revoking it. The lease's keys remain until the TTL expires,
+   * even if the client is closed.
    */
   public void letGo() {
     isReleased = true;
@@ -194,7 +198,7 @@ public final class Lease implements AutoCloseable {
     client.leases().addSpare(this);
   }
 
-  /** Hands the lease to the next borrower. Returns false if it is already lost. */
+  /** Hands this lease to the next borrower. Returns false if the lease is already lost. */
   synchronized boolean borrow() {
     boolean isBorrowed = isAlive();
     if (isBorrowed) {
@@ -204,7 +208,10 @@ public final class Lease implements AutoCloseable {
     return isBorrowed;
   }
 
-  /** {@link #revoke Revokes} the lease and waits. If no node responds, the lease expires later. */
+  /**
+   * {@link #revoke Revokes} the lease and waits for the result. If no node responds, the lease
+   * expires after its TTL.
+   */
   @Override
   public void close() {
     try {

@@ -23,10 +23,10 @@ import synod.concurrent.Causes;
  * methods of {@link CompletionStage}.
  *
  * <p><b>Threads.</b> Callbacks of {@code thenApply}, {@code thenCompose} and similar methods run on
- * the client's single thread, which also receives all results, so they must not block on another
- * result. A callback that tries gets an {@link IllegalStateException}, unless it blocks in a way
- * that cannot be detected, such as {@code CompletableFuture.allOf(...).join()}. Callbacks of the
- * {@code Async} methods, such as {@code thenApplyAsync}, run on separate threads and may block.
+ * the client's single thread. That thread also receives all results, so these callbacks must not
+ * block on another result. Blocking throws an {@link IllegalStateException}, except in cases that
+ * cannot be detected, such as {@code CompletableFuture.allOf(...).join()}. Callbacks of the {@code
+ * Async} methods, such as {@code thenApplyAsync}, run on separate threads and may block.
  */
 public final class Pending<T> extends CompletableFuture<T> {
   private static final ThreadLocal<Boolean> ON_CLIENTS_THREAD = new ThreadLocal<>();
@@ -49,7 +49,10 @@ public final class Pending<T> extends CompletableFuture<T> {
             return thread;
           });
 
-  /** Creates an incomplete result for the caller to complete, as the recipes do. */
+  /**
+   * Creates an incomplete result that the caller completes. Recipes such as locks use this
+   * constructor.
+   */
   public Pending() {}
 
   /** Returns a result that completes like the given stage, but with the unwrapped exception. */
@@ -141,7 +144,7 @@ public final class Pending<T> extends CompletableFuture<T> {
     }
   }
 
-  /** Makes dependent stages detect blocking on the client's thread too. */
+  /** Ensures that dependent stages also detect attempts to block the client's thread. */
   @Override
   public <U> CompletableFuture<U> newIncompleteFuture() {
     return new Pending<>();

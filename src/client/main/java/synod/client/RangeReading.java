@@ -79,8 +79,9 @@ final class RangeReading {
   }
 
   /**
-   * Sorts the entries and truncates them to the limit. Each page holds the lowest-sorting entries
-   * of its own key range, so the pages together contain the lowest-sorting entries overall.
+   * Sorts the entries and truncates them to the limit. Each page holds the first entries, in sort
+   * order, of its own key range, so the combined pages include the first entries of the whole
+   * range.
    */
   private void keepFirst(int limit) {
     if (!isInOrderOfKeys()) {

@@ -23,7 +23,10 @@ public record ReadOptions(
     boolean stale, long minRevision, long revision, @Nullable Duration timeout) {
   public static final ReadOptions LINEARIZABLE = new ReadOptions(false, 0, Range.PRESENT, null);
 
-  /** Reads the current state of any replica. The response includes that replica's revision. */
+  /**
+   * Reads the current state of any replica. The response includes the revision of the replica that
+   * served the read.
+   */
   public static final ReadOptions STALE = staleFrom(0);
 
   public ReadOptions {

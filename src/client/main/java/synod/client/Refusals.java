@@ -5,11 +5,17 @@ import synod.client.exception.RefusedException;
 import synod.model.Result;
 import synod.model.request.Outcome.Reason;
 
-/** Converts the error results of writes, which changed nothing, to exceptions. */
+/**
+ * Converts the error results of writes to exceptions. A write with an error result has changed
+ * nothing.
+ */
 final class Refusals {
   private Refusals() {}
 
-  /** Returns the result if it has the expected type, and otherwise throws its exception. */
+  /**
+   * Returns the result if it has the expected type. Otherwise, throws the exception that
+   * corresponds to the result.
+   */
   static <R extends Result> R expect(Class<R> type, Result result) {
     if (!type.isInstance(result)) {
       throw of(result);

@@ -14,12 +14,15 @@ import synod.model.request.Outcome;
  * long-poll request. Thread-safe.
  */
 final class Revisions {
-  /** Timeout of a long poll. After it, a linearizable read checks whether the node is lagging. */
+  /**
+   * Timeout of a long poll. When a poll times out, a linearizable read checks whether the node is
+   * lagging.
+   */
   private static final Duration POLL_TIMEOUT = Duration.ofSeconds(3);
 
   /**
-   * Minimum time between polls. The delay batches revisions, because each poll triggers a read by
-   * every watch.
+   * Minimum time between polls. Each poll causes every watch to send a read, so the delay lets one
+   * read cover several revisions.
    */
   private static final Duration GATHER = Duration.ofMillis(10);
 
@@ -138,7 +141,7 @@ final class Revisions {
       release(false);
     } else if (outcome instanceof Outcome.Refused refused
         && refused.reason() == Outcome.Reason.INVALID) {
-      // Wake the watch, whose own read will fail with the same error.
+      // Wake the waiting watch. Its own read will then fail with the same error as this poll.
       synchronized (this) {
         waiters.remove(first);
       }

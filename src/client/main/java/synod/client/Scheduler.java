@@ -7,8 +7,9 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The clock, timers and callback threads of a client's leases, watches and recipes. They use no
- * other source of time or threads, so a simulation can run them in virtual time. Thread-safe.
+ * The clock, timers and callback threads for a client's leases, watches and recipes. These
+ * components use no other source of time or threads, so a simulation can run them in virtual time.
+ * Thread-safe.
  */
 public interface Scheduler {
   /** The JVM's monotonic clock, and real threads. */

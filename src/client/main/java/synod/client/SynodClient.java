@@ -48,7 +48,7 @@ import synod.model.request.Outcome;
 public final class SynodClient implements AutoCloseable {
   private static final Duration CLOSING = Duration.ofSeconds(5);
 
-  /** The part of the close timeout spent revoking leases. Leases that remain expire later. */
+  /** The part of the close timeout spent revoking leases. Unrevoked leases expire later. */
   private static final Duration REVOKING = Duration.ofSeconds(1);
 
   private final Worker worker;
@@ -413,7 +413,7 @@ public final class SynodClient implements AutoCloseable {
   }
 
   /**
-   * @param answer converts an outcome that is neither a refusal nor unknown
+   * @param answer converts any outcome other than a refusal or an unknown outcome
    */
   private <T> Pending<T> submit(
       Operation operation, @Nullable Duration timeout, Function<Outcome, T> answer) {
@@ -453,7 +453,7 @@ public final class SynodClient implements AutoCloseable {
     throw Refusals.of(result);
   }
 
-  /** Refuses the operations that the worker did not receive before it stopped. None was sent. */
+  /** Refuses the operations that were never sent because the worker stopped first. */
   private void refuseWaiting() {
     Outcome refused = new Outcome.Refused(Outcome.Reason.UNAVAILABLE, "the client is closed");
     waiting.forEach(caller -> caller.accept(refused));

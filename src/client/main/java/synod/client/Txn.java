@@ -64,7 +64,10 @@ public final class Txn {
             value.getBytes(UTF_8)));
   }
 
-  /** Requires that the key has this mod revision, so it has not changed since it was read. */
+  /**
+   * Requires that the key has the given mod revision, which means that the key has not changed
+   * since it was read.
+   */
   public Txn ifRevision(String key, long modRevision) {
     return when(number(key, Target.MOD_REVISION, Relation.EQUAL, modRevision));
   }

@@ -21,8 +21,9 @@ import synod.model.Transaction.Step;
 import synod.model.request.Outcome;
 
 /**
- * Assembles the results of a transaction's steps. The node sends the entries that the steps read
- * with its reply. If the node lost its view of the data, the missing ranges are queried instead.
+ * Assembles the results of a transaction's steps. Normally, the node's reply includes the entries
+ * that the steps read. If the node could not send all of them, the missing ranges are queried
+ * separately.
  */
 final class TxnReading {
 

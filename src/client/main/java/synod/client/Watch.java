@@ -19,16 +19,16 @@ import synod.model.request.Outcome.Reason;
 
 /**
  * A watch on all keys with a prefix. Its listener receives every change exactly once, in revision
- * order, even when nodes fail. The watch ends when it is closed, when its next changes have been
- * compacted, when the store refuses it, or when the listener throws. Thread-safe.
+ * order, even when nodes fail. The watch ends when it is closed, when undelivered changes have been
+ * compacted, when the store rejects the watch, or when the listener throws. Thread-safe.
  */
 public final class Watch implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Watch.class);
   private static final Duration PAUSE = Duration.ofMillis(200);
 
   /**
-   * Receives the changes. Calls are sequential and run on callback threads, so the listener may
-   * block. The next changes are read after it returns.
+   * Receives the changes of a watch. Calls are sequential and run on callback threads, so the
+   * listener may block. Further changes are read only after the listener returns.
    */
   @FunctionalInterface
   public interface Listener {
@@ -53,7 +53,7 @@ public final class Watch implements AutoCloseable {
   /** The first revision that has not been delivered. */
   private volatile long next;
 
-  /** The position up to which revision {@link #next} has been read. */
+  /** The read position within revision {@link #next}, which may be read in several parts. */
   private volatile int position;
 
   /**

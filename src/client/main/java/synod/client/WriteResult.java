@@ -5,7 +5,10 @@ import synod.model.KeyValue;
 
 /** The result of a put or delete that the store has executed. */
 public sealed interface WriteResult {
-  /** The log slot of the write, or of the retry that was answered. */
+  /**
+   * Returns the log slot of the write. If the write was retried, this is the slot of the attempt
+   * that was answered.
+   */
   long slot();
 
   /**

@@ -72,7 +72,7 @@ public final class FakeCluster implements ClientCore.Shell {
     client(builder -> builder, nodes);
   }
 
-  /** Submits operations together, before the client can react to any of them. */
+  /** Submits several operations at once, before the client can process any of them. */
   public void submit(List<Operation> operations, Duration timeout, Consumer<Outcome> whenDone) {
     operations.forEach(operation -> core.submit(operation, timeout, whenDone));
     settle();
@@ -145,7 +145,7 @@ public final class FakeCluster implements ClientCore.Shell {
     settle();
   }
 
-  /** Answers the request to open a session at a node. */
+  /** Responds to the open-session request that the client sent to the given node. */
   public SessionId openSession(String node) {
     Request open = receive(node).only();
     assertThat(open.operation())

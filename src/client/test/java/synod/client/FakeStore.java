@@ -14,7 +14,7 @@ import synod.model.request.Operation;
 import synod.model.request.Outcome;
 import synod.model.request.Request;
 
-/** A minimal store, to check that requests arrive as intended. */
+/** A minimal fake store for checking that requests arrive as intended. */
 public final class FakeStore implements Function<Request, Outcome> {
   private final TreeMap<String, KeyValue> keys = new TreeMap<>();
   private long revision;

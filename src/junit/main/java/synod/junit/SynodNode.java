@@ -83,7 +83,8 @@ public final class SynodNode {
   /**
    * Delays all messages between this node and its peers until {@link #reconnect}.
    *
-   * @param each the delay per message. At about 100 ms or more, peers consider a leader dead
+   * @param each the delay per message. If a leader is delayed by about 100 ms or more, its peers
+   *     consider it dead
    */
   public void slowDown(Duration each) {
     delay = each;

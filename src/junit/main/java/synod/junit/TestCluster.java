@@ -88,7 +88,7 @@ final class TestCluster implements AutoCloseable {
             directory.toString(),
             "synod.limits.low-space-bytes",
             0,
-            // Tests do not need a shutdown delay for clients to move to another node.
+            // Skip the shutdown delay that lets clients move to another node. Tests do not need it.
             "synod.timing.drain-time",
             "1 ms"));
   }
@@ -121,8 +121,8 @@ final class TestCluster implements AutoCloseable {
             nodes.values().stream()
                 .flatMap(node -> node.view().stream())
                 .filter(NodeStatus.View::leading)
-                // Choose the highest ballot, because a partitioned leader takes a moment to notice
-                // its successor.
+                // Choose the leader with the highest ballot, because a partitioned leader may not
+                // have noticed yet that it was replaced.
                 .max(Comparator.comparing(NodeStatus.View::leader))
                 .map(view -> nodes.get(view.node())),
         "there is no leader: a majority of the nodes must be running and connected");
@@ -155,8 +155,8 @@ final class TestCluster implements AutoCloseable {
   }
 
   /**
-   * Deletes all leases and keys. Returns false if that fails, or if users, roles or members have
-   * changed, which only a fresh cluster can undo.
+   * Deletes all leases and keys. Returns false if the deletion fails. Also returns false if users,
+   * roles or members have changed, because undoing such changes requires a new cluster.
    */
   private static boolean tryWipe(Synod leader) {
     AccessControl access = leader.services().status().access();
@@ -215,7 +215,7 @@ final class TestCluster implements AutoCloseable {
   }
 
   private void stopAll() {
-    // Stop all nodes at once, so that no node waits for another to take over.
+    // Stop all nodes at once, so that no node waits to transfer leadership to another node.
     nodes.values().forEach(SynodNode::beginStop);
     nodes.values().forEach(SynodNode::stop);
   }

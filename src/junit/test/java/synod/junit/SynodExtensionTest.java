@@ -47,7 +47,9 @@ class SynodExtensionTest {
     }
   }
 
-  /** Together with the previous test, covers the calls that jetcd's example program makes. */
+  /**
+   * This test and the previous test together cover the calls that jetcd's example program makes.
+   */
   @Test
   void jetcdReadsAndWatchesThePast() throws Exception {
     try (Client etcd = etcd(synod.clientEndpoints())) {
@@ -115,7 +117,7 @@ class SynodExtensionTest {
     synod.beforeEach(null);
     synod.afterEach(null);
 
-    // One revision for the put, and one for its deletion.
+    // The revision advances by two: once for the put, and once for the deletion of the key.
     assertThat(revision(behind)).isEqualTo(before + 2);
   }
 

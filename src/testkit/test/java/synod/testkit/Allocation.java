@@ -3,7 +3,7 @@ package synod.testkit;
 import com.sun.management.ThreadMXBean;
 import java.lang.management.ManagementFactory;
 
-/** Measures the memory that code allocates, whether or not it becomes garbage. */
+/** Measures the memory that code allocates, including memory that becomes garbage. */
 public final class Allocation {
   private static final ThreadMXBean THREADS = (ThreadMXBean) ManagementFactory.getThreadMXBean();
 

@@ -11,7 +11,10 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Test certificates: valid ones from {@code scripts/certs}, and special cases from openssl. */
+/**
+ * Creates test certificates. Valid certificates come from {@code scripts/certs}, and special cases
+ * are created with openssl.
+ */
 public record Certificates(Path directory) {
   /** A program's exit code and output. */
   public record Ended(int exitCode, String said) {}
@@ -41,12 +44,14 @@ public record Certificates(Path directory) {
     return directory.resolve(name + ".key");
   }
 
-  /** Replaces a certificate with an expired certificate, which the script cannot create. */
+  /**
+   * Replaces a certificate with an expired certificate, which {@code scripts/certs} cannot create.
+   */
   public void expire(String name) throws IOException {
     issue(name, -1);
   }
 
-  /** Creates a certificate with an RSA key, which the script cannot create. */
+  /** Creates a certificate with an RSA key, which {@code scripts/certs} cannot create. */
   public void makeWithRsaKey(String name) throws IOException {
     openssl("genpkey", "-algorithm", "RSA", "-out", key(name).toString());
     issue(name, 1);
@@ -83,7 +88,7 @@ public record Certificates(Path directory) {
         certificate(name).toString());
   }
 
-  /** Writes the CA's revocation list, after adding these certificates to it. */
+  /** Revokes the named certificates, and writes the CA's revocation list. */
   public Path revoke(String... names) throws IOException {
     Path index = Files.write(directory.resolve("index"), new byte[0], CREATE, APPEND);
     String settings =

@@ -56,7 +56,10 @@ public final class FailureLogs implements TempDirFactory, AfterEachCallback, Aft
     }
   }
 
-  /** Uses {@link File#listFiles}, which tolerates nodes that still create and delete files. */
+  /**
+   * Copies the log files. Uses {@link File#listFiles}, which does not fail if running nodes create
+   * or delete files concurrently.
+   */
   private static void copyLogs(Path from, Path to) throws IOException {
     File[] files = Files.isSymbolicLink(from) ? null : from.toFile().listFiles();
     for (File file : files == null ? new File[0] : files) {

@@ -1,8 +1,9 @@
 package synod.testkit;
 
 /**
- * A parser of untrusted bytes with its contract: for every input, it throws only its declared
- * exception and allocates memory linear in the input's length.
+ * A fuzz target: a parser of untrusted bytes, and the contract that it must satisfy. For every
+ * input, the parser may throw only its declared exception, and its memory allocation must be linear
+ * in the input's length.
  *
  * @param refusal the exception with which the parser rejects an input
  * @param bytesPerInputByte maximum bytes allocated per input byte, including garbage

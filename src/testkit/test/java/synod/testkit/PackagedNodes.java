@@ -20,8 +20,9 @@ import java.util.zip.ZipEntry;
 
 /**
  * Lets tests start real nodes the way users do: from a package, with the class data archive that
- * {@code scripts/lib.sh} creates. That halves the CPU time of a start. The package is rebuilt from
- * the classes under test whenever they are newer, so tests do not depend on Maven's package phase.
+ * {@code scripts/lib.sh} creates. The archive halves the CPU time of a node's startup. The package
+ * is rebuilt whenever the classes under test are newer than the package, so tests do not depend on
+ * Maven's package phase.
  */
 public final class PackagedNodes {
   /**
@@ -38,7 +39,10 @@ public final class PackagedNodes {
 
   private static final Path SCRIPTS = Path.of("scripts");
 
-  /** The package of the module under test, since each module has a different class path. */
+  /**
+   * The package directory for the module under test. Each module needs its own package, because the
+   * class paths differ.
+   */
   private static final Path PACKAGE =
       Path.of(System.getProperty("basedir", ""), "target", "package").toAbsolutePath();
 
@@ -46,7 +50,10 @@ public final class PackagedNodes {
 
   private PackagedNodes() {}
 
-  /** Makes processes started from now on run from the package, which includes the test classes. */
+  /**
+   * Configures subsequently started processes to run from the package, which includes the test
+   * classes.
+   */
   public static void use() throws IOException, InterruptedException {
     System.setProperty(CLASS_PATH, directory().resolve("synod.jar").toString());
   }
@@ -57,7 +64,7 @@ public final class PackagedNodes {
    */
   public static synchronized Path directory() throws IOException, InterruptedException {
     Files.createDirectories(PACKAGE.resolve(SCRIPTS));
-    // Lock, because several test JVMs may run concurrently.
+    // Take a file lock, because several test JVMs may run concurrently.
     try (FileChannel lock =
         FileChannel.open(
             PACKAGE.resolve("lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {

@@ -40,7 +40,10 @@ public final class KubernetesDriver implements Driver {
 
   private final List<ManagedChannel> channels;
 
-  /** Separate connections for watches and the paging reader, whose responses are large. */
+  /**
+   * Separate connections for the watches and the background paginated lists, whose responses are
+   * large.
+   */
   private final List<ManagedChannel> background;
 
   private final AtomicInteger turn = new AtomicInteger();
@@ -72,8 +75,8 @@ public final class KubernetesDriver implements Driver {
   }
 
   /**
-   * Repeats the paginated list in the background. Stops after a failure, so that the failure
-   * remains visible in {@code reader}.
+   * Repeatedly lists all objects with pagination, in the background. Stops after a failure, so that
+   * the failure remains visible in {@code reader}.
    */
   private synchronized void readPages() {
     if (load == KubernetesLoad.UPDATE_PAGING) {

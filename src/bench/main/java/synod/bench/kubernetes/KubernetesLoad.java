@@ -9,7 +9,7 @@ import synod.bench.load.OperationKind;
 public enum KubernetesLoad {
   /** Updates that are guarded by the object's modification revision. */
   UPDATE,
-  /** Updates with a watch on every node, and a compaction every second. */
+  /** Updates while every node serves a watch and the history is compacted every second. */
   UPDATE_WATCHED,
   /** Updates while a concurrent reader repeatedly lists all objects with pagination. */
   UPDATE_PAGING,

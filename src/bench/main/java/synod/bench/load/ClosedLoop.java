@@ -44,7 +44,7 @@ public final class ClosedLoop implements Generator {
     return running.await(timeout.toNanos(), TimeUnit.NANOSECONDS);
   }
 
-  /** Sends one operation after the other. */
+  /** A worker that sends operations sequentially. */
   private final class Worker implements Driver.Reply {
     private final Driver client;
     private final Workload.Source source;

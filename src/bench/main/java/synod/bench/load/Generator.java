@@ -8,7 +8,7 @@ import org.HdrHistogram.Histogram;
 
 /** Generates load for a driver from {@link #start} to {@link #stop}. Not thread-safe. */
 public interface Generator {
-  /** Runs the retry of a failed operation after 10 ms, on the JDK's timer thread. */
+  /** An executor that retries a failed operation after 10 ms, on the JDK's timer thread. */
   Executor AFTER_RETRY_DELAY =
       CompletableFuture.delayedExecutor(10, TimeUnit.MILLISECONDS, Runnable::run);
 
@@ -25,8 +25,9 @@ public interface Generator {
   boolean awaitIdle(Duration timeout) throws InterruptedException;
 
   /**
-   * Records the delay so far of each operation that is due but has not finished. Called at the end
-   * of a measurement window; only open-loop generators have such operations.
+   * Records the current delay of each operation that is past its scheduled start time but has not
+   * finished. Called at the end of a measurement window. Only open-loop generators have such
+   * operations.
    */
   default void addOverdue(Histogram times, long now) {}
 }

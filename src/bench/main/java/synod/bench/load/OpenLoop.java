@@ -9,7 +9,7 @@ import org.HdrHistogram.Histogram;
 /**
  * An open-loop load generator, which starts operations at a fixed rate whether or not earlier
  * operations have finished. When the limit on in-flight operations is reached, further operations
- * wait. Latency is measured from the time when an operation was due.
+ * wait. Latency is measured from an operation's scheduled start time.
  */
 public final class OpenLoop implements Generator {
   private static final long POLL_MILLIS = 50;

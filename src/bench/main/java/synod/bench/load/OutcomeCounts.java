@@ -56,7 +56,7 @@ public final class OutcomeCounts {
     return failures.sum();
   }
 
-  /** The latest failure; empty if there was none. */
+  /** Returns a description of the most recent failure, or an empty string if there was none. */
   public String lastFailure() {
     return lastFailure.get();
   }

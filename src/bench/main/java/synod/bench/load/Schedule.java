@@ -4,9 +4,10 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 
 /**
- * Due times of an open loop's operations: the first is due at the start, and the rest follow at
- * equal intervals. Latency counts from the due time, not from the actual start; otherwise a stalled
- * store would hide its own delay (coordinated omission).
+ * The scheduled start times (due times) of the operations in an open-loop workload. The first
+ * operation is due immediately, and the rest follow at equal intervals. Latency is measured from
+ * the due time rather than from the actual start. Otherwise, a stalled store would hide its own
+ * delay (coordinated omission).
  */
 public final class Schedule {
   private static final double SECOND = 1e9;
@@ -28,7 +29,10 @@ public final class Schedule {
     return startNanos + (long) (number * intervalNanos);
   }
 
-  /** Waits until an operation is due or the condition holds, and returns the due time. */
+  /**
+   * Waits until the given operation is due or {@code cancelled} returns true. Returns the
+   * operation's due time.
+   */
   public long await(long number, BooleanSupplier cancelled) {
     long due = at(number);
     while (due - System.nanoTime() > 0 && !cancelled.getAsBoolean()) {

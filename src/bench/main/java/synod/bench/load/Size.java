@@ -16,7 +16,7 @@ public record Size(int nodes, int keys, int valueBytes, Varied varied) {
   public record Varied(String name, int value) {}
 
   /**
-   * All sizes of a run.
+   * Returns all sizes that a run measures.
    *
    * @throws IllegalArgumentException if more than one list has several values
    */

@@ -51,7 +51,10 @@ public final class FailoverReport extends Report {
     rows.get(List.of(target, how)).trials().add(trial);
   }
 
-  /** Records that a measurement was skipped because this machine doesn't support it, and why. */
+  /**
+   * Records a measurement that was skipped because this machine doesn't support it, along with the
+   * reason.
+   */
   public synchronized void without(String whatAndWhy) {
     without.add(whatAndWhy);
   }

@@ -20,8 +20,8 @@ public enum Figure {
   /** Disk flushes per operation, summed over all servers. */
   FLUSHES("flushesPerOperation", "FLUSHES/OP", 3),
   /**
-   * Write amplification: bytes written to disk per byte of keys and values put, averaged over the
-   * servers.
+   * Write amplification: the bytes written to disk per byte of key and value data, averaged over
+   * the servers.
    */
   WRITTEN("diskBytesPerBytePut", "DISK B/B", 2),
   /** The highest resident memory of any server. */

@@ -91,7 +91,7 @@ public record BenchRun(
   }
 
   /**
-   * Runs a workload for the ramp-up time and the measurement window, and then waits for the
+   * Runs a workload for the ramp-up time plus the measurement window, and then waits for the
    * in-flight operations to finish.
    */
   private Map<Figure, Double> measure(Target target, Load load, Duration window)

@@ -32,7 +32,10 @@ final class Gaps {
     lastOfClient[client] = Math.max(lastOfClient[client], nanos);
   }
 
-  /** Resets the longest gaps and the counts. A gap in progress keeps its start time. */
+  /**
+   * Resets the longest recorded gaps between successful writes, and the success counts. A gap in
+   * progress keeps its start time.
+   */
   synchronized void restart() {
     Arrays.fill(counts, 0);
     longest = 0;
@@ -49,7 +52,7 @@ final class Gaps {
     return taken;
   }
 
-  /** Returns the number of successful writes of the client that has the fewest. */
+  /** Returns the lowest number of successful writes among all clients. */
   synchronized long fewest() {
     return Arrays.stream(counts).min().orElse(0);
   }

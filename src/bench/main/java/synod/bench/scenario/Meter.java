@@ -31,8 +31,8 @@ final class Meter implements AutoCloseable {
   private static final int FILLERS = 128;
 
   /**
-   * Maximum number of value bytes in flight while the store is being filled. With a higher limit,
-   * writes would time out on a slow disk.
+   * Maximum total size of the values in flight while the store is being filled, in bytes. If more
+   * data were in flight, writes would time out on a slow disk.
    */
   private static final int FILL_BYTES = 4 << 20;
 

@@ -39,7 +39,7 @@ public record Recovery(
     ProgressBar progress) {
   private static final Duration TIMEOUT = Duration.ofSeconds(120);
 
-  /** The maximum request timeout of a node. */
+  /** Timeout of a snapshot request. This is the maximum request timeout that a node accepts. */
   private static final Duration SNAPSHOT_TIMEOUT = Duration.ofSeconds(60);
 
   private static final Duration SETTLING = Duration.ofSeconds(2);
@@ -50,7 +50,7 @@ public record Recovery(
    * Parameters of the measurement.
    *
    * @param rounds the number of rounds of each measurement
-   * @param window the length of an interval with snapshots, and of one without
+   * @param window the length of each measured interval, both with and without snapshots
    * @param rate puts per second while snapshots are taken
    * @param outstanding puts in flight while a node catches up
    */
@@ -75,7 +75,7 @@ public record Recovery(
     }
   }
 
-  // Snapshots
+  // Snapshot measurements
 
   private void checkpoints() throws InterruptedException {
     try (RecoveryLoad load =
@@ -139,7 +139,7 @@ public record Recovery(
     }
   }
 
-  // Restarts
+  // Restart measurements
 
   private void restarts() {
     for (int round = 1; round <= plan.rounds; round++) {

@@ -43,7 +43,7 @@ final class RecoveryLoad implements AutoCloseable {
         figures.get(Figure.FAILED).longValue());
   }
 
-  /** The latest failure; empty if there was none. */
+  /** Returns a description of the most recent failure, or an empty string if there was none. */
   String lastFailure() {
     return outcomes.lastFailure();
   }

@@ -49,7 +49,8 @@ public record Soak(
     long sampled = start;
     long succeeded = start;
     while (start + duration.toNanos() - sampled >= every.toNanos() / 2) {
-      // A late sample doesn't shorten the next interval.
+      // Measure the interval from the previous sample, so that a late sample doesn't shorten the
+      // next interval.
       progress.sleep(every.minusNanos(System.nanoTime() - sampled));
       sampled = System.nanoTime();
       double seconds = (sampled - start) / 1e9;

@@ -62,9 +62,9 @@ public record WatchRun(
   }
 
   /**
-   * Warms up the JIT compiler, which would take ten minutes at the low put rate of a measured
-   * round. First sends many puts with only a few watches, and then sends puts at an increased rate
-   * with all watches.
+   * Warms up the JIT compiler. At the low put rate of a measured round, the warm-up would take ten
+   * minutes. This method therefore first sends many puts with only a few watches, and then sends
+   * puts at an increased rate with all watches.
    */
   private void warmUp(Store store, Watchers all, Duration time)
       throws LostException, InterruptedException {

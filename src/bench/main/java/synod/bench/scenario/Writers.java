@@ -18,7 +18,7 @@ import synod.bench.load.Workload;
  * the next write; a late response still counts as a success.
  */
 final class Writers {
-  /** Runs the next check for timeouts after 20 ms, on the JDK's timer thread. */
+  /** An executor that runs the next timeout check after 20 ms, on the JDK's timer thread. */
   private static final Executor AFTER_POLL_DELAY =
       CompletableFuture.delayedExecutor(20, TimeUnit.MILLISECONDS, Runnable::run);
 

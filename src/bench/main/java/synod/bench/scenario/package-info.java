@@ -1,5 +1,5 @@
 /**
- * Throughput, failover, recovery, soak and watch runs.
+ * Benchmark scenarios for throughput, failover, recovery, soak tests and watches.
  *
  * <p>Internal API: may change in any release.
  */

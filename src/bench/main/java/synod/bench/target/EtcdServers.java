@@ -23,8 +23,8 @@ import synod.node.config.Ports;
 
 /**
  * An etcd cluster on free ports. Each member is a process with its own data directory. The cluster
- * uses etcd's defaults, so every write is synced. Only the storage quota is raised, since a long
- * run would exceed it.
+ * uses etcd's defaults, so every write is synced. The only exception is the storage quota, which is
+ * raised because a long run would exceed the default.
  */
 public final class EtcdServers implements Servers {
   private static final Duration START_TIMEOUT = Duration.ofSeconds(60);
@@ -189,8 +189,8 @@ public final class EtcdServers implements Servers {
   }
 
   /**
-   * Triggers a garbage collection in etcd by scraping its metrics repeatedly, which creates
-   * garbage, and returns the live heap size.
+   * Returns the live heap size of an etcd member. Forces a garbage collection by scraping the
+   * member's metrics repeatedly, which generates garbage.
    */
   @Override
   public long liveHeapBytes(Member member) {

@@ -182,8 +182,8 @@ final class HttpConnection {
   }
 
   /**
-   * Returns the index of a lower-case text in the bytes, ignoring case, or -1 if the text is not
-   * found.
+   * Returns the index of the lower-case {@code text} in {@code bytes}, ignoring case, or -1 if it
+   * is not found.
    */
   private static int indexOf(byte[] text, byte[] bytes, int to) {
     for (int i = 0; i <= to - text.length; i++) {

@@ -29,9 +29,10 @@ public final class IsolatedSynodServers extends LocalSynodServers implements Ser
   }
 
   /**
-   * Prepares the network and the cluster; starts no node.
+   * Prepares the network and the cluster without starting any node.
    *
-   * @throws CommandFailedException if this user lacks permission or this machine doesn't support it
+   * @throws CommandFailedException if the user lacks permission to create network namespaces, or
+   *     this machine doesn't support them
    */
   public static IsolatedSynodServers create(Path directory, int nodes) {
     List<String> names = IntStream.rangeClosed(1, nodes).mapToObj(i -> "n" + i).toList();

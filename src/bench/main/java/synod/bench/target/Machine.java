@@ -28,7 +28,7 @@ public record Machine(
   private static final int SYNCS = 200;
   private static final int SYNCED_BYTES = 4 << 10;
 
-  /** Examines this machine; takes a fraction of a second on a good disk. */
+  /** Examines this machine, which takes a fraction of a second with a fast disk. */
   public static Machine examine(Path directory) {
     try {
       return new Machine(
@@ -61,7 +61,7 @@ public record Machine(
     return nanos[SYNCS / 2];
   }
 
-  /** Whether synced data survives a crash of the machine, because the directory is on a disk. */
+  /** Whether the data directory is on a real disk, so that synced data survives a machine crash. */
   private boolean isOnDisk() {
     return !fileSystem.equals("tmpfs") && !fileSystem.equals("ramfs");
   }

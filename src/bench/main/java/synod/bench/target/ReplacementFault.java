@@ -63,7 +63,7 @@ public record ReplacementFault(SynodServers servers, boolean ofLeader) implement
     }
   }
 
-  /** Makes the victim a non-voter and promotes the spare node. */
+  /** Demotes the given member to a non-voter and promotes the spare node. */
   private HttpAnswer replace(Member victim) throws IOException {
     Member asked = servers.without(victim).get(0);
     JsonNode present = asked.get(MEMBERS);

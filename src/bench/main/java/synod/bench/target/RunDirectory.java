@@ -66,10 +66,11 @@ public final class RunDirectory {
   }
 
   /**
-   * Prepares and registers a Synod cluster with the default settings; starts nothing.
+   * Prepares and registers a Synod cluster with the default settings, without starting it.
    *
-   * @param clusterFile a running cluster to use for this build instead of a new one; may be null
-   * @param build the synod.jar of another build; null for this build
+   * @param clusterFile the cluster file of a running cluster to use for the current build, or null
+   *     to create a new cluster
+   * @param build the synod.jar of another build; null for the current build
    */
   public SynodServers synod(Path clusterFile, int nodes, Path build) {
     return hold(

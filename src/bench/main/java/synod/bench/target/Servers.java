@@ -78,7 +78,7 @@ public interface Servers extends AutoCloseable {
   /** The name and version of the store; the version may be missing before {@link #start}. */
   String version();
 
-  /** The counters since the servers' start. */
+  /** Returns the counter totals since the servers were started. */
   Counters counters();
 
   /** Process ids of the running members; empty if this program didn't start them. */

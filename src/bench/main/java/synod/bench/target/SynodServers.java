@@ -30,9 +30,9 @@ public abstract class SynodServers implements Servers {
   }
 
   /**
-   * Returns a cluster that is running already.
+   * Returns a handle to a cluster that is already running.
    *
-   * @throws synod.node.config.ConfigurationException if the file can't be used
+   * @throws synod.node.config.ConfigurationException if the cluster file can't be used
    */
   public static SynodServers running(Path clusterFile) {
     List<NodeConfig.Node> gateways =

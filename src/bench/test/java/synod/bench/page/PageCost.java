@@ -41,7 +41,10 @@ public final class PageCost {
   /** Time for the pages to draw the retained data, and for the JVM to warm up under their load. */
   private static final int SETTLE_SECONDS = 3;
 
-  /** How long nodes keep collecting data after the last viewer has left, plus one second. */
+  /**
+   * How long nodes keep collecting data for the live page after the last viewer has left, plus a
+   * margin of one second.
+   */
   private static final int LINGER_SECONDS = 16;
 
   private final Path work;
@@ -174,7 +177,7 @@ public final class PageCost {
   }
 
   private Window window(String... load) throws IOException {
-    // A stall of the machine may just have caused a leader change.
+    // Wait for the cluster, because a machine stall may just have caused a leader change.
     cluster.awaitServing(cluster.nodes(), TIMEOUT, System.err::println);
     long began = System.nanoTime();
     long before = nodesNanos();

@@ -52,7 +52,7 @@ class MeterTest {
       Meter meter = Meter.start(target, load, workload, new OutcomeCounts());
       awaitInFlight(clients, 3, 2, 2);
 
-      // Each client begins its next operation when one has ended.
+      // Each client starts a new operation as soon as one of its operations completes.
       clients.get(1).succeedOne();
       clients.get(1).succeedOne();
       awaitInFlight(clients, 3, 2, 2);

@@ -116,7 +116,7 @@ final class EtcdImport {
       return count;
     }
 
-    /** Lists the first few keys and the number of remaining keys. */
+    /** Lists the first few skipped keys, followed by the number of other skipped keys. */
     @Override
     public String toString() {
       String names = first.stream().map(Skipped::shown).collect(Collectors.joining(", "));
@@ -175,8 +175,8 @@ final class EtcdImport {
   }
 
   /**
-   * Returns the next key in Synod, or null after the last key. Pages may be read at different
-   * revisions, because the import never writes beyond the last key that it has read.
+   * Returns the next key in Synod, or null after the last key. It is safe to read pages at
+   * different revisions, because the import never writes beyond the last key that it has read.
    */
   private KeyValue nextOurs() {
     while (!page.hasNext() && after != null) {

@@ -74,12 +74,12 @@ final class EtcdSource {
     token = call("auth/authenticate", request).path("token").asText();
   }
 
-  /** The revision being read; known after the first call of {@link #next}. */
+  /** Returns the revision being read. It is available after the first call to {@link #next}. */
   long revision() {
     return revision;
   }
 
-  /** The next key; null after the last one. */
+  /** Returns the next key, or null after the last key. */
   KeyValue next() {
     while (!page.hasNext() && !isOver) {
       readPage();

@@ -27,7 +27,7 @@ import synod.model.KeyValue;
 import synod.model.KvLimits;
 import synod.model.Query.KeyAnswer;
 
-/** {@code import}: puts the keys of an exported file, in batches. */
+/** {@code import}: writes the keys from an export file to the store, in batches. */
 @Command(
     name = "import",
     description = {

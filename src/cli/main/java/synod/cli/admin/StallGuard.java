@@ -8,7 +8,8 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Aborts a download that stalls. If the connection breaks, the error states how many bytes arrived.
+ * An input stream that aborts a stalled download. If the connection breaks, the error states how
+ * many bytes were received.
  */
 final class StallGuard extends FilterInputStream {
   private static final long TIMEOUT_SECONDS = 30;

@@ -1,6 +1,6 @@
 package synod.cli.io;
 
-/** The user cancelled the command. */
+/** Thrown when the user cancels a command. */
 public final class CancelledException extends CommandFailedException {
   private static final long serialVersionUID = 1L;
 

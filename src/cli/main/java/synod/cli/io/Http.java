@@ -27,7 +27,7 @@ public final class Http {
   private final Duration timeout;
   private final Optional<Supplier<String>> token;
 
-  /** Creates a client for servers without TLS and tokens. */
+  /** Creates a client for servers that require neither TLS nor tokens. */
   public Http(Duration timeout) {
     this(timeout, Optional.empty(), Optional.empty());
   }

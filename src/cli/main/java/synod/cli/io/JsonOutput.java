@@ -13,10 +13,7 @@ import synod.model.KeyValue;
 
 /** JSON output of the commands, with the field names of the HTTP interface. */
 public final class JsonOutput {
-  /**
-   * Holds the JSON mapper. It is loaded lazily, because loading it takes longer than running many
-   * of the commands.
-   */
+  /** Lazy holder for the JSON mapper, which takes longer to load than many commands take to run. */
   private static final class Mapper {
     static final ObjectMapper INSTANCE = new ObjectMapper();
   }

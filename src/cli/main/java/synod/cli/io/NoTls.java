@@ -13,7 +13,7 @@ import javax.net.ssl.SSLSocketFactory;
 import javax.net.ssl.TrustManager;
 
 /**
- * A stub TLS context for plain HTTP. Java's HTTP client always requires a context. The default
+ * A stub TLS context for plain HTTP. Java's HTTP client always requires a context, and the default
  * context loads all trusted CAs, which takes a fifth of a short command's run time.
  */
 final class NoTls extends SSLContextSpi {

@@ -64,7 +64,7 @@ public record Streams(InputStream in, OutputStream out, Format format) {
       return false;
     }
     try {
-      // Since JDK 22 a Console always exists, and isTerminal says whether it is a terminal.
+      // Since JDK 22, a Console always exists, so call isTerminal to detect a real terminal.
       return (boolean) Console.class.getMethod("isTerminal").invoke(console);
     } catch (ReflectiveOperationException e) {
       return true;

@@ -27,8 +27,8 @@ public final class Text {
   }
 
   /**
-   * Text on one line, safe for a terminal: anything but printable text is escaped as {@code \n},
-   * {@code \t}, {@code \\} or {@code \xNN}.
+   * Converts bytes to a single line of text that is safe to print on a terminal. Anything other
+   * than printable text is escaped as {@code \n}, {@code \t}, {@code \\} or {@code \xNN}.
    */
   public static String printable(byte[] bytes) {
     String text = ofUtf8(bytes);

@@ -4,7 +4,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 import synod.cli.io.Text;
 
-/** {@code cas}: sets a key unless it has changed since it was read. */
+/** {@code cas}: sets a key only if the key has not changed since it was read (compare-and-swap). */
 @Command(
     name = "cas",
     description = "Compare and set: set a key only if it hasn't changed since it was read.",

@@ -62,7 +62,8 @@ final class GuardedProcess {
   }
 
   /**
-   * Sends SIGTERM, followed by SIGKILL before another process can acquire the lock or leadership.
+   * Terminates the child process. Sends SIGTERM first, and then SIGKILL before another process can
+   * acquire the lock or leadership.
    */
   private static void end(Process process, Ownership owner) {
     if (!process.isAlive()) {

@@ -80,7 +80,8 @@ abstract class OwnerCommand extends StoreCommand {
     try {
       Runtime.getRuntime().removeShutdownHook(shutdownHook);
     } catch (IllegalStateException e) {
-      // The JVM is already shutting down. The hook will finish, because its latch was released.
+      // The JVM is already shutting down. The shutdown hook will not block, because its latch has
+      // been released.
     }
   }
 

@@ -92,8 +92,8 @@ public final class WatchCommand extends StoreCommand {
   }
 
   /**
-   * Checks with a read that some node responds within the timeout. The watch itself would never
-   * report an outage, because the client retries it forever.
+   * Sends a read to check that at least one node responds within the timeout. The watch itself
+   * would never report an outage, because the client retries watches indefinitely.
    */
   private void requireReachable(SynodClient client) {
     try {

@@ -46,7 +46,10 @@ public final class LocalCluster {
   private static final int TAIL_LINES = 20;
   private static final String LOOPBACK = "127.0.0.1";
 
-  /** Local clusters are for demonstrations and tests, so chaos may be controlled over HTTP. */
+  /**
+   * Settings that enable the chaos API over HTTP, since local clusters are intended for
+   * demonstrations and tests.
+   */
   private static final String CHAOS =
       """
       # Allows controlling chaos over HTTP, which is off by default.
@@ -235,8 +238,8 @@ public final class LocalCluster {
   }
 
   /**
-   * Returns the node that reports itself as leader, or empty if no node does. If several nodes do,
-   * the highest ballot wins.
+   * Returns the node that reports itself as leader, or empty if there is none. If several nodes
+   * claim leadership, returns the node with the highest ballot.
    */
   public Optional<LocalNode> leader() {
     Map<LocalNode, Long> leading = new HashMap<>();

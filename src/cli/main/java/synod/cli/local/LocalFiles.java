@@ -58,7 +58,9 @@ public record LocalFiles(Path directory) {
     return run().resolve("tokens");
   }
 
-  /** Creates {@link #tokens} unless it exists, readable only by this user. */
+  /**
+   * Creates the {@link #tokens} file if it does not exist. Only the current user can read the file.
+   */
   Path createTokens() throws IOException {
     if (!Files.exists(tokens())) {
       Path temporary = Files.createTempFile(Files.createDirectories(run()), "tokens", null);
@@ -72,7 +74,7 @@ public record LocalFiles(Path directory) {
     return run().resolve("lock");
   }
 
-  /** Arguments of {@code synod node NAME} after the name. */
+  /** Returns the command-line arguments that follow {@code synod node NAME}. */
   List<String> nodeArguments() {
     return List.of(
         "--cluster", cluster().toString(),

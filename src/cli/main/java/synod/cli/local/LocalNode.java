@@ -62,7 +62,8 @@ public final class LocalNode implements HttpNode {
   private final NodeLauncher launcher;
 
   /**
-   * The HTTP client. Created lazily, so that a node can be stopped even if its TLS files are gone.
+   * The HTTP client. It is created lazily, so that a node can be stopped even if its TLS files have
+   * been deleted.
    */
   private volatile Http http;
 
@@ -205,9 +206,10 @@ public final class LocalNode implements HttpNode {
   }
 
   /**
-   * Returns why the node can't serve reads and writes now, or empty if it can. A node without a
-   * gateway only has to be live. The check closes a nonexistent session, which goes through the log
-   * like any write but is allowed even when the disk quota is exceeded.
+   * Returns the reason why the node cannot currently serve reads and writes, or empty if it can. A
+   * node without a gateway only has to be live. The check sends a request to close a nonexistent
+   * session. That request goes through the log like any write, but is allowed even when the disk
+   * quota is exceeded.
    */
   public Optional<String> whyNotServing() {
     if (!config.roles().contains(Role.GATEWAY)) {

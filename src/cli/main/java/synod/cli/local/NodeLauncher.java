@@ -15,21 +15,21 @@ import java.util.Map;
 import synod.cli.io.CommandFailedException;
 
 /**
- * Starts node processes, with the JVM that runs this program and the class path and JVM flags of
- * the node's build.
+ * Starts node processes. They run on the same Java runtime as this program, with the class path and
+ * JVM flags of the node's build.
  *
  * @param mainClass main class that accepts {@code node NAME ...}
  * @param jvmFlags additional JVM flags
- * @param wrappers a command prefix for each node name. It must exec the command, as env and nsenter
- *     do
+ * @param wrappers a command prefix for each node name. The prefix must exec the command, as env and
+ *     nsenter do
  * @param build the {@code synod.jar} of the build to start; null for the running build
  */
 public record NodeLauncher(
     String mainClass, List<String> jvmFlags, Map<String, List<String>> wrappers, Path build) {
-  /** Starts a node as {@code scripts/synod node} does. */
+  /** A launcher that starts nodes in the same way as {@code scripts/synod node}. */
   public static final NodeLauncher REAL = new NodeLauncher("synod.cli.Main", List.of());
 
-  /** A launcher for nodes that share one machine: it limits their heaps. */
+  /** A launcher that limits the heap size, for nodes that share one machine. */
   public static final NodeLauncher BESIDE_OTHERS =
       new NodeLauncher(REAL.mainClass(), List.of("-Xmx512m"));
 
@@ -51,8 +51,8 @@ public record NodeLauncher(
   }
 
   /**
-   * Returns the JVM flags for one of many nodes on a machine. With a small heap, the serial
-   * collector needs less memory and fewer threads.
+   * Returns the JVM flags for a node that shares a machine with many other nodes. The flags select
+   * the serial collector, which needs less memory and fewer threads on a small heap.
    *
    * @param more additional flags
    */
@@ -76,10 +76,11 @@ public record NodeLauncher(
   }
 
   /**
-   * Starts a process that outlives this one and gets no signals from the terminal.
+   * Starts a detached node process, which outlives the current process and receives no signals from
+   * the terminal.
    *
-   * @param log file to which its output is appended
-   * @param environment additional variables
+   * @param log the file to which the node's output is appended
+   * @param environment additional environment variables
    */
   Process start(String node, List<String> arguments, Path log, Map<String, String> environment)
       throws IOException {
@@ -129,7 +130,10 @@ public record NodeLauncher(
     return flags;
   }
 
-  /** If the user's flags choose a collector, ours is turned off first, because Java refuses two. */
+  /**
+   * Parses the user's JVM flags. If they select a garbage collector, Synod's default collector is
+   * disabled first, because the JVM refuses to start with two collectors.
+   */
   private static List<String> userFlags(String text) {
     List<String> flags =
         new ArrayList<>(text.isBlank() ? List.of() : List.of(text.strip().split("\\s+")));

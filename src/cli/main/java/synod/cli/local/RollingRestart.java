@@ -22,7 +22,7 @@ public final class RollingRestart {
 
   /**
    * @param starting starts a node's process; throws if no more nodes may be started
-   * @param startTimeout how long a node may take to serve again
+   * @param startTimeout how long a restarted node may take to become available
    * @param stopTimeout how long a node may take to stop before it is killed
    * @param progress receives progress messages, one line each
    */
@@ -70,7 +70,9 @@ public final class RollingRestart {
     return order;
   }
 
-  /** Returns whether the node stopped in time, without being killed. */
+  /**
+   * Restarts a node. Returns true if the node stopped in time, and false if it had to be killed.
+   */
   private boolean restart(LocalNode node) {
     long begin = System.nanoTime();
     boolean ended = node.stop(stopTimeout);

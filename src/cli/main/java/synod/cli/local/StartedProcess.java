@@ -56,9 +56,9 @@ record StartedProcess(long pid, String birth) {
   }
 
   /**
-   * Whether the process is running, paused or still exiting. The main thread of a killed process
-   * may be gone while other threads still wait for the disk, and the process keeps its files open
-   * and locked until the last thread exits. A zombie isn't alive.
+   * Whether the process is running, paused or still exiting. A killed process keeps its files open
+   * and locked until its last thread exits, and some threads may still be blocked on disk I/O after
+   * the main thread has exited. A zombie process is not considered alive.
    */
   boolean isAlive() {
     return handle().isPresent() && !hasEnded(stat(pid));

@@ -85,7 +85,8 @@ abstract class MemberChange extends StoreCommand {
   /**
    * Pauses before the next attempt.
    *
-   * @throws RefusedException with the problem, if {@code --wait} has elapsed
+   * @throws RefusedException with {@code problem} as the reason, if the {@code --wait} timeout has
+   *     elapsed
    */
   final void waitBecause(String problem) {
     if (System.nanoTime() - began > maxWait.toNanos()) {

@@ -11,7 +11,8 @@ import synod.cli.io.UsageException;
 import synod.cli.remote.HttpNodes;
 
 /**
- * A cluster's members, as in {@code /v1/members}. A command edits the list and submits it again.
+ * A cluster's member list, as returned by {@code /v1/members}. Commands change the membership by
+ * editing this list and submitting it.
  */
 public record MemberList(ObjectNode json) {
   static final String TARGET = "/v1/members";
@@ -61,8 +62,8 @@ public record MemberList(ObjectNode json) {
   }
 
   /**
-   * Renders the cluster.conf for a new node. The file gives every node all roles, so that any other
-   * joining node can also start with it and become a voter.
+   * Renders the cluster.conf file for a new node. The file assigns all roles to every node, so that
+   * any other joining node can also start from the same file and become a voter.
    */
   public String clusterConf(String name) {
     List<String> acceptors =

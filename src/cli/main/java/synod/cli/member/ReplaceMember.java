@@ -50,8 +50,8 @@ final class ReplaceMember extends MemberChange {
 
   /**
    * Registers a member's new disk, and waits until the node itself reports that it is voting. A
-   * successful membership change is not enough: if the node is still starting, the change registers
-   * the lost disk again.
+   * successful membership change is not sufficient: if the node is still starting, the change
+   * registers the old, lost disk instead of the new disk.
    */
   private MemberList admitDisk(MemberList before) {
     if (!before.require(old).hasVote()) {

@@ -18,7 +18,7 @@ import synod.node.config.ConfigReader;
 import synod.node.config.ConfigurationException;
 import synod.node.config.EffectiveSetting;
 
-/** {@code synod config}: examines configurations without starting anything. */
+/** {@code synod config}: inspects a configuration without starting a node. */
 @Command(
     name = "config",
     mixinStandardHelpOptions = true,
@@ -27,7 +27,10 @@ import synod.node.config.EffectiveSetting;
     subcommands = ConfigCommand.Check.class)
 public final class ConfigCommand {
 
-  /** Prints a node's effective configuration, or the reasons why it wouldn't start. */
+  /**
+   * Prints a node's effective configuration, or the errors that would prevent the node from
+   * starting.
+   */
   @Command(
       name = "check",
       mixinStandardHelpOptions = true,

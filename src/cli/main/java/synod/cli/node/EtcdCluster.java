@@ -28,10 +28,10 @@ import synod.node.config.NodeConfig;
 import synod.storage.file.DurableFiles;
 
 /**
- * Determines the cluster of a node started with etcd's flags: either a new cluster of the listed
- * members, or a running cluster to which the node was added. As in etcd, these flags apply only
- * until the node has served for the first time. After that, the membership is read from the data
- * directory.
+ * Determines which cluster a node belongs to when it is started with etcd's flags. This is either a
+ * new cluster of the listed members, or a running cluster to which the node was added. As in etcd,
+ * the flags apply only until the node first becomes available. After that, the membership is read
+ * from the data directory.
  */
 final class EtcdCluster {
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
@@ -143,8 +143,8 @@ final class EtcdCluster {
     settings.put("synod.cluster.acceptors", list(voters));
     settings.put(
         "synod.cluster.seed-nodes",
-        // A joining node must not list itself as a seed node. If it were the first seed, it would
-        // form a new cluster whenever its peers were slow to respond.
+        // A joining node must not list itself as a seed node. As the first seed node, it would form
+        // a new cluster whenever its peers were slow to respond.
         list(voters.stream().filter(seed -> joins.isEmpty() || !seed.equals(node)).toList()));
     return new ConfigFiles(null, null, settings).load();
   }

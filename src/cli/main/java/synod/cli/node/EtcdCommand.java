@@ -20,8 +20,8 @@ import synod.node.config.ConfigReader;
 import synod.node.config.NodeConfig;
 
 /**
- * {@code synod etcd}: runs a node that takes etcd's flags, until it is stopped. The client URLs
- * serve both etcd's API and Synod's own HTTP interface.
+ * {@code synod etcd}: runs a node that is configured with etcd's flags, until the node is stopped.
+ * The client URLs serve both etcd's API and Synod's own HTTP API.
  */
 @Command(name = "etcd", description = "Run one node as a replacement for etcd, with etcd's flags.")
 public final class EtcdCommand implements Runnable {
@@ -81,14 +81,18 @@ public final class EtcdCommand implements Runnable {
       try {
         return Failures.report(e, err);
       } catch (RuntimeException bug) {
-        // The caller must still end the process, which may have threads that are not daemons.
+        // Return an exit code instead of throwing, so that the caller still exits the JVM.
+        // Non-daemon threads could otherwise keep the process alive.
         bug.printStackTrace(err);
         return 1;
       }
     }
   }
 
-  /** Reads the flags as a start does, so that the class data archive has the classes for that. */
+  /**
+   * Parses the flags in the same way as a real startup, so that the classes involved are included
+   * in the class data archive.
+   */
   public static void rehearse(List<String> flags) {
     EtcdSettings settings = new EtcdSettings(EtcdFlags.read(flags, Map.of()));
     settings.config();

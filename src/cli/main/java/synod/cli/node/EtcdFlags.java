@@ -116,8 +116,8 @@ final class EtcdFlags {
           "memory-mlock");
 
   /**
-   * Flags that are rejected because ignoring them would be wrong, mapped to a suggested
-   * alternative.
+   * Maps each rejected flag to a suggested alternative. These flags are rejected because ignoring
+   * them would cause incorrect behavior.
    */
   private static final Map<String, String> REFUSED =
       Map.ofEntries(
@@ -264,7 +264,7 @@ final class EtcdFlags {
     return isQuoted ? value.substring(1, value.length() - 1) : value;
   }
 
-  /** The flags that were given and have no effect, sorted. */
+  /** Returns the sorted names of the flags that were specified but have no effect. */
   List<String> ignored() {
     return List.copyOf(ignored);
   }

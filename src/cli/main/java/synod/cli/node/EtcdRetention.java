@@ -8,7 +8,7 @@ import synod.cli.io.CommandFailedException;
 
 /**
  * Translates etcd's auto-compaction flags into Synod settings. As in etcd, the history is compacted
- * automatically only if these flags say so.
+ * automatically only if these flags enable it.
  */
 final class EtcdRetention {
   /** One part of a Go duration such as 1h30m or 0.5h. */

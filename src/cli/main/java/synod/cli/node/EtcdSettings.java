@@ -148,8 +148,9 @@ final class EtcdSettings {
   }
 
   /**
-   * Returns warnings about URLs that don't use TLS although certificates are configured, about
-   * world-readable key files, and about a request size limit above the maximum.
+   * Returns configuration warnings. They cover URLs that don't use TLS although certificates are
+   * configured, world-readable key files, and a request size limit that exceeds the supported
+   * maximum.
    */
   List<String> warnings() {
     boolean wantsTls = flags.text("cert-file").isPresent() || needsClientCertificates();
@@ -177,7 +178,8 @@ final class EtcdSettings {
     try {
       return SecretFile.exposure(Path.of(file));
     } catch (IOException e) {
-      // If the file is needed, reading the configuration reports the error.
+      // Ignore the error here. If the file is needed, the error is reported when the configuration
+      // is loaded.
       return Optional.empty();
     }
   }

@@ -37,7 +37,8 @@ public final class Joining {
   public static Path clusterFile(String name, String member, Config settings) {
     Path data = Path.of(settings.getString("synod.data-directory"), name);
     Path file = data.resolveSibling(name + ".cluster.conf");
-    // Until the node has data, fetch the file again, since the members may have changed.
+    // Fetch the cluster file on every start until the node has data, because the membership may
+    // have changed.
     if (Files.exists(data) && Files.exists(file)) {
       return file;
     }

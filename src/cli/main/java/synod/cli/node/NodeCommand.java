@@ -15,8 +15,8 @@ import synod.node.config.ConfigReader;
 import synod.node.config.NodeConfig;
 
 /**
- * {@code synod node}: runs a node in this process until it is stopped. Prints one line when the
- * node is ready; all other output is log output.
+ * {@code synod node}: runs a node in this process until the node is stopped. Apart from log
+ * messages, the command prints only one line, when the node is ready.
  */
 @Command(
     name = "node",

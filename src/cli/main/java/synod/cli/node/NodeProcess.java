@@ -17,8 +17,8 @@ import synod.node.config.NodeConfig;
 /** Runs a node as this process's only task, until Ctrl-C or SIGTERM. */
 final class NodeProcess {
   /**
-   * Shutdown timeout, which starts after the node's drain period. It exceeds the sum of all
-   * shutdown phase timeouts in application.conf.
+   * Shutdown timeout, counted from the end of the delay that lets clients move to other nodes. It
+   * exceeds the sum of all shutdown phase timeouts in application.conf.
    */
   private static final Duration STOP_TIMEOUT = Duration.ofSeconds(18);
 
@@ -32,12 +32,14 @@ final class NodeProcess {
   }
 
   /**
-   * Initializes the libraries that don't depend on the configuration, on another thread, while the
-   * caller reads the configuration. The caller must wait for the result before it starts the node,
-   * because two threads that initialize the same classes in different orders can deadlock.
+   * Initializes libraries on a background thread while the caller reads the configuration. Only
+   * libraries that don't depend on the configuration are initialized. The caller must wait for the
+   * result before it starts the node, because two threads that initialize the same classes in
+   * different orders can deadlock.
    */
   static CompletableFuture<Metrics> prepare() {
-    // Done first, because SLF4J gives other threads placeholder loggers while it initializes.
+    // Initialize SLF4J first, because it returns placeholder loggers to other threads during its
+    // initialization.
     LoggerFactory.getILoggerFactory();
     return CompletableFuture.supplyAsync(
         () -> {

@@ -122,10 +122,12 @@ public final class ClusterAccess implements AutoCloseable {
   }
 
   /**
-   * Returns the shared client for individual reads and writes. It is closed by {@link #close}.
+   * Returns the shared client for individual reads and writes. The client is closed by {@link
+   * #close}.
    *
    * @param timeout the request timeout, if this call creates the client
-   * @throws RefusedException if no node is running; a new client would retry until its timeout
+   * @throws RefusedException if no node is running, since a new client would otherwise retry until
+   *     its timeout
    */
   public SynodClient client(Duration timeout) {
     if (client == null) {
@@ -150,7 +152,9 @@ public final class ClusterAccess implements AutoCloseable {
     return SynodClient.connect(settings(timeout).build());
   }
 
-  /** Returns a failure's message, with a hint if the node may have expected TLS. */
+  /**
+   * Returns a failure's message, and adds a hint if the likely cause is that the node requires TLS.
+   */
   String explain(RuntimeException failure) {
     String message = failure.getMessage();
     boolean isBroken =
@@ -175,13 +179,16 @@ public final class ClusterAccess implements AutoCloseable {
     return nodes().addresses();
   }
 
-  /** Returns an HTTP client with these nodes' token and TLS settings, for custom requests. */
+  /**
+   * Returns an HTTP client for custom requests, configured with the token and TLS settings for the
+   * selected nodes.
+   */
   public Http http(Duration connectTimeout) {
     nodes();
     return new Http(connectTimeout, token, trust());
   }
 
-  /** The settings of a client for these nodes, with a request timeout. */
+  /** Returns the client settings for the selected nodes, with the given request timeout. */
   public ClientSettings.Builder settings(Duration timeout) {
     // Allow a generous timeout per attempt, so that a slow, newly started client JVM does not
     // trigger a failover.
@@ -190,7 +197,7 @@ public final class ClusterAccess implements AutoCloseable {
         .attemptTimeout(Duration.ofMillis(1 + timeout.toMillis() / 4));
   }
 
-  /** The settings of a client for these nodes. */
+  /** Returns the client settings for the selected nodes. */
   public ClientSettings.Builder settings() {
     ClientSettings.Builder settings = ClientSettings.builder();
     List<Address> gateways = addresses().stream().filter(Address::servesClients).toList();

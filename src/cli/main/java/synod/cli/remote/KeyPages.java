@@ -9,9 +9,8 @@ import synod.model.KeyValue;
 import synod.model.Query.PageAnswer;
 
 /**
- * Reads keys over HTTP, one page at a time. Unlike a range read of the Java client, a page has a
- * size limit in bytes, so a command can read any amount of data at a past revision in bounded
- * memory.
+ * Reads keys over HTTP, one page at a time. Unlike the Java client's range reads, pages are limited
+ * in bytes, so a command can read any amount of data at a past revision with bounded memory.
  */
 public final class KeyPages {
   private KeyPages() {}

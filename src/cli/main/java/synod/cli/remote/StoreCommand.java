@@ -83,7 +83,8 @@ public abstract class StoreCommand implements Callable<Integer> {
       Thread.interrupted();
       return fail(ExitCodes.CANCELLED, e.getMessage() + whenCancelled());
     } finally {
-      // The console shares one connection between its commands, and closes it itself.
+      // Close only a connection that this command owns. The console closes the connection that its
+      // commands share.
       if (spec.mixins().containsKey(NODE_OPTIONS)) {
         access.close();
       }
@@ -118,7 +119,7 @@ public abstract class StoreCommand implements Callable<Integer> {
     return access;
   }
 
-  /** The Java client. The command must not close it. */
+  /** Returns the shared Java client. The command must not close it. */
   public final SynodClient client() {
     return access.client(timeout);
   }

@@ -11,8 +11,8 @@ import synod.client.exception.RefusedException;
 import synod.model.request.Outcome.Reason;
 
 /**
- * Obtains tokens by logging in with a user's password. Logs in again periodically, because a token
- * expires on a node five minutes after it was last used there. Thread-safe.
+ * Obtains tokens by logging in with a user's password. Logs in again periodically, because each
+ * node expires a token after five minutes without use. Thread-safe.
  */
 final class UserToken implements Supplier<String> {
   private static final Duration RENEWED_AFTER = Duration.ofMinutes(2);
@@ -40,7 +40,8 @@ final class UserToken implements Supplier<String> {
 
   /**
    * Returns the token. Returns an empty string if authentication is disabled or login is currently
-   * impossible, for example without a quorum. Endpoints that need no token then still work.
+   * impossible, for example without a quorum. In that case, endpoints that need no token can still
+   * be used.
    *
    * @throws RefusedException if the password is wrong
    */

@@ -101,7 +101,7 @@ class BackupCommandTest {
   void aNodeThatDoesNotStartSendingInTimeIsSkipped() throws Exception {
     try (FakeNode silent = new FakeNode(request -> noneBeforeItIsClosed())) {
       String both = silent.address() + "," + node.address();
-      // Repeat, because the first node is chosen at random.
+      // Repeat the test, because the command chooses the first node at random.
       for (int i = 0; i < 5; i++) {
         assertThat(runAt(both, "--timeout", "300ms", "--force")).as(err.toString()).isZero();
       }

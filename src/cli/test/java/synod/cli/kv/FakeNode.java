@@ -91,8 +91,8 @@ public final class FakeNode implements AutoCloseable {
   }
 
   /**
-   * Creates a fake node for the Java client. The node handles session operations itself, and
-   * delegates all other operations to {@code answer}.
+   * Creates a fake node for the Java client. The node handles session operations itself, and passes
+   * all other operations to the {@code answer} function.
    */
   public static FakeNode gateway(Function<Operation, Outcome> answer) {
     return new FakeNode(

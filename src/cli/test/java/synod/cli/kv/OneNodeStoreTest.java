@@ -122,7 +122,7 @@ class OneNodeStoreTest {
     return Integer.parseInt(run("list", prefix, "--count").out().strip());
   }
 
-  // Export and import files
+  // Tests of export and import files
 
   private static String file(String name, String text) throws IOException {
     return Files.writeString(directory.resolve(name), text).toString();
@@ -184,7 +184,7 @@ class OneNodeStoreTest {
     assertThat(count("wrong/")).isZero();
   }
 
-  // Past revisions and leases
+  // Tests of past revisions and leases
 
   @Test
   void aValueIsReadAtAPastRevision() throws IOException {
@@ -214,7 +214,7 @@ class OneNodeStoreTest {
     assertThat(run("lease", "show", lease).out()).isEqualTo("renewed\n");
   }
 
-  // The console
+  // Tests of the console
 
   private static Ended pipe(String lines) throws IOException {
     Path file =
@@ -267,7 +267,7 @@ class OneNodeStoreTest {
     assertThat(count("fair/")).isEqualTo(21);
   }
 
-  // Locks and elections
+  // Tests of locks and elections
 
   /** The key of the competing lock holder has the format that etcdctl uses. */
   @Test
@@ -347,7 +347,7 @@ class OneNodeStoreTest {
     assertThat(run("elect", "office").exitCode()).isEqualTo(3);
   }
 
-  // Imports from etcd
+  // Tests of imports from etcd
 
   private static String entry(String key, String value, long lease) {
     return "{\"key\":\"%s\",\"value\":\"%s\",\"mod_revision\":\"5\",\"lease\":\"%d\"}"
@@ -409,7 +409,7 @@ class OneNodeStoreTest {
     }
   }
 
-  // Members
+  // Tests of membership changes
 
   @Test
   void membersAreAddedUpdatedAndRemoved() throws Exception {

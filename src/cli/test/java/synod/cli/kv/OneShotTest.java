@@ -111,7 +111,7 @@ class OneShotTest {
     }
   }
 
-  // Writes
+  // Tests of writes
 
   @Test
   void putSendsTheValueAndPrintsItsRevision() {
@@ -316,7 +316,7 @@ class OneShotTest {
     assertThat(node.commands()).hasSize(1);
   }
 
-  // Node selection
+  // Tests of node selection
 
   @Test
   void aWriteThatANodeRefusesGoesToTheNext() {
@@ -426,7 +426,7 @@ class OneShotTest {
             + "] }");
   }
 
-  // Reads
+  // Tests of reads
 
   @Test
   void getPrintsTheValueAsItIs() {
@@ -497,7 +497,7 @@ class OneShotTest {
                     .startsWith("/v1/kv?from=a&to=b%20c&after=&limit=100&keys-only=true&"));
   }
 
-  // Status and chaos
+  // Tests of the status and chaos commands
 
   @Test
   void statusShowsEachNodeAndFailsIfNoneServes() throws IOException {
@@ -631,7 +631,7 @@ class OneShotTest {
     assertThat(complaint()).isEqualTo("synod: " + second.address() + ": because of the test\n");
   }
 
-  // Wrong usage
+  // Tests of usage errors
 
   @ParameterizedTest
   @CsvSource(
@@ -682,7 +682,7 @@ class OneShotTest {
     assertThat(complaint()).contains("missing.conf").hasLineCount(1);
   }
 
-  // Tokens
+  // Tests of token authentication
 
   private Path tokenFile(String content, String mode) throws IOException {
     Path file = Files.writeString(directory.resolve("token"), content);

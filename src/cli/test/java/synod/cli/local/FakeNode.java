@@ -48,8 +48,8 @@ public final class FakeNode {
   }
 
   /**
-   * Fails unless the request targets the nonexistent session, which proves that the readiness probe
-   * can't change any data.
+   * Fails unless the request targets the nonexistent session. This verifies that the readiness
+   * probe cannot change any data.
    */
   private static void write(HttpExchange exchange) throws IOException {
     boolean harmless = exchange.getRequestURI().getPath().endsWith("/" + Long.MAX_VALUE + "-0");

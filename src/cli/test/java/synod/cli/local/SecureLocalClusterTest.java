@@ -20,7 +20,9 @@ import synod.node.config.Ports;
 import synod.testkit.Certificates;
 import synod.testkit.PackagedNodes;
 
-/** {@code synod cluster} uses the TLS and token settings of its nodes' configuration. */
+/**
+ * Checks that {@code synod cluster} uses the TLS and token settings from its nodes' configuration.
+ */
 @Tag("slow")
 @Timeout(120)
 class SecureLocalClusterTest {

@@ -52,7 +52,7 @@ class UnheardNodeTest {
     other.stop();
     other.awaitEnd();
 
-    // The messages of n2 to the leader go to an address where nothing is listening.
+    // Node n2 sends its messages for the leader to an address where nothing is listening.
     other = start("n2", "127.0.0.2");
     Synod unheard = other;
     try {
@@ -74,7 +74,7 @@ class UnheardNodeTest {
   }
 
   /**
-   * @param leadersHost where this node believes the leader to be
+   * @param leadersHost the leader's host in this node's configuration
    */
   private Synod start(String name, String leadersHost) throws IOException {
     Path cluster = directory.resolve(name + ".conf");

@@ -15,7 +15,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import synod.cli.Main;
 
-/** {@code config check} prints each effective setting with its origin, and all problems at once. */
+/**
+ * Checks that {@code config check} prints each effective setting with its origin, and reports all
+ * problems at once.
+ */
 class ConfigCommandTest {
   @TempDir private Path directory;
   private final StringWriter out = new StringWriter();

@@ -151,7 +151,7 @@ class SecureClusterTest {
     return running;
   }
 
-  // Connections between nodes
+  // Tests of connections between nodes
 
   @Test
   void onlyNodesWithACertificateFromTheCaJoin() {
@@ -160,8 +160,8 @@ class SecureClusterTest {
     Synod friend = start("n2", lab.settings());
 
     assertThat(friend.awaitReady()).isTrue();
-    // The unauthorized nodes were started before the legitimate node n2. Once n2 has joined, they
-    // have had enough time to try.
+    // The unauthorized nodes were started before the legitimate node n2, so by the time n2 has
+    // joined, they have had enough time to attempt to join.
     long deadline = System.nanoTime() + TIMEOUT.toNanos();
     while (!members(first).contains("n2")) {
       assertThat(System.nanoTime()).as("n2 is a member").isLessThan(deadline);
@@ -245,7 +245,7 @@ class SecureClusterTest {
     }
   }
 
-  // Java clients
+  // Tests of the Java client
 
   private static ClientSettings.Builder client() {
     NodeConfig.Node node = nodes.get(0);
@@ -290,7 +290,7 @@ class SecureClusterTest {
     }
   }
 
-  // The command line
+  // Tests of the command line
 
   private int run(String in, String... arguments) {
     return Main.commandLine(

@@ -66,7 +66,10 @@ final class ComparedServer implements AutoCloseable {
   /** The token that is sent with every request; empty for none. */
   String token = "";
 
-  /** Starts the etcd in $ETCD_BIN, or the one that scripts/get-etcd provides. */
+  /**
+   * Starts the etcd binary specified by $ETCD_BIN, or else the binary that scripts/get-etcd
+   * provides.
+   */
   static ComparedServer etcd(Path directory) throws IOException {
     String bin = System.getenv("ETCD_BIN");
     if (bin == null) {
@@ -247,7 +250,9 @@ final class ComparedServer implements AutoCloseable {
     return process.isAlive();
   }
 
-  /** Describes the process and the end of its log, for use in failure messages. */
+  /**
+   * Returns the state of the process and the last lines of its log, for use in failure messages.
+   */
   String state() {
     try {
       String text = new String(Files.readAllBytes(log), UTF_8);

@@ -145,8 +145,8 @@ class EtcdDifferentialTest {
   }
 
   /**
-   * Makes random lock and election calls. Only one lease contends at a time, so that no call
-   * blocks.
+   * Makes random lock and election calls. Only one lease competes for ownership at a time, so that
+   * no call blocks.
    */
   private void lockOrElection() {
     long lease = random.pick(1, 2, 3);

@@ -27,8 +27,8 @@ import java.util.stream.Stream;
 
 /**
  * Demonstrates the documented differences from etcd that the random requests avoid or that {@link
- * Tolerances} ignores. If an example no longer shows a difference, the test fails, so that the
- * obsolete entry is removed from the list.
+ * Tolerances} ignores. If an example no longer shows a difference, the test fails as a reminder to
+ * remove the obsolete entry from the list of differences.
  */
 final class Examples {
   private final ServerPair servers;

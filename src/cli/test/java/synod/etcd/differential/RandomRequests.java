@@ -24,8 +24,8 @@ import synod.etcd.messages.RangeRequest;
  */
 final class RandomRequests {
   /**
-   * The keys used in requests. Including one lock key, the store holds at most 12 keys. etcd's sort
-   * is stable only up to that number.
+   * The keys used in requests. Together with one lock key, the store holds at most 12 keys, because
+   * etcd's sort is stable only for up to 12 elements.
    */
   private static final String[] KEYS = {
     "a", "a/1", "a/2", "b", "b\0", "c", "\0", "\377", "\377\377"
@@ -39,8 +39,8 @@ final class RandomRequests {
   private final LongSupplier compacted;
 
   /**
-   * Maps each key to the single range end that is used when permissions on the key are granted to
-   * roles.
+   * Maps each key to a fixed range end, which is used whenever a role is granted a permission on
+   * that key.
    */
   private final Map<String, String> grantedEnds = new HashMap<>();
 
@@ -61,8 +61,8 @@ final class RandomRequests {
 
   private boolean isComparable(Rpc rpc, JsonNode request) {
     return switch (rpc) {
-      // Without an ID, each server would choose a different one. Without a TTL, the lease would
-      // expire.
+      // Require an ID, or each server would choose a different ID. Require a TTL, or the lease
+      // would expire.
       case GRANT -> request.has("ID") && request.has("TTL");
       case PROCLAIM, RESIGN -> !request.has("leader") || request.get("leader").has("lease");
       case ROLE_GRANT -> { // Known difference "permission-order".

@@ -22,7 +22,7 @@ final class ServerPair {
   private final List<String> failures = new ArrayList<>();
   private int compared;
 
-  /** The revision in etcd's last response. The next field holds etcd's last compacted revision. */
+  /** The revision in the most recent response from etcd. */
   long revision = 1;
 
   long compacted;

@@ -21,7 +21,7 @@ final class WatchRound {
   private WatchRound() {}
 
   /**
-   * @param write makes a random write at both servers
+   * @param write performs the same random write on both servers
    */
   static void run(ServerPair servers, RandomRequests random, Runnable write) {
     StringBuilder text = new StringBuilder("watches after a compaction at " + servers.compacted);
@@ -78,7 +78,8 @@ final class WatchRound {
     JsonNode finish() {
       for (long id : List.copyOf(open.keySet())) {
         if (open.get(id) > servers.revision) {
-          // The server must not answer this request while a watch starts in the future.
+          // The server must not answer a progress request while any watch has a start revision in
+          // the future.
           send("progress_request {}");
           cancel(id);
         }

@@ -69,7 +69,7 @@ public record ClientSettings(
       require(port > 0 && port < 65536, "the port of node " + name + " is " + port);
     }
 
-    /** Creates a node from its address when its name is not yet known. */
+    /** Creates a node from its address, for use when the node's name is not yet known. */
     static Node at(String address) {
       return at(address, address);
     }
@@ -128,7 +128,8 @@ public record ClientSettings(
   }
 
   /**
-   * A failover: the client switched to another node, and that node has responded.
+   * A failover event, reported after the client has switched to another node and received a
+   * response from it.
    *
    * @param reason a human-readable explanation
    */

@@ -4,8 +4,8 @@ import org.jspecify.annotations.Nullable;
 import synod.model.request.Outcome;
 
 /**
- * The revision was compacted and can no longer be read or watched. To recover, read the current
- * keys and watch from the revision after that read.
+ * Thrown when a revision has been compacted and can no longer be read or watched. To recover, read
+ * the current keys, and then start a new watch at the revision of that read plus one.
  */
 public final class CompactedException extends RefusedException {
   private static final long serialVersionUID = 1L;

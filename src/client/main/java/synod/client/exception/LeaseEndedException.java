@@ -3,7 +3,10 @@ package synod.client.exception;
 import org.jspecify.annotations.Nullable;
 import synod.model.request.Outcome;
 
-/** The lease has expired or was revoked, and its keys are deleted. Grant a new lease. */
+/**
+ * Thrown when a lease has expired or was revoked, and its keys have been deleted. To recover, grant
+ * a new lease.
+ */
 public final class LeaseEndedException extends RefusedException {
   private static final long serialVersionUID = 1L;
 

@@ -3,7 +3,9 @@ package synod.client.exception;
 import org.jspecify.annotations.Nullable;
 import synod.model.request.Outcome;
 
-/** The operation was not applied and never will be; {@link #reason()} says why. */
+/**
+ * Thrown when an operation was not applied and never will be. {@link #reason()} returns the cause.
+ */
 public class RefusedException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 

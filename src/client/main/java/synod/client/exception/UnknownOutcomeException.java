@@ -3,8 +3,9 @@ package synod.client.exception;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The write may or may not be applied, now or later. A blind retry may apply it twice; a write that
- * is conditional on a freshly read revision is safe.
+ * Thrown when it is unknown whether a write was applied or will be applied later. An unconditional
+ * retry may apply the write twice. To retry safely, read the key again and make the write
+ * conditional on its revision.
  */
 public final class UnknownOutcomeException extends RuntimeException {
   private static final long serialVersionUID = 1L;

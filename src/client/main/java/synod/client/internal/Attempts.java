@@ -12,8 +12,8 @@ import synod.model.request.ClientCodec;
 import synod.model.request.Request;
 
 /**
- * Sends attempts of calls to nodes, and tracks each attempt until its reply arrives. Confined to
- * the client's thread. Times are in nanoseconds.
+ * Sends calls to nodes, and tracks each attempt until its reply arrives. Confined to the client's
+ * thread. Times are in nanoseconds.
  */
 final class Attempts {
   private final Duration timeout;
@@ -41,8 +41,8 @@ final class Attempts {
       long limit = attemptLimit(call).toNanos();
       Call.Attempt attempt = start(call, node, batch, now, limit);
       call.sent(attempt);
-      // Limit the node's timeout, so that it stops working on this attempt soon after the call is
-      // retried on another node.
+      // Limit the server-side timeout, so that the node stops working on this attempt soon after
+      // the client retries the call on another node.
       long useful = Math.min(2 * limit, call.remainingNanos(now));
       longest = Math.max(longest, useful);
       requests.add(call.request(attempt.id(), Math.max(1, TimeUnit.NANOSECONDS.toMillis(useful))));
@@ -52,7 +52,7 @@ final class Attempts {
 
   /**
    * Returns the timeout of the next attempt. The timeout grows if nodes are alive but slow, because
-   * retries would only add load.
+   * early retries would only add to their load.
    */
   private Duration attemptLimit(Call call) {
     return timeout.multipliedBy(1L << Math.min(call.slowAttempts(), ClientCore.DOUBLINGS));

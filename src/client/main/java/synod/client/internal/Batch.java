@@ -15,7 +15,7 @@ public final class Batch {
   private final List<Call.Attempt> attempts = new ArrayList<>();
   private boolean inFlight = true;
 
-  /** The parts received so far of the replies that the node streams, by attempt id. */
+  /** The parts of streamed replies that have been received so far, by attempt ID. */
   private final Map<Long, List<ReadPart>> parts = new HashMap<>();
 
   private long partReceivedAt;
@@ -33,7 +33,9 @@ public final class Batch {
     partReceivedAt = now;
   }
 
-  /** Whether the attempt has a streamed reply, and the stream has advanced since the given time. */
+  /**
+   * Whether the attempt's reply is being streamed and more of it has arrived since the given time.
+   */
   boolean isReceiving(long attempt, long since) {
     return !parts.isEmpty() && parts.containsKey(attempt) && partReceivedAt - since > 0;
   }

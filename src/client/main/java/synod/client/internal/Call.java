@@ -15,24 +15,25 @@ import synod.model.request.Outcome;
 import synod.model.request.Request;
 
 /**
- * One unfinished operation and its attempts, which determine the outcome to report at the deadline.
- * A write with an unresolved attempt may be applied, now or later; it is definitely not applied
- * only if every attempt was refused. Confined to the client's thread. Times are in nanoseconds.
+ * An unfinished operation and the attempts to execute it. The attempts determine which outcome is
+ * reported at the deadline. A write with an unresolved attempt may be applied, now or later; a
+ * write is definitely not applied only if every attempt was refused. Confined to the client's
+ * thread. Times are in nanoseconds.
  */
 final class Call {
   /**
-   * One attempt: the call as sent to one node.
+   * One attempt to execute a call on one node.
    *
-   * @param id the request id, unique to this attempt so that a late refusal of an earlier attempt
-   *     is not mistaken for its reply
-   * @param limit timeout in nanoseconds, after which the call goes to another node
+   * @param id the request ID. It is unique per attempt, so that a late refusal of an earlier
+   *     attempt is not mistaken for the reply to this attempt
+   * @param limit the timeout in nanoseconds, after which the call is retried on another node
    */
   record Attempt(long id, Call call, Node node, Batch batch, long sentAt, long limit) {
     boolean isOver(long now) {
       return now - sentAt >= limit && !isReceiving(now);
     }
 
-    /** Whether the node has applied the call and keeps sending its reply. */
+    /** Whether the node has applied the call and is still streaming the reply. */
     boolean isReceiving(long now) {
       return batch.isReceiving(id, now - limit);
     }
@@ -95,7 +96,10 @@ final class Call {
         && !(write.command() instanceof Command.OpenSession);
   }
 
-  /** Assigns the session's next sequence number. Called once, so all attempts share the number. */
+  /**
+   * Assigns the session's next sequence number to this call. Called only once, so that all attempts
+   * use the same sequence number.
+   */
   void enter(ClientSession entered) {
     session = entered;
     sequence = entered.begin();
@@ -125,7 +129,7 @@ final class Call {
     return deadline - now;
   }
 
-  /** Lower bound of the bytes that the call adds to a message. */
+  /** Returns a lower bound on the number of bytes that this call adds to a message. */
   int size() {
     return ClientCodec.sizeOf(operation);
   }
@@ -146,10 +150,10 @@ final class Call {
   }
 
   /**
-   * Records that the current attempt timed out. It stays unresolved, since a late reply is still
-   * accepted.
+   * Records that the current attempt timed out. The attempt stays unresolved, since a late reply is
+   * still accepted.
    *
-   * @param alive whether the node has answered other requests meanwhile
+   * @param alive whether the node has answered other requests in the meantime
    */
   void timedOut(boolean alive) {
     current = null;
@@ -157,9 +161,9 @@ final class Call {
   }
 
   /**
-   * Records that the node refused this attempt without executing it.
+   * Records that the node refused the given attempt without executing it.
    *
-   * @return whether this was the current attempt, so that the call needs a retry
+   * @return true if it was the current attempt, in which case the call must be retried
    */
   boolean refused(Attempt attempt) {
     unresolved.remove(attempt);
@@ -167,9 +171,9 @@ final class Call {
   }
 
   /**
-   * Records that the node does not know this attempt's outcome.
+   * Records that the node does not know the outcome of the given attempt.
    *
-   * @return whether this was the current attempt, so that the call needs a retry
+   * @return true if it was the current attempt, in which case the call must be retried
    */
   boolean lost(Attempt attempt) {
     unresolved.remove(attempt);

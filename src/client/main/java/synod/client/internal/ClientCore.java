@@ -29,7 +29,7 @@ import synod.model.request.Reply;
  * calls this class from one thread at a time.
  */
 public final class ClientCore {
-  /** The client's thread and its connections. */
+  /** Provides the client's thread and its network connections. */
   public interface Shell {
     /**
      * Sends requests to a node's gateway, passes its replies to {@link ClientCore#replies}, and
@@ -56,7 +56,10 @@ public final class ClientCore {
   /** Maximum number of times that a timeout or backoff doubles. */
   static final int DOUBLINGS = 3;
 
-  /** Extra time after a long poll's timeout in which the node's refusal may still arrive. */
+  /**
+   * Extra time to wait after a long poll's timeout, so that the node's timeout response can still
+   * arrive.
+   */
   static final Duration GRACE = Duration.ofSeconds(1);
 
   /** Time that {@link #close} waits for the store to close the session. */
@@ -80,10 +83,10 @@ public final class ClientCore {
   private boolean closing;
 
   /**
-   * @param first index of the first node to use
-   * @param clock monotonic, in nanoseconds
-   * @param lastAttempt the counter for attempt ids. It outlives this core, so that a replacement
-   *     core never mistakes a late reply for its own
+   * @param first the index of the first node to use
+   * @param clock a monotonic clock, in nanoseconds
+   * @param lastAttempt the counter for attempt IDs. The counter outlives this instance, so that a
+   *     replacement instance never mistakes a late reply for a reply to one of its own attempts
    */
   public ClientCore(
       ClientSettings settings,
@@ -166,7 +169,7 @@ public final class ClientCore {
     }
   }
 
-  /** Ends all unfinished operations; their outcomes contain the reason. */
+  /** Aborts all unfinished operations, and includes the given reason in their outcomes. */
   public void giveUp(String why) {
     for (Call call : List.copyOf(calls)) {
       finish(call, call.givenUp(Reason.UNAVAILABLE, why));
@@ -260,7 +263,7 @@ public final class ClientCore {
     } else if (outcome instanceof Outcome.Refused refused) {
       boolean waited = call.refused(attempt);
       if (refused.reason() == Reason.INVALID || refused.reason() == Reason.QUOTA_EXCEEDED) {
-        // Another node would give the same answer.
+        // Do not retry, because any other node would refuse the call for the same reason.
         finish(call, call.givenUp(refused.reason(), refused.detail()));
       } else {
         onUnserved(attempt, waited, refused.detail());
@@ -285,7 +288,8 @@ public final class ClientCore {
   }
 
   /**
-   * Handles the store's refusal to open a session, without which the waiting writes cannot be sent.
+   * Handles the store's refusal to open a session. The waiting writes cannot be sent without a
+   * session.
    */
   private void onNoSession(Outcome.Refused refusal) {
     outbox.writesWaiting().forEach(call -> finish(call, refusal));
@@ -302,7 +306,7 @@ public final class ClientCore {
     return new Outcome.Refused(Reason.INVALID, detail);
   }
 
-  // Sending
+  // Sending requests
 
   private void begin(Call call) {
     calls.add(call);
@@ -347,7 +351,7 @@ public final class ClientCore {
   private int room() {
     int max = settings.inFlightMax();
     if (calls.size() <= max) {
-      return max; // The limit cannot be reached, so counting is unnecessary.
+      return max; // The in-flight limit cannot be reached, so skip counting the calls.
     }
     return max - (int) calls.stream().filter(call -> call.current() != null).count();
   }

@@ -41,7 +41,7 @@ public final class HttpWorker implements Worker, ClientCore.Shell {
   private final AtomicLong lastAttempt = new AtomicLong();
   private final CompletableFuture<Void> stopped = new CompletableFuture<>();
 
-  // Confined to the client's thread
+  // The following fields are confined to the client's thread.
 
   private final Map<Node, List<NodeConnection>> connections = new HashMap<>();
   private final Optional<Login> login;
@@ -61,7 +61,10 @@ public final class HttpWorker implements Worker, ClientCore.Shell {
     return new ClientCore(settings, first, System::nanoTime, lastAttempt, this, LOG);
   }
 
-  /** Runs a client task. If it throws, ends all unfinished operations and replaces the core. */
+  /**
+   * Runs a task on the client's thread. If the task throws, all unfinished operations are aborted
+   * and the {@link ClientCore} is replaced.
+   */
   void run(Runnable step) {
     try {
       step.run();
@@ -92,8 +95,8 @@ public final class HttpWorker implements Worker, ClientCore.Shell {
     execute(
         () -> {
           core.await(read, timeout, whenDone);
-          // This poll needs its own timer: a dead node may leave its connection open, and ticks do
-          // not check long polls.
+          // A long poll needs its own timer, because a dead node may leave its connection open and
+          // the periodic timeout check skips long polls.
           long late = timeout.plus(ClientCore.GRACE).plus(ClientCore.TICK).toNanos();
           thread.schedule(this::endLate, late, TimeUnit.NANOSECONDS);
         });
@@ -114,7 +117,7 @@ public final class HttpWorker implements Worker, ClientCore.Shell {
     return stopped;
   }
 
-  // Called by the core
+  // Callbacks from ClientCore
 
   @Override
   public void flushSoon() {

@@ -6,8 +6,8 @@ import synod.client.config.ClientSettings.User;
 
 /**
  * Holds the token obtained with the user's password. All connections share the token, because it is
- * valid on every node. Each node expires the token a few minutes after its last use on that node,
- * so a node may reject it after a failover. Confined to the client's thread.
+ * valid on every node. However, each node expires the token after a few minutes without use, so a
+ * node may reject the token after a failover. Confined to the client's thread.
  */
 final class Login {
   /** The endpoint that issues tokens; see docs/http.md. */

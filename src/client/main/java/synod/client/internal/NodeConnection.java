@@ -41,12 +41,12 @@ import synod.client.config.ClientSettings.Node;
  * thread.
  */
 final class NodeConnection extends SimpleChannelInboundHandler<HttpObject> {
-  /** The resource for batches: see docs/http.md. */
+  /** The endpoint for batch requests; see docs/http.md. */
   private static final String PATH = "/v1/batch";
 
   /**
-   * In a request, this header asks for the nodes that serve clients. In the response, it lists
-   * them.
+   * The header for node discovery. A request sets it to ask for the nodes that serve clients, and
+   * the response lists those nodes in the same header.
    */
   private static final String NODES = "Synod-Nodes";
 
@@ -93,13 +93,13 @@ final class NodeConnection extends SimpleChannelInboundHandler<HttpObject> {
   /** Whether the request in flight is a login that must precede the batch. */
   private boolean isLoggingIn;
 
-  /** Whether this batch has already caused a login. A second login would not help. */
+  /** Whether the client has already logged in for this batch. A second login would not help. */
   private boolean hasLoggedIn;
 
   /** The user token that was sent with the batch; empty if none was sent. */
   private String shown;
 
-  // The response being received
+  // State of the response that is being received
 
   private int status;
   private boolean isLast;
@@ -107,7 +107,7 @@ final class NodeConnection extends SimpleChannelInboundHandler<HttpObject> {
   private RepliesReader replies;
   private StringBuilder text;
 
-  /** The error that ends the connection; null if the node closes it. */
+  /** The error that caused the connection to close; null if the node closed the connection. */
   private Throwable failure;
 
   /**
@@ -245,7 +245,10 @@ final class NodeConnection extends SimpleChannelInboundHandler<HttpObject> {
     }
   }
 
-  /** Stores the login's token. Returns true if the login succeeded or the cluster has no users. */
+  /**
+   * Stores the token from a login response. Returns true if the login succeeded or the cluster has
+   * no users.
+   */
   private boolean hasToken() {
     if (status == OK || status == CONFLICT) {
       login.get().succeeded(status == OK ? text.toString().strip() : "");

@@ -20,7 +20,8 @@ final class NodeSelector {
   private static final long DISTRUST_NANOS = Duration.ofSeconds(2).toNanos();
 
   /**
-   * How long a failed node is avoided if it has never responded and may be unreachable from here.
+   * How long a failed node is avoided if it has never responded, since it may be unreachable from
+   * this client.
    */
   private static final long LONG_DISTRUST_NANOS = Duration.ofMinutes(1).toNanos();
 
@@ -34,12 +35,12 @@ final class NodeSelector {
   private final Map<Node, Long> failedAt = new HashMap<>();
   private int current;
 
-  /** The last node that answered; null before the first. */
+  /** The most recent node to serve a request; null until a node has done so. */
   private Node served;
 
   /**
-   * The reason why the client switched away from {@link #served}; null while that node is still in
-   * use.
+   * The reason why the client switched away from the {@link #served} node; null if the client has
+   * not switched.
    */
   private String reason;
 

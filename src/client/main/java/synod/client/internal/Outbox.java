@@ -12,16 +12,17 @@ import java.util.List;
  */
 final class Outbox {
   /**
-   * Target size of a message; a larger request is sent alone. With a smaller target, only a few
-   * multi-kilobyte values would reach the leader at a time, causing smaller batches and more
-   * flushes. Every request and each of its parts counts toward the size, so that a message stays
-   * below the limits of {@link synod.model.request.ClientCodec#decodeRequests}.
+   * Target size of a message in bytes. A request that exceeds this size is sent in its own message.
+   * A smaller target would let only a few multi-kilobyte values reach the leader at a time, causing
+   * smaller batches and more disk flushes. Every request and each of its parts counts toward the
+   * size, so that a message stays below the limits of {@link
+   * synod.model.request.ClientCodec#decodeRequests}.
    */
   static final int BATCH_BYTES = 256 * 1024;
 
   /**
-   * Maximum number of batches that are not fully answered. Each occupies a connection, and a read
-   * may wait a long time for its revision.
+   * Maximum number of batches that are not fully answered. The limit is needed because each batch
+   * occupies a connection, and a read may wait a long time for its revision.
    */
   private static final int UNFINISHED_MAX = 64;
 
@@ -55,7 +56,10 @@ final class Outbox {
     return List.copyOf(writes);
   }
 
-  /** Assigns sequence numbers to waiting writes while the session's window has room. */
+  /**
+   * Assigns sequence numbers to waiting writes, as long as the session's deduplication window has
+   * room.
+   */
   void enter(ClientSession session) {
     while (!writes.isEmpty() && session.hasRoom()) {
       Call call = writes.remove();

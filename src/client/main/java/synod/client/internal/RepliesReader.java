@@ -8,7 +8,9 @@ import java.util.Arrays;
  * Splits the response to a batch into lists of replies. Each list has a four-byte length prefix.
  */
 public final class RepliesReader {
-  /** Maximum length of a list, larger than any list that a node sends. */
+  /**
+   * Maximum size of a list of replies, in bytes. It exceeds the size of any list that a node sends.
+   */
   private static final int MAX_BYTES = 64 << 20;
 
   private static final byte[] NOTHING = {};

@@ -72,10 +72,14 @@ final class SessionKeeper {
             || refusal.reason() == Outcome.Reason.QUOTA_EXCEEDED)) {
       refused.accept(refusal);
     }
-    // Otherwise no node answered in time; the next flush retries if writes are still waiting.
+    // Any other outcome means that no node responded in time. The next flush tries to open a
+    // session again if writes are still waiting.
   }
 
-  /** Hides session-related results from the caller by converting them to outcomes. */
+  /**
+   * Converts session-related results to ordinary outcomes, so that the caller does not have to
+   * handle sessions.
+   */
   Outcome onResult(Call call, Outcome.Written written) {
     Result result = written.result();
     if (result instanceof Result.SessionExpired) {
@@ -113,8 +117,8 @@ final class SessionKeeper {
   /**
    * Closes the session, if there is one.
    *
-   * @param whenDone called with the store's answer, or at the deadline
-   * @return whether a request was sent, so that {@code whenDone} will be called
+   * @param whenDone called with the store's response, or at the deadline
+   * @return true if a request was sent, in which case {@code whenDone} will be called
    */
   boolean close(long deadline, Consumer<Outcome> whenDone) {
     ClientSession last = session;

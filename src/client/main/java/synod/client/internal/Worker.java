@@ -25,7 +25,7 @@ public interface Worker {
     submit(read, timeout, whenDone);
   }
 
-  /** Ends all unfinished operations, closes the session and stops. */
+  /** Aborts all unfinished operations, closes the session and stops the worker. */
   void close();
 
   /** Completes when the worker has stopped. */

@@ -46,7 +46,7 @@ public final class Cache implements AutoCloseable {
   public interface Listener {
     /**
      * Handles changes. Calls are sequential and run on callback threads, so this method may block.
-     * The cache does not change until it returns.
+     * The cache does not change until this method returns.
      *
      * @param cache the cache, with the changes applied
      * @param changes the changes in revision order; the first call has a put for every existing key
@@ -101,7 +101,7 @@ public final class Cache implements AutoCloseable {
     return revision;
   }
 
-  /** Completes when the cache has reached this revision. */
+  /** Returns a result that completes when the cache has reached the given revision. */
   public Pending<Void> await(long value) {
     Pending<Void> reached = new Pending<>();
     synchronized (this) {

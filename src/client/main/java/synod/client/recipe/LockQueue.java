@@ -24,8 +24,9 @@ import synod.model.Transaction.Target;
 import synod.model.request.Outcome.Reason;
 
 /**
- * The queue for a lock or election: the keys {@code NAME/LEASE} in creation order. The first key
- * owns the name, and every other key waits for its predecessor. etcd's clients use the same scheme.
+ * The queue for a lock or election. It consists of the keys {@code NAME/LEASE} in creation order.
+ * The creator of the first key holds the lock or leadership, and every other contender waits for
+ * the preceding key to be deleted. etcd's clients use the same scheme.
  */
 final class LockQueue {
   private static final byte[] NO_VALUE = {};
@@ -45,7 +46,7 @@ final class LockQueue {
     return Range.prefix(name + "/").orderBy(Order.CREATE_REVISION);
   }
 
-  /** The owner's key with its value. */
+  /** Reads the key and value of the current owner. */
   Pending<Optional<KeyValue>> owner() {
     return Pending.of(
         client.range(keys().limit(1)).thenApply(read -> read.entries().stream().findFirst()));
@@ -59,9 +60,11 @@ final class LockQueue {
   }
 
   /**
-   * Joins the queue, but leaves it with an empty result after the timeout.
+   * Joins the queue. If the timeout expires first, leaves the queue and completes with an empty
+   * result.
    *
-   * @param timeout if zero, joins only an empty queue
+   * @param timeout how long to wait; if zero, the request joins the queue only if the queue is
+   *     empty
    */
   Pending<Optional<Ownership>> enter(byte[] value, Duration timeout) {
     Pending<Ownership> turn = new Pending<>();
@@ -149,7 +152,10 @@ final class LockQueue {
     }
   }
 
-  /** The range that selects a request's predecessor in the queue, without its value. */
+  /**
+   * Returns the range that selects the key preceding the given request in the queue. The key's
+   * value is omitted.
+   */
   private Range before(Ownership place) {
     return keys().createdUpTo(place.token() - 1).descending().limit(1).keysOnly();
   }

@@ -14,13 +14,14 @@ import synod.client.exception.RefusedException;
 import synod.client.exception.UnknownOutcomeException;
 
 /**
- * This process's hold on a {@link Lock}, or its leadership in an election. Thread-safe.
+ * Represents this process's ownership of a {@link Lock}, or its leadership in an election.
+ * Thread-safe.
  *
- * <p>Ownership ends when it is {@link #release released} or {@link #lost}. The holder detects the
- * loss by its own clock before another process can take over, even if no node is reachable. A
- * paused process, for example in a long garbage collection, cannot notice in time. Therefore
- * include the fencing {@link #token} in writes to other systems, and have those systems reject any
- * token lower than the highest they have seen.
+ * <p>Ownership ends when it is {@link #release released} or {@link #lost}. The holder uses its
+ * local clock to detect the loss before another process can take over, even if no node is
+ * reachable. However, a process that is paused, for example by a long garbage collection, cannot
+ * detect the loss in time. Therefore, include the fencing {@link #token} in writes to other
+ * systems, and have those systems reject any token lower than the highest they have seen.
  */
 public final class Ownership implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Ownership.class);
@@ -60,7 +61,7 @@ public final class Ownership implements AutoCloseable {
 
   private void lose(String why) {
     if (!isReleased.get()) {
-      // Complete on a callback thread, where callbacks may block.
+      // Complete the future on a callback thread, so that the application's callbacks may block.
       lost.completeAsync(() -> why, client.scheduler().callbacks());
     }
   }
@@ -74,7 +75,7 @@ public final class Ownership implements AutoCloseable {
     return new String(key, StandardCharsets.UTF_8);
   }
 
-  /** Returns the fencing token, which increases with each new owner of the name. */
+  /** Returns the fencing token, which increases with each new owner of the lock or leadership. */
   public long token() {
     return token;
   }
@@ -86,7 +87,7 @@ public final class Ownership implements AutoCloseable {
 
   /**
    * Returns how long ownership is guaranteed to stay exclusive, even if no node is reachable from
-   * now on. Only deleting the key lets another process take over sooner.
+   * now on. Another process can take over sooner only if the owner's key is deleted.
    */
   public Duration remaining() {
     return isReleased.get() ? Duration.ZERO : lease.remaining();
@@ -101,7 +102,10 @@ public final class Ownership implements AutoCloseable {
     return lost;
   }
 
-  /** Schedules a check of the key, which can be deleted while its lease is still alive. */
+  /**
+   * Schedules a check that the owner's key still exists, because the key can be deleted while its
+   * lease is alive.
+   */
   private void checkKeyLater() {
     client.scheduler().later(lease.ttl().dividedBy(3), this::checkKey);
   }

@@ -53,8 +53,8 @@ final class QueuedRequest {
     if (turn.isDone()) {
       return;
     }
-    // Read the predecessor before this request's own key. Predecessors can only disappear, so an
-    // empty result is still valid at the time of the second read.
+    // Read the predecessor first, and then this request's own key. No new predecessor can appear,
+    // so if the first read finds none, there is still none at the time of the second read.
     CompletableFuture<RangeResult> previous = client.range(before);
     client
         .get(place.key())

@@ -33,7 +33,7 @@ import synod.model.request.Outcome.Reason;
 import synod.model.request.Reply;
 import synod.model.request.Request;
 
-/** Requests and outcomes of a client while gateways and connections fail. */
+/** Tests the requests and outcomes of a client when gateways and connections fail. */
 class ClientCoreTest {
   private static final Duration ATTEMPT = ofMillis(650);
 
@@ -58,7 +58,7 @@ class ClientCoreTest {
     return new Outcome.Written(new Result.Applied(revision, 1, null), revision);
   }
 
-  // Sessions
+  // Tests of sessions
 
   @Test
   void aWriteOpensASessionAndLaterWritesReuseIt() {
@@ -203,7 +203,7 @@ class ClientCoreTest {
     cluster.openSession("n1");
   }
 
-  // Timeouts and refusals
+  // Tests of timeouts and refusals
 
   @Test
   void anUnansweredWriteKeepsItsSequenceNumberAtTheNextNode() {
@@ -468,7 +468,7 @@ class ClientCoreTest {
     assertThat(outcome()).isInstanceOf(Outcome.Refused.class);
   }
 
-  // Batches
+  // Tests of batching
 
   @Test
   void operationsSubmittedWhileMessagesAreInFlightAreBatched() {
@@ -517,7 +517,7 @@ class ClientCoreTest {
     assertThat(cluster.receive("n1").requests()).isNotEmpty();
   }
 
-  // Closing
+  // Tests of closing the client
 
   @Test
   void closingCompletesEveryOperationAndClosesTheSession() {

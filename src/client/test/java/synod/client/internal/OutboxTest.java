@@ -16,7 +16,7 @@ import synod.model.request.ClientCodec;
 import synod.model.request.Operation;
 import synod.model.request.Request;
 
-/** A client never builds a batch that a node would refuse as too large. */
+/** Checks that the client never builds a batch that a node would reject as too large. */
 class OutboxTest {
   static Stream<Operation> operationsWithLittlePayload() {
     Transaction empty = new Transaction(List.of(), List.of(), List.of());
