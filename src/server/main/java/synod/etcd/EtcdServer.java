@@ -66,7 +66,7 @@ public final class EtcdServer {
 
   private static final Logger LOG = LoggerFactory.getLogger(EtcdServer.class);
 
-  /** Time that a new connection has to send its first bytes. */
+  /** Maximum time to wait for the first bytes on a new connection. */
   private static final Duration FIRST_BYTES_WITHIN = Duration.ofSeconds(10);
 
   /** Timeout of the read that checks the node's health. */
@@ -96,7 +96,10 @@ public final class EtcdServer {
 
   private final ClientLimits limits;
 
-  /** Health checks share one read, so that unauthenticated clients cannot flood the gateway. */
+  /**
+   * The pending health checks. They share one read, so that unauthenticated clients cannot flood
+   * the gateway.
+   */
   private final Set<HttpServerResponse> awaitingHealth = new HashSet<>();
 
   private boolean isCheckingHealth;
@@ -185,7 +188,7 @@ public final class EtcdServer {
 
   /**
    * Warms up TLS by connecting to this server during startup. The JVM's first handshake takes a
-   * second of CPU time, and a client might not wait that long.
+   * second of CPU time, and a client might time out before it completes.
    */
   private void prepareTls(URI url) {
     NetClientOptions anyServer =
@@ -207,7 +210,8 @@ public final class EtcdServer {
 
   private CompletionStage<?> listen(
       String host, int port, Optional<ClientTls> tls, Set<Service> served) {
-    // Vert.x would let two servers share an address and hand each connection to either of them.
+    // Check that the address is free. Vert.x would otherwise let two servers share the address and
+    // distribute connections between them.
     Optional<String> taken = Addresses.whyTaken(host, port);
     if (taken.isPresent()) {
       return CompletableFuture.failedFuture(new BindException(taken.get()));
@@ -236,7 +240,8 @@ public final class EtcdServer {
   private HttpServerOptions serverOptions() {
     long maxStreams = Math.min(options.maxStreams(), limits.streams());
     return ServerSetup.options()
-        // The timeout ends with the client's first bytes; a watch may then be idle indefinitely.
+        // The timeout applies only until the first bytes arrive, because a watch may be idle
+        // indefinitely.
         .setIdleTimeout((int) FIRST_BYTES_WITHIN.toSeconds())
         .setTcpKeepAlive(true)
         // Request a client certificate, because it can identify a user.
@@ -344,8 +349,8 @@ public final class EtcdServer {
   // Timeouts
 
   /**
-   * The client's timeout, capped at the node's maximum, or the node's default if the client set
-   * none.
+   * Returns the client's timeout, capped at the node's maximum. Returns the node's default timeout
+   * if the client did not set one.
    */
   private Duration timeout(HttpServerRequest request) {
     NodeConfig.Timing timing = services.config().timing();

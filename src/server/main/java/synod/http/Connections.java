@@ -60,7 +60,10 @@ final class Connections {
   /** Maximum number of regular connections. Extra connections serve only probes and operators. */
   private final int maxConnections;
 
-  /** Number of extra connections for probes and operators when all regular connections are busy. */
+  /**
+   * Number of extra connections allowed for probes and operators when all regular connections are
+   * busy.
+   */
   private final int reserve;
 
   // Separate memory pools for unfinished requests, excluding their bodies, so that one kind of
@@ -144,8 +147,8 @@ final class Connections {
   }
 
   /**
-   * Closes an idle or waiting connection. If there is none and the reserve for operators is also
-   * exhausted, closes the least recently used connection.
+   * Closes an idle or waiting connection. If there is no such connection and the extra connections
+   * for operators are also in use, closes the least recently used connection.
    */
   private void makeRoom() {
     HttpConnection idle =
@@ -163,7 +166,10 @@ final class Connections {
     }
   }
 
-  /** Handles a request that arrived on another port, whose server limits its own connections. */
+  /**
+   * Handles a request that arrived on another port. The server for that port enforces its own
+   * connection limit.
+   */
   void requestElsewhere(HttpServerRequest wire, boolean isMonitoringPort) {
     if (!isRefused(wire)) {
       serve(new HttpExchange(loop, wire, () -> {}), isMonitoringPort);
@@ -236,8 +242,8 @@ final class Connections {
   }
 
   /**
-   * Answers invalid HTTP and unsupported versions. Logs at debug level only: otherwise anybody who
-   * can reach the port could fill the log.
+   * Responds to malformed HTTP requests and unsupported HTTP versions. Logs at debug level only, so
+   * that anyone who can reach the port cannot fill the log.
    */
   void invalid(HttpServerRequest wire) {
     Throwable cause = wire.decoderResult().cause();

@@ -21,14 +21,14 @@ public final class HttpEndpoint implements Endpoint {
   }
 
   /**
-   * @param next opens another API that shares resources with the HTTP API, such as {@code
+   * @param next starts another API that shares resources with the HTTP API, such as {@code
    *     EtcdServer::start}
    */
   public HttpEndpoint(Function<SharedResources, CompletionStage<?>> next) {
     this(new Metrics(), next);
   }
 
-  /** Uses metrics that were created in advance, for this endpoint only. */
+  /** Creates an endpoint with existing metrics, which must not be shared with another endpoint. */
   public HttpEndpoint(Metrics metrics, Function<SharedResources, CompletionStage<?>> next) {
     this.metrics = metrics;
     this.next = next;

@@ -142,7 +142,7 @@ final class Router {
     if (cause instanceof Problem problem) {
       boolean isRefusal =
           problem.type() == Problem.Type.UNAUTHORIZED || problem.type() == Problem.Type.FORBIDDEN;
-      // Failed logins have already been recorded.
+      // Failed logins have already been recorded in the audit log.
       if (isRefusal && !RequestTarget.path(request).equals(LoginHandler.PATH)) {
         authorization.refused(request, problem.getMessage());
       }

@@ -98,7 +98,7 @@ final class Routes {
       return this;
     }
 
-    /** Adds GET and HEAD. Streams support only GET. */
+    /** Registers the handler for both GET and HEAD. Not for streams, which support only GET. */
     Resource onRead(Requirement needed, Handler handler, Set<String> parameters) {
       return on("GET", needed, handler, parameters).on("HEAD", needed, handler, parameters);
     }
@@ -240,8 +240,8 @@ final class Routes {
   }
 
   /**
-   * The handler of all paths below {@link KeyHandler#PREFIX}. These paths are not in the table,
-   * because a key may contain slashes and need not be text.
+   * The handler of all paths under {@link KeyHandler#PREFIX}. These paths are not in the routing
+   * table, because a key may contain slashes or arbitrary bytes.
    */
   KeyHandler keys() {
     return keys;

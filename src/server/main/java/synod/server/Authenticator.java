@@ -109,7 +109,6 @@ public final class Authenticator {
             });
   }
 
-  /** The password hasher, which is also used for new passwords. */
   /** Explains why this node is still waiting for its cluster; empty if it is not. */
   public Optional<String> whyForming() {
     NodeStatus.View view = status.view();

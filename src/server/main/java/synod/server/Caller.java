@@ -88,8 +88,8 @@ public final class Caller {
     if (needed.level() == Requirement.Level.ANYONE && !needsToken()) {
       return Decision.ALLOWED;
     }
-    // The order of these reads matters: the replica publishes its users before it is marked as
-    // up to date.
+    // The order of these two reads matters, because the replica publishes its users before it is
+    // marked as up to date.
     boolean isKnown = status.knowsAccess();
     AccessControl access = status.access();
     if (access.isEnabled()) {
@@ -127,7 +127,10 @@ public final class Caller {
         : Decision.DENIED;
   }
 
-  /** The permissions of a token from the configuration; all permissions for any other caller. */
+  /**
+   * Returns the permissions of the caller's token if it comes from the node's configuration.
+   * Returns all permissions for any other caller.
+   */
   public Set<Permission> permissions() {
     return owner.equals(Principal.NODE)
         ? tokens.orElseThrow().of(token)

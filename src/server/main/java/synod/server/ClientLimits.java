@@ -6,8 +6,8 @@ import synod.node.config.HeapBudget;
 import synod.node.config.NodeConfig;
 
 /**
- * Divides the memory budgets for connections and streams, and the process's file descriptors, among
- * the client ports. Each kind of client has its own share, so that it cannot starve another kind.
+ * Divides the process's file descriptors and the memory budgets for connections and streams among
+ * the client ports. Each kind of client has its own share, so that no kind can starve another.
  *
  * <p>Invariant: {@link #RESERVED_DESCRIPTORS} descriptors, or half of all descriptors if that is
  * less, remain available to the rest of the node. Connections that have not sent a request yet are
@@ -21,7 +21,7 @@ public record ClientLimits(long connectionBytes, long streamBytes, long descript
   /** Measured heap size of a stream with typical headers, most of it in Vert.x and Netty. */
   public static final int STREAM_BYTES = 5 << 10;
 
-  /** Heap size of an idle HTTP/2 connection; 7.2 KiB were measured without TLS. */
+  /** Heap size of an idle HTTP/2 connection. The measured size without TLS is 7.2 KiB. */
   private static final int HTTP2_CONNECTION_BYTES = 8 << 10;
 
   private static final int HTTP1_CONNECTION_BYTES = 4 << 10;
@@ -89,7 +89,10 @@ public record ClientLimits(long connectionBytes, long streamBytes, long descript
     return (int) (streamBytes / 2 / STREAM_BYTES);
   }
 
-  /** Maximum number of unauthenticated streams: logins, health checks and unread errors. */
+  /**
+   * Maximum number of unauthenticated streams, such as logins, health checks, and error responses
+   * that the client has not read.
+   */
   public int unauthenticatedStreams() {
     return (int) (minorBytes() / STREAM_BYTES);
   }

@@ -32,7 +32,8 @@ public final class EventLoop implements Executor {
                     .setEventLoopPoolSize(1)
                     // The worker pool gets no tasks, so its thread is never started.
                     .setWorkerPoolSize(1)
-                    // TLS handshakes get one thread, so that a burst leaves CPU for other work.
+                    // Use one thread for TLS handshakes, so that a burst of handshakes leaves CPU
+                    // time for other work.
                     .setInternalBlockingPoolSize(1)
                     .setFileSystemOptions(
                         new FileSystemOptions()

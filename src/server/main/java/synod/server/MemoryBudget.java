@@ -18,7 +18,10 @@ import java.util.function.Supplier;
  * <p>Each kind of response has its own budget, so that it cannot block the other kinds.
  */
 public final class MemoryBudget {
-  /** Time without progress after which a reservation can be evicted for waiting requests. */
+  /**
+   * Time without progress after which a reservation can be evicted to make room for waiting
+   * requests.
+   */
   static final Duration EVICTABLE_AFTER = Duration.ofSeconds(1);
 
   private static final Duration TICK = Duration.ofMillis(200);
@@ -83,8 +86,8 @@ public final class MemoryBudget {
     }
 
     /**
-     * Makes the reservation evictable. Call this method once the release depends only on the
-     * client.
+     * Makes the reservation evictable. Call this method once the response is waiting only for the
+     * client to read it.
      *
      * @param task drops the data, after which {@link #release} is called; null makes the
      *     reservation non-evictable again

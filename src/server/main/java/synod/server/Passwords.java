@@ -31,14 +31,16 @@ import synod.model.Principal;
  *
  * <p>The last correct password of each user is cached as a keyed hash, so that many clients can log
  * in at once. Invariant: a password is compared with the cache only when no other check for that
- * user is running, and every miss is followed by bcrypt. The cache therefore cannot speed up
- * guessing, and whether a request is rejected as busy never depends on its password.
+ * user is running, and every cache miss is followed by a bcrypt check. The cache therefore cannot
+ * speed up password guessing, and whether a request is rejected as busy never depends on its
+ * password.
  *
- * <p>Client addresses take turns, and so do the users of one address. After a wrong password the
- * worker sleeps for as long as the check took, so that guessing uses at most half a core.
+ * <p>Checks are scheduled round-robin across client addresses, and across the users of each
+ * address. After a wrong password, the worker sleeps for as long as the check took, so that
+ * password guessing uses at most half a CPU core.
  */
 public final class Passwords {
-  /** bcrypt ignores any further bytes. */
+  /** Maximum password length in bytes. bcrypt ignores any further bytes. */
   public static final int MAX_BYTES = 72;
 
   /** Maximum number of queued checks per client address and user. */
@@ -47,7 +49,10 @@ public final class Passwords {
   /** Maximum number of queued checks per client address. */
   private static final int MAX_OF_CLIENT = 512;
 
-  /** Maximum number of queued checks. Three quarters are reserved for addresses with few checks. */
+  /**
+   * Maximum total number of queued checks. Three quarters of this capacity are reserved for
+   * addresses that have few queued checks.
+   */
   private static final int MAX_WAITING = 4096;
 
   private static final int FEW = 8;
@@ -161,8 +166,8 @@ public final class Passwords {
   }
 
   /**
-   * Runs a task when it is the turn of its client and user. The result is empty if too many tasks
-   * are queued.
+   * Queues a task, which runs in round-robin order by client and user. The result is empty if too
+   * many tasks are queued.
    */
   private <T> CompletionStage<Optional<T>> enqueue(
       String client, String user, Supplier<CompletionStage<T>> task) {

@@ -12,9 +12,9 @@ import synod.store.ReadView;
 import synod.store.mvcc.KeySpace;
 
 /**
- * Limits the responses that keep a read view pinned beyond their first read step, because a pinned
+ * Limits the number of responses that keep a read view pinned after their first read step. A pinned
  * view retains old index nodes on the heap and old values on disk. Each such response occupies one
- * <em>place</em>, and a client gets at most half of the places that the other clients leave free.
+ * <em>place</em>, and a client gets at most half of the places that other clients leave free.
  * Confined to the event loop.
  */
 final class PinnedViews {
@@ -24,8 +24,9 @@ final class PinnedViews {
   private final Map<String, Integer> byClient = new HashMap<>();
 
   /**
-   * Responses to writes that were applied after their client had used up its share. They cannot be
-   * restarted, so they keep their views, but they count only against their own client.
+   * Responses to writes that were applied after their client had reached its limit of pinned views.
+   * These responses cannot be restarted, so they keep their views, but they count only against
+   * their own client's limit.
    */
   private final Set<Transfer<?>> beyondShare = new HashSet<>();
 
@@ -69,8 +70,8 @@ final class PinnedViews {
   }
 
   /**
-   * Marks the oldest responses as {@link Transfer#isTooOld} until the views of the others fit into
-   * the heap.
+   * Marks the oldest responses as {@link Transfer#isTooOld} until the views of the remaining
+   * responses fit within the heap limit.
    *
    * @param latest null if no view is published
    */

@@ -22,12 +22,12 @@ public final class RequestMemory {
   /** Requests longer than this must reserve memory. The value is HTTP/2's initial window size. */
   public static final int LARGE_BYTES = 64 << 10;
 
-  /** A client may hold at most this multiple of the bytes that remain free. */
+  /** A client may hold at most this many times the amount of memory that remains free. */
   private static final int HELD_PER_FREE = 3;
 
   /**
-   * Maximum total size of one client's reservations. Additional requests would only wait for the
-   * log and increase heap usage.
+   * Maximum total size of one client's reservations. Admitting more requests would only increase
+   * heap usage, because they would have to wait for the replicated log.
    */
   private static final long MAX_RESERVED_BY_CLIENT = 16 << 20;
 
@@ -88,8 +88,9 @@ public final class RequestMemory {
   }
 
   /**
-   * Grants the waiting reservations that fit. Afterwards, an account is waiting only if another
-   * account has a reservation. This method runs again when that reservation ends.
+   * Grants the pending reservations that fit. Any account that is still pending afterwards is
+   * waiting for another account's reservation, and this method runs again when that reservation
+   * ends.
    */
   private void grant() {
     for (String client : List.copyOf(waiting.keySet())) {
@@ -106,7 +107,10 @@ public final class RequestMemory {
     }
   }
 
-  /** The memory of one request. An account holds the larger of its used and its reserved bytes. */
+  /**
+   * Tracks the memory of one request. An account is charged for the bytes in use or the bytes
+   * reserved, whichever is greater.
+   */
   public final class Account {
     private final String client;
     private long used;

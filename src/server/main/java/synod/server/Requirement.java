@@ -26,7 +26,9 @@ public enum Requirement {
   MEMBERS(Level.ROOT, Permission.MEMBERS),
   CHAOS(Level.ROOT, Permission.CHAOS),
   BACKUP(Level.ROOT, Permission.BACKUP),
-  /** A caller who can change users can become root, so a token needs every permission. */
+  /**
+   * Requires a token with every permission, because a caller who can change users can become root.
+   */
   CHANGE_USERS(Level.ROOT, Permission.values());
 
   /** The least privileged kind of caller that is admitted when authentication is enabled. */
@@ -60,9 +62,9 @@ public enum Requirement {
   }
 
   /**
-   * Whether the request is checked again against an up-to-date replica before it takes effect. Such
-   * a request may wait for a leader even if the node does not know yet whether authentication is
-   * enabled.
+   * Whether the request's permissions are checked again against an up-to-date replica before the
+   * request takes effect. Such a request may wait for a leader even if the node does not know yet
+   * whether authentication is enabled.
    */
   public boolean isCheckedByStore() {
     return this == READ_KEYS || this == WRITE_KEYS || this == CHANGE_USERS;

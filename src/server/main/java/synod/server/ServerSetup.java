@@ -17,8 +17,8 @@ public final class ServerSetup {
   private static final int BACKLOG = 1024;
 
   /**
-   * Maximum length of a request line. It fits a list request whose prefix and "after" parameters
-   * are 4 KiB each before percent-encoding.
+   * Maximum length of a request line. The limit allows for a list request whose "prefix" and
+   * "after" parameters are 4 KiB each before percent-encoding.
    */
   private static final int MAX_LINE_BYTES = 32 << 10;
 

@@ -64,7 +64,7 @@ public final class Sockets extends NioTransport {
   /** Maximum size of one read. A decoder retains the whole buffer until it is fully decoded. */
   private static final int MAX_READ_BYTES = 16 << 10;
 
-  /** Heap size of a header without its text, or of a queued write. */
+  /** Heap overhead of one header, excluding its name and value, or of one queued write. */
   private static final int ENTRY_BYTES = 160;
 
   // Accesses a private field, because Netty does not expose the bytes that its decoders buffer.
@@ -113,7 +113,10 @@ public final class Sockets extends NioTransport {
         });
   }
 
-  /** Marks a connection as established. From now on it counts against its server's own limit. */
+  /**
+   * Marks a connection as established. From then on, the connection counts against its server's
+   * connection limit.
+   */
   public static void established(HttpConnection connection) {
     ChannelHandlerContext handler = ((HttpServerConnection) connection).channelHandlerContext();
     Meter meter = handler.pipeline().get(Meter.class);
@@ -129,8 +132,8 @@ public final class Sockets extends NioTransport {
   }
 
   /**
-   * Closes a connection at once. Vert.x would wait until the client has read all output, and keep
-   * the unsent response in memory until then.
+   * Closes a connection immediately. A normal close in Vert.x waits until the client has read all
+   * output, and keeps the unsent response in memory until then.
    */
   public static void abort(HttpConnection connection) {
     meter(connection).ifPresent(Meter::close);
@@ -156,7 +159,7 @@ public final class Sockets extends NioTransport {
   private final class Meter extends ChannelDuplexHandler {
     private ChannelHandlerContext context;
 
-    /** This connection's part of the total. */
+    /** The bytes that this connection contributes to the total. */
     private long counted;
 
     private int privilege = 1;
@@ -193,7 +196,7 @@ public final class Sockets extends NioTransport {
     @Override
     public void channelRead(ChannelHandlerContext context, Object message) {
       if (fresh.contains(this)) {
-        early += ((ByteBuf) message).readableBytes(); // TLS buffers a handshake on the heap.
+        early += ((ByteBuf) message).readableBytes(); // TLS buffers handshake bytes on the heap.
       }
       context.fireChannelRead(message);
       limit();
@@ -212,7 +215,8 @@ public final class Sockets extends NioTransport {
       if (measure() > MAX_BYTES) {
         // Measure all connections again, because their output may have been sent by now.
         all.forEach(Meter::measure);
-        // Close more connections than necessary, so that such full measurements remain rare.
+        // Close more connections than strictly necessary, so that all connections rarely need to be
+        // measured again.
         while (total > MAX_BYTES - MAX_BYTES / 16) {
           Collections.max(all, Comparator.comparingLong(meter -> meter.counted / meter.privilege))
               .close();
@@ -284,7 +288,8 @@ public final class Sockets extends NioTransport {
           sizes.add(0L);
           count(size(request.uri(), request.headers()));
         }
-        // Count only the bodies of queued requests; the first request's handler counts its own.
+        // Count only the bodies of queued requests. The handler of the first request accounts for
+        // that request's body.
         if (sizes.size() > 1 && message instanceof HttpContent content) {
           count(ENTRY_BYTES + content.content().readableBytes());
           if (message instanceof LastHttpContent last) {

@@ -119,7 +119,7 @@ public final class TlsGuard {
       if (before != null) {
         LOG.info("closed the connection from {}: {}", channel.remoteAddress(), e.getMessage());
       }
-      // Bypasses Vert.x, which would let open calls finish first.
+      // Close the channel directly, because Vert.x would let open calls finish first.
       Optional.ofNullable(channel.pipeline().firstContext())
           .ifPresent(ChannelHandlerContext::close);
       return false;

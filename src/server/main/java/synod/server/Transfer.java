@@ -37,7 +37,10 @@ final class Transfer<T> {
 
   State state = State.PLACE;
 
-  /** Whether the response must give up its view. Confined to the event loop. */
+  /**
+   * Whether the response must release its view because of the view's age. Confined to the event
+   * loop.
+   */
   boolean isTooOld;
 
   /** The memory that the planned slice needs. */

@@ -22,8 +22,9 @@ import synod.model.Principal;
 /**
  * Issues and verifies the tokens that users get when they log in. Tokens are signed with a key from
  * the replicated state, so that every node accepts them, even after a restart. The signature covers
- * the cluster ID, because a cluster restored from a backup has the same key. A token expires one
- * TTL after it was issued or last used on this node. Confined to the event loop.
+ * the cluster ID, because a cluster restored from a backup has the same key as the original
+ * cluster. A token expires one TTL after it was issued or last used on this node. Confined to the
+ * event loop.
  */
 public final class UserTokens {
   private static final int VERSION = 1;

@@ -145,7 +145,10 @@ class EtcdServerTest {
         .withFallback(ConfigFiles.DEFAULT.load());
   }
 
-  /** A node of a new cluster accepts requests before the store has its first revision. */
+  /**
+   * A node of a new cluster already accepts requests before the store has created its first
+   * revision.
+   */
   @Test
   void revisionsStartAtTheSameNumberAsInEtcd() {
     assertThat(firstWrite.getHeader().getRevision()).isEqualTo(2);
@@ -250,7 +253,7 @@ class EtcdServerTest {
     assertListsNameTheRevisionThatTheyShow("page", 20);
   }
 
-  /** The test's JVM has a 1 GiB heap, so 40 MiB does not fit into the budget for responses. */
+  /** The test JVM has a 1 GiB heap, so a 40 MiB range exceeds the memory budget for responses. */
   @Test
   void aRangeThatDoesNotFitInMemoryIsSentInParts() {
     String large = "x".repeat(1 << 20);
@@ -718,7 +721,7 @@ class EtcdServerTest {
     return WEB.send(request, HttpResponse.BodyHandlers.discarding()).statusCode();
   }
 
-  /** Checks both the etcd API and the HTTP API. */
+  /** Checks role permissions through both the etcd API and the HTTP API. */
   @Test
   void usersMayDoWhatTheirRolesAllow() throws Exception {
     String key = "{\"key\":\"dXNlcg==\"}"; // user

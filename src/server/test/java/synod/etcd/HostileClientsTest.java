@@ -179,7 +179,7 @@ class HostileClientsTest {
     assertThat(greedy.endings()).containsExactly(Map.entry(oldest, RawHttp2.REFUSED));
   }
 
-  /** gRPC retries a refused call automatically. */
+  /** gRPC retries a refused call automatically, which would apply the write twice. */
   @Test
   void aWriteThatWasAppliedIsNeverResetAsRefused() throws Exception {
     RawHttp2 greedy = connect(1);

@@ -138,7 +138,7 @@ class LargeAnswersTest {
 
     long overwritten = fill("slow/", 'b', 0);
     compact(overwritten);
-    // Applying later entries deletes the data that the compaction has made obsolete.
+    // The data that the compaction made obsolete is deleted when later log entries are applied.
     fill("slow/", 'c', 0);
 
     stream.forEachRemaining(message -> merged.mergeFrom(message.getRangeResponse()));

@@ -75,7 +75,10 @@ class PermissionsTest {
    */
   private static final Set<String> FOR_STRANGERS = Set.of("Check", "Authenticate", "Watch");
 
-  /** Calls for which roles control access to keys. Every call that is not listed requires root. */
+  /**
+   * Calls that any user may make, subject to the key permissions of the user's roles. All unlisted
+   * calls require root.
+   */
   private static final Set<String> FOR_USERS =
       Set.of(
           ("Range RangeStream Put DeleteRange Txn LeaseGrant LeaseRevoke LeaseKeepAlive LeaseTimeToLive"

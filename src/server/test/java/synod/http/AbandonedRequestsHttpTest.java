@@ -14,7 +14,7 @@ import synod.server.MemoryBudget;
 
 /** Requests use bounded memory, even after their clients have disconnected. */
 class AbandonedRequestsHttpTest {
-  /** A number of large requests that exceeds the memory limit of one client address. */
+  /** Enough large requests to exceed the memory limit of one client address. */
   private static final int TOO_MANY = 400;
 
   private static final String LARGE_HEADERS = ("a: " + "x".repeat(70) + "\r\n").repeat(95);

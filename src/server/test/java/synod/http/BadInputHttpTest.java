@@ -24,8 +24,8 @@ import synod.http.io.Bodies;
 import synod.model.RequestLimits;
 
 /**
- * Invalid input gets one clear error response. Nothing is proposed or logged, and the next request
- * is served.
+ * Each invalid request gets one clear error response. Nothing is proposed or logged, and the next
+ * request is served normally.
  */
 class BadInputHttpTest {
   private static ServerFixture server;

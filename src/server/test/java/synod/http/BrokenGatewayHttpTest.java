@@ -18,7 +18,7 @@ import synod.node.status.NodeEvent;
 import synod.node.status.NodeStatus.RoleState;
 import synod.paxos.Role;
 
-/** Every request gets a correct response even if the gateway is stopped, silent or broken. */
+/** Every request gets a correct response even if the gateway is stopped, unresponsive or faulty. */
 class BrokenGatewayHttpTest {
   private final ServerFixture server = new ServerFixture();
   private final HttpClient client = HttpClient.newHttpClient();

@@ -9,8 +9,8 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import org.slf4j.LoggerFactory;
 
 /**
- * Captures what a logger and its children log at WARN or above until it is closed, and keeps those
- * messages off the console.
+ * Captures the messages that a logger and its children log at WARN or above, and keeps them off the
+ * console. Capturing stops when this appender is closed.
  */
 public final class CapturedLog extends AppenderBase<ILoggingEvent> implements AutoCloseable {
   private final Logger logger;

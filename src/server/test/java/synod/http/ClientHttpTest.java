@@ -291,7 +291,7 @@ class ClientHttpTest {
     assertThat(requests).hasValue(2);
   }
 
-  /** Counts the operations of another client. */
+  /** Delegates to another client and counts the operations. */
   private record CountingWorker(SynodClient delegate, AtomicInteger requests) implements Worker {
     @Override
     public void submit(Operation operation, Duration timeout, Consumer<Outcome> whenDone) {

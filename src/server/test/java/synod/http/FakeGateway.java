@@ -25,7 +25,7 @@ import synod.store.log.SessionCommand;
 
 /**
  * A gateway with a single in-memory replica, where every write is chosen immediately. Tests can
- * override its answers or make it silent. The state machine is confined to the actor.
+ * override its responses or make it ignore requests. The state machine is confined to the actor.
  */
 public final class FakeGateway {
   /** Overrides the state machine's answers; null to use the state machine. */

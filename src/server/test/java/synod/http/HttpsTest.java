@@ -99,7 +99,7 @@ class HttpsTest {
 
       Path list = lab.revoke("stolen");
       // An invalid key file must not delay the revocation, and an empty revocation list must not
-      // undo it.
+      // restore the revoked certificate.
       Files.writeString(lab.key("n1"), "");
       TestCredentials.renew(security);
       Files.writeString(list, "");

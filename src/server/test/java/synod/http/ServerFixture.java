@@ -57,7 +57,7 @@ public final class ServerFixture implements AutoCloseable {
 
   private static final NodeConfig.EtcdPort ETCD_PORT = new NodeConfig.EtcdPort(2379, false);
 
-  /** The last request to the chaos scheduler, and its answer. */
+  /** The last request sent to the chaos scheduler, and the reply that the scheduler gives. */
   volatile ChaosMessage lastChaos;
 
   public volatile LeaderMessage.Move lastMove;

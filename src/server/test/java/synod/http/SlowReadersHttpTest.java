@@ -98,7 +98,10 @@ class SlowReadersHttpTest {
     assertThat(node.send("GET", "/v1/kv?prefix=big/&timeout=60s", "").statusCode()).isEqualTo(200);
   }
 
-  /** Otherwise the response would stay in memory after its reservation was released. */
+  /**
+   * If the connection stayed open, the response would remain in memory after its reservation was
+   * released.
+   */
   @Test
   void anEvictedReaderIsDisconnectedBeforeItReadsAgain() throws IOException {
     String more = "GET /v1/kv/big/1?timeout=60s HTTP/1.1\r\nHost: x\r\n\r\n".repeat(20);

@@ -147,7 +147,7 @@ class UsersHttpTest {
     assertThat(status("GET /v1/status")).isEqualTo(200);
   }
 
-  /** Authentication may be enabled between two reads of the access state. */
+  /** Authentication may become enabled between two reads of the users and roles. */
   @Test
   void aClientsWriteIsNeverSentInTheNodesName() throws Exception {
     CompletableFuture<Operation> sent = new CompletableFuture<>();

@@ -103,7 +103,7 @@ class Http2BodyTest {
   }
 
   @ParameterizedTest
-  @ValueSource(bytes = {0, 8}) // NO_ERROR and CANCEL
+  @ValueSource(bytes = {0, 8}) // The HTTP/2 error codes NO_ERROR and CANCEL.
   void aStreamThatIsResetStoresNothing(byte code) throws Exception {
     begin("PUT", KEY, 0);
     frame(DATA, 0, "ne".getBytes(UTF_8));
@@ -148,7 +148,7 @@ class Http2BodyTest {
     }
   }
 
-  /** The server answers a ping only after it has handled the frames before it. */
+  /** Uses a ping to wait: the server answers it only after handling all earlier frames. */
   private String valueAfterTheRequest() throws IOException {
     frame(PING, 0, new byte[8]);
     DataInputStream from = new DataInputStream(socket.getInputStream());

@@ -123,7 +123,7 @@ class ViewReaderTest {
     List<CompletableFuture<Void>> slow = new ArrayList<>();
     for (int i = 0; i < 3; i++) {
       slow.add(onLoop(() -> trickle("a")));
-      writer.putMany(100); // Leaves the view with 15,000 bytes of its own.
+      writer.putMany(100); // The old view now retains 15,000 unshared bytes.
     }
 
     assertThat(slow.get(0))
@@ -139,7 +139,7 @@ class ViewReaderTest {
         .toCompletableFuture();
   }
 
-  /** A client that reads just enough to keep its view. */
+  /** Creates a client that reads just often enough to keep its view from being evicted. */
   private static Receiver<String> trickling(String client) {
     return new Receiver<>() {
       @Override

@@ -50,7 +50,7 @@ final class AuthDraft {
     tokenKey = before.tokenKey();
   }
 
-  /** Returns the edited users and roles, which replace those that the draft was created from. */
+  /** Returns the edited users and roles, which replace the originals once the change is applied. */
   AccessControl toAccess() {
     return new AccessControl(nextRevision(), isEnabled, tokenKey, users, roles);
   }

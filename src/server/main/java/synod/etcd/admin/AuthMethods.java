@@ -93,7 +93,7 @@ public final class AuthMethods {
                 request.getRole(), AuthService.range(request.getKey(), request.getRangeEnd())));
   }
 
-  /** Adds a method that only edits a draft of the users and roles. */
+  /** Adds an RPC method whose handler only edits a draft of the users and roles. */
   private <Q extends Message> void edit(String path, Q example, BiConsumer<Q, AuthDraft> edit) {
     change(
         path, example, (request, call) -> auth.change(call, draft -> edit.accept(request, draft)));

@@ -46,8 +46,8 @@ import synod.server.Passwords;
 import synod.server.SharedResources;
 
 /**
- * The Auth service, which manages users and roles. Only unrestricted callers may change them.
- * Confined to the event loop.
+ * The Auth service, which manages users and roles. Only callers with full access may change users
+ * or roles. Confined to the event loop.
  */
 public final class AuthService {
   private static final EtcdError WRONG_PASSWORD =
@@ -81,9 +81,9 @@ public final class AuthService {
   }
 
   /**
-   * Like {@link #present}, for calls that only unrestricted callers may make.
+   * Like {@link #present}, but for calls that require full access.
    *
-   * @return a stage that fails with an {@link EtcdError} if the caller is restricted
+   * @return a stage that fails with an {@link EtcdError} if the caller lacks full access
    */
   private CompletionStage<AccessControl> administered(Answers<?> call) {
     return present(call)
@@ -94,7 +94,7 @@ public final class AuthService {
             });
   }
 
-  /** Throws an {@link EtcdError} unless the caller is unrestricted. */
+  /** Throws an {@link EtcdError} unless the caller has full access. */
   static void requireAll(AccessControl access, Answers<?> call) {
     if (!access.isUnrestricted(call.principal())) {
       AccessControl.Verdict verdict = access.judge(call.principal());

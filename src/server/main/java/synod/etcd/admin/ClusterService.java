@@ -40,7 +40,7 @@ public final class ClusterService {
   private static final int MAX_HOST_IN_NAME = 48;
 
   /**
-   * Time after startup within which a node expects the other new members to publish their names.
+   * Time after startup during which this node expects the other new members to publish their names.
    */
   private static final Duration PUBLISHED_WITHIN = Duration.ofSeconds(15);
 
@@ -95,9 +95,10 @@ public final class ClusterService {
   }
 
   /**
-   * Adds a node, which is identified by its peer URL when it starts. The node joins without a vote,
-   * so that a member that never starts does no harm. Unless it is added as a learner, the node may
-   * become leader immediately, and {@link AutoPromotion} gives it a vote later.
+   * Adds a member. The new node is identified by its peer URL when it starts. It joins as a
+   * non-voting member, so that a node that never starts does not affect the quorum. Unless it is
+   * added as a learner, the node may become leader immediately, and {@link AutoPromotion} later
+   * makes it a voting member.
    */
   public CompletionStage<MemberAddResponse> add(MemberAddRequest request, Answers<?> call) {
     Members present = services.members().get();
@@ -276,7 +277,8 @@ public final class ClusterService {
 
   private Member member(NodeConfig.Node node) {
     NodeConfig.Security security = services.config().security();
-    // A node started with etcd's flags publishes its name and URLs; they are not configured.
+    // A node started with etcd's flags publishes its name and URLs, so they are not in the cluster
+    // configuration.
     boolean isKnown = node.httpPort() != 0;
     Optional<PublishedMembers.Attributes> published =
         node.name().equals(services.config().self().name())

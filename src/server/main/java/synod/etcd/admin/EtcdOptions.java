@@ -34,7 +34,10 @@ public record EtcdOptions(
   public static final EtcdOptions CONFIGURED =
       new EtcdOptions("", List.of(), List.of(), true, MAX_STREAMS, PROGRESS_INTERVAL);
 
-  /** The name and client URLs to publish; empty if they follow from the cluster configuration. */
+  /**
+   * Returns the name and client URLs to publish, or empty if they are derived from the cluster
+   * configuration.
+   */
   Optional<PublishedMembers.Attributes> attributes() {
     return name.isEmpty()
         ? Optional.empty()

@@ -10,7 +10,10 @@ import synod.server.read.Slices;
 import synod.store.mvcc.KeySpace;
 import synod.store.mvcc.KeyVersion;
 
-/** Hashes the keys of a range. Each slice is a response that covers the keys hashed so far. */
+/**
+ * Hashes the keys of a range in several steps. Each step produces a response with the hash of all
+ * keys processed so far.
+ */
 final class KeyHash implements Slices<HashKVResponse> {
   private final KeySpace keys;
   private final Iterator<KeyVersion> versions;

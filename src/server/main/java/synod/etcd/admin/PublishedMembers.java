@@ -18,7 +18,8 @@ import synod.store.ReadView;
 
 /**
  * The names and client URLs of the members that were started with etcd's flags. Each member
- * publishes its own through the log, so that they are known while it is stopped.
+ * publishes its name and URLs through the replicated log, so that they remain available while the
+ * member is down.
  */
 public final class PublishedMembers {
   private static final Duration INTERVAL = Duration.ofMillis(50);
@@ -55,7 +56,9 @@ public final class PublishedMembers {
     return Optional.ofNullable(byNode.get(node));
   }
 
-  /** Returns the command that sets a node's attributes, and forgets those of removed nodes. */
+  /**
+   * Returns the command that sets a node's attributes and deletes the attributes of removed nodes.
+   */
   Command.Publish with(String node, Attributes attributes, List<String> removed) {
     SortedMap<String, Attributes> next = new TreeMap<>(byNode);
     removed.forEach(next::remove);
@@ -67,7 +70,10 @@ public final class PublishedMembers {
     return new Command.Publish(revision, to.toBytes());
   }
 
-  /** Publishes this node's attributes once it is ready, and retries until its replica has them. */
+  /**
+   * Publishes this node's attributes once the node is ready. Retries until the attributes appear in
+   * the local replica.
+   */
   public static void publish(SharedResources resources, EtcdOptions options) {
     NodeServices services = resources.services();
     Runnable again = () -> resources.loop().after(INTERVAL, () -> publish(resources, options));

@@ -68,7 +68,7 @@ final class SnapshotCall implements Requests<SnapshotRequest> {
   }
 
   private CompletionStage<Void> begin(LearnerMessage.SnapshotReply taken) {
-    // Check permissions only after the read. Before it, the replica may not know that
+    // Check permissions only after the linearizable read. Until then, the replica may not know that
     // authentication is enabled.
     AuthService.requireAll(services.status().access(), call);
     if (taken.snapshot() == null) {

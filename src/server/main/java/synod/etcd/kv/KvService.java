@@ -106,8 +106,9 @@ public final class KvService {
   }
 
   /**
-   * Converts the store's compacted revision to etcd's, which is one higher. The store discards the
-   * changes at its compacted revision, whereas etcd clients expect that a watch can start there.
+   * Converts the store's compacted revision to etcd's compact revision by adding one. The store
+   * discards the changes at its compacted revision, whereas etcd clients expect to be able to start
+   * a watch at the compact revision.
    *
    * @param last the store's compacted revision
    */
@@ -157,7 +158,8 @@ public final class KvService {
                 return CompletableFuture.completedFuture(deleted(1, applied.revision()));
               }
               if (result instanceof Result.NotFound) {
-                // The header needs a revision without the key, but the result has no revision.
+                // The header must report a revision at which the key is absent, but NotFound
+                // carries no revision.
                 try (ReadView now = resources.services().views().pin()) {
                   if (now != null
                       && now.applied() >= slot(outcome)
@@ -192,7 +194,7 @@ public final class KvService {
               CompactionResponse done =
                   CompactionResponse.newBuilder().setHeader(ids.header(now.revision())).build();
               if (request.getRevision() <= 1) {
-                // There are no changes before the first revision.
+                // Nothing to compact: there are no changes before the first revision.
                 return CompletableFuture.completedFuture(done);
               }
               return write(
@@ -313,8 +315,8 @@ public final class KvService {
   }
 
   /**
-   * Runs a cleanup transaction for a client that has disconnected. The transaction has the maximum
-   * timeout and, because it only cleans up after the client, the node's own permissions.
+   * Runs a cleanup transaction for a client that has disconnected. The transaction uses the maximum
+   * timeout. It runs with the node's own permissions, because it only cleans up after the client.
    */
   public void transactAlone(TxnRequest request) {
     write(

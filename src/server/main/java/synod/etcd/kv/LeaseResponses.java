@@ -21,7 +21,7 @@ import synod.store.ReadView;
 record LeaseResponses(ReadView view, Principal client, ResponseHeader header) {
   static final byte[] FIRST = {};
 
-  /** The number of keys or leases that are read at a time, without reserving memory. */
+  /** Number of keys or leases read per page. No memory is reserved for a page. */
   private static final int PAGE = 64;
 
   StreamedMessage timeToLive(long id, boolean withKeys) {

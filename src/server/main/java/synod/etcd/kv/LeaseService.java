@@ -34,7 +34,9 @@ import synod.server.SharedResources;
 public final class LeaseService {
   private static final long MAX_TTL_SECONDS = KvLimits.MAX_LEASE_TTL_MILLIS / 1_000;
 
-  /** Above this number of pending renewals, each call is limited to one renewal at a time. */
+  /**
+   * When more than this many renewals are pending, each call is limited to one renewal at a time.
+   */
   private static final int MAX_WAITING_RENEWALS = 9 * KvLimits.MAX_RENEWALS;
 
   private final SharedResources resources;
@@ -105,7 +107,7 @@ public final class LeaseService {
         CompletionStage<Long> renewal = renewed(request.getID(), answers);
         waiting++;
         waitingInAll++;
-        // No limit is needed here: the call already limits its unread responses.
+        // This chain of responses needs no limit: the call already limits its unread responses.
         last =
             last.thenAcceptBoth(
                     renewal,

@@ -62,8 +62,8 @@ public final class MemberIds {
   }
 
   /**
-   * Derives an ID that always has 16 hex digits, because etcdctl pads shorter IDs and scripts do
-   * not expect the padding.
+   * Derives an ID that always has 16 hex digits. etcdctl pads shorter IDs, which breaks scripts
+   * that parse its output.
    */
   private static long number(String text) {
     try {

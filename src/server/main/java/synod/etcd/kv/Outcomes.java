@@ -24,7 +24,7 @@ public final class Outcomes {
   /**
    * Returns the result of a command.
    *
-   * @throws EtcdError if the gateway has no result
+   * @throws EtcdError if the outcome contains no result
    */
   public static Result result(Outcome outcome) {
     if (!(outcome instanceof Outcome.Written written)) {

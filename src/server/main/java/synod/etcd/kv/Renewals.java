@@ -16,8 +16,9 @@ import synod.model.Result;
 
 /**
  * Batches the lease renewals of all clients into a small number of commands. The first renewal
- * after an idle period is sent immediately, because etcd's client abandons a lease, regardless of
- * its TTL, if the first renewal is not answered within a few seconds. Confined to the event loop.
+ * after an idle period is sent immediately. This is necessary because etcd's client abandons a
+ * lease, regardless of its TTL, if the first renewal is not answered within a few seconds. Confined
+ * to the event loop.
  */
 final class Renewals {
   private static final Duration GATHER = Duration.ofMillis(50);

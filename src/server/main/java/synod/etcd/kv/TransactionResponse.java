@@ -28,8 +28,8 @@ final class TransactionResponse {
   private final Iterator<FoundRange> found;
 
   /**
-   * The header for the next operation. As in etcd, operations that precede the first change report
-   * the revision that they read.
+   * The response header for the next operation. As in etcd, operations that precede the
+   * transaction's first write report the revision at which they were read.
    */
   private ResponseHeader revision;
 

@@ -42,7 +42,7 @@ public final class ViewResponses {
         .thenApply(sent -> Answer.sent());
   }
 
-  /** Like {@link #send}, but returns the last slice instead of sending it. */
+  /** Like {@link #send}, but returns the last slice of the response instead of sending it. */
   public <A> CompletionStage<Answer<A>> collect(
       Operation.Read read, Answers<?> call, Function<ReadView, Slices<A>> open) {
     Collector<A> collector = new Collector<>(call.client(), call::isOver);

@@ -104,7 +104,7 @@ public final class ElectionService {
     return keys.rangeWhole(LockCandidate.firstOf(name).build(), call);
   }
 
-  /** Builds the response. The leader's value may be large, so its memory stays reserved. */
+  /** Builds the response. The leader's value may be large, so the memory reservation is kept. */
   static Answer<LeaderResponse> response(Answer<RangeResponse> found) {
     RangeResponse range = found.message();
     return new Answer<>(

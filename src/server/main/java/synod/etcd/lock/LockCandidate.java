@@ -45,8 +45,8 @@ final class LockCandidate {
   private long revision;
 
   /**
-   * Whether this call should delete the key if the client disconnects. False while an earlier call
-   * might hold the lock with the same key.
+   * Whether this call should delete its queue key if the client disconnects. False while an earlier
+   * call might hold the lock with the same key.
    */
   private boolean isWaiting;
 
@@ -117,11 +117,11 @@ final class LockCandidate {
    * Joins the queue and waits until this candidate is first. If the lease already has a position in
    * the queue, that position is kept.
    *
-   * @param givenLease the lease of the key, or 0 for a new lease; the candidate leaves the queue
-   *     when the lease ends
+   * @param givenLease the lease to attach the key to, or 0 for a new lease; the candidate leaves
+   *     the queue when the lease ends
    * @param value the key's value; null to keep the value of an existing key
-   * @return a header with a revision at which this candidate was first, which clients use for
-   *     fencing
+   * @return a header with a revision at which this candidate was first; clients use the revision
+   *     for fencing
    */
   CompletionStage<ResponseHeader> enter(ByteString name, long givenLease, ByteString value) {
     this.name = name;
@@ -215,7 +215,10 @@ final class LockCandidate {
             });
   }
 
-  /** Waits until a key is deleted. Also completes if the watch ends, so the caller must recheck. */
+  /**
+   * Waits until a key is deleted. The stage also completes if the watch ends, so the caller must
+   * check the queue again.
+   */
   private CompletionStage<Void> awaitDelete(ByteString other, long from) {
     CompletableFuture<Void> deleted = new CompletableFuture<>();
     if (isGone) {

@@ -28,7 +28,7 @@ final class Observer implements Requests<LeaderRequest> {
   private boolean isLooking;
   private boolean hasChanged;
 
-  /** The mod revision of the leader key that was sent last; 0 before the first response. */
+  /** The mod revision of the most recently sent leader key; 0 before the first response. */
   private long lastSent;
 
   Observer(ElectionService elections, LockService locks, Answers<LeaderResponse> answers) {
@@ -40,7 +40,7 @@ final class Observer implements Requests<LeaderRequest> {
   @Override
   public CompletionStage<Void> take(LeaderRequest request) {
     if (election != null) {
-      return DONE; // A call has only one request.
+      return DONE; // Ignore any request after the first.
     }
     election = request;
     RangeRequest.Builder queue = LockCandidate.firstOf(request.getName());

@@ -38,7 +38,8 @@ final class QueueWatch implements Answers<WatchResponse> {
   }
 
   CompletionStage<Void> start(WatchCreateRequest.Builder request) {
-    // Without fragmentation, a large revision would be delivered as bytes instead of messages.
+    // Enable fragmentation; otherwise a large revision would arrive as encoded bytes instead of
+    // message objects.
     request.setFragment(true);
     return watch.take(WatchRequest.newBuilder().setCreateRequest(request).build());
   }

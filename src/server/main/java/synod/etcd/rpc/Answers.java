@@ -58,9 +58,10 @@ public interface Answers<A extends Message> {
   }
 
   /**
-   * Returns a receiver for the slices of one encoded response. That response ends a unary call. No
-   * other response may be sent between the first and the last slice. If the call fails in between,
-   * it is aborted, so that the client cannot mistake a partial response for a complete one.
+   * Returns a receiver for the slices of one encoded response. In a unary call, this response ends
+   * the call. No other response may be sent between the first and the last slice. A call that fails
+   * between slices is aborted, so that the client cannot mistake a partial response for a complete
+   * one.
    */
   default Receiver<byte[]> slices() {
     return receiver(false);

@@ -14,9 +14,9 @@ import synod.server.Caller;
 import synod.server.Requirement;
 
 /**
- * Enforces the {@link Requirement} of each call and reports the same errors as etcd 3.5. If no
- * token is required, calls from web pages are refused, because any site can make a browser send
- * them.
+ * Enforces the {@link Requirement} of each call and reports the same errors as etcd 3.5. If the
+ * node requires no token, calls from web pages are refused, because any website could make a
+ * browser send such calls.
  */
 public final class CallAuthorization {
   private static final String SCHEME = "Bearer ";
@@ -28,7 +28,10 @@ public final class CallAuthorization {
           EtcdError.OLD_AUTH,
           EtcdError.PERMISSION_DENIED);
 
-  /** For these methods etcd reports auth errors with code UNKNOWN, some with a different prefix. */
+  /**
+   * Matches the lock and election methods. For these methods, etcd reports authentication errors
+   * with code UNKNOWN, and some of the messages have a different prefix.
+   */
   private static final Pattern LOCKS =
       Pattern.compile("/v3(lockpb|electionpb|(beta)?/(lock|election)/).*");
 
@@ -68,7 +71,8 @@ public final class CallAuthorization {
   }
 
   /**
-   * @throws EtcdError if the caller does not meet the requirement, or is a web page
+   * @throws EtcdError if the caller does not meet the requirement, or if the call comes from a web
+   *     page
    */
   void require(Requirement needed, Caller caller, HttpServerRequest call) {
     switch (caller.check(needed)) {
@@ -92,7 +96,8 @@ public final class CallAuthorization {
    */
   EtcdError reported(EtcdError error, Caller caller, HttpServerRequest call) {
     if (error == EtcdError.NO_LEADER || error == EtcdError.ACCESS_UNKNOWN) {
-      // etcd answers nothing before its cluster has formed, so no client relies on this text.
+      // No client depends on this error text, because etcd does not respond at all until its
+      // cluster has formed.
       return authenticator
           .whyForming()
           .map(why -> EtcdError.of(EtcdError.Code.UNAVAILABLE, "no leader: " + why))

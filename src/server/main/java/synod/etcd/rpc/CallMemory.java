@@ -115,7 +115,7 @@ final class CallMemory {
 
     void append(Buffer more) {
       if (end + more.length() > bytes.length) {
-        // Grow by a quarter: doubling would let a large request use twice its share of memory.
+        // Grow by 25%: doubling would let a large request use twice its share of memory.
         growTo(Math.max(length() + more.length(), length() + length() / 4));
       }
       more.getBytes(bytes, end);

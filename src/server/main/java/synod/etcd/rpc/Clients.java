@@ -25,13 +25,16 @@ import synod.server.Sockets;
  * streams. Confined to the event loop.
  */
 public final class Clients {
-  /** For every this many bytes of heap that its headers use, a stream is counted once more. */
+  /**
+   * A stream counts as one additional stream for each multiple of this many heap bytes in its
+   * headers.
+   */
   private static final int HEADER_BYTES_PER_STREAM = 2 << 10;
 
-  /** Heap size of a header without its text. */
+  /** Heap overhead of one header, excluding its name and value. */
   private static final int HEADER_OVERHEAD_BYTES = 128;
 
-  /** Maximum number of flushes in one event loop iteration that are consolidated into one. */
+  /** Maximum number of flushes that are combined into one within an event loop iteration. */
   private static final int MAX_FLUSHES_JOINED = 256;
 
   /** The name of the Vert.x handler that closes idle connections. */
@@ -98,7 +101,10 @@ public final class Clients {
       ofClients.add(client, weight);
     }
 
-    /** Evicts the oldest streams of the busiest connection of the busiest address. */
+    /**
+     * Makes room for a new stream by evicting the oldest streams. They are taken from the busiest
+     * connection of the busiest client address.
+     */
     boolean makeRoom(Client client, int weight) {
       while (ofClients.total() + weight > limit) {
         String address = ofAddresses.giverTo(client.address).orElse(client.address);
@@ -133,7 +139,8 @@ public final class Clients {
       for (Map.Entry<String, String> header : request.headers()) {
         bytes += HEADER_OVERHEAD_BYTES + header.getKey().length() + header.getValue().length();
       }
-      // A /v1 response may hold one chunk that no memory budget covers, so it weighs more.
+      // A /v1 response may buffer one chunk outside all memory budgets, so it counts as several
+      // streams.
       boolean holdsPart =
           pool == known && id > 0 && String.valueOf(request.path()).startsWith("/v1");
       weight = (holdsPart ? 4 : 1) + bytes / HEADER_BYTES_PER_STREAM;
@@ -157,7 +164,7 @@ public final class Clients {
     /**
      * Ends the stream immediately and drops its unsent data. A gRPC client sees UNAVAILABLE and
      * retries, or sees INTERNAL if a write may have been applied. CANCELLED is never used, because
-     * it makes etcd's clients abandon a watch.
+     * etcd's clients abandon a watch when they receive that status.
      */
     void abort() {
       closed();
@@ -167,7 +174,7 @@ public final class Clients {
         Http2Stream stream = http2.connection().stream(id);
         if (stream != null) {
           http2.resetStream(client.channel, id, error.code(), client.channel.newPromise());
-          stream.close(); // Netty would wait until the client has read the reset.
+          stream.close(); // Otherwise Netty keeps the stream until the client reads the reset.
           client.channel.flush();
         }
       } else {
@@ -191,7 +198,8 @@ public final class Clients {
     ChannelPipeline pipeline = client.channel.pipeline();
     if (client.channel.handler() instanceof Http2ConnectionHandler http2) {
       FrameCorrections.install(http2.decoder(), client.channel);
-      // Vert.x would use separate system calls for the headers and the body of every response.
+      // Combine flushes. Vert.x would otherwise make separate system calls for the headers and the
+      // body of every response.
       pipeline.addBefore(
           client.channel.name(), null, new FlushConsolidationHandler(MAX_FLUSHES_JOINED, true));
       http2
@@ -219,8 +227,8 @@ public final class Clients {
   }
 
   /**
-   * Chooses the connection to evict for a new connection. Prefers a connection that never had valid
-   * credentials, then an idle connection, then a connection from the busiest address.
+   * Chooses the connection to evict to make room for a new one. Prefers a connection that never had
+   * valid credentials, then an idle connection, then a connection from the busiest address.
    */
   private Client leavingFor(Client client) {
     Optional<String> giver = connections.giverTo(client.address);

@@ -18,14 +18,15 @@ public final class CommonFields<A extends Message> {
   }
 
   /** Merges the common fields with the given fields into a complete response. */
-  @SuppressWarnings("unchecked") // a message's builder creates messages of the same class
+  @SuppressWarnings("unchecked") // safe: a message's builder creates messages of the same class
   A with(A own) {
     return (A) fields.toBuilder().mergeFrom(own).build();
   }
 
   /**
-   * Encodes complete responses as consecutive gRPC messages. The last result is cached. Most calls
-   * can reuse it, because instances of the same application assign the same watch IDs.
+   * Encodes complete responses as consecutive gRPC messages. The most recent encoding is cached.
+   * Most calls can reuse the cached bytes, because instances of the same application assign the
+   * same watch IDs.
    *
    * @param own the fields that are specific to each response; the list is retained
    * @return shared bytes, which must not be modified

@@ -10,8 +10,8 @@ import synod.server.read.ViewLostException;
 
 /**
  * An error as reported to etcd clients. Clients match on the code and on the exact text, so neither
- * may change. It has no stack trace, because it is caused by the client or by the cluster's state,
- * not by a bug.
+ * may change. The exception has no stack trace, because it is caused by the client or by the
+ * cluster's state, not by a bug.
  */
 public final class EtcdError extends RuntimeException {
   private static final long serialVersionUID = 1L;

@@ -19,12 +19,13 @@ final class FrameCorrections extends Http2FrameListenerDecorator {
   static void install(Http2ConnectionDecoder connection, ChannelHandlerContext channel) {
     FrameCorrections corrections = new FrameCorrections(connection.frameListener());
     connection.frameListener(corrections);
-    corrections.onSettingsRead(channel, null); // Vert.x has already seen the first frame.
+    // Vert.x has already received the first SETTINGS frame, so discard those settings now.
+    corrections.onSettingsRead(channel, null);
   }
 
   /**
-   * Discards the client's settings. Vert.x needs none of them, and would retain thousands of
-   * unknown settings.
+   * Discards the client's HTTP/2 settings. Vert.x does not need them, and would otherwise retain
+   * thousands of unknown settings.
    */
   @Override
   public void onSettingsRead(ChannelHandlerContext channel, Http2Settings settings) {

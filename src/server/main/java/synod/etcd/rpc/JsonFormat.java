@@ -9,8 +9,8 @@ import io.vertx.core.http.HttpServerResponse;
 import synod.model.RequestLimits;
 
 /**
- * The format of etcd's JSON gateway. The whole body is the request, and each response of a stream
- * is one line with the message in its "result" field.
+ * The format of etcd's JSON gateway. The HTTP body contains a single request. Each streamed
+ * response is one line of JSON, with the message in its "result" field.
  */
 public final class JsonFormat implements Format {
   private static final String CONTENT_TYPE = "application/json";
@@ -87,7 +87,7 @@ public final class JsonFormat implements Format {
   /** Sends an error response. No other response may have been sent yet. */
   public static void fail(
       HttpServerResponse response, int status, EtcdError.Code code, String text) {
-    // Some clients read "error", and other clients read "message".
+    // Set both fields: some clients read "error", and others read "message".
     answer(
         response,
         status,

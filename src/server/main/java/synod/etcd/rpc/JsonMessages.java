@@ -37,7 +37,8 @@ public final class JsonMessages {
       JsonFactory.builder()
           .disable(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES)
           .streamReadConstraints(
-              // In a nested transaction, every second message level adds a JSON array.
+              // In a nested transaction, every second level of messages is also wrapped in a JSON
+              // array.
               StreamReadConstraints.builder()
                   .maxNestingDepth(ParseBudget.MAX_DEPTH * 3 / 2)
                   .maxStringLength(Integer.MAX_VALUE)

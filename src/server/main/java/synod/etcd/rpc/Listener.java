@@ -10,18 +10,18 @@ import java.util.Set;
  * @param url {@code http} or {@code https}, with host and port
  */
 public record Listener(URI url, Set<Service> services) {
-  /** The services of a client URL, unless HTTP is served at separate URLs. */
+  /** The services offered at a client URL, unless HTTP is served at separate URLs. */
   public static final Set<Service> ALL = Set.of(Service.GRPC, Service.JSON, Service.SYNOD_HTTP);
 
   /** A group of requests that a listener may serve. */
   public enum Service {
     /** etcd's API over gRPC. */
     GRPC,
-    /** etcd's API as JSON below {@code /v3}, with {@code /version} and {@code /health}. */
+    /** etcd's JSON API under {@code /v3}, plus {@code /version} and {@code /health}. */
     JSON,
     /** Synod's own HTTP API: {@code /v1}, the live page, health probes and metrics. */
     SYNOD_HTTP,
-    /** {@code /metrics} and the health probes, without a token or password. */
+    /** {@code /metrics} and the health probes, served without authentication. */
     MONITORING
   }
 

@@ -12,8 +12,8 @@ import synod.server.Requirement;
  * An RPC method that clients can call.
  *
  * @param example an empty request
- * @param needed returns the permission that a request requires; for the empty request, it returns
- *     the minimum that every request requires
+ * @param needed returns the permission that a request requires; given an empty request, returns the
+ *     minimum permission for the method
  * @param isStream whether the method streams its responses
  * @param service creates the request handler for one call
  */

@@ -18,9 +18,9 @@ public final class MethodTable {
   private final Map<String, Method<?, ?>> byPath = new HashMap<>();
 
   /**
-   * Adds a method under the gRPC name that the .proto files give it.
+   * Adds a method under its gRPC name from the .proto files.
    *
-   * @param path the JSON path after the version; null if the method has no JSON form
+   * @param path the JSON path after the version prefix; null if the method has no JSON form
    */
   public void add(String path, Method<?, ?> method) {
     byName.put(nameOf(method), method);
@@ -86,7 +86,7 @@ public final class MethodTable {
     return Optional.ofNullable(byName.get(name));
   }
 
-  /** Looks up a method by its JSON path after the version, such as {@code kv/range}. */
+  /** Looks up a method by its JSON path without the version prefix, such as {@code kv/range}. */
   public Optional<Method<?, ?>> at(String path) {
     return Optional.ofNullable(byPath.get(path));
   }

@@ -14,14 +14,16 @@ final class ParseBudget {
   /** Maximum nesting of messages, which is also the protobuf library's limit. */
   static final int MAX_DEPTH = 100;
 
-  /** Heap size of a transaction's step without keys and values: its messages and its command. */
+  /**
+   * Heap size of the messages and the command for one transaction step, excluding keys and values.
+   */
   private static final int STEP_BYTES = 400;
 
   private final EtcdError exceeded;
   private int left;
 
   ParseBudget(Message example, RequestLimits limits) {
-    // Each operation consists of two messages. Allow twice that number here; the exact limit is
+    // Each operation consists of two messages. Allow four per operation here; the exact limit is
     // checked later.
     left = 4 * (example instanceof TxnRequest ? limits : RequestLimits.DEFAULT).maxSteps();
     exceeded = example instanceof TxnRequest ? EtcdError.TOO_MANY_OPERATIONS : EtcdError.TOO_LARGE;
@@ -46,7 +48,8 @@ final class ParseBudget {
 
   /** The bytes that a parsed request retains until it is answered. */
   static long retainedBy(Message request) {
-    // A transaction is kept as a message for its response, and as a command for the log.
+    // A transaction is retained twice: as a message to build the response, and as a command for the
+    // log.
     return request instanceof TxnRequest transaction
         ? 2L * request.getSerializedSize() + (long) STEP_BYTES * steps(transaction)
         : request.getSerializedSize();

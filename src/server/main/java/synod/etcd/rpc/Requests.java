@@ -28,8 +28,8 @@ public interface Requests<Q> {
   }
 
   /**
-   * The work that continues after {@link #take} has completed. A cancelled call counts against the
-   * memory limits until this work is done.
+   * Returns a stage for the work that continues after {@link #take} has completed. A cancelled call
+   * counts against the memory limits until the stage completes.
    */
   default CompletionStage<?> background() {
     return DONE;

@@ -16,9 +16,9 @@ import synod.server.MemoryBudget;
 import synod.server.Receiver;
 
 /**
- * Writes the responses of one call, only as fast as the client reads them. Until it is written, a
- * large response counts against its own memory reservation, and a small response counts against the
- * limit in {@link OpenCalls}. Confined to the event loop.
+ * Writes the responses of one call, only as fast as the client reads them. A queued large response
+ * counts against its own memory reservation. A queued small response counts against the limit in
+ * {@link OpenCalls}. Confined to the event loop.
  */
 final class ResponseQueue {
   /** Maximum number of bytes passed to the connection in one write. */
@@ -39,7 +39,7 @@ final class ResponseQueue {
 
   private boolean hasBegun;
 
-  /** Whether the response ends after the queued messages. */
+  /** Whether the call ends once the queued messages have been written. */
   private boolean isComplete;
 
   /** Whether some, but not all, slices of a message have been queued. */
@@ -51,7 +51,7 @@ final class ResponseQueue {
   /** Size of the unwritten responses that have no reserved memory. */
   private long unsent;
 
-  /** Writes that were passed to the connection and have not completed. */
+  /** Number of writes that were passed to the connection and have not completed. */
   private int writing;
 
   /** A response that is queued for the connection. */
@@ -106,7 +106,7 @@ final class ResponseQueue {
       return next.taken;
     }
     if (answers.isEmpty() && writing == 0) {
-      progressAt = System.nanoTime(); // The client had nothing to read until now.
+      progressAt = System.nanoTime(); // Restart the stall timer: the queue was empty.
     }
     answers.add(next);
     if (memory != null) {
@@ -213,7 +213,7 @@ final class ResponseQueue {
 
   /**
    * Writes part of a large response, or several small responses at once. Small responses are
-   * combined because a write costs more than building one of them.
+   * combined because a socket write costs more than building a small response.
    */
   private void pass() {
     if (!hasBegun) {
@@ -232,8 +232,8 @@ final class ResponseQueue {
         break;
       }
       int length = Math.min(room, next.bytes.length - next.passed);
-      // Wrap instead of copying: Netty copies the bytes off the heap anyway, and many calls may
-      // share them.
+      // Wrap the bytes instead of copying them: many calls may share them, and Netty copies them
+      // off the heap anyway.
       parts.add(Unpooled.wrappedBuffer(next.bytes, next.passed, length));
       room -= length;
       next.passed += length;
@@ -277,8 +277,8 @@ final class ResponseQueue {
   }
 
   /**
-   * Stops counting the writes in flight, because they may not fail until long after the call was
-   * aborted.
+   * Stops counting the in-flight writes as unsent data. After a call is aborted, its writes may
+   * take a long time to fail.
    */
   void forgetUnsent() {
     countUnsent(-unsent);

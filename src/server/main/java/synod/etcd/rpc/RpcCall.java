@@ -16,9 +16,10 @@ import synod.server.RequestMemory;
 import synod.server.Requirement;
 
 /**
- * One call of a client. The caller is authenticated from the headers, before any of the body is
- * buffered. Requests are read one at a time, and responses are sent only as fast as the client
- * reads them. The memory for both counts against the node's limits. Confined to the event loop.
+ * A single RPC call from a client. The caller is authenticated from the headers, before any of the
+ * body is buffered. Requests are read one at a time, and responses are sent only as fast as the
+ * client reads them. The memory for requests and responses counts against the node's limits.
+ * Confined to the event loop.
  */
 final class RpcCall<Q extends Message, A extends Message> implements Answers<A> {
 
@@ -106,7 +107,10 @@ final class RpcCall<Q extends Message, A extends Message> implements Answers<A> 
 
   // Requests
 
-  /** Receives bytes. Never pauses the stream: Vert.x would buffer its frames unaccounted. */
+  /**
+   * Receives request bytes. The stream is never paused, because Vert.x would then buffer its frames
+   * outside the memory limits.
+   */
   private void receive(Buffer bytes) {
     if (isOver || !(isFirst || method.isStream())) {
       discarded += bytes.length();
@@ -182,7 +186,8 @@ final class RpcCall<Q extends Message, A extends Message> implements Answers<A> 
     Requirement needed = method.needed().apply(request);
     calls.access().require(needed, caller, wire);
     stream.setRepeatable(method.isStream() || needed.isReadOnly());
-    // Even an empty request must be refused while cancelled calls have used up the memory.
+    // Count at least one byte, so that even an empty request is refused when cancelled calls have
+    // used up the memory.
     long retained = Math.max(1, ParseBudget.retainedBy(request));
     memory.hold(retained);
     working = retained;
@@ -269,7 +274,7 @@ final class RpcCall<Q extends Message, A extends Message> implements Answers<A> 
       giveUp();
     }
     if (failure != EtcdError.RECONNECT) {
-      answers.push(); // Earlier responses may still be waiting for a deferred push.
+      answers.push(); // Earlier responses may still be waiting for a deferred write.
     }
     answers.finishMessage(); // Do not send the status in the middle of a message.
     if (!isOver) {
@@ -312,7 +317,7 @@ final class RpcCall<Q extends Message, A extends Message> implements Answers<A> 
 
   /**
    * Whether the client has stalled in a request or response for the given time. A streaming client
-   * may stop reading indefinitely; its call is aborted only when others need the memory.
+   * may stop reading indefinitely; its call is aborted only when other calls need the memory.
    */
   boolean isStalled(Duration time) {
     boolean isUnread = answers.isUnread();
@@ -323,7 +328,10 @@ final class RpcCall<Q extends Message, A extends Message> implements Answers<A> 
     return isHalfDone && System.nanoTime() - progressAt() > time.toNanos();
   }
 
-  /** Ends a stream if its client requires a leader. Pending writes may still be applied. */
+  /**
+   * Ends a streaming call if its client asked for it to fail when there is no leader. Pending
+   * writes may still be applied.
+   */
   void endWithoutLeader() {
     if (method.isStream() && OpenCalls.needsLeader(wire)) {
       fail(EtcdError.NO_LEADER);
@@ -358,8 +366,8 @@ final class RpcCall<Q extends Message, A extends Message> implements Answers<A> 
       memory.endReservation();
     }
     if (isBusy && !answers.isComplete()) {
-      // The service still references this call. Count its memory, or cancelled calls could pile up
-      // without limit.
+      // The service still references this call, so keep counting its memory. Otherwise, cancelled
+      // calls could accumulate without limit.
       working += stream.bytes();
       memory.count(stream.bytes());
     }

@@ -6,8 +6,8 @@ import java.util.Optional;
 import java.util.function.Predicate;
 
 /**
- * Counts how much of a limited resource each holder has, so that no holder can monopolize it. Not
- * thread-safe.
+ * Tracks each holder's share of a limited resource, so that no holder can monopolize the resource.
+ * Not thread-safe.
  */
 final class Shares<K> {
   private final Map<K, Integer> held = new LinkedHashMap<>();
@@ -24,7 +24,7 @@ final class Shares<K> {
   }
 
   /**
-   * The holder with the largest share, provided that this share exceeds the given holder's by at
+   * Returns the holder with the largest share, if that share exceeds the given holder's share by at
    * least two.
    */
   Optional<K> giverTo(K holder) {

@@ -11,7 +11,7 @@ import synod.server.read.SlicedJson;
 import synod.server.read.Slices;
 import synod.store.mvcc.KeyVersion;
 
-/** Encodes a message as {@link JsonMessages} does, in a single pass. */
+/** Encodes a message as JSON in a single pass, in the same format as {@link JsonMessages}. */
 final class JsonSlices implements Slices<byte[]> {
   /** Approximate length of the JSON field names and numbers in one element. */
   private static final int ELEMENT_BYTES = 200;
@@ -112,8 +112,8 @@ final class JsonSlices implements Slices<byte[]> {
   }
 
   /**
-   * Writes the non-streamed fields: either those numbered below the streamed fields, or all the
-   * rest.
+   * Writes the non-streamed fields. If {@code before} is true, writes the fields whose numbers
+   * precede the streamed fields; otherwise writes the remaining fields.
    */
   private static void writeFixed(StreamedMessage message, boolean before, JsonGenerator json)
       throws IOException {

@@ -56,7 +56,8 @@ final class ProtobufSlices implements Slices<byte[]> {
           EtcdError.Code.RESOURCE_EXHAUSTED,
           "a gRPC message can't have " + message.length() + " bytes; use a limit or RangeStream");
     }
-    // Avoid an empty last slice: closing tokens have no bytes, so add them even to a full slice.
+    // Closing tokens take no bytes, so add them even to a full slice. This avoids an empty last
+    // slice.
     while (!walk.isDone() && (!isFull() || written + plannedBytes == total())) {
       planToken();
     }

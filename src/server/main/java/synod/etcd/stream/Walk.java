@@ -22,7 +22,7 @@ final class Walk {
    */
   record Token(Kind kind, FieldDescriptor field, Element element) {}
 
-  /** An open message, and the position in its streamed fields. */
+  /** A message that is being visited, and the current position within its streamed fields. */
   private static final class Frame {
     final FieldDescriptor container;
     final StreamedMessage message;
@@ -38,7 +38,7 @@ final class Walk {
 
   private final Deque<Frame> open = new ArrayDeque<>(4);
 
-  /** The outermost message, until it has been opened. */
+  /** The outermost message; null once the traversal has entered it. */
   private StreamedMessage root;
 
   Walk(StreamedMessage root) {

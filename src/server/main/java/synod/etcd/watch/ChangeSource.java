@@ -15,7 +15,7 @@ interface ChangeSource {
    * Reads slices from one view of the replica, on reader threads.
    *
    * @param isShort whether the read takes about as long as reading a single key
-   * @return a stage that completes when the receiver has taken the last slice or has stopped
+   * @return a stage that completes when the receiver has accepted the last slice or has stopped
    *     waiting, and fails if the replica is currently unreadable
    */
   <T> CompletionStage<Void> send(

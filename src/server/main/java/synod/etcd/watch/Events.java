@@ -19,7 +19,10 @@ final class Events {
   private final List<Event> list = new ArrayList<>();
   private long bytes;
 
-  /** The events grouped by revision. Computed on the first send, after which no event is added. */
+  /**
+   * The events grouped by revision. Computed when the events are first sent; no events are added
+   * after that.
+   */
   private List<Events> byRevision;
 
   private CommonFields<WatchResponse> answer;

@@ -10,12 +10,12 @@ import synod.server.MemoryBudget;
 import synod.store.mvcc.Change;
 
 /**
- * Brings lagging watches up to date. The watches take turns reading one page of the history, and
- * share the result with other lagging watches that have the same filter. These reads use the memory
+ * Brings lagging watches up to date. The watches take turns reading one page of the history. Each
+ * page is shared with the other lagging watches that have the same filter. The reads use the memory
  * budget for large responses. Confined to the event loop.
  */
 final class LaggingWatches {
-  /** Maximum number of concurrent short reads, which cover only a short {@link Span}. */
+  /** Maximum number of concurrent short reads. A short read covers only a small {@link Span}. */
   private static final int MAX_LOAD = 128;
 
   /** A long read counts as this many short reads, because its metadata alone can fill a page. */
@@ -58,7 +58,7 @@ final class LaggingWatches {
 
   private void startReads() {
     if (isStartingReads) {
-      return; // Reentrant call: a read failed immediately.
+      return; // This call is reentrant, which happens when a read fails immediately.
     }
     isStartingReads = true;
     while (load < MAX_LOAD && !behind.isEmpty()) {
@@ -84,8 +84,8 @@ final class LaggingWatches {
     boolean isShort = span != null && span.isShort();
     int added = isShort ? 1 : SCAN_LOAD;
     load += added;
-    // The read counts as the node's own. If it waited for its client's share of the views, it would
-    // block the watches of all other clients.
+    // Attribute the read to the node, not to the client. A read that waited for one client's share
+    // of the pinned views would block the watches of all other clients.
     Collector<Page> result = new Collector<>("", watcher::isClosed);
     source
         .send(isShort, keys -> new Page(keys, from, span, each -> select(each, filter)), result)
@@ -151,9 +151,9 @@ final class LaggingWatches {
   }
 
   /**
-   * Passes the events that one watch has read to the other lagging watches that need them. After a
-   * pause, all watches of a prefix lag. If each of them read separately, they could not keep up
-   * with new changes.
+   * Shares the events that one watch has read with the other lagging watches that need them. After
+   * a pause, all watches on a prefix lag at once, and they could not keep up with new changes if
+   * each watch read the history separately.
    *
    * @param events all events of the page's revisions that match the filter
    */

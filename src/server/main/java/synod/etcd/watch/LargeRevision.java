@@ -18,8 +18,9 @@ import synod.store.mvcc.KeySpace;
 import synod.store.mvcc.KeyVersion;
 
 /**
- * The changes that match one watch in a revision of any size. They are encoded in bounded memory,
- * either as one response or as fragments. Used by one reader thread at a time.
+ * The changes in a single revision that match one watch. The revision may be of any size, because
+ * the changes are encoded in bounded memory, either as one response or as fragments. Used by one
+ * reader thread at a time.
  */
 final class LargeRevision implements Iterable<Change> {
   /** A batch is full once the metadata of its changes reaches this size. */
@@ -115,7 +116,7 @@ final class LargeRevision implements Iterable<Change> {
           planned.add(change);
           bytes += change.bytes();
         }
-        return 2 * bytes; // The events are copied when the response is encoded.
+        return 2 * bytes; // Doubled, because encoding the response copies the events.
       }
 
       @Override

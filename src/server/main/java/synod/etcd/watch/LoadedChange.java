@@ -12,7 +12,7 @@ import synod.store.mvcc.KeyVersion;
  * watches. An instance is loaded on a reader thread, and is then confined to the event loop.
  */
 final class LoadedChange {
-  /** How much of a change a watch needs, from least to most. */
+  /** The level of detail that a watch needs for a change, in increasing order. */
   enum Need {
     NOTHING,
     VALUE,

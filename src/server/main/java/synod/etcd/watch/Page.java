@@ -9,14 +9,17 @@ import synod.store.mvcc.ChangeCursor;
 import synod.store.mvcc.KeySpace;
 
 /**
- * The changes of consecutive whole revisions, read as one slice of bounded size. A revision that
- * does not fit into a page of its own is a {@link LargeRevision}.
+ * The changes of consecutive whole revisions, read as one slice of bounded size. A revision that is
+ * too large for a single page is handled as a {@link LargeRevision}.
  */
 final class Page implements Slices<Page> {
   /** Maximum size of a page. This is also the size at which etcd starts to fragment responses. */
   static final int MAX_BYTES = 3 * 512 * 1024;
 
-  /** No more revisions are added to a page once it reaches this size or either count below. */
+  /**
+   * A page accepts no more revisions once it reaches this size or one of the two count limits
+   * below.
+   */
   private static final int FULL_BYTES = 1 << 20;
 
   private static final int FULL_CHANGES = 1_000;
@@ -49,7 +52,7 @@ final class Page implements Slices<Page> {
       return 0;
     }
     try (ChangeCursor cursor = keys.changes(from, span == null ? 0 : span.first())) {
-      return 2 * scan(cursor); // The events are copied into a response.
+      return 2 * scan(cursor); // Doubled, because the events are copied into a response.
     }
   }
 
@@ -121,7 +124,7 @@ final class Page implements Slices<Page> {
     return keys.revision();
   }
 
-  /** The last compacted revision. The page is empty unless it starts at a later revision. */
+  /** The last compacted revision. A page that starts at or before this revision is empty. */
   long compacted() {
     return keys.compacted();
   }

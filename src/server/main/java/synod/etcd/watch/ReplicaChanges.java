@@ -42,8 +42,8 @@ public record ReplicaChanges(SharedResources resources) implements ChangeSource 
 
   /**
    * Returns users and roles that are at least as recent as every change that has been read. The
-   * node's status alone is not sufficient, because the learner updates the status after it
-   * publishes a view.
+   * node's status alone may be too old, because the learner publishes a view before it updates the
+   * status.
    */
   public AccessControl access() {
     AccessControl reported = resources.services().status().access();

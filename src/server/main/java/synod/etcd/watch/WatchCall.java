@@ -61,8 +61,8 @@ public final class WatchCall implements Requests<WatchRequest> {
   }
 
   /**
-   * Whether the client is reading too slowly. If so, no events are queued for its watches, which
-   * only remember their positions.
+   * Whether the client is reading too slowly. While this is true, no events are queued for the
+   * client, and its watches only record their positions.
    */
   boolean isBackedUp() {
     return outbox.isBackedUp();
@@ -104,8 +104,8 @@ public final class WatchCall implements Requests<WatchRequest> {
   }
 
   /**
-   * Creates a watch. As for every request with a response, the returned stage completes once the
-   * response is written.
+   * Creates a watch. The returned stage completes once the response has been written, as it does
+   * for all requests that have a response.
    */
   private CompletionStage<Void> create(WatchCreateRequest request, long revision, long compacted) {
     if (answers.isOver()) {
@@ -121,8 +121,8 @@ public final class WatchCall implements Requests<WatchRequest> {
     if (from > compacted && !watches.reserve(watcher)) {
       return refuse(EtcdError.TOO_MANY_REQUESTS.getMessage(), revision);
     }
-    // A disconnected client may resume from the revision in this response, so that value must
-    // not exceed the last revision that the client has seen. Revision 1 has no changes.
+    // A client that reconnects may resume from the revision in this response, so the response must
+    // not report a revision that the client has not seen. Revision 1 has no changes.
     CompletionStage<Void> created =
         send(answer(id, Math.min(revision, Math.max(1, from - 1))).setCreated(true));
     if (from <= compacted) {
@@ -206,8 +206,8 @@ public final class WatchCall implements Requests<WatchRequest> {
    * Sends events to as many of the given watches as the client can keep up with.
    *
    * @param alike watches of this call that have the same filter
-   * @param revision as for {@link #send}
-   * @return the watches that were sent nothing because the client is too slow
+   * @param revision see {@link #send}
+   * @return the watches that were skipped because the client is too slow
    */
   List<Watcher> offer(List<Watcher> alike, Events events, long revision) {
     EtcdError reason = whyForbidden(alike.get(0).range());
@@ -296,8 +296,7 @@ public final class WatchCall implements Requests<WatchRequest> {
   }
 
   /**
-   * @param revision the revision up to which the watch will have all changes once the events are
-   *     sent
+   * @param revision the revision that the watch is up to date with once the events are sent
    * @return a stage that completes when the events have been written to the connection or dropped
    */
   private CompletionStage<Void> send(
@@ -312,8 +311,8 @@ public final class WatchCall implements Requests<WatchRequest> {
    * @param revision the revision up to which all events have been sent
    */
   void sendProgress(long id, long revision) {
-    // Skip notifications while a large revision is being sent, because deferred ones could pile
-    // up. The watch that receives the large revision is lagging anyway.
+    // Skip progress notifications while a large revision is being sent, because they would be
+    // deferred and could accumulate. The watch that receives the large revision is lagging anyway.
     if (!outbox.isSendingLarge()) {
       send(answer(id, revision));
     }

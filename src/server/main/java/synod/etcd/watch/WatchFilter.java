@@ -14,7 +14,7 @@ import synod.store.mvcc.KeyVersion;
 record WatchFilter(KeyRange range, boolean puts, boolean deletes, boolean previous) {
   private static final byte[] FIRST_KEY = {0};
 
-  /** A request without a key means all keys. */
+  /** A request without a key watches all keys. */
   static WatchFilter of(WatchCreateRequest request) {
     byte[] key = request.getKey().isEmpty() ? FIRST_KEY : request.getKey().toByteArray();
     return new WatchFilter(
@@ -24,12 +24,12 @@ record WatchFilter(KeyRange range, boolean puts, boolean deletes, boolean previo
         request.getPrevKv());
   }
 
-  /** How much of each matching change the watch needs. */
+  /** The level of detail that the watch needs for each matching change. */
   LoadedChange.Need need() {
     return previous ? LoadedChange.Need.PREVIOUS : LoadedChange.Need.VALUE;
   }
 
-  /** How much the watch needs of the change that created the given version. */
+  /** The level of detail that the watch needs for the change that created the given version. */
   LoadedChange.Need need(KeyVersion version) {
     return (version.isDeleted() ? deletes : puts) && range.contains(version.key())
         ? need()
@@ -46,7 +46,7 @@ record WatchFilter(KeyRange range, boolean puts, boolean deletes, boolean previo
     if (length < 0) {
       return key;
     }
-    // For the range of a prefix, the end is the prefix with its last byte incremented.
+    // If the range represents a prefix, its end is the prefix with the last byte incremented.
     boolean isOfPrefix =
         !range.isOpen()
             && length < key.length

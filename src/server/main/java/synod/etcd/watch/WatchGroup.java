@@ -9,8 +9,9 @@ import java.util.Set;
 import java.util.function.BiConsumer;
 
 /**
- * Up-to-date watches that have the same filter. A change is matched, and its event is built, once
- * for the whole group. Confined to the event loop, except for its filter.
+ * A group of up-to-date watches that have the same filter. Each change is matched and converted to
+ * an event only once for the whole group. Confined to the event loop, but the filter may be read
+ * from any thread.
  */
 final class WatchGroup {
   private final WatchFilter filter;

@@ -65,7 +65,7 @@ final class WatchIndex {
   List<WatchGroup> watching(KeyVersion version) {
     List<WatchGroup> found = new ArrayList<>(2);
     byte[] key = version.key();
-    // Visits the prefixes of the key, longest first, and skips the entries between them.
+    // Visit the entries that are prefixes of the key, longest first, and skip all other entries.
     Map.Entry<byte[], List<WatchGroup>> entry = byPrefix.floorEntry(key);
     while (entry != null) {
       int shared = Arrays.mismatch(entry.getKey(), key);

@@ -28,7 +28,7 @@ final class WatchOutbox {
   /** Maximum total size of the queued events that have no reserved memory. */
   private static final int SMALL = 8 << 10;
 
-  /** When a client's unread large events exceed this size, sending pauses until it reads them. */
+  /** Sending pauses while the large events that the client has not read exceed this size. */
   private static final int MAX_BACKLOG_BYTES = 1 << 20;
 
   private final Answers<WatchResponse> answers;
@@ -51,7 +51,8 @@ final class WatchOutbox {
   }
 
   /**
-   * Whether the stream cannot accept events now. If so, its watches only remember their positions.
+   * Whether the stream is currently unable to accept events. While this is true, its watches only
+   * record their positions.
    */
   boolean isBackedUp() {
     return isSendingLarge()
@@ -68,7 +69,10 @@ final class WatchOutbox {
     return drained;
   }
 
-  /** Counts events that have no reserved memory. Returns false if there is no room for them. */
+  /**
+   * Adds events that have no memory reservation to the queued size. Returns false if there is no
+   * room for the events.
+   */
   boolean admitSmall(long bytes) {
     if (isSendingLarge() || waiting + bytes > SMALL) {
       return false;
@@ -79,7 +83,8 @@ final class WatchOutbox {
 
   /** Sends events that {@link #admitSmall} has admitted to each of the given watches. */
   void sendSmall(List<WatchResponse> ids, Events events, LongFunction<ResponseHeader> headers) {
-    // Like etcd, send one response per revision; clients that keep up may rely on this.
+    // Like etcd, send one response per revision. Clients that are not lagging may rely on this
+    // behavior.
     for (Events one : events.byRevision()) {
       long bytes = one.bytes() * ids.size();
       drained = answers.sendEach(one.asAnswer(headers), ids).thenRun(() -> waiting -= bytes);

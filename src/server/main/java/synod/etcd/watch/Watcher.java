@@ -50,7 +50,8 @@ final class Watcher {
   }
 
   /**
-   * A response with only the watch ID, the one field that differs between the watches of a group.
+   * Returns a response that contains only the watch ID. The ID is the only field that differs
+   * between the watches of a group.
    */
   WatchResponse idAlone() {
     return id;
@@ -92,7 +93,7 @@ final class Watcher {
 
   /**
    * Whether a progress notification may report the given revision. A client resumes after the
-   * reported revision, so that revision must not precede the watch's start or any event already
+   * reported revision, so the revision must not precede the start of the watch or any event already
    * sent.
    */
   boolean allowsProgress(long revision) {

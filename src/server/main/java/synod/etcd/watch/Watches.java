@@ -32,7 +32,9 @@ public final class Watches {
   private final WatchIndex current = new WatchIndex();
   private final LaggingWatches lagging;
 
-  /** Calls with a pending progress request, each with the revision that it waits for. */
+  /**
+   * Calls with a pending progress request, mapped to the revision that each call is waiting for.
+   */
   private final Map<WatchCall, Long> asked = new LinkedHashMap<>();
 
   /**
@@ -43,7 +45,7 @@ public final class Watches {
 
   private boolean isReading;
 
-  /** The callers of {@link #now} whose read has not begun. */
+  /** The futures returned by {@link #now} that are waiting for the next read to start. */
   private List<CompletableFuture<Query.RevisionsAnswer>> awaitingRevisions = new ArrayList<>();
 
   private boolean isReadingRevisions;
@@ -111,7 +113,7 @@ public final class Watches {
 
   /**
    * Reserves memory for a watch until the watch is removed. Returns false if the client has reached
-   * its limit.
+   * its memory limit.
    */
   boolean reserve(Watcher watcher) {
     return retained.hold(watcher.call().client(), watcher.bytes());
@@ -184,7 +186,7 @@ public final class Watches {
     observe(page.revision());
     long from = next;
     if (from <= page.compacted()) {
-      // Each watch determines on its own whether it has missed changes.
+      // Treat all watches as lagging, so that each checks whether it has missed compacted changes.
       fallBehind(current.all(), from);
       return Requests.DONE;
     }
@@ -219,7 +221,10 @@ public final class Watches {
     return Requests.DONE;
   }
 
-  /** Skips a large revision. The affected watches become lagging watches and read it separately. */
+  /**
+   * Skips a large revision in the shared reader. The affected watches become lagging watches and
+   * read the revision separately.
+   */
   private CompletionStage<Void> passLarge(long large) {
     long firstUnseen = current.nextNumber();
     return source
@@ -287,7 +292,7 @@ public final class Watches {
             .toList();
     for (WatchCall call : reached) {
       asked.remove(call);
-      // The client may have created more watches since its progress request.
+      // The client may have created more watches since it requested a progress notification.
       if (isCurrent(call) && call.watchers().stream().allMatch(w -> w.allowsProgress(next - 1))) {
         call.sendProgress(WatchCall.ALL, next - 1);
       }

@@ -14,8 +14,9 @@ import synod.http.live.ClusterView;
 import synod.node.service.NodeServices;
 
 /**
- * Controls the chaos scheduler of this node, or forwards the request to another node: {@code
- * /v1/chaos}. The target node's configuration determines whether the request is accepted.
+ * Handles {@code /v1/chaos}, which controls the chaos scheduler of this node or forwards the
+ * request to another node. The target node's configuration determines whether the request is
+ * accepted.
  */
 public final class ChaosHandler {
   private static final long REMOTE_TIMEOUT_MILLIS = 4000;

@@ -19,8 +19,8 @@ import synod.paxos.ProtocolEvent;
 import synod.paxos.Role;
 
 /**
- * Counts a node's events, which occur at most once per batch of requests. Called on the threads of
- * the node's actors.
+ * Counts a node's events. Events are emitted at most once per batch of requests. Called on the
+ * threads of the node's actors.
  */
 final class EventMetrics {
   private final MeterRegistry registry;

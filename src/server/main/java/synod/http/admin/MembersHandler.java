@@ -31,7 +31,8 @@ public final class MembersHandler {
   private static final String WHO = "membership";
 
   /**
-   * The request timeout. It leaves a margin over the one second that a node waits for other nodes.
+   * The request timeout. It is longer than the one second for which a node waits for replies from
+   * other nodes.
    */
   private static final Duration TIMEOUT = Duration.ofSeconds(3);
 
@@ -62,8 +63,8 @@ public final class MembersHandler {
       List<MemberJson> members) {}
 
   /**
-   * @param disk for an acceptor, the ID of the disk that holds its vote. In a request, null means
-   *     the node's current disk
+   * @param disk for an acceptor, the ID of the disk that stores its voting state. In a request,
+   *     null means the node's current disk
    * @param state null if the node doesn't respond; ignored in requests
    */
   record MemberJson(
@@ -78,8 +79,9 @@ public final class MembersHandler {
 
   /**
    * @param disk the ID of the node's current disk
-   * @param votes whether the node's acceptor has a vote with that disk
-   * @param failed whether the node has a vote, but its acceptor or learner has failed permanently
+   * @param votes whether the node's acceptor is a voting member with its current disk
+   * @param failed whether the node is a voting member whose acceptor or learner has failed
+   *     permanently
    * @param slotsBehind the number of slots by which the node lags the most advanced member
    */
   record StateJson(String disk, boolean votes, boolean failed, long epoch, long slotsBehind) {}
@@ -91,8 +93,8 @@ public final class MembersHandler {
   }
 
   /**
-   * Returns the members, or fails if this node's list is outdated. A client would treat an outdated
-   * list as current and skip necessary steps.
+   * Returns the members, or fails if this node's member list is outdated. A client would mistake an
+   * outdated list for the current one and skip necessary steps.
    */
   private HttpResponse present(MembersMessage.Seen seen) {
     if (seen.isOutdated(services.config())) {

@@ -26,7 +26,10 @@ public final class Metrics implements AutoCloseable {
   /** The content type of Prometheus's text format. */
   public static final String CONTENT_TYPE = "text/plain; version=0.0.4; charset=UTF-8";
 
-  /** Upper bounds of the histogram buckets, from a fast fsync to beyond typical client timeouts. */
+  /**
+   * Upper bounds of the histogram buckets. They range from the duration of a fast fsync to longer
+   * than typical client timeouts.
+   */
   static final Duration[] BUCKETS = {
     Duration.ofNanos(250_000),
     Duration.ofNanos(500_000),

@@ -13,9 +13,9 @@ import synod.node.status.NodeStatus;
 
 /**
  * Determines whether this node can currently serve linearizable requests. Local state is not
- * enough, because the node may receive messages from a leader that it cannot reach. A linearizable
- * read is therefore made on demand, at most once per second, and all callers in that second share
- * the result. Thread-safe.
+ * enough, because the node may receive messages from a leader that it cannot reach. The check
+ * therefore performs a linearizable read on demand, at most once per second, and all callers in
+ * that second share the result. Thread-safe.
  */
 public final class Readiness {
   /** How long a read's result is reused, measured from the start of the read. */
@@ -63,7 +63,7 @@ public final class Readiness {
   }
 
   private static Optional<String> why(Outcome outcome) {
-    // An overloaded node is ready: it serves the requests that it accepts.
+    // An overloaded node still counts as ready, because it serves the requests that it accepts.
     boolean isServing =
         outcome instanceof Outcome.Answered
             || outcome instanceof Outcome.Refused refused

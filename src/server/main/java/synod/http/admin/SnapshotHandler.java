@@ -53,15 +53,17 @@ public final class SnapshotHandler {
               if (answer.snapshot() == null) {
                 throw new Problem(Problem.Type.UNAVAILABLE, answer.problem());
               }
-              // The replica may have just learned that authentication is enabled.
+              // Check again, because the replica may have just learned that authentication is
+              // enabled.
               request.checkAccess();
               return response(answer.snapshot());
             });
   }
 
   /**
-   * Waits until the replica is recent enough for the read. Unlike other stale reads, a stale backup
-   * does not wait for a restarted node to catch up, because the quorum may be lost permanently.
+   * Waits until the replica is recent enough for the read. Unlike other stale reads, a backup that
+   * allows stale data does not wait for a restarted node to catch up, because the cluster may have
+   * lost its quorum permanently.
    */
   private CompletionStage<?> awaitState(Operation read, Duration timeout) {
     if (read instanceof Operation.StaleRead stale

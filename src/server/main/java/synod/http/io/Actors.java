@@ -10,8 +10,8 @@ import java.util.function.Function;
 import synod.node.service.NodeServices;
 
 /**
- * Sends infrequent requests to the node's actors. Each ask creates a temporary actor, so requests
- * for keys don't use this class.
+ * Sends infrequent requests to the node's actors. Key-value requests do not use this class, because
+ * Akka's ask pattern creates a temporary actor for each request.
  */
 public final class Actors {
   private Actors() {}

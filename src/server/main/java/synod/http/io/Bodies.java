@@ -15,10 +15,10 @@ import synod.server.EventLoop;
 import synod.server.RequestMemory;
 
 /**
- * Reads request bodies, limiting the size of each body, the total size of all bodies, and the time
- * to receive a body. The rest of a body that exceeds a limit is read and discarded, so that the
- * client receives the error response; if too much follows, the connection is closed. Confined to
- * the event loop.
+ * Reads request bodies. Limits the size of each body, the total size of all bodies, and the time to
+ * receive a body. If a body exceeds a limit, the rest of it is read and discarded so that the
+ * client receives the error response. If too much data remains, the connection is closed instead.
+ * Confined to the event loop.
  */
 public final class Bodies {
   /** Maximum number of bytes read from an oversized body before the connection is closed. */
@@ -62,7 +62,10 @@ public final class Bodies {
     return limits;
   }
 
-  /** The size of the largest value to expect. Other nodes may have a higher limit than this one. */
+  /**
+   * The size of the largest value to expect. Other nodes may be configured with a higher size limit
+   * than this node.
+   */
   public int largestValue() {
     return Math.max(limits.maxBytes(), RequestLimits.DEFAULT_BYTES);
   }

@@ -28,8 +28,8 @@ import synod.server.Sockets;
  */
 public final class HttpExchange {
   /**
-   * Maximum number of response bytes written to the socket at a time, and buffered in it. Socket
-   * buffers are off the heap, and each connection has its own.
+   * Maximum number of response bytes that are written to the socket at a time or held in its
+   * buffer. Each connection has its own off-heap socket buffer.
    */
   public static final int PART_BYTES = 16 << 10;
 
@@ -38,8 +38,8 @@ public final class HttpExchange {
   private final RequestBody body;
 
   /**
-   * The Vert.x request. Set to null on disconnect, so that a busy handler does not retain the
-   * connection.
+   * The Vert.x request. Set to null on disconnect, so that a handler that is still running does not
+   * retain the connection.
    */
   private HttpServerRequest wire;
 
@@ -57,7 +57,7 @@ public final class HttpExchange {
   /** Runs when the response has been sent; may be null. */
   private Runnable whenSent;
 
-  /** The piece that is being sent. {@code sent} counts the bytes already passed to the socket. */
+  /** The response piece being sent. {@code sent} counts the bytes already passed to the socket. */
   private byte[] piece;
 
   /** Memory reserved for the piece; null if it is small. */
@@ -199,7 +199,7 @@ public final class HttpExchange {
       }
       CompletionStage<ResponseStream.Piece> first = stream.next();
       if (!first.toCompletableFuture().isDone()) {
-        // Release the reservation: it is still unused, and the first piece may be waiting for it.
+        // Release the response's unused reservation, because the first piece may need that memory.
         release();
       }
       take(first);
@@ -242,7 +242,8 @@ public final class HttpExchange {
 
   private void nextPiece() {
     sent = 0;
-    // Defer the call, or pieces that are ready immediately would recurse and overflow the stack.
+    // Defer the call. Otherwise, pieces that are ready immediately would cause recursion and a
+    // stack overflow.
     loop.next(
         () -> {
           if (!ended) {
@@ -272,8 +273,8 @@ public final class HttpExchange {
 
   /**
    * Takes ownership of the memory reserved for the next bytes, until they are sent or evicted. The
-   * first piece of a stream may either use the reservation of the whole response or replace it with
-   * its own.
+   * first piece of a stream may either use the response's reservation or replace it with a new
+   * reservation.
    */
   private void keep(MemoryBudget.Reservation next, Runnable evict) {
     if (next == null) {
@@ -298,7 +299,8 @@ public final class HttpExchange {
   /** Passes bytes to the socket until its buffer is full, and continues when it has space again. */
   private void push() {
     while (!ended) {
-      // Write one part at a time: Vert.x would queue 16 parts, for which no memory is reserved.
+      // Write one part at a time. Vert.x would otherwise queue up to 16 parts without reserved
+      // memory.
       if (!lastPart.isComplete()) {
         lastPart.onComplete(written -> push());
         return;

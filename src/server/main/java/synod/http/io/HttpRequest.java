@@ -40,10 +40,10 @@ public final class HttpRequest {
     void broken();
   }
 
-  /** Approximate heap size of a request and of its handler's futures. */
+  /** Approximate heap size of a request, including its handler's futures. */
   private static final int BASE_BYTES = 2 << 10;
 
-  /** Heap size of a header without its text. */
+  /** Heap overhead of one header, excluding its name and value. */
   private static final int HEADER_BYTES = 160;
 
   private final String method;
@@ -139,7 +139,7 @@ public final class HttpRequest {
 
   /** The estimated heap size in bytes of the request and its handler, excluding the body. */
   long heapBytes() {
-    // The target is kept as text, and as the keys that are decoded from it.
+    // The target counts twice: once as text, and once as the keys decoded from the text.
     long bytes = BASE_BYTES + 2L * target.length();
     for (Map.Entry<String, String> header : headers) {
       bytes += HEADER_BYTES + header.getKey().length() + header.getValue().length();
@@ -159,7 +159,8 @@ public final class HttpRequest {
   }
 
   /**
-   * Sets whether the request is merely waiting. The connection of a waiting request may be evicted.
+   * Sets whether the request is idle while it waits. The connection of a waiting request may be
+   * evicted.
    */
   public void setWaiting(boolean waiting) {
     waits = waiting;

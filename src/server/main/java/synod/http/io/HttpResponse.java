@@ -68,7 +68,7 @@ public final class HttpResponse {
     return addHeader("Content-Type", contentType);
   }
 
-  /** Keeps the given memory, which may be null, reserved until the response has been sent. */
+  /** Keeps the given memory reserved until the response has been sent. The argument may be null. */
   public HttpResponse holding(MemoryBudget.Reservation memory) {
     reservation = memory;
     return this;
@@ -87,7 +87,9 @@ public final class HttpResponse {
     return CompletableFuture.completedFuture(this);
   }
 
-  /** Sets a task to run on the event loop once the stream is closed and builds no more pieces. */
+  /**
+   * Sets a task to run on the event loop once the stream is closed and has stopped producing data.
+   */
   void afterStream(Runnable task) {
     afterStream = task;
   }

@@ -60,7 +60,8 @@ public final class Json {
           Problem.Type.UNSUPPORTED_MEDIA_TYPE,
           "the content type must be application/json, not " + (type.isEmpty() ? "none" : type));
     }
-    // A shared factory would keep the field names of all requests in its symbol table.
+    // Use a new factory. A shared factory would keep the field names of all requests in its symbol
+    // table.
     JsonFactory factory =
         JsonFactory.builder()
             .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)

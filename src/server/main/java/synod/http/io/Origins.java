@@ -66,7 +66,7 @@ public final class Origins {
       names.add(node.host().toLowerCase(Locale.ROOT));
       all.add(origin(scheme, node.host(), node.httpPort()));
       if (node.host().equals(LOOPBACK)) {
-        // Users may type localhost instead.
+        // Users may type localhost instead of the loopback address.
         all.add(origin(scheme, "localhost", node.httpPort()));
       }
     }
@@ -116,9 +116,9 @@ public final class Origins {
   }
 
   /**
-   * Refuses requests that another website may have made a browser send: requests for an unknown
-   * host name (DNS rebinding), and requests from another site's pages. This check is needed only if
-   * no token is required, because such pages have no token.
+   * Refuses requests that another website may have caused a browser to send: requests for an
+   * unknown host name (DNS rebinding), and requests from another site's pages. This check is needed
+   * only if the node requires no token, because such pages cannot present one.
    *
    * @throws Problem if the request is refused; the message names the setting to change
    */

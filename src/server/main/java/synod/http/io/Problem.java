@@ -6,8 +6,8 @@ import java.util.Map;
 
 /**
  * An error response in the format of RFC 9457. Clients should match on {@code type} and {@code
- * status}, never on the text of {@code detail}. It has no stack trace, because it is caused by the
- * client or by the cluster's state, not by a bug.
+ * status}, never on the text of {@code detail}. The exception has no stack trace, because it is
+ * caused by the client or by the cluster's state, not by a bug.
  */
 public final class Problem extends RuntimeException {
   private static final long serialVersionUID = 1L;

@@ -36,9 +36,10 @@ final class RequestBody implements HttpRequest.Body {
     this.sendContinue = sendContinue;
     this.cutOff = cutOff;
     MultiMap headers = wire.headers();
-    // HTTP/1.1 defines a missing length as zero, but HTTP/1.0 requires one (RFC 1945, 7.2.2).
+    // HTTP/1.1 treats a missing Content-Length as zero, but HTTP/1.0 requires the header (RFC 1945,
+    // 7.2.2).
     lacksLength = wire.version() == HttpVersion.HTTP_1_0 && !headers.contains("Content-Length");
-    // In HTTP/2 only the end of the stream delimits a body, whatever the headers announce.
+    // In HTTP/2, only the end of the stream marks the end of the body, regardless of the headers.
     boolean isHttp2 = wire.version() == HttpVersion.HTTP_2;
     announced = announced(headers, isHttp2 ? -1 : 0);
     hasArrived = announced == 0 && !isHttp2;
@@ -126,7 +127,7 @@ final class RequestBody implements HttpRequest.Body {
     }
   }
 
-  /** Resumes reading from the connection if the body ended while it was paused. */
+  /** Resumes reading from the connection if the body ended while reading was paused. */
   private void dropBackpressure() {
     if (isPaused) {
       resume();

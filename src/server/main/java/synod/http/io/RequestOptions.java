@@ -21,8 +21,8 @@ public final class RequestOptions {
   private static final int DEFAULT_LIMIT = 100;
 
   /**
-   * Default number of results that a session retains if its client acknowledges none. This is also
-   * the number of concurrent writes that the session allows.
+   * Default number of results that a session retains if its client does not acknowledge results.
+   * This is also the number of concurrent writes that the session allows.
    */
   static final int DEFAULT_OUTSTANDING = 16;
 
@@ -51,7 +51,10 @@ public final class RequestOptions {
     }
   }
 
-  /** The timeout from the query parameter, the header or the configuration, in this order. */
+  /**
+   * Returns the timeout from the query parameter, the header or the configuration, in that order of
+   * precedence.
+   */
   public Duration timeout(HttpRequest request, RequestTarget target) {
     return timeout(request, target, timing.requestTimeout());
   }

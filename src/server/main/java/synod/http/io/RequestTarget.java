@@ -26,7 +26,7 @@ public final class RequestTarget {
 
   /**
    * @param wildcard see {@link #wildcard()}
-   * @throws Problem if a parameter is repeated
+   * @throws Problem if a query parameter is repeated
    */
   public static RequestTarget of(HttpRequest request, String wildcard) {
     String raw = request.target();
@@ -84,7 +84,7 @@ public final class RequestTarget {
   }
 
   /**
-   * @throws Problem if the request has any other parameter
+   * @throws Problem if the request has a query parameter that is not in {@code known}
    */
   public RequestTarget only(Set<String> known) {
     for (String name : parameters.keySet()) {

@@ -23,9 +23,9 @@ public interface ResponseStream {
   CompletionStage<Piece> next();
 
   /**
-   * Rebuilds the last piece for a slow client, after the piece was evicted from memory. The new
-   * piece begins with the same bytes, but may be longer. Only streams that reserve memory need this
-   * method.
+   * Rebuilds the most recent piece after it was evicted from memory because the client was slow.
+   * The new piece begins with the same bytes, but may be longer. Only streams that reserve memory
+   * need this method.
    */
   default CompletionStage<Piece> again() {
     throw new UnsupportedOperationException("only pieces with reserved memory can be built again");

@@ -248,8 +248,9 @@ public final class BatchHandler {
   }
 
   /**
-   * Whether the result is no larger than the given request could produce. A reused sequence number
-   * returns the result of the earlier command, which may be large and has no memory reserved.
+   * Whether the result is no larger than the given request could produce. A request that reuses a
+   * sequence number gets the result of the earlier command. That result may be large, and no memory
+   * is reserved for it.
    */
   private static boolean fits(Request request, Outcome outcome) {
     return !(outcome instanceof Outcome.Written written)
@@ -275,7 +276,7 @@ public final class BatchHandler {
     if (cause instanceof NotPermittedException refusal) {
       authorization.refused(request, cause.getMessage());
       // Users or roles changed while the read was waiting. A retryable error makes the client log
-      // in again, so that its watches survive.
+      // in again and keep its watches open.
       boolean mayRetry =
           refusal.verdict() != AccessControl.Verdict.DENIED && query(each.operation()) != null;
       return new Outcome.Refused(
@@ -296,8 +297,8 @@ public final class BatchHandler {
   }
 
   /**
-   * Sends the first replies and the large replies to transactions, and then executes the remaining
-   * requests one by one.
+   * Streams the rest of a batch's response. Sends the replies that were ready first and any large
+   * transaction replies, and then executes the remaining requests one by one.
    */
   private final class Rest implements ResponseStream {
     private final HttpRequest request;
@@ -339,7 +340,8 @@ public final class BatchHandler {
     }
 
     private CompletionStage<HttpResponse> answer(Request each) {
-      // All timeouts start together. Consecutive timeouts could hold the body's memory for hours.
+      // All timeouts are measured from the start of the batch. If they ran one after another, the
+      // body's memory could stay reserved for hours.
       long leftMillis = timeout(each).minusNanos(System.nanoTime() - begunAt).toMillis();
       Duration timeout = Duration.ofMillis(Math.max(1, leftMillis));
       Operation operation = each.operation();

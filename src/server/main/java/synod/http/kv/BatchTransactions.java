@@ -21,15 +21,18 @@ import synod.server.read.ViewLostException;
 import synod.store.mvcc.TransactionReads;
 
 /**
- * Answers the transactions of one batch that return keys, each from the view that was pinned when
- * it was applied. A small reply is sent with the batch's first replies. A large reply is announced
- * there by an empty {@link Outcome.Partial}, and then streamed. Confined to the event loop.
+ * Builds the replies to the transactions in a batch that return keys. Each reply is read from the
+ * view that was pinned when its transaction was applied. A small reply is sent with the batch's
+ * first replies. For a large reply, an empty {@link Outcome.Partial} is sent as a placeholder, and
+ * the reply is streamed afterwards. Confined to the event loop.
  *
- * <p>Invariant: a reply holds no memory of the response budget while it waits for its turn, so the
- * replies of a batch cannot block each other.
+ * <p>Invariant: a reply holds no memory from the response budget while it waits for its turn, so
+ * the replies of a batch cannot block each other.
  */
 final class BatchTransactions {
-  /** Maximum size of a reply that is not streamed. It counts as memory of the request. */
+  /**
+   * Maximum size of a reply that is not streamed. Such a reply counts against the request's memory.
+   */
   static final int SMALL_BYTES = 4 << 10;
 
   private static final CompletionStage<Void> DONE = CompletableFuture.completedFuture(null);
@@ -49,7 +52,7 @@ final class BatchTransactions {
     this.client = client;
   }
 
-  /** Submits a transaction, and returns its outcome or the announcement of a streamed reply. */
+  /** Submits a transaction. Returns its outcome, or a placeholder if the reply will be streamed. */
   CompletionStage<Outcome> execute(
       long id, Transaction transaction, Supplier<CompletionStage<Outcome>> submit) {
     Response response = new Response(id);
@@ -91,7 +94,10 @@ final class BatchTransactions {
             });
   }
 
-  /** Records that further progress depends on the client, until the next call of {@link #next}. */
+  /**
+   * Records that the response is waiting for the client to read, until {@link #next} is called
+   * again.
+   */
   void awaitClient() {
     awaitsClient = true;
     awaitsClientSince = System.nanoTime();
@@ -116,7 +122,7 @@ final class BatchTransactions {
 
     private CompletableFuture<Slice> coming = new CompletableFuture<>();
 
-    /** Completed to ask for another slice; null before the first slice. */
+    /** Completing this future requests another slice. Null before the first slice. */
     private CompletableFuture<Void> wanted;
 
     private Throwable failure;
@@ -148,7 +154,7 @@ final class BatchTransactions {
       return next;
     }
 
-    /** An outcome is reported even if its entries are not available. */
+    /** Report the transaction's outcome even if its entries could not be read. */
     Void failed(Throwable thrown) {
       failure = Causes.unwrap(thrown);
       if (outcome != null && (failure instanceof Problem || failure instanceof ViewLostException)) {
@@ -175,7 +181,10 @@ final class BatchTransactions {
     }
   }
 
-  /** A small reply in one slice, or an announcement that needs no memory and then pages. */
+  /**
+   * Produces a transaction's reply. A small reply is a single slice. A large reply starts with a
+   * placeholder that needs no memory, followed by pages of entries.
+   */
   private static final class Pages implements Slices<Outcome> {
     private final Outcome.Written written;
     private final TransactionReads reads;
@@ -191,7 +200,8 @@ final class BatchTransactions {
     public long plan() {
       if (!isFirst) {
         isAnnouncement = false;
-        return 3 * reads.plan(TARGET_BYTES); // The values, their encoding, and a copy of it.
+        // Tripled, to cover the values, the encoded page, and a copy of the encoded page.
+        return 3 * reads.plan(TARGET_BYTES);
       }
       isFirst = false;
       isAnnouncement = reads.plan(SMALL_BYTES) >= SMALL_BYTES;

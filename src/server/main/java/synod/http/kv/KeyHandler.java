@@ -117,7 +117,8 @@ public final class KeyHandler {
             writes
                 .submit(request, command, session, timeout, Result.Applied.class)
                 .thenApply(done -> written(done, prev));
-    // Reserve memory for the previous value first, so that the response cannot run out of memory.
+    // Reserve memory for the previous value before writing, so that the response cannot run out of
+    // memory.
     return prev ? writes.reserving(request, bodies.largestValue(), timeout, write) : write.get();
   }
 

@@ -26,8 +26,9 @@ import synod.server.SharedResources;
 import synod.server.read.Slices;
 
 /**
- * Handles the keys with a prefix or in a range. {@code GET /v1/kv} counts them or lists them in
- * pages, each page from a single revision. {@code DELETE} deletes them all in one revision.
+ * Handles requests for the keys that have a prefix or are in a range. {@code GET /v1/kv} counts the
+ * keys or lists them in pages; each page is read at a single revision. {@code DELETE} deletes all
+ * the keys in one revision.
  */
 public final class ListHandler {
   public static final Set<String> PARAMETERS =

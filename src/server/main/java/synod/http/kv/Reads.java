@@ -29,9 +29,9 @@ import synod.store.mvcc.KeyVersion;
 
 /**
  * Executes reads for HTTP clients. A read that needs a future revision waits outside the gateway,
- * and ends when its client disconnects. A read with a potentially large response reserves memory
- * only after the leader has replied, so that no memory is held while other nodes are unresponsive.
- * Confined to the event loop.
+ * and is cancelled when its client disconnects. A read with a potentially large response reserves
+ * memory only after the leader has replied, so that no memory is held while other nodes are
+ * unresponsive. Confined to the event loop.
  */
 public final class Reads {
   /** How long a read waits in the gateway for a revision that is about to be applied. */
@@ -58,7 +58,7 @@ public final class Reads {
   /**
    * Builds a response from one view, on a reader thread.
    *
-   * @param open plans the response, whose memory is reserved before it is read
+   * @param open plans the response, so that memory can be reserved before the data is read
    */
   CompletionStage<HttpResponse> fromView(
       HttpRequest request,

@@ -27,8 +27,8 @@ public final class SessionHandler {
   private static final int ENTRY_MEMORY = 1024;
 
   /**
-   * The sequence number that closes a session. It is the highest possible, so the request needs
-   * only the session ID, and it acknowledges all of the session's results.
+   * The sequence number used to close a session. Because it is the highest possible value, the
+   * request needs only the session ID and acknowledges all of the session's results.
    */
   private static final long LAST_SEQUENCE = Long.MAX_VALUE;
 

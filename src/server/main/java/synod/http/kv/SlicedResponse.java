@@ -86,7 +86,7 @@ final class SlicedResponse implements Receiver<byte[]>, ResponseStream {
     return next;
   }
 
-  /** An evicted slice is not read again: the connection is closed. */
+  /** An evicted slice cannot be rebuilt, so the connection is closed instead. */
   @Override
   public CompletionStage<Piece> again() {
     return CompletableFuture.failedFuture(new IllegalStateException("the client was too slow"));

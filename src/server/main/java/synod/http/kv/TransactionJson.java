@@ -22,7 +22,7 @@ public record TransactionJson(
     @JsonProperty("if") List<Comparison> comparisons,
     @JsonProperty("then") List<Step> success,
     @JsonProperty("else") List<Step> failure) {
-  /** The lease value in a comparison that matches keys without a lease. */
+  /** The value to compare a key's lease with in order to match keys that have no lease. */
   private static final String NO_LEASE = "";
 
   private static final Map<String, Relation> RELATIONS =
@@ -81,7 +81,7 @@ public record TransactionJson(
 
   /**
    * @param op {@code put}, {@code delete} or {@code get}
-   * @param prefix replaces the key, to delete or get all keys with this prefix
+   * @param prefix used instead of the key to delete or get all keys with this prefix
    * @param lease the lease to which a put attaches the key; none by default
    * @param prev whether to return the previous entries
    */

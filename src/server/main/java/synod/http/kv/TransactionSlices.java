@@ -14,7 +14,10 @@ import synod.server.read.Slices;
 import synod.store.mvcc.KeySpace;
 import synod.store.mvcc.KeyVersion;
 
-/** The body of the response to {@code POST /v1/txn}, with everything that the steps read. */
+/**
+ * The body of the response to {@code POST /v1/txn}, including all entries that the transaction's
+ * steps read.
+ */
 final class TransactionSlices implements Slices<byte[]> {
   /** Approximate length of the JSON field names and numbers in an entry or a step result. */
   private static final int ENTRY_BYTES = 200;
@@ -69,7 +72,7 @@ final class TransactionSlices implements Slices<byte[]> {
             });
       }
     }
-    return 2 * plannedBytes; // The slice is copied out of its buffer.
+    return 2 * plannedBytes; // Doubled, because the slice is copied out of its buffer.
   }
 
   private void planStep(Transaction.Step step) {

@@ -36,8 +36,8 @@ public final class WatchHandler {
   private final Watches watches;
 
   /**
-   * Watches beyond this number are evicted when their connections are needed, so that watches
-   * cannot lock out other requests.
+   * Number of watches that are protected from eviction. Additional watches are evicted when their
+   * connections are needed, so that watches cannot lock out other requests.
    */
   private final int maxProtected;
 

@@ -72,10 +72,10 @@ final class WatchStream implements ResponseStream, Answers<WatchResponse> {
   /** The number of events already returned from the revision that follows {@link #position}. */
   private int begun;
 
-  /** The number of already returned events that the current watch will deliver again. */
+  /** Number of events already sent to the client that the current watch will repeat. */
   private int repeated;
 
-  /** The last piece that had events. */
+  /** The most recent piece that contained events. */
   private Extent last;
 
   /** Completes when the connection has taken the last piece. */
@@ -361,7 +361,7 @@ final class WatchStream implements ResponseStream, Answers<WatchResponse> {
     wakeUp.complete(null);
   }
 
-  /** Ends the stream, unless the watch can continue. The client gets the reason on reconnecting. */
+  /** Ends the stream, unless the watch can continue. Clients see the reason when they reconnect. */
   @Override
   public void fail(Throwable failure) {
     if (Causes.root(failure) instanceof ViewLostException) {

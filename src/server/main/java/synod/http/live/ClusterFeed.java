@@ -47,7 +47,7 @@ final class ClusterFeed {
 
   /**
    * Rare events that are retained after being dropped from {@link #entries}. They are older than
-   * all events in that queue.
+   * all events in {@code entries}.
    */
   private final Deque<Entry> rare = new ArrayDeque<>();
 
@@ -73,7 +73,8 @@ final class ClusterFeed {
   }
 
   /**
-   * Starts a new stream. Called when there is a gap between the earlier events and the next events.
+   * Starts a new stream. Called when events were missed, so that the next events do not directly
+   * follow the earlier ones.
    */
   synchronized void restart() {
     name = newName();
@@ -104,7 +105,10 @@ final class ClusterFeed {
     answer(urgent);
   }
 
-  /** Delivers the available events to the readers that have waited for the minimum interval. */
+  /**
+   * Delivers the available events to the readers for which the minimum delivery interval has
+   * elapsed.
+   */
   synchronized void answerDue() {
     answer(List.of());
   }
@@ -202,7 +206,7 @@ final class ClusterFeed {
         }
       }
     }
-    // Readers are almost always near the end, so the search begins there.
+    // Search from the end of the queue, because readers are almost always nearly up to date.
     Deque<Entry> unread = new ArrayDeque<>();
     Iterator<Entry> backwards = entries.descendingIterator();
     for (long id = next - 1; id >= from && backwards.hasNext(); id--) {

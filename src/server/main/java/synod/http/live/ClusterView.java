@@ -50,7 +50,10 @@ public final class ClusterView implements LiveView, AutoCloseable {
 
   private static final long KEEP_ALIVE_NANOS = TimeUnit.SECONDS.toNanos(5);
 
-  /** Time without a report after which a node counts as silent: twice the keep-alive interval. */
+  /**
+   * Time without a report after which a node is considered unresponsive. Twice the keep-alive
+   * interval.
+   */
   private static final long SILENT_NANOS = TimeUnit.MILLISECONDS.toNanos(1300);
 
   private final NodeServices services;

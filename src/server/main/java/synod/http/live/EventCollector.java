@@ -19,8 +19,8 @@ import synod.paxos.ProtocolEvent;
  */
 final class EventCollector implements AutoCloseable {
   /**
-   * If at most this many slots occur between two calls of {@link #drain}, all are reported. A
-   * person can follow that many.
+   * If at most this many slots occur between two calls to {@link #drain}, all of them are reported.
+   * This rate is low enough for a person to follow.
    */
   private static final int FEW_SLOTS = 12;
 
@@ -55,14 +55,14 @@ final class EventCollector implements AutoCloseable {
   /** The numbers of accepted, chosen and applied slots since the last {@code drain()}. */
   private long[] slotsNow = new long[3];
 
-  /** The same numbers since the last {@code rates()}. */
+  /** The numbers of accepted, chosen and applied slots since the last {@code rates()}. */
   private final long[] slots = new long[3];
 
   private long leftOut;
 
   /**
-   * Only slots divisible by this number are reported. It is a power of two, so that nodes with
-   * different rates sample some of the same slots.
+   * Only slots divisible by this number are reported. The number is a power of two, so that nodes
+   * with different sampling rates still report some of the same slots.
    */
   private long sampling = 1;
 

@@ -195,7 +195,7 @@ final class EventJson {
       json.put("op", delete.condition().equals(Command.Condition.NONE) ? "delete" : "delete-if");
       json.put("key", key(delete.key(), keys));
     } else {
-      // For example OpenSession becomes open-session
+      // For example, OpenSession becomes open-session.
       json.put(
           "op",
           command

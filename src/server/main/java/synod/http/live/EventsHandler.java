@@ -39,7 +39,10 @@ public final class EventsHandler {
     return EventStreams.respond(new Reader(request, filter, last)).now();
   }
 
-  /** One reader and its position; joins the cluster view when its response begins. */
+  /**
+   * A client of the event stream and its position. The reader registers with the cluster view when
+   * its response begins.
+   */
   private final class Reader implements ResponseStream {
     private final HttpRequest request;
     private final EventFilter filter;
@@ -51,7 +54,8 @@ public final class EventsHandler {
     private long from;
 
     /**
-     * Whether the reader is new. A new reader gets the retained events, without a notice of loss.
+     * Whether the reader is new. A new reader receives the retained events and is not notified of
+     * lost events.
      */
     private boolean isNew;
 
@@ -100,7 +104,10 @@ public final class EventsHandler {
       return Parameters.number("header Last-Event-ID", number, 0, Long.MAX_VALUE - 1) + 1;
     }
 
-    /** Puts all events in one piece, because many small pieces cost more to send than to build. */
+    /**
+     * Combines all events into one response piece, because sending many small pieces costs more
+     * than building them.
+     */
     private Piece text(ClusterFeed.Chunk chunk) {
       if (chunk == null) {
         return null;

@@ -5,8 +5,8 @@ import java.util.concurrent.atomic.AtomicLongArray;
 
 /**
  * A histogram of durations. Bucket i counts the durations below 2^((i+1)/4) microseconds, so each
- * bucket is a fifth wider than the previous one. Unlike percentiles, the histograms of several
- * nodes can be added. Thread-safe.
+ * bucket is about 20% wider than the previous one. Unlike percentiles, histograms from several
+ * nodes can be summed. Thread-safe.
  */
 final class LatencyCounts {
   private static final int PER_DOUBLING = 4;
@@ -19,7 +19,7 @@ final class LatencyCounts {
     counts.incrementAndGet(Math.min(BUCKETS - 1, (int) (doublings * PER_DOUBLING)));
   }
 
-  /** Writes the buckets that aren't empty, and resets them. */
+  /** Writes the non-empty buckets to the JSON object, and resets their counts. */
   long drainTo(ObjectNode json) {
     long total = 0;
     for (int i = 0; i < BUCKETS; i++) {

@@ -51,7 +51,10 @@ public final class StatusHandler {
     }
   }
 
-  /** A checksum of this replica's state. Replicas that have applied the same slots agree on it. */
+  /**
+   * Returns a checksum of this replica's state. Replicas that have applied the same slots have the
+   * same checksum.
+   */
   public CompletionStage<HttpResponse> digest(HttpRequest request, RequestTarget target) {
     Duration timeout = options.timeout(request, target);
     return Actors.<LearnerMessage, LearnerMessage.StateDigest>ask(

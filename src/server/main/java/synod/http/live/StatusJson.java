@@ -86,9 +86,9 @@ public record StatusJson(
   record History(long compacted, long bytes) {}
 
   /**
-   * The format version.
+   * The format versions.
    *
-   * @param program the highest version that this node's program supports
+   * @param program the highest version that this node's software supports
    * @param cluster the version that the cluster uses
    * @param announced the version that each node supports, by node name. Empty unless this node is
    *     the leader and supports a higher version than the cluster uses

@@ -1,6 +1,9 @@
 package synod.server.read;
 
-/** Thrown when a response cannot obtain a read view, or loses it. The client may retry a read. */
+/**
+ * Thrown when a response cannot obtain a read view or loses its view. If the request was a read,
+ * the client may retry it.
+ */
 public final class ViewLostException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 

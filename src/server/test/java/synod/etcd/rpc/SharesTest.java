@@ -15,7 +15,8 @@ class SharesTest {
     assertThat(shares.giverTo("other")).contains("greedy");
     assertThat(shares.giverTo("greedy")).isEmpty();
 
-    // If the clients held two shares and one share, a transfer would only swap their counts.
+    // If one client holds two units and the other holds one, a transfer would only swap their
+    // counts.
     shares.add("greedy", -1);
     assertThat(shares.giverTo("other")).isEmpty();
     assertThat(shares.giverTo("new")).contains("greedy");

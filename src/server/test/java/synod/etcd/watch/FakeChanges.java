@@ -48,7 +48,7 @@ final class FakeChanges implements ChangeSource {
 
   int reads;
 
-  /** The most memory that any slice has needed. */
+  /** The largest amount of memory that any slice has needed. */
   long largestSlice;
 
   /** The task that runs when the progress interval ends. */

@@ -491,7 +491,7 @@ class WatchesTest {
           deleteRange("k", "l");
           changes.put("z", "1");
           changes.put("k10", "2");
-          // Requests and events of other watches arrive at every step of the large response.
+          // At every step of the large response, send requests and events for other watches.
           for (int step = 0; step < 100 && changes.answerNext(); step++) {
             client.watch(of("other", ""));
             changes.put("z", "1");
@@ -705,7 +705,7 @@ class WatchesTest {
         });
   }
 
-  /** Clients are slow at random, reads complete late, and the replica is sometimes unavailable. */
+  /** Clients slow down at random, reads complete late, and the replica is sometimes unavailable. */
   @Test
   void noEventIsLostOrDuplicatedUnderRandomDelays() {
     LongStream.rangeClosed(1, 50).forEach(seed -> onLoop(() -> new WatchesTest().run(seed)));

@@ -86,7 +86,7 @@ class SnapshotHttpTest {
     }
   }
 
-  /** Returns whether reading has stalled for the time that a hundred reads would take. */
+  /** Returns whether reading has been stalled for as long as a hundred reads would take. */
   private static boolean isUnchanged(AtomicLong read, long[] last) {
     long before = read.get();
     boolean same = before == last[0];

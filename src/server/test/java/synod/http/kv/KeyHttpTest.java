@@ -349,8 +349,8 @@ class KeyHttpTest {
   }
 
   /**
-   * Guards against futures without an executor: on a machine with two cores, each of their tasks
-   * starts a thread.
+   * Detects futures that run without an executor. On a two-core machine, each task of such a future
+   * starts a new thread.
    */
   @Test
   void requestsStartNoThreads() {

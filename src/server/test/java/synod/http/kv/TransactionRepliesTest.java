@@ -18,7 +18,10 @@ import synod.client.config.ClientSettings;
 import synod.http.OneNode;
 import synod.node.service.LocalWorker;
 
-/** Tests that the Java clients get a transaction's entries from the view that applied it. */
+/**
+ * Tests that the Java clients get a transaction's entries from the view that was pinned when the
+ * transaction was applied.
+ */
 class TransactionRepliesTest {
   private static final int KEYS = 12;
 
