@@ -147,7 +147,10 @@ public final class Node {
     }
   }
 
-  /** Publishes the load and any stalls of the disk and the event loop as events and status. */
+  /**
+   * Reports the load on the disk and the event loop, and any stalls, in the node's events and
+   * status.
+   */
   private void observe(DiskStorage storage, NodeLoop loop) {
     loop.onLongTurn(nanos -> node.events().publish(new NodeEvent.LongTurn(node.name(), nanos)));
     storage.onWrite(
@@ -280,8 +283,8 @@ public final class Node {
   }
 
   /**
-   * Adds a shutdown step for a role, if the node runs it; a failure of the step doesn't stop the
-   * shutdown.
+   * Adds a shutdown step for a role, if the node runs that role. The shutdown continues even if the
+   * step fails.
    */
   private <M> void addTask(
       String phase, String name, ActorRef<M> role, Function<ActorRef<Done>, M> message) {

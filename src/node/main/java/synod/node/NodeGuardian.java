@@ -105,7 +105,7 @@ final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
     ActorContext<Command> context = getContext();
 
     RoleEnvironment env = new RoleEnvironment(node, roles, participation, peers);
-    // The learner advances the log's time; the proposer and housekeeping read it.
+    // The learner advances the log time, which the proposer and the housekeeping actor read.
     AtomicReference<LogTime> logTime = new AtomicReference<>(LogTime.INITIAL);
     spawn(Role.LEARNER, LearnerActor.create(env, logTime::set), roles.learner());
     spawn(Role.ACCEPTOR, AcceptorActor.create(env), roles.acceptor());

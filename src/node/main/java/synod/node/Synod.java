@@ -118,8 +118,8 @@ public final class Synod implements AutoCloseable {
   }
 
   /**
-   * For application tests: drops or delays the messages that this replica's roles send to other
-   * replicas. To affect incoming messages, call this method on their sender.
+   * Drops or delays the messages that this replica's roles send to other replicas, for use in
+   * application tests. To affect incoming messages, call this method on the sending replica.
    */
   public void disturb(NetworkFaults faults) {
     node.disturb(faults);

@@ -44,7 +44,7 @@ public final class DataDirectory implements AutoCloseable {
   /** The name of the directory that holds the log. */
   public static final String ACCEPTOR = "acceptor";
 
-  /** The standings in which a missing acceptor log does not indicate data loss. */
+  /** The membership states in which a missing acceptor log does not indicate data loss. */
   private static final Set<Standing> MAY_LACK_LOG =
       EnumSet.of(Standing.UNFORMED, Standing.FORGOTTEN, Standing.LEARNER);
 
@@ -157,8 +157,9 @@ public final class DataDirectory implements AutoCloseable {
   }
 
   /**
-   * Opens the acceptor's log, once per process. The caller must close it before this directory.
-   * Call this before the node's standing advances, so that a missing log is recognized as lost.
+   * Opens the acceptor's log, once per process. The caller must close the log before closing this
+   * directory. Call this method before the node's membership status changes, so that a missing log
+   * is recognized as data loss.
    *
    * @throws StorageRefusedException if the log is corrupt or has lost writes
    */
@@ -178,8 +179,8 @@ public final class DataDirectory implements AutoCloseable {
   }
 
   /**
-   * Opens the learner's state, first completing an interrupted snapshot installation. Only one may
-   * be open at a time, and the caller must close it before this directory.
+   * Opens the learner's state, after completing any interrupted snapshot installation. Only one
+   * state may be open at a time, and the caller must close it before closing this directory.
    *
    * @throws StorageRefusedException if the state is corrupt or has lost flushed data
    */

@@ -42,10 +42,10 @@ final class DiskSnapshots implements SnapshotStore, AutoCloseable {
   private final Checkpoints checkpoints;
   private final long afterBytes;
 
-  /** Used by the worker thread only. */
+  /** Limits the write rate of fetched snapshots. Used by the worker thread only. */
   private final RateLimiter rate;
 
-  /** Guarded by its own monitor, because it is not thread-safe. */
+  /** The snapshot being fetched. It is not thread-safe, so access is synchronized on the object. */
   private final IncomingSnapshot incoming;
 
   private final ExecutorService worker;

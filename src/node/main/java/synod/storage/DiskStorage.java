@@ -113,7 +113,8 @@ public final class DiskStorage implements NodeStorage {
 
   /**
    * Opens the configured data directory like the constructor, but waits while the disk is too full
-   * for that. An interrupt ends the wait with the refusal.
+   * to open it. If the thread is interrupted while waiting, the error from the last attempt is
+   * thrown.
    */
   public static DiskStorage openWhenThereIsRoom(NodeConfig config) {
     for (long attempt = 0; ; attempt++) {

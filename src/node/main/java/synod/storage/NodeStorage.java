@@ -16,12 +16,12 @@ public interface NodeStorage {
   /** Whether this node has joined its cluster, and whether its acceptor may vote. */
   Formation.Report standing();
 
-  /** Updates this node's standing, which is durable on return. Blocks. */
+  /** Updates this node's membership status. The change is durable on return. Blocks. */
   void advance(Formation.Report standing);
 
   /**
-   * The id of the acceptor's disk. An acceptor that has lost its data gets a new id, under which it
-   * can be admitted again.
+   * The id of the acceptor's disk. An acceptor that has lost its data gets a new disk id, with
+   * which it can rejoin the cluster.
    */
   String disk();
 

@@ -2,7 +2,10 @@ package synod.storage;
 
 /** Limits throughput by computing how long to pause after each unit of work. */
 final class RateLimiter {
-  /** How much lost time may be made up, so that a late wake-up does not lower the rate. */
+  /**
+   * The maximum delay that the limiter compensates for, so that a late wake-up does not lower the
+   * rate.
+   */
   private static final long SLACK_NANOS = 50_000_000;
 
   private final long bytesPerSecond;

@@ -25,9 +25,9 @@ import synod.storage.snapshot.SnapshotFile;
 import synod.store.Renumbering;
 
 /**
- * Restores a backup as the state of a node that has never run, for a new cluster. The file {@code
- * RESTORING} exists from before the first change until after the last, so that no node starts with
- * an incomplete state.
+ * Restores a backup into a node that has never run, in order to start a new cluster. The marker
+ * file {@code RESTORING} exists throughout the restore, so that no node starts with an incomplete
+ * state.
  */
 public final class Restore {
   private static final String MARKER = "RESTORING";

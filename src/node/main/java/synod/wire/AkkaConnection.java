@@ -13,16 +13,20 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Passes an inbound connection of Akka's remoting (Artery) on to this node's Akka listener on
- * loopback. The format is {@code AKKA}, a stream id, and then each frame's length and content.
+ * Forwards an inbound Akka remoting (Artery) connection to this node's Akka listener on the
+ * loopback interface. The stream consists of {@code AKKA}, a stream id, and then each frame's
+ * length and content.
  *
- * <p>Akka's own reader loops forever on an impossible length, and buffers any number of unfinished
- * frames. It therefore receives only complete frames of a valid length.
+ * <p>Akka's own reader loops forever on an invalid length, and buffers any number of incomplete
+ * frames. This class therefore forwards only complete frames of a valid length.
  */
 final class AkkaConnection extends ByteToMessageDecoder {
   private static final Logger LOG = LoggerFactory.getLogger(AkkaConnection.class);
 
-  /** The letters {@code AKKA}. As a length, this number is too large for a channel's frame. */
+  /**
+   * The ASCII bytes of {@code AKKA}. Read as a frame length, this number exceeds the limit for peer
+   * channels.
+   */
   static final int MAGIC = 0x414b4b41;
 
   private static final int HEADER_BYTES = Integer.BYTES + 1;
@@ -60,7 +64,8 @@ final class AkkaConnection extends ByteToMessageDecoder {
   }
 
   /**
-   * Returns the size of the next frame with its length and header, or 0 if it is incomplete.
+   * Returns the size of the next frame, including its length field and any connection header, or 0
+   * if the frame is incomplete.
    *
    * @param isFirst whether the connection's header precedes the frame
    * @throws CorruptedFrameException if the header or the length is invalid

@@ -6,8 +6,9 @@ import java.util.LinkedHashSet;
 import java.util.Set;
 
 /**
- * A bounded set of open connections. Above the limit, the oldest connection is closed, so that
- * strangers who hold connections open cannot keep a peer out. Confined to the loop's thread.
+ * A bounded set of open connections. When the limit is exceeded, the oldest connection is closed,
+ * so that an attacker cannot lock out a peer by holding connections open. Confined to the event
+ * loop thread.
  */
 final class ConnectionLimit {
   private final int limit;
@@ -18,7 +19,7 @@ final class ConnectionLimit {
     this.limit = limit;
   }
 
-  /** Adds a connection. A connection that is already in the set keeps its age. */
+  /** Adds a connection. Adding a connection again does not reset its age. */
   void add(Channel connection) {
     if (connections.add(connection)) {
       connection.closeFuture().addListener(onClose);

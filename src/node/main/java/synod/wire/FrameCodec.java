@@ -8,7 +8,7 @@ import io.netty.handler.codec.CorruptedFrameException;
 import java.util.List;
 import synod.bytes.ByteWriter;
 
-/** Encodes and decodes frames, each prefixed with its length in four bytes. */
+/** Encodes and decodes frames, each prefixed with a four-byte length. */
 final class FrameCodec extends ByteToMessageCodec<byte[]> {
   private static final int LENGTH_BYTES = 4;
 
@@ -33,9 +33,7 @@ final class FrameCodec extends ByteToMessageCodec<byte[]> {
     return isIncomplete;
   }
 
-  /**
-   * Encodes a frame directly into a buffer for the socket, which this codec passes on unchanged.
-   */
+  /** Encodes a frame directly into a socket buffer. This codec forwards such buffers unchanged. */
   static ByteBuf encoded(ByteWriter frame, ByteBufAllocator allocator) {
     ByteBuf to = allocator.ioBuffer(LENGTH_BYTES + frame.size()).writeInt(frame.size());
     frame.writeTo(to::writeBytes);

@@ -21,10 +21,13 @@ final class InboundConnection extends SimpleChannelInboundHandler<byte[]> {
   private static final Logger LOG = LoggerFactory.getLogger(InboundConnection.class);
   private static final int MAX_HELLO_BYTES = 1 << 10;
 
-  /** The peer notices a dead connection sooner; this timeout only frees the resources. */
+  /**
+   * The read timeout, which only serves to free resources: the peer detects a dead connection
+   * before it expires.
+   */
   private static final long READ_TIMEOUT_SECONDS = 30;
 
-  /** Minimum time between two confirmations, which is shorter than the peer's ping interval. */
+  /** Minimum interval between two pongs. It is shorter than the peer's ping interval. */
   private static final long PONG_NANOS =
       TimeUnit.MILLISECONDS.toNanos(OutboundConnection.PING_MILLIS / 2);
 
@@ -79,7 +82,10 @@ final class InboundConnection extends SimpleChannelInboundHandler<byte[]> {
     }
   }
 
-  /** Answers any bytes, not only pings, which may be queued after megabytes on a slow link. */
+  /**
+   * Sends a pong in response to any received bytes, because on a slow link a ping may be queued
+   * behind megabytes of data.
+   */
   private void confirmProgress(Channel channel) {
     long now = System.nanoTime();
     if (from != null && now - pongAt >= PONG_NANOS && channel.isWritable()) {
@@ -136,7 +142,10 @@ final class InboundConnection extends SimpleChannelInboundHandler<byte[]> {
     context.writeAndFlush(Frame.of(Frame.REFUSED, reason)).addListener(sent -> context.close());
   }
 
-  /** Drops messages of other clusters, and of unknown kinds, which a newer version may send. */
+  /**
+   * Handles a message. Drops messages from other clusters, and messages of unknown kinds, which a
+   * newer version may send.
+   */
   private void onMessage(ByteReader reader) {
     String own = channels.local().clusterId();
     if (own.isEmpty() || cluster.isEmpty()) {

@@ -17,12 +17,13 @@ import synod.bytes.ByteReader;
 import synod.bytes.ByteWriter;
 
 /**
- * The connection on which this node sends to one peer. Every attempt looks up the peer's host name
- * again. All state changes happen on the loop's thread.
+ * The connection on which this node sends to one peer. Every connection attempt resolves the peer's
+ * host name again. All state changes happen on the event loop thread.
  *
- * <p>TCP would take minutes to detect a machine that has vanished, so a silent connection is
- * replaced. A slow connection is not silent, because the peer answers whenever any bytes arrive.
- * Silence is counted in ping intervals, so that a pause of this process does not count.
+ * <p>TCP would take minutes to detect a dead machine, so a connection on which nothing is received
+ * is replaced. Slow connections are not affected, because the peer responds whenever any bytes
+ * arrive. The timeout is counted in ping intervals, so that a pause of this process does not
+ * trigger it.
  */
 final class OutboundConnection {
   private static final Logger LOG = LoggerFactory.getLogger(OutboundConnection.class);
@@ -30,20 +31,25 @@ final class OutboundConnection {
 
   /**
    * The queue size in bytes above which messages are dropped, until the queue has shrunk by half.
-   * The limit leaves room for votes and heartbeats in addition to a gateway's four batches of 1.5
-   * MiB, or to two catch-up responses for a learner.
+   * The limit is large enough for a gateway's four batches of 1.5 MiB or a learner's two catch-up
+   * responses, plus votes and heartbeats.
    */
   private static final int MAX_WAITING_BYTES = 8 << 20;
 
   private static final long RETRY_MILLIS = 250;
 
-  /** A refusal persists until the peer's state changes, so it is retried less often. */
+  /**
+   * Delay before a refused connection is retried. It is longer than for other failures, because a
+   * refusal persists until the peer's state changes.
+   */
   private static final long REFUSED_RETRY_MILLIS = 2_000;
 
   static final long PING_MILLIS = 500;
   private static final int MAX_SILENT_PINGS = 6;
 
-  /** The limit on silence once another process has connected under the peer's name. */
+  /**
+   * Maximum number of unanswered pings once another process has connected under the peer's name.
+   */
   private static final int MAX_SILENT_PINGS_IF_REPLACED = 2;
 
   private static final long MAX_HANDSHAKE_PINGS = PeerPort.HANDSHAKE_SECONDS * 1000 / PING_MILLIS;
@@ -51,7 +57,7 @@ final class OutboundConnection {
   private final PeerChannels channels;
   private final String name;
 
-  /** Null once the peer has moved or is no longer known. */
+  /** The peer; null once its address has changed or it is no longer known. */
   private PeerChannels.Peer peer;
 
   /** The current attempt or connection; null during the delay before a retry, and when idle. */
@@ -66,7 +72,7 @@ final class OutboundConnection {
   /** The incarnation of the process that last connected to this node under the peer's name. */
   private long heardIncarnation;
 
-  /** The incarnation of the process whose connection was given up for its silence; 0 if none. */
+  /** The incarnation of the process whose connection was closed as unresponsive; 0 if none. */
   private long silentIncarnation;
 
   private String lastRefusal = "";
@@ -94,7 +100,10 @@ final class OutboundConnection {
     return stays;
   }
 
-  /** Returns whether the connection is up, and requests it otherwise. Any thread may call this. */
+  /**
+   * Returns whether the connection is up; if not, requests a connection attempt. Any thread may
+   * call this method.
+   */
   boolean request() {
     if (!isUp && !isRequested) {
       isRequested = true;
@@ -111,7 +120,10 @@ final class OutboundConnection {
     }
   }
 
-  /** Reacts to a connection from the peer, which shows that it is up, perhaps at a new address. */
+  /**
+   * Handles an inbound connection from the peer, which shows that the peer is up, perhaps at a new
+   * address.
+   */
   void heardFrom(long incarnation) {
     boolean isNewProcess = heardIncarnation != incarnation;
     heardIncarnation = incarnation;
@@ -127,7 +139,7 @@ final class OutboundConnection {
     connect();
   }
 
-  /** Starts an attempt, unless one is running, scheduled or not needed. */
+  /** Starts a connection attempt, unless one is in progress, already scheduled or not needed. */
   void connect() {
     if (attempt == null && retry == null && peer != null && (peer.isMember() || isRequested)) {
       isRequested = false;
@@ -147,7 +159,7 @@ final class OutboundConnection {
     }
   }
 
-  /** One connection, from the lookup of the address to its end. */
+  /** One connection attempt, from the address lookup until the connection is closed. */
   private final class Attempt extends SimpleChannelInboundHandler<byte[]> {
     private ChannelFuture dialed;
     private Future<?> pings;
@@ -267,7 +279,7 @@ final class OutboundConnection {
 
     private void onClosedByPeer() {
       if (attempt == this && isUp) {
-        // An immediate attempt shows whether the peer is down.
+        // Reconnect immediately to find out whether the peer is down.
         end(0);
       } else if (attempt == this) {
         end(RETRY_MILLIS);
@@ -285,7 +297,8 @@ final class OutboundConnection {
         pings.cancel(false);
       }
       if (dialed != null) {
-        // Closing below TLS frees the queue at once, instead of waiting for a dead peer to read it.
+        // Bypass the TLS handler when closing, to free the queue without waiting for a dead peer to
+        // read it.
         ChannelHandlerContext tls = dialed.channel().pipeline().context(SslHandler.class);
         (tls == null ? dialed.channel() : tls).close();
       }

@@ -16,13 +16,13 @@ import synod.paxos.Message;
 import synod.paxos.Role;
 
 /**
- * A node's channels, which carry all messages that it needs to serve requests. Each node connects
- * to the {@link PeerPort} of every peer, and sends only on that connection. It receives on the
- * connections that its peers opened.
+ * A node's peer channels, which carry all messages that the node needs to serve requests. Each node
+ * connects to the {@link PeerPort} of every peer, and sends only on these outbound connections. It
+ * receives on the connections that its peers opened.
  *
- * <p>A message may be lost, but it never arrives truncated, twice, or at a process other than the
- * connected peer. Messages are dropped while there is no connection. Messages to a slow peer are
- * dropped above a buffer limit, so that it delays no other peer. Thread-safe.
+ * <p>A message may be lost, but is never truncated, duplicated, or delivered to a process other
+ * than the connected peer. Messages are dropped while there is no connection. Messages to a slow
+ * peer are dropped when its buffer is full, so that other peers are not delayed. Thread-safe.
  */
 public final class PeerChannels {
   private static final Logger LOG = LoggerFactory.getLogger(PeerChannels.class);
@@ -37,8 +37,8 @@ public final class PeerChannels {
   static final int MAX_ACTOR_MESSAGE_BYTES = 256 << 10;
 
   /**
-   * The second connection keeps a stray process with a peer's name from displacing that peer, for
-   * example a node of an earlier cluster.
+   * Maximum number of inbound connections per peer. Allowing two keeps a stray process with the
+   * same name, such as a node of an earlier cluster, from displacing the real peer.
    */
   private static final int MAX_INBOUND_PER_PEER = 2;
 
@@ -51,8 +51,8 @@ public final class PeerChannels {
   public record Peer(String host, int port, boolean isMember) {}
 
   /**
-   * A serialized message for an actor other than a role. Unlike Paxos messages, it is delivered
-   * whatever the sender's cluster id, so that nodes can form a cluster.
+   * A serialized message for an actor other than a role. Unlike a Paxos message, it is delivered
+   * regardless of the sender's cluster id, so that nodes can form a cluster.
    */
   public record ActorMessage(String actor, String type, byte[] content) {}
 
@@ -66,7 +66,9 @@ public final class PeerChannels {
 
     void receive(String from, ActorMessage message);
 
-    /** Reports a refused connection or message. The name may be a stranger's invention. */
+    /**
+     * Reports a refused connection or message. The sender's name is unverified and may be forged.
+     */
     void refused(String from, String reason);
 
     /** Reports that a new process has replaced a peer that never closed its connections. */
@@ -138,7 +140,9 @@ public final class PeerChannels {
     }
   }
 
-  /** Returns the connection to a peer if it is up; otherwise requests it and returns null. */
+  /**
+   * Returns the connection to a peer if it is up; otherwise requests a connection and returns null.
+   */
   private OutboundConnection connected(String peer) {
     OutboundConnection link = links.get(peer);
     return link != null && link.request() ? link : null;
@@ -155,16 +159,18 @@ public final class PeerChannels {
   }
 
   /**
-   * Reports that a peer's process is gone, so that a leader is replaced without waiting for a
-   * timeout. Only a connection attempt that the peer refuses or closes is evidence: a timeout is
-   * not, and a live peer may close an established connection.
+   * Reports that a peer's process has exited, so that a failed leader is replaced without waiting
+   * for a timeout. The only reliable evidence is a connection attempt that the peer refuses or
+   * closes. A timeout proves nothing, and a live peer may close an established connection.
    */
   void reportDown(String peer) {
     local.receive(peer, Role.ACCEPTOR, new Message.ProposerDown());
     local.receive(peer, Role.PROPOSER, new Message.ProposerDown());
   }
 
-  /** Looks up a peer's address on another thread, and passes it on on the loop's thread. */
+  /**
+   * Resolves a peer's address on another thread, and runs the callback on the event loop thread.
+   */
   void resolve(Peer peer, Consumer<InetSocketAddress> then) {
     lookups.execute(
         () -> {
@@ -195,7 +201,9 @@ public final class PeerChannels {
     return new Hello(fingerprint, self, to, incarnation);
   }
 
-  /** The reason to refuse a node that opened a connection; empty to accept it. */
+  /**
+   * Returns the reason for refusing an inbound connection, or empty if the connection is accepted.
+   */
   Optional<String> refusal(Hello hello) {
     if (!hello.to().equals(self)) {
       return Optional.of("this is " + self + ", not " + hello.to());
@@ -215,7 +223,7 @@ public final class PeerChannels {
     return Optional.empty();
   }
 
-  /** Registers a peer's connection after its hello. */
+  /** Registers a peer's connection after its {@link Hello} has been accepted. */
   void known(Hello hello, Channel connection) {
     port.identified(connection);
     inbound

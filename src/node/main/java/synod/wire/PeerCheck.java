@@ -8,8 +8,8 @@ import io.netty.util.ReferenceCountUtil;
 import javax.net.ssl.SSLException;
 
 /**
- * Delays the start of a TLS connection until the handshake is complete and the other side has
- * proved to be a node of this cluster: only then do later handlers see the connection as active.
+ * Hides a TLS connection from later handlers until the handshake is complete and the other side has
+ * proved to be a node of this cluster.
  */
 final class PeerCheck extends ChannelInboundHandlerAdapter {
   private final Encryption encryption;
@@ -24,7 +24,7 @@ final class PeerCheck extends ChannelInboundHandlerAdapter {
     // This event is forwarded only after the handshake.
   }
 
-  /** Drops data that was decrypted together with the handshake of a peer that failed the check. */
+  /** Drops any data that arrived with the handshake if the peer failed the identity check. */
   @Override
   public void channelRead(ChannelHandlerContext context, Object data) {
     if (isVerified) {

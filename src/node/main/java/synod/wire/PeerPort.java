@@ -28,12 +28,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The only port at which a node accepts connections from other nodes. After the TLS handshake, if
+ * The only port on which a node accepts connections from other nodes. After the TLS handshake, if
  * any, the first bytes identify a connection as a channel ({@link InboundConnection}) or as Akka's
  * remoting ({@link AkkaConnection}).
  *
- * <p>Without TLS anyone can connect, so connections are limited in number and in time until they
- * have identified themselves.
+ * <p>Without TLS anyone can connect, so the number and lifetime of unidentified connections are
+ * limited.
  */
 public final class PeerPort {
   private static final Logger LOG = LoggerFactory.getLogger(PeerPort.class);
@@ -49,7 +49,7 @@ public final class PeerPort {
   private final Executor handshakes = threads("synod-handshake", 2);
   private final ConnectionLimit unidentified = new ConnectionLimit(MAX_UNIDENTIFIED);
 
-  /** Null until Akka is listening. */
+  /** The destination of forwarded Akka connections; null until Akka is listening. */
   private volatile AkkaConnection.Target akka;
 
   public PeerPort(NodeLoop loop, Optional<Encryption> encryption) {
@@ -57,7 +57,7 @@ public final class PeerPort {
     this.encryption = encryption;
   }
 
-  /** Returns a pool of daemon threads that end when they are idle, so it needs no shutdown. */
+  /** Returns a pool of daemon threads that exit when idle, so the pool needs no shutdown. */
   static Executor threads(String name, int count) {
     ThreadPoolExecutor pool =
         new ThreadPoolExecutor(
@@ -101,7 +101,8 @@ public final class PeerPort {
   }
 
   /**
-   * Starts passing Akka's connections on to its listener. Until then, they are closed.
+   * Starts forwarding Akka connections to the given listener. Before this call, such connections
+   * are closed.
    *
    * @param maxFrameBytes Akka's maximum frame size
    */
@@ -167,7 +168,10 @@ public final class PeerPort {
         });
   }
 
-  /** Replaces itself with the handlers for the protocol that the first bytes indicate. */
+  /**
+   * A handler that detects the protocol from the first bytes, and replaces itself with that
+   * protocol's handlers.
+   */
   private final class Detector extends ByteToMessageDecoder {
     private final Consumer<Channel> channels;
 

@@ -11,7 +11,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A node works under default locales that have other digits or other rules for lower case. */
+/**
+ * Tests that a node works under default locales with non-ASCII digits or special lower-casing
+ * rules.
+ */
 @Tag("slow")
 @Timeout(60)
 class DefaultLocaleTest {

@@ -14,7 +14,7 @@ import synod.model.request.Operation;
 import synod.model.request.Outcome;
 import synod.node.status.ReplicaView;
 
-/** A cluster compacts its history automatically. */
+/** Tests that a cluster compacts its history automatically. */
 @Tag("slow")
 class HistoryClusterTest {
   @TempDir Path directory;

@@ -20,7 +20,7 @@ import synod.node.message.CborSerializable;
 
 /**
  * Messages sent to an actor before it has started are lost, which happens whenever a node restarts.
- * All later messages must arrive.
+ * Tests that all later messages arrive.
  */
 class LateActorTest {
   @Test

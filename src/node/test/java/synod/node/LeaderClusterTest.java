@@ -13,7 +13,7 @@ import synod.model.request.Outcome;
 import synod.node.message.LeaderMessage;
 import synod.node.service.NodeServices;
 
-/** Leadership transfers in clusters of real nodes. */
+/** Tests leadership transfers in clusters of real nodes. */
 class LeaderClusterTest {
   /** Long timeouts, so that a busy machine causes no elections. */
   private static final String PATIENT =

@@ -71,7 +71,7 @@ class MembersClusterTest {
       put(cluster, "n2", "after");
       assertThat(cluster.get("n4", "a")).isEqualTo("after");
 
-      // The old machine learns that it was removed, and refuses requests.
+      // The removed node learns of its removal, and refuses requests.
       cluster.start("n3");
       TestCluster.await(
           () -> cluster.status("n3").membership() == NodeStatus.Membership.REMOVED, "n3 is out");

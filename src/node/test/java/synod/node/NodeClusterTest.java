@@ -35,7 +35,10 @@ import synod.paxos.Role;
 import synod.store.log.CommandCodec;
 import synod.store.log.SessionCommand;
 
-/** Real nodes with real sockets and disks: acknowledged writes survive all failures. */
+/**
+ * Tests that acknowledged writes survive all failures, using real nodes with real sockets and
+ * disks.
+ */
 @Tag("slow")
 class NodeClusterTest {
   @TempDir Path directory;

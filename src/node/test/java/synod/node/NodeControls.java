@@ -47,7 +47,7 @@ public final class NodeControls {
     status.confirmCurrent(present != null);
   }
 
-  /** The view of a member that has a leader and whose roles are all up. */
+  /** Returns the view of a member that knows a leader and whose roles are all up. */
   public static View serving(View view, Ballot leader) {
     Map<Role, RoleView> roles = new EnumMap<>(Role.class);
     view.roles().keySet().forEach(role -> roles.put(role, role(RoleState.UP)));

@@ -12,7 +12,9 @@ import synod.model.Command;
 import synod.model.request.Operation;
 import synod.model.request.Outcome;
 
-/** While any node exceeds its disk quota, all nodes refuse puts but serve other requests. */
+/**
+ * Tests that all nodes refuse puts but serve other requests while any node exceeds its disk quota.
+ */
 class QuotaClusterTest {
   @TempDir private Path directory;
 

@@ -25,7 +25,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import synod.node.config.NodeConfig;
 
-/** A program that reaches a node's Akka port can neither create nor stop actors there. */
+/**
+ * Tests that a program that connects to a node's Akka port can neither create nor stop actors on
+ * the node.
+ */
 class RemoteControlTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
   private static final String INTRUDER =

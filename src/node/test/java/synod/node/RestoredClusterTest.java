@@ -24,7 +24,10 @@ import synod.paxos.Snapshot;
 import synod.storage.Restore;
 import synod.storage.snapshot.SnapshotFile;
 
-/** Tests session ids and revisions from one cluster in a cluster restored from its backup. */
+/**
+ * Tests how a cluster restored from a backup handles the session ids and revisions of the original
+ * cluster.
+ */
 class RestoredClusterTest {
   private static final List<String> NAMES = List.of("n1", "n2", "n3");
 

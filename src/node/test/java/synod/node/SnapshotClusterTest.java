@@ -12,7 +12,7 @@ import synod.model.request.Outcome;
 import synod.node.status.NodeEvent;
 import synod.paxos.ProtocolEvent;
 
-/** Real nodes that take snapshots and trim their logs. */
+/** Tests real nodes that take snapshots and trim their logs. */
 class SnapshotClusterTest {
   private static final List<String> NAMES = List.of("n1", "n2", "n3");
   private static final String VALUE = "v".repeat(4_000);

@@ -19,7 +19,10 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import synod.testkit.Programs;
 
-/** Without TLS, anyone can connect to a node's Akka port and send arbitrary bytes. */
+/**
+ * Tests a node that receives arbitrary bytes on its Akka port, to which anyone can connect without
+ * TLS.
+ */
 @Timeout(120)
 class StrangersTest {
   @TempDir Path temporary;

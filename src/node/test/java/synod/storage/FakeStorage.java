@@ -24,7 +24,10 @@ import synod.store.backend.OrderedStore;
 public final class FakeStorage implements NodeStorage {
   private final MemoryAcceptorLog log = new MemoryAcceptorLog();
 
-  /** Separate from the acceptor's log, so that tests can hold and count the other roles' writes. */
+  /**
+   * Stores the chosen values separately from the acceptor's log, so that tests can delay and count
+   * the other roles' writes.
+   */
   private final MemoryAcceptorLog chosen = new MemoryAcceptorLog();
 
   private final LearnerLog learnerLog =

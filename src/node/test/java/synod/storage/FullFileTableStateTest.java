@@ -26,7 +26,7 @@ import synod.testkit.Programs;
 /** Tests a real process that runs out of file descriptors while its learner's state is in use. */
 @Timeout(120)
 class FullFileTableStateTest {
-  /** The limit on open files; more than the process and its storage need. */
+  /** The limit on open files, which is higher than the process and its storage need. */
   private static final int MOST = 400;
 
   private static final int ROUNDS = 10;

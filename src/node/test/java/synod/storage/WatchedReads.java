@@ -6,7 +6,7 @@ import synod.paxos.Ballot;
 import synod.paxos.Entry;
 import synod.paxos.acceptor.AcceptorLog;
 
-/** An acceptor's log that calls back before each read that may block on the disk. */
+/** An acceptor's log that runs a callback before each read that may block on the disk. */
 public final class WatchedReads implements AcceptorLog {
   private final AcceptorLog log;
   private final Runnable beforeRead;

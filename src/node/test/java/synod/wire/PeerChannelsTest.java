@@ -269,7 +269,7 @@ class PeerChannelsTest {
       await(() -> a.reaches(b));
       relay.vanish(b.port);
 
-      // Queuing all of this would exceed the test's heap.
+      // Queuing all of these messages would exhaust the test's heap.
       for (int slot = 1; slot <= 120; slot++) {
         a.channels.send("b", Role.ACCEPTOR, accept(slot, 1 << 20));
       }

@@ -37,7 +37,7 @@ final class Relay implements AutoCloseable {
     generation++;
   }
 
-  /** Pauses before each 64 KiB or less. */
+  /** Makes the relay pause before it forwards each chunk of up to 64 KiB. */
   void throttle(Duration pause) {
     pauseNanos = pause.toNanos();
   }

@@ -48,7 +48,10 @@ final class TestPeer implements PeerChannels.Local {
     channels.connectTo(Map.copyOf(peers));
   }
 
-  /** Sends a probe, and returns whether an earlier probe has arrived since the last success. */
+  /**
+   * Sends a probe message, and returns whether any probe has arrived since this method last
+   * returned true.
+   */
   boolean reaches(TestPeer other) {
     String probe = "probe of " + incarnation;
     channels.send(other.name, new PeerChannels.ActorMessage(probe, "", new byte[0]));

@@ -98,7 +98,10 @@ public final class AcceptorActor implements RoleHandler<AcceptorMessage> {
                 .orElse(List.of()));
   }
 
-  /** Enters the current epoch. Returns a prepare that arrived too early and can be handled now. */
+  /**
+   * Enters the current epoch. Returns the prepare request, if any, that arrived before the epoch
+   * began and can now be handled.
+   */
   private Optional<Message.Prepare> enterEpoch() {
     return acceptor.enter(
         participation.members().configuration(),

@@ -33,7 +33,8 @@ final class Admission {
     }
     MemberHeaps.Heap smallest = heaps.smallest();
     Command command = write.command().bare();
-    // Sessions may use the rest of the budget, because a client needs a session to delete keys.
+    // Opening a session may use the reserved part of the memory budget, because a client needs a
+    // session to delete keys.
     if (command instanceof Command.OpenSession
         ? heaps.indexBytes() >= HeapBudget.KEY_INDEX.of(smallest.bytes())
         : heaps.isIndexFull() && growsIndex(command)) {

@@ -8,8 +8,9 @@ import synod.concurrent.Causes;
 import synod.paxos.Effect;
 
 /**
- * Work of a role that is deferred to a storage thread because it may block on the disk. All later
- * work is deferred too, which preserves the order, and the whole queue runs as one batch.
+ * Queues the work of a role that may block on the disk, so that it runs on a storage thread. Once
+ * any work is queued, all later work is queued too, to preserve the order. The whole queue runs as
+ * one batch.
  */
 final class BlockingWork {
   static final BooleanSupplier ALWAYS = () -> true;
@@ -27,7 +28,7 @@ final class BlockingWork {
     this.mayBlock = mayBlock;
   }
 
-  /** Starts to defer work that may block. */
+  /** Starts deferring work that may block. */
   void begin() {
     mayBlock = false;
   }

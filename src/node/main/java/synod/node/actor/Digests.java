@@ -8,8 +8,8 @@ import synod.store.KvStateMachine;
 import synod.store.StateDigest;
 
 /**
- * Computes state digests on request, in steps, since a digest reads the whole state. Only one
- * digest is computed at a time; requests that arrive meanwhile share the next one.
+ * Computes state digests on request. A digest reads the whole state, so it is computed in steps.
+ * Only one digest is computed at a time; requests that arrive meanwhile share the next digest.
  */
 final class Digests {
   /** Bytes hashed per step, which takes about a millisecond. */

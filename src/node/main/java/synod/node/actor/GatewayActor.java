@@ -52,7 +52,10 @@ public final class GatewayActor implements RoleHandler<GatewayMessage>, Gateway.
   private final Admission admission;
   private long lastHandle;
 
-  /** Whether a read has been added or a view published since the reads were last checked. */
+  /**
+   * Whether a read has been added or a view has been published since the waiting reads were last
+   * checked.
+   */
   private boolean mayAnswer;
 
   /** The senders of pending requests, keyed by the handle that the core uses for each request. */
@@ -180,8 +183,8 @@ public final class GatewayActor implements RoleHandler<GatewayMessage>, Gateway.
   }
 
   /**
-   * Returns the reason why the local learner is stopped, or empty if it is not. No request can be
-   * answered without the learner, so clients should try another node immediately.
+   * Returns the reason why the local learner is stopped, or empty if the learner is not stopped. No
+   * request can be answered without the learner, so clients should try another node immediately.
    */
   private Optional<String> stoppedLearner() {
     NodeStatus.RoleView learner = node.status().view().roles().get(Role.LEARNER);
@@ -239,7 +242,7 @@ public final class GatewayActor implements RoleHandler<GatewayMessage>, Gateway.
     node.status().load().gateway(0, 0);
   }
 
-  /** Starts the reads that the core has produced or that were waiting, and returns the effects. */
+  /** Starts any new or waiting reads, and returns the effects that the core has produced. */
   private List<Effect> takeEffects() {
     if (mayAnswer) {
       mayAnswer = false;

@@ -49,8 +49,8 @@ public final class LearnerActor implements RoleHandler<LearnerMessage> {
   private static final Logger LOG = LoggerFactory.getLogger(LearnerActor.class);
 
   /**
-   * Bytes read per scrub step, during which the learner applies no entries. This takes about a
-   * millisecond if the records are small.
+   * Number of bytes verified per scrub step. The learner applies no entries during a step, which
+   * takes about a millisecond if the records are small.
    */
   private static final long SCRUB_BYTES = 128 << 10;
 
@@ -61,7 +61,7 @@ public final class LearnerActor implements RoleHandler<LearnerMessage> {
   private final SnapshotStore snapshots;
   private final LearnerLog log;
 
-  // Replaced when a snapshot is installed.
+  // The state machine, which is replaced when a snapshot is installed.
   private KvStateMachine machine;
   private Learner learner;
 
@@ -226,7 +226,7 @@ public final class LearnerActor implements RoleHandler<LearnerMessage> {
   }
 
   private void scrub(int steps) {
-    writeIfDue(); // needed because an idle store applies no entries
+    writeIfDue(); // an idle store applies no entries that would trigger this write
     Optional<Boolean> isSound = machine.scrub(SCRUB_BYTES);
     if (!isSound.orElse(true)) {
       stopServing("the stored records don't match the log");
@@ -247,7 +247,8 @@ public final class LearnerActor implements RoleHandler<LearnerMessage> {
       node.events()
           .publish(new NodeEvent.EntriesApplied(node.name(), values.firstSlot(), values.values()));
     }
-    // Update the status first: responses take their revision from it, so it must cover all results.
+    // Update the status before sending results, because responses take their revision from the
+    // status.
     settle();
     if (!ours.isEmpty()) {
       roles.gateway().tell(new GatewayMessage.ResultsHere(ours));
@@ -267,8 +268,8 @@ public final class LearnerActor implements RoleHandler<LearnerMessage> {
   }
 
   /**
-   * Enters the new epoch after flushing. The new members' decisions depend on the earlier log,
-   * which must therefore survive even if all nodes lose power.
+   * Flushes the state and enters the new epoch. The new members' decisions depend on the earlier
+   * log entries, so those entries must survive even if all nodes lose power.
    */
   private void enterEpoch() {
     node.storage().state().flush();
@@ -316,8 +317,8 @@ public final class LearnerActor implements RoleHandler<LearnerMessage> {
   // Snapshots
 
   /**
-   * Trims the log up to the oldest snapshot. A node that fetches that snapshot needs only the
-   * entries after it. Replay needs no earlier entries either, because the state was flushed before
+   * Trims the log up to the oldest snapshot. A node that fetches the oldest snapshot needs only
+   * later entries. The same is true of replay after a restart, because the state was flushed before
    * the snapshot was taken.
    */
   private List<Effect> taken(Snapshot snapshot) {

@@ -77,8 +77,8 @@ final class LearnerSnapshots {
 
   /**
    * Takes a snapshot if the log has a gap after the previous snapshot. Other nodes may need state
-   * that only this node holds, in the worst case just to reach the current epoch. An idle cluster
-   * may never produce another entry to trigger the snapshot.
+   * that only this node holds, possibly even to reach the current epoch. The snapshot is taken now
+   * because an idle cluster may never produce another entry to trigger one.
    */
   void makeStateAvailable(KvStateMachine machine) {
     long newest = store.newest().map(Snapshot::slot).orElse(0L);

@@ -51,7 +51,7 @@ final class LocalReads {
     }
   }
 
-  /** Returns whether no read is left waiting. */
+  /** Returns true if no reads are still waiting. */
   private boolean answerFromLatest(Consumer<GatewayMessage> now) {
     long time = node.now();
     try (ReadView view = node.views().pin()) {
@@ -97,8 +97,8 @@ final class LocalReads {
   }
 
   /**
-   * Queues a failed read for a later view, since the state may have been in the middle of being
-   * replaced.
+   * Queues a failed read to be retried on a later view. The read may have failed because the state
+   * was being replaced.
    */
   void retry(GatewayMessage.ReadFailed failed) {
     Gateway.LocalRead read = failed.read();

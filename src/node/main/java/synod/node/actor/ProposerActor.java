@@ -100,7 +100,7 @@ public final class ProposerActor implements RoleHandler<ProposerMessage> {
     return proposer.receive(from, message, now);
   }
 
-  /** Refuses commands that would permanently stop every replica if they were in the log. */
+  /** Refuses commands that would permanently stop every replica if the commands reached the log. */
   private static List<Effect> refuse(String gateway, Message.Submit submit, String problem) {
     LOG.warn(
         "commands from the gateway of {} are refused, since no replica could apply them: {}",

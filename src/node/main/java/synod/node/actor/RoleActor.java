@@ -48,11 +48,12 @@ import synod.storage.file.TransientStorageFailure;
  */
 final class RoleActor<M> extends AbstractBehavior<Object> {
   /**
-   * Delay before the next incarnation starts. That incarnation waits out the remaining downtime.
+   * Delay before the supervisor restarts a role. The restarted actor then waits for the rest of the
+   * downtime.
    */
   static final Duration RESTART_DELAY = Duration.ofMillis(50);
 
-  /** The downtime of a role whose storage can't open its files. */
+  /** How long a role stays down after its storage has failed to open a file. */
   static final Duration STORAGE_RETRY = Duration.ofSeconds(1);
 
   /** Restarts a role. Without a stash, messages that arrive meanwhile are lost, as in a crash. */
@@ -62,15 +63,15 @@ final class RoleActor<M> extends AbstractBehavior<Object> {
           .withLogLevel(Level.DEBUG);
 
   private enum Stage {
-    /** Stopped by chaos. */
+    /** The role was stopped by the chaos scheduler. */
     DOWN,
-    /** Waiting to learn whether this node has joined its cluster and may vote. */
+    /** The role is waiting to learn whether this node has joined its cluster and may vote. */
     UNSETTLED,
-    /** Waits for the reads and writes of earlier incarnations to end. */
+    /** The role is waiting for the reads and writes of its earlier incarnations to end. */
     RECOVERING,
-    /** Handles messages. */
+    /** The role is handling messages. */
     UP,
-    /** Runs blocking work on a storage thread; later messages wait. */
+    /** The role is running blocking work on a storage thread; later messages are queued. */
     BLOCKING,
     /** The role has lost its data and does not participate. */
     FORGOTTEN
@@ -108,7 +109,7 @@ final class RoleActor<M> extends AbstractBehavior<Object> {
   private final Supplier<RoleHandler<M>> factory;
   private final TimerScheduler<Object> timers;
 
-  /** Distinguishes this incarnation's completions from those of earlier incarnations. */
+  /** Distinguishes completion messages for this incarnation from those for earlier incarnations. */
   private final long incarnation;
 
   private Stage stage;
@@ -185,7 +186,10 @@ final class RoleActor<M> extends AbstractBehavior<Object> {
     return this;
   }
 
-  /** Dispatches by stage, and records each failure before the supervisor handles it. */
+  /**
+   * Dispatches a message according to the current stage, and records any failure before the
+   * supervisor handles it.
+   */
   private Behavior<Object> onAny(Object message) {
     try {
       if (message instanceof RoleMessage.StorageLost lost) {
@@ -242,7 +246,10 @@ final class RoleActor<M> extends AbstractBehavior<Object> {
     }
   }
 
-  /** Takes the role out of service, even if it is up. Writes in flight release no effects. */
+  /**
+   * Takes the role out of service, even if it is running. Effects that are waiting for writes in
+   * flight are never executed.
+   */
   private void bar() {
     onEnd();
     handler = null;
@@ -268,8 +275,8 @@ final class RoleActor<M> extends AbstractBehavior<Object> {
                 if (Participation.writesLog(role) && failure == null) {
                   node.storage().barrier(recovered);
                 } else {
-                  // There is no write to wait for, and a barrier after a failed write never
-                  // completes.
+                  // Skip the barrier: either the role has no writes to wait for, or a write has
+                  // failed and the barrier would never complete.
                   recovered.run();
                 }
               });
@@ -297,7 +304,7 @@ final class RoleActor<M> extends AbstractBehavior<Object> {
     stage = Stage.UP;
     lifecycle.resumed(incarnation);
     handler.resumed();
-    // Membership changes announced since the handler was created were dropped.
+    // The handler has missed any membership changes that were announced since it was created.
     effects.execute(handler.membersChanged(node.now()));
     settle();
   }
@@ -365,10 +372,10 @@ final class RoleActor<M> extends AbstractBehavior<Object> {
     if (!waiting.isEmpty()) {
       return; // handle the waiting messages first, so their blocking work forms one batch
     }
-    // Settle before starting more blocking work, which under load never runs out.
+    // Update the status before starting more blocking work: under load, there is always more.
     handler.settle();
     if (!flushQueued && handler.wantsFlush()) {
-      // Queue the flush after all messages received so far, so that it covers them.
+      // Queue the flush after all messages received so far, so that one flush covers them all.
       flushQueued = true;
       getContext().getSelf().tell(Signal.FLUSH);
     }

@@ -33,7 +33,7 @@ interface RoleHandler<M> {
     return null;
   }
 
-  /** Called when the cluster's members, or this node's standing among them, may have changed. */
+  /** Called when the cluster's members, or this node's membership status, may have changed. */
   default List<Effect> membersChanged(long now) {
     return List.of();
   }
@@ -43,7 +43,7 @@ interface RoleHandler<M> {
     return false;
   }
 
-  /** Does the work that was batched until the queued messages had been handled. */
+  /** Performs the work that was batched while the queued messages were being handled. */
   default List<Effect> flush(long now) {
     return List.of();
   }

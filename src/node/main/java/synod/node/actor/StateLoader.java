@@ -38,7 +38,8 @@ final class StateLoader {
 
   private static KvStateMachine load(NodeContext node) {
     long heap = node.config().admission().heap();
-    // Allow both budgets, so that a node with a slightly undersized heap can still delete keys.
+    // Allow the index to use both of its budgets, so that a node with a slightly undersized heap
+    // can still delete keys.
     long room = HeapBudget.KEY_INDEX.of(heap) + HeapBudget.KEY_INDEX_COPY.of(heap);
     try {
       return new KvStateMachine(node.storage().state(), node.formatVersion(), node.views(), room);

@@ -51,8 +51,8 @@ public final class AkkaMembershipListener {
 
   /**
    * Marks unreachable former members as down, because they would keep new nodes from fully joining.
-   * Akka bans a downed process permanently, so a node does this only if it is in contact with the
-   * current leader and therefore knows the current members.
+   * Akka bans a downed process permanently. A node therefore marks others as down only while it is
+   * in contact with the current leader, and thus knows the current members.
    */
   private static void forgetFormerMembers(NodeContext node, Members members, Cluster cluster) {
     NodeStatus.View view = node.status().view();

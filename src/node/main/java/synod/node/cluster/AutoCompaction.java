@@ -45,8 +45,8 @@ final class AutoCompaction {
       dueAt = now + REVISION_INTERVAL;
       target = revision - retention.revisions() - 1;
     }
-    // A compaction through etcd's API keeps the changes of the latest revision. If that revision
-    // deleted all keys, its changes could fill the index and block every further write.
+    // A compaction through etcd's API keeps the changes of the latest revision. If the latest
+    // revision deleted all keys, those changes could fill the index and block all further writes.
     boolean frees = isIndexFull && (retention.yieldsWhenFull() || compacted >= revision - 1);
     long result = frees ? Math.max(target, previousRevision) : target;
     previousRevision = revision;

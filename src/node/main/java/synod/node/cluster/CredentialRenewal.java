@@ -13,9 +13,9 @@ import synod.node.config.NodeConfig;
 import synod.node.security.OwnCertificate;
 
 /**
- * Reloads certificates, CAs, revocation lists and tokens while the node runs. An invalid file
- * leaves the previous contents in use, and is logged once for each reason. A certificate that
- * expires soon is logged once a day.
+ * Reloads certificates, CAs, revocation lists and tokens while the node runs. If a file is invalid,
+ * its previous contents stay in use and each distinct error is logged once. A warning is logged
+ * once a day for a certificate that expires soon.
  */
 public final class CredentialRenewal {
   /** A certificate that expires within this time is due for renewal. */

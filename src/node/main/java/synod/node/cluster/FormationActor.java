@@ -177,7 +177,9 @@ public final class FormationActor extends AbstractBehavior<FormationActor.Comman
     return founders;
   }
 
-  /** Each disk has marks of its own, even if it replaces another disk under the same node name. */
+  /**
+   * Each disk has its own marks, even if the disk replaces another one under the same node name.
+   */
   private void loadMembers() {
     members = participation.members();
     marks =
@@ -276,7 +278,7 @@ public final class FormationActor extends AbstractBehavior<FormationActor.Comman
     return participation.isVoter() && !marks.isSetBack();
   }
 
-  /** Whether this node's standing in the cluster is decided. */
+  /** Whether this node's membership status has been determined. */
   private boolean isDecided() {
     return participation.isDiskLost()
         || (formation.self().standing().isSettled()
@@ -296,7 +298,9 @@ public final class FormationActor extends AbstractBehavior<FormationActor.Comman
         .forEach(acceptor -> peers.send(acceptor, question));
   }
 
-  /** Advances this node's standing as far as the answers allow, and notifies the roles. */
+  /**
+   * Updates this node's membership status from the answers received so far, and notifies the roles.
+   */
   private void proceed() {
     if (members != participation.members()) {
       loadMembers();
@@ -305,7 +309,7 @@ public final class FormationActor extends AbstractBehavior<FormationActor.Comman
       if (step.get().standing() == Standing.FORGOTTEN) {
         DiskLoss loss = new DiskLoss(node.config(), step.get().clusterId(), marks.isSetBack());
         if (!node.config().learnsAfterDiskLoss()) {
-          // Takes the node out of service without changing its stored standing.
+          // Takes the node out of service without changing its stored membership status.
           participation.diskLost(loss.withAdvice());
           roles.tellAll(new RoleMessage.Settled());
           return;

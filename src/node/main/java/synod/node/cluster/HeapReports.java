@@ -12,8 +12,8 @@ import synod.node.runtime.Participation;
 import synod.node.status.MemberHeaps;
 
 /**
- * Exchanges the sizes of the members' heaps for {@link MemberHeaps}, and logs when this node's heap
- * limits the cluster. Not thread-safe.
+ * Exchanges heap sizes with the other members for {@link MemberHeaps}, and logs a message when this
+ * node's heap limits the cluster's capacity. Not thread-safe.
  */
 final class HeapReports {
   private static final Logger LOG = LoggerFactory.getLogger(HeapReports.class);

@@ -57,10 +57,10 @@ public final class HousekeepingActor extends AbstractBehavior<HousekeepingActor.
   /** Number of scrub steps per interval; together they read about 1 MiB. */
   private static final int SCRUB_STEPS = 8;
 
-  /** A command that isn't answered after this long may be sent again. */
+  /** Timeout after which an unanswered command may be sent again. */
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
-  /** The request id of the read that confirms that the replica is up to date. */
+  /** The request id of the read that checks whether the replica is up to date. */
   private static final long CATCH_UP = -1;
 
   interface Message {}
@@ -78,7 +78,7 @@ public final class HousekeepingActor extends AbstractBehavior<HousekeepingActor.
   public record ShortOfSpace(String fingerprint, String from, boolean overQuota, boolean nearlyFull)
       implements Message, CborSerializable {}
 
-  /** A removed node asks for a {@link UsersState}. */
+  /** A request from a removed node for a {@link UsersState}. */
   public record AskUsersState(String fingerprint, String from)
       implements Message, CborSerializable {}
 
@@ -95,7 +95,9 @@ public final class HousekeepingActor extends AbstractBehavior<HousekeepingActor.
 
   private enum Internal implements Message {
     LOOK,
-    /** A log entry is due so that leases can expire, unless one has been applied meanwhile. */
+    /**
+     * A log entry is needed so that leases can expire, unless another entry was applied meanwhile.
+     */
     TICK,
 
     /** The gateway has restarted and lost any command in flight. */
@@ -285,8 +287,8 @@ public final class HousekeepingActor extends AbstractBehavior<HousekeepingActor.
   // Authentication state
 
   /**
-   * Catches up with a linearizable read, and sends the authentication state to nodes that cannot
-   * read it.
+   * Brings the replica up to date with a linearizable read, and sends the authentication state to
+   * the nodes that cannot read that state themselves.
    */
   private void shareAccess() {
     if (isRemoved() && !node.status().knowsAccess()) {
@@ -318,8 +320,8 @@ public final class HousekeepingActor extends AbstractBehavior<HousekeepingActor.
   }
 
   /**
-   * Answers only former members. A new member also asks while it replays earlier epochs, but must
-   * catch up instead.
+   * Answers only former members. A new member also sends this request while it replays earlier
+   * epochs, but gets no answer because it must catch up with the log instead.
    */
   private Behavior<Message> onAskUsersState(AskUsersState ask) {
     if (ask.fingerprint().equals(node.config().fingerprint())

@@ -19,9 +19,9 @@ import synod.paxos.Message;
 import synod.paxos.Role;
 
 /**
- * Transfers leadership to a chosen node, from any node: repeatedly asks that node's proposer to
- * take over, as a stopping leader does. The old leader continues until a higher ballot deposes it,
- * so an unresponsive target causes no outage.
+ * Transfers leadership to a chosen node; may run on any node. Like a leader that is shutting down,
+ * the actor repeatedly asks the target's proposer to take over. The old leader continues until a
+ * higher ballot deposes it, so an unresponsive target causes no outage.
  */
 public final class LeaderTransferActor extends AbstractBehavior<LeaderMessage> {
   public static final String NAME = "leader";

@@ -21,8 +21,8 @@ import synod.node.status.NodeStatus;
 import synod.paxos.Role;
 
 /**
- * Asks nodes for their progress, and answers their questions about this node. A poll ends when all
- * nodes have answered or timed out. Used only by the {@link ReconfigurationActor}.
+ * Polls other nodes for their progress, and answers their polls. A poll ends when all nodes have
+ * answered or timed out. Used only by the {@link ReconfigurationActor}.
  */
 final class MemberPolls {
   /** How long to wait for nodes that may be down. */
@@ -47,7 +47,7 @@ final class MemberPolls {
   /** The actors that wait for the latest shared poll; empty once the poll has finished. */
   private List<ActorRef<Seen>> sharing = List.of();
 
-  /** The members that the shared poll asks. */
+  /** The members that are queried by the shared poll. */
   private Members sharedMembers;
 
   MemberPolls(NodeContext node, Participation participation, PeerActors peers) {
@@ -139,7 +139,8 @@ final class MemberPolls {
     return new Report(
         node.storage().disk(),
         members.epoch(),
-        // The learner enters an epoch immediately, but updates the status only after its batch.
+        // The learner enters an epoch immediately, but updates the status only after the current
+        // batch.
         Math.max(view.appliedSlot(), members.from() - 1),
         isSound,
         participation.isVoter(),

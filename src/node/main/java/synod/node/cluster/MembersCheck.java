@@ -25,7 +25,10 @@ import synod.paxos.Role;
  * Computes the members that would result from a change, and checks that they can form a cluster.
  */
 public final class MembersCheck {
-  /** Maximum number of former members to remember, so that they learn of their removal. */
+  /**
+   * Maximum number of former members that are remembered so that they can be notified of their
+   * removal.
+   */
   private static final int MAX_FORMER = 8;
 
   private MembersCheck() {}
@@ -122,9 +125,9 @@ public final class MembersCheck {
   }
 
   /**
-   * Returns the reason why the proposed members should not take over now, or an empty string.
-   * Without a working quorum the cluster would stall permanently, since only the new members can
-   * change the membership again.
+   * Returns the reason why the proposed members should not take over now, or an empty string if
+   * they may. Without a working quorum the cluster would stall permanently, since only the new
+   * members can change the membership again.
    *
    * @param highest the highest slot known to be chosen
    */

@@ -4,8 +4,8 @@ import java.time.Duration;
 
 /**
  * Decides when a node reclaims the disk space of data that compaction has removed. The state's
- * files are merged first. Old snapshots still hold the previous files and keep the log from being
- * trimmed, so new snapshots then replace them.
+ * files are merged first. New snapshots are then taken to replace the old snapshots, which still
+ * reference the previous files and keep the log from being trimmed.
  */
 final class ReclaimSchedule {
   /** The pause between steps, so that the disk has time for other work. */

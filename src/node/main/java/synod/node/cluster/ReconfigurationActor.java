@@ -44,9 +44,9 @@ import synod.node.status.NodeStatus;
 import synod.store.Epoch;
 
 /**
- * Replaces the members of the cluster, from any node: asks all of them for their progress, and
- * submits a {@link Command.Configure} if the new members can form a working quorum. Also surveys
- * the members periodically, for the log and the metrics.
+ * Changes the cluster's membership; may run on any node. The actor polls the members for their
+ * progress, and submits a {@link Command.Configure} if the new members can form a working quorum.
+ * It also polls the members periodically for logging and metrics.
  */
 public final class ReconfigurationActor extends AbstractBehavior<MembersMessage> {
   public static final String NAME = "members";
@@ -73,7 +73,7 @@ public final class ReconfigurationActor extends AbstractBehavior<MembersMessage>
   private final ActorRef<GatewayMessage.Replies> answers;
   private final MemberPolls polls;
 
-  /** Changes that are in the log, and whose epoch has no known leader yet. */
+  /** Committed membership changes whose epoch has no known leader yet. */
   private final List<Committed> awaitingLeader = new ArrayList<>();
 
   /** Changes that were submitted to the gateway, by request id. */
@@ -82,8 +82,8 @@ public final class ReconfigurationActor extends AbstractBehavior<MembersMessage>
   private long lastId;
 
   /**
-   * The reason why the last change was rejected. Each reason is logged only once, because commands
-   * that wait for a new node keep retrying.
+   * The reason why the last change was rejected. Each reason is logged only once, because a client
+   * that is waiting for a new node keeps retrying.
    */
   private String lastDetail = "";
 
@@ -134,7 +134,7 @@ public final class ReconfigurationActor extends AbstractBehavior<MembersMessage>
         .build();
   }
 
-  /** Finishes the operations that are complete, and keeps the timer running for the rest. */
+  /** Finishes the completed operations, and keeps the timer running while others are pending. */
   private Behavior<MembersMessage> advance() {
     awaitingLeader.removeIf(this::checkForLeader);
     polls.finishCompleted();
@@ -204,8 +204,8 @@ public final class ReconfigurationActor extends AbstractBehavior<MembersMessage>
 
     long deadline = node.now() + change.timeout().toNanos();
 
-    // Read the chosen slot before polling. After waiting for a dead node, a newer value would make
-    // the other nodes' reports look outdated.
+    // Read the chosen slot before polling. The poll may wait for a dead node, and a slot read
+    // afterwards would make the other nodes' reports look outdated.
     long chosen = node.status().view().progress().chosenSlot();
     polls.start(change.nodes(), seen -> propose(change, seen, chosen, deadline));
     return advance();

@@ -62,7 +62,7 @@ public final class RelayActor extends AbstractBehavior<RelayMessage> {
         }
       };
 
-  /** Null until {@link RelayMessage.Open}. */
+  /** The live view; null until {@link RelayMessage.Open} is received. */
   private LiveView view;
 
   private boolean watchingHere;

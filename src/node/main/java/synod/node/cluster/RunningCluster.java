@@ -34,7 +34,7 @@ import synod.wire.PeerPort;
 public record RunningCluster(String joins, List<Member> members) implements CborSerializable {
   private static final Duration ANSWER_WITHIN = Duration.ofSeconds(1);
 
-  /** Every member learns of a membership change within this time. */
+  /** The maximum time that any member takes to learn of a membership change. */
   private static final Duration NEWS_WITHIN = Duration.ofSeconds(2);
 
   private static final Duration PAUSE = Duration.ofMillis(100);
@@ -59,11 +59,11 @@ public record RunningCluster(String joins, List<Member> members) implements Cbor
   }
 
   /**
-   * Asks members in turn until one gives an acceptable answer. Blocks, and binds the new node's
-   * peer port meanwhile.
+   * Queries the members in turn until one gives an acceptable answer. Blocks, and keeps the new
+   * node's peer port bound during the call.
    *
    * @param config the new node's configuration
-   * @param akka the complete configuration of its actor system, from {@link ConfigReader}
+   * @param akka the complete configuration of the node's actor system, from {@link ConfigReader}
    * @param addresses the members' addresses, each as {@code HOST:PORT}
    * @return the acceptable answer, or the last answer on timeout; empty if no member answered
    * @throws StartException if the port can't be bound

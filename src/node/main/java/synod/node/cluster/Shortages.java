@@ -29,9 +29,9 @@ final class Shortages {
   }
 
   /**
-   * Returns the nodes that cause puts to be refused. These are all nodes that exceed their quota
-   * and, if the acceptors with free space do not form a quorum, the nodes with a nearly full disk.
-   * The remaining space is reserved for deletes.
+   * Returns the nodes that cause puts to be refused. A node that exceeds its quota is always
+   * included. A node with a nearly full disk is included if the acceptors with free space do not
+   * form a quorum. The remaining space is reserved for deletes.
    */
   SortedSet<String> refusingPuts(Quorums quorums, long now) {
     overQuota.values().removeIf(expiry -> expiry - now <= 0);

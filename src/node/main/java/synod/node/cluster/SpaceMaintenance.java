@@ -100,7 +100,7 @@ final class SpaceMaintenance {
     boolean needsSpace =
         limits.retention().yieldsWhenFull() && !node.status().overQuota().isEmpty();
     if (!replica.sweeping() && revisions > 1 && (isLong || needsSpace)) {
-      // Keep half of what the limits allow, so that compactions are infrequent.
+      // Compact the history to half of its limits, so that compactions are infrequent.
       double share =
           Math.min(1, (double) limits.historyBytes() / Math.max(1, replica.historyBytes()));
       long kept = (long) (Math.min(limits.historyRevisions(), revisions * share) / 2);

@@ -87,7 +87,7 @@ final class ClientTlsReader {
         List.of(Tls.context(null, List.of()).getSupportedSSLParameters().getCipherSuites());
     List<String> suites = new ArrayList<>();
     for (String suite : wanted) {
-      // Go has shorter names for these suites.
+      // Go, and therefore etcd, names these cipher suites without the _SHA256 suffix.
       String name = suite.endsWith("CHACHA20_POLY1305") ? suite + "_SHA256" : suite;
       if (!known.contains(name) || name.endsWith("_SCSV")) {
         settings.problem(SUITES, "this JVM doesn't have " + suite);

@@ -106,7 +106,10 @@ public final class ClusterReader {
     return read;
   }
 
-  /** Defaults to etcd's standard port, plus one for each earlier node on the same host. */
+  /**
+   * Reads a node's etcd port. The default is etcd's standard port, incremented for each earlier
+   * node on the same host.
+   */
   private NodeConfig.EtcdPort etcdPort(Settings node, String host) {
     int before = nodesByHost.merge(host, 1, Integer::sum) - 1;
     return node.has("etcd-port")

@@ -24,7 +24,7 @@ import java.util.Map;
  *     treated as a string
  */
 public record ConfigFiles(Path configFile, Path clusterFile, Map<String, String> settings) {
-  /** Only the defaults and the system properties. */
+  /** A configuration that consists only of the defaults and the system properties. */
   public static final ConfigFiles DEFAULT = new ConfigFiles(null, null, Map.of());
 
   private static final String COMMAND_LINE = "command line";
@@ -77,7 +77,8 @@ public record ConfigFiles(Path configFile, Path clusterFile, Map<String, String>
   }
 
   /**
-   * Only {@code synod} properties: an application's Akka properties are for its own actor system.
+   * Returns only the {@code synod} system properties, because an application's Akka properties are
+   * meant for its own actor system.
    */
   private static Config systemProperties() {
     return ConfigFactory.defaultOverrides().withOnlyPath("synod");

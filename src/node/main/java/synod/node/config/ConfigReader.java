@@ -45,10 +45,13 @@ public final class ConfigReader {
   private static final String DOWN_MIN = "synod.chaos.downtime-min";
   private static final String DOWN_MAX = "synod.chaos.downtime-max";
 
-  /** The minimum quota. A single value could exceed anything smaller. */
+  /** The minimum quota. A single value could exceed a smaller quota. */
   private static final long MIN_QUOTA_BYTES = 1 << 20;
 
-  /** The maximum drain time. Process supervisors don't wait much longer for a process to exit. */
+  /**
+   * The maximum time for which a stopping node keeps serving requests. Process supervisors don't
+   * wait much longer than this for a process to exit.
+   */
   private static final Duration DRAIN_TIME_MAX = Duration.ofMinutes(1);
 
   private static final Pattern ANYTHING = Pattern.compile(".+");
@@ -112,7 +115,7 @@ public final class ConfigReader {
     Map<String, Object> derived = new HashMap<>();
     derived.put("akka.remote.artery.canonical.hostname", Hosts.bracketed(node.self().host()));
     derived.put("akka.remote.artery.canonical.port", node.self().akkaPort());
-    // Other nodes reach Akka through the peer port, which passes their connections on.
+    // Other nodes reach Akka through the peer port, which forwards their connections.
     derived.put(BIND + ".hostname", InetAddress.getLoopbackAddress().getHostAddress());
     derived.put(BIND + ".port", 0);
     derived.put("akka.cluster.seed-nodes", seeds);

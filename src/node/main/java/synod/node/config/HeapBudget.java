@@ -21,13 +21,13 @@ public enum HeapBudget {
   /** The index of the keys, the leases and the sessions. */
   KEY_INDEX(15, 20),
 
-  /** The older copy of the index that a large delete or a pinned read view retains. */
+  /** The older copy of the key index that is retained by a large delete or a pinned read view. */
   KEY_INDEX_COPY(15, 20),
 
   /** Idle client connections, on all ports. */
   CONNECTIONS(8, 6),
 
-  /** Unfinished headers, pipelined requests and queued writes of client connections. */
+  /** Buffers of client connections: incomplete headers, pipelined requests and queued writes. */
   SOCKETS(10, 0),
 
   /** Open gRPC streams and HTTP requests, without their messages. */
@@ -48,7 +48,7 @@ public enum HeapBudget {
   /** Small responses that etcd's clients have not read. */
   UNSENT(4, 1),
 
-  /** The previous values that writes return. */
+  /** The previous values of keys, as returned by writes. */
   PREVIOUS_VALUES(3, 1),
 
   /** Metrics that are being sent. */
@@ -86,8 +86,8 @@ public enum HeapBudget {
 
   /** The size in bytes of the largest request that a node with this heap can admit or replicate. */
   public static long largestRequest(long heap) {
-    // A request is held in memory twice, raw and as a command, and one client may use only part of
-    // the budget. The request's log entry can be buffered by each of the four roles.
+    // A request is held in memory twice, as raw bytes and as a command, and one client may use only
+    // part of the budget. Each of the four roles can also buffer the request's log entry.
     return Math.min(REQUESTS.of(heap) / 3, REPLICATION.of(heap) / 6);
   }
 

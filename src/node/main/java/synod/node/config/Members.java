@@ -54,8 +54,8 @@ public record Members(
   }
 
   /**
-   * Returns the founding members. A node that joins later does not know the real founders, so on
-   * such a node the result contains no proposers, which keeps the node from becoming leader.
+   * Returns the founding members. A node that joins later does not know the real founders. On such
+   * a node, the result contains no proposers, so that the node cannot become leader.
    */
   public static Members of(NodeConfig config) {
     Members first = of(config, 0, 1);
@@ -149,7 +149,7 @@ public record Members(
   }
 
   /**
-   * Describes how a cluster file differs from these members, with one phrase per differing node.
+   * Describes how a cluster file differs from these members, with one phrase per node that differs.
    */
   public List<String> differencesOf(List<NodeConfig.Node> file) {
     List<String> differences = new ArrayList<>();

@@ -213,7 +213,9 @@ public record NodeConfig(
           .min(Comparator.comparing(OwnCertificate::expires));
     }
 
-    /** The defaults, which are suitable only for nodes on the loopback interface. */
+    /**
+     * The default security settings, which are suitable only for nodes on the loopback interface.
+     */
     public static final Security NONE = new Security(Optional.empty(), Optional.empty(), false);
   }
 
@@ -244,10 +246,10 @@ public record NodeConfig(
   }
 
   /**
-   * Returns a hash, in 16 hexadecimal digits, by which the nodes of a cluster recognize each other.
-   * It covers the settings that the cluster was formed with: its name, the acceptors (in any
-   * order), the quorum sizes, and the message and storage format. It does not change when members
-   * are replaced.
+   * Returns the hash, in 16 hexadecimal digits, by which the nodes of a cluster recognize each
+   * other. The hash covers the cluster's initial settings: the name, the acceptors (in any order),
+   * the quorum sizes, and the message and storage format. The hash does not change when members are
+   * replaced.
    */
   public String fingerprint() {
     return joins.orElseGet(this::ownFingerprint);

@@ -32,8 +32,8 @@ final class SecurityReader {
   private static final Pattern ANY_OR_NOTHING = Pattern.compile(".*");
 
   /**
-   * Addresses that only this machine can reach. Names other than localhost are excluded because
-   * they may resolve to anything.
+   * Matches addresses that only this machine can reach. Host names other than localhost are
+   * excluded because they may resolve to any address.
    */
   private static final Pattern LOOPBACK =
       Pattern.compile("localhost|127(\\.[0-9]{1,3}){3}|::1|(0+:){7}0*1");

@@ -117,7 +117,7 @@ final class Settings {
     return text.equals("off") ? 0 : bytes(path, min, max);
   }
 
-  /** Whether a setting that takes an amount or {@code off} is off. */
+  /** Whether a setting that accepts either an amount or {@code off} is set to {@code off}. */
   boolean isOff(String path) {
     return read(path, Config::getString, "off", "an amount, or off").equals("off");
   }

@@ -1,4 +1,4 @@
 package synod.node.message;
 
-/** Marks messages between actor systems, serialized by {@code jackson-cbor}. */
+/** Marks messages that are sent between actor systems and serialized by {@code jackson-cbor}. */
 public interface CborSerializable {}

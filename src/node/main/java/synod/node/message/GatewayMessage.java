@@ -45,7 +45,7 @@ public sealed interface GatewayMessage
   record ReadAnswers(long incarnation, long id, List<Query.Answer> answers, long appliedSlot)
       implements GatewayMessage {}
 
-  /** No view will ever be able to answer a {@link Gateway.LocalRead}. */
+  /** Reports that no view will ever be able to answer a {@link Gateway.LocalRead}. */
   record ReadRefused(long incarnation, long id, String reason) implements GatewayMessage {}
 
   /** Reports that a read failed on the view at {@code appliedSlot}. */
@@ -60,6 +60,8 @@ public sealed interface GatewayMessage
   /** The learner has restarted. Its unsent results are lost. */
   record LearnerResumed() implements GatewayMessage {}
 
-  /** The learner installed a snapshot and will not send results for the commands that it covers. */
+  /**
+   * The learner installed a snapshot and will not send results for the commands in that snapshot.
+   */
   record ResultsLost() implements GatewayMessage {}
 }

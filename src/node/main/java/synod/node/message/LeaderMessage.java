@@ -25,7 +25,9 @@ public sealed interface LeaderMessage {
     LED_ALREADY,
     /** This node knows of no active leader with a quorum, so there is nothing to transfer. */
     NO_LEADER,
-    /** The target did not take over in time. It may still do so if the last request reaches it. */
+    /**
+     * The target did not take over in time. It may still take over if it receives the last request.
+     */
     NOT_IN_TIME
   }
 

@@ -8,7 +8,10 @@ import java.util.concurrent.CompletionStage;
  * synod.node.cluster.RelayActor} calls these methods, one call at a time, and no method blocks.
  */
 public interface LiveView {
-  /** Maximum size of a report, request or answer, chosen so that none has to be split. */
+  /**
+   * Maximum size in bytes of a report, request or answer, chosen so that these messages never have
+   * to be split.
+   */
   int MAX_BYTES = 96 << 10;
 
   /**

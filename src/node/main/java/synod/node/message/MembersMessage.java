@@ -19,8 +19,8 @@ public sealed interface MembersMessage {
    */
   record Seen(Members members, SortedMap<String, Report> reports) {
     /**
-     * Whether these members have been superseded: another node has reached a later epoch, or the
-     * asking node is still replaying the epochs before it joined.
+     * Whether these members have been superseded: either another node has reached a later epoch, or
+     * the polling node is still replaying the epochs from before it joined.
      */
     public boolean isOutdated(NodeConfig looker) {
       return reports.values().stream().anyMatch(report -> report.epoch() > members.epoch())
@@ -81,7 +81,7 @@ public sealed interface MembersMessage {
    */
   record Changed(Result result, Members members, String detail) {}
 
-  /** A message from the actor to itself. */
+  /** A message that the actor sends to itself. */
   non-sealed interface Internal extends MembersMessage {}
 
   /** Another node asks for this node's progress. */
@@ -93,7 +93,7 @@ public sealed interface MembersMessage {
       implements MembersMessage, CborSerializable {}
 
   /**
-   * A process that is not yet a member asks for the members. Answered with a {@link
+   * A request for the member list from a process that is not yet a member. The reply is a {@link
    * synod.node.cluster.RunningCluster}.
    *
    * @param replyTo an actor reference as text

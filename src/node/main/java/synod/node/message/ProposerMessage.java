@@ -13,9 +13,9 @@ public sealed interface ProposerMessage
   record HandOver(ActorRef<Done> replyTo) implements ProposerMessage {}
 
   /**
-   * Reports that the learner has restarted and lost its latest commits. The proposer must be
-   * notified because it assumes that this node knows the lost slots, and this may be the only node
-   * that can still establish that they are chosen.
+   * Reports that the learner has restarted and lost its latest commits. The proposer would
+   * otherwise assume that this node still knows the lost slots. This node may be the only one that
+   * can still establish that those slots are chosen.
    */
   record LearnerWentBack() implements ProposerMessage {}
 }

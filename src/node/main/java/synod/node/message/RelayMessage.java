@@ -5,7 +5,7 @@ import synod.node.config.NodeConfig;
 
 /** A message to the relay, from its own node's HTTP interface or from the relays of other nodes. */
 public sealed interface RelayMessage {
-  /** The source of this node's reports is ready. */
+  /** Reports that the live view, which produces this node's reports, is ready. */
   record Open(LiveView view) implements RelayMessage {}
 
   /** Whether any client is watching the cluster through this node. */
@@ -26,7 +26,10 @@ public sealed interface RelayMessage {
 
   /** The kind of a message between relays. */
   enum Kind {
-    /** Subscribes to the receiver's reports for a while, and asks for its current progress. */
+    /**
+     * Subscribes to the receiver's reports for a limited time, and requests the receiver's
+     * progress.
+     */
     WATCH,
     REPORT,
     REQUEST,

@@ -3,7 +3,9 @@ package synod.node.message;
 import java.time.Duration;
 import synod.paxos.Message;
 
-/** A message that all four role actors accept. It is therefore part of each of their protocols. */
+/**
+ * A message that all four role actors accept, and that is therefore part of each role's protocol.
+ */
 public sealed interface RoleMessage
     extends ProposerMessage, AcceptorMessage, LearnerMessage, GatewayMessage
     permits RoleMessage.FromHere,
@@ -23,6 +25,6 @@ public sealed interface RoleMessage
   /** Stable storage has failed, so pending writes will never complete. */
   record StorageLost(RuntimeException cause) implements RoleMessage {}
 
-  /** The cluster's members, or this node's standing among them, became known or changed. */
+  /** The cluster's members, or this node's membership status, became known or changed. */
   record Settled() implements RoleMessage {}
 }

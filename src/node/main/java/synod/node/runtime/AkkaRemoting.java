@@ -18,8 +18,8 @@ import synod.node.config.StartException;
 import synod.wire.PeerPort;
 
 /**
- * Puts Akka's remoting behind the {@link PeerPort}, and replaces its dead connections. Akka has no
- * public API for either, so this class depends on the internals of Akka 2.8.
+ * Routes Akka's remoting through the {@link PeerPort}, and replaces dead Akka connections. Akka has
+ * no public API for either task, so this class depends on the internals of Akka 2.8.
  */
 public final class AkkaRemoting {
   private static final String MAX_FRAME = "akka.remote.artery.advanced.maximum-frame-size";
@@ -43,7 +43,7 @@ public final class AkkaRemoting {
     }
   }
 
-  /** Passes Akka's connections on to the loopback port that the actor system has bound. */
+  /** Forwards incoming Akka connections to the loopback port that the actor system has bound. */
   public static void share(PeerPort port, ActorSystem<?> system) {
     var provider =
         (RemoteActorRefProvider) ((ExtendedActorSystem) Adapter.toClassic(system)).provider();
@@ -54,9 +54,10 @@ public final class AkkaRemoting {
   }
 
   /**
-   * Aborts all connections of the actor system, which then opens them again. Akka itself keeps
-   * writing to a vanished machine until TCP gives up, after about 15 minutes. The connection actors
-   * do not reveal their peers, so connections to other nodes are interrupted briefly too.
+   * Aborts all connections of the actor system, which then reopens them. Akka would otherwise keep
+   * writing to a dead machine until TCP times out, after about 15 minutes. Akka's connection actors
+   * do not expose their peer addresses, so connections to healthy nodes are briefly interrupted
+   * too.
    */
   static void reconnect(ActorSystem<?> system) {
     Adapter.toClassic(system)

@@ -25,16 +25,20 @@ import synod.wire.PeerChannels;
 import synod.wire.PeerPort;
 
 /**
- * Connects a node's actors to its {@link PeerChannels}. Nothing here waits for Akka's remoting or
- * its cluster; Akka only serializes the messages of actors other than roles.
+ * Connects a node's actors to its {@link PeerChannels}. The transport does not wait for Akka's
+ * remoting or the Akka cluster. Akka is used only to serialize the messages of actors other than
+ * roles.
  */
 public final class ChannelTransport implements PeerTransport, PeerChannels.Local {
   private static final Logger LOG = LoggerFactory.getLogger(ChannelTransport.class);
 
-  /** Maximum number of actor messages that wait for deserialization; further ones are dropped. */
+  /** Maximum number of actor messages queued for deserialization; further messages are dropped. */
   private static final int MAX_UNDECODED = 64;
 
-  /** Maximum number of senders whose refusal is logged. A stranger can invent any number. */
+  /**
+   * Maximum number of refused senders that are logged. An attacker can make up any number of sender
+   * names.
+   */
   private static final int MAX_LOGGED_REFUSALS = 100;
 
   private final NodeContext node;
@@ -48,7 +52,7 @@ public final class ChannelTransport implements PeerTransport, PeerChannels.Local
   /** The senders whose refusal has been logged. */
   private final Set<String> refusals = ConcurrentHashMap.newKeySet();
 
-  /** Null until the actor system has started. */
+  /** The node's actor system; null until it has started. */
   private volatile ActorSystem<?> system;
 
   /**
@@ -74,7 +78,7 @@ public final class ChannelTransport implements PeerTransport, PeerChannels.Local
         new PeerChannels(port, node.name(), node.incarnation(), node.config().fingerprint(), this);
   }
 
-  /** Starts carrying actor messages, and passing Akka's connections on to the actor system. */
+  /** Starts delivering actor messages and forwarding Akka connections to the actor system. */
   public void attach(ActorSystem<?> started) {
     system = started;
     AkkaRemoting.share(port, started);
@@ -135,7 +139,7 @@ public final class ChannelTransport implements PeerTransport, PeerChannels.Local
   public void receive(String from, PeerChannels.ActorMessage message) {
     ActorRef<CborSerializable> actor = actors.get(message.actor());
     if (actor != null && system != null && undecoded.tryAcquire()) {
-      // Jackson is slow at first use, and must not delay the roles.
+      // Deserialize on another thread: Jackson is slow on first use and must not delay the roles.
       system.executionContext().execute(() -> deliver(from, message, actor));
     }
   }
@@ -143,7 +147,7 @@ public final class ChannelTransport implements PeerTransport, PeerChannels.Local
   private void deliver(
       String from, PeerChannels.ActorMessage message, ActorRef<CborSerializable> actor) {
     try {
-      // The serializer loads only classes that are bound to it.
+      // The serializer loads only classes that are bound to it in Akka's configuration.
       actor.tell((CborSerializable) serializer().fromBinary(message.content(), message.type()));
     } catch (NotSerializableException | RuntimeException e) {
       LOG.warn("a message from {} can't be decoded and is dropped: {}", from, e.toString());

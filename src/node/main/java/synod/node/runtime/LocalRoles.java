@@ -55,7 +55,7 @@ public final class LocalRoles {
     }
   }
 
-  /** Returns a role's address for the messages that all roles accept. */
+  /** Returns a role's address, typed for the messages that all roles accept. */
   public RoleRef<? super RoleMessage> get(Role role) {
     return switch (role) {
       case PROPOSER -> proposer;
@@ -75,7 +75,7 @@ public final class LocalRoles {
     return lifecycles.get(role);
   }
 
-  /** Permanently stops the roles that write to stable storage, because it has failed. */
+  /** Permanently stops the roles that write to stable storage, after a storage failure. */
   public void storageLost(RuntimeException cause) {
     lifecycle(Role.ACCEPTOR).storageLost(cause);
     lifecycle(Role.PROPOSER).storageLost(cause);

@@ -8,7 +8,9 @@ public final class NodeDispatchers {
   public static final DispatcherSelector STORAGE =
       DispatcherSelector.fromConfig("synod.storage-dispatcher");
 
-  /** The thread that runs the roles and the peer I/O. Tasks on this thread must not block. */
+  /**
+   * The dispatcher whose single thread runs the roles and the peer I/O. Its tasks must not block.
+   */
   public static final DispatcherSelector LOOP =
       DispatcherSelector.fromConfig("synod.loop-dispatcher");
 

@@ -29,7 +29,7 @@ public final class Participation {
   private volatile boolean diskLost;
   private volatile boolean diskConfirmed;
 
-  /** Reads the standing and the members from storage. Blocks. */
+  /** Reads this node's membership status and the cluster's members from storage. Blocks. */
   public Participation(NodeContext node, LocalRoles roles) {
     this.node = node;
     this.roles = roles;
@@ -61,8 +61,8 @@ public final class Participation {
   }
 
   /**
-   * Whether the current epoch names a different disk for this node's acceptor. If so, another node
-   * with the same name may be running, and this node must not send messages on its behalf.
+   * Whether the current epoch registers a different disk for this node's acceptor. If so, another
+   * node with the same name may be running, and this node must not send messages under that name.
    */
   public boolean isNamesake() {
     return !members
@@ -135,8 +135,8 @@ public final class Participation {
   }
 
   /**
-   * Whether enough other acceptors know this acceptor's disk, and none knows of a later state of
-   * that disk. The acceptor and the proposer wait for this confirmation once per process.
+   * Whether enough other acceptors know this acceptor's disk, and none of them knows of a later
+   * state of the disk. The acceptor and the proposer wait for this confirmation once per process.
    *
    * @see synod.paxos.acceptor.DiskMarks
    */

@@ -12,8 +12,8 @@ import synod.node.config.NodeConfig;
 import synod.node.message.CborSerializable;
 
 /**
- * The actors that have the same name on all nodes. Actors that a node needs to serve requests use
- * {@link Peers#connect}; the others use Akka's remoting. Thread-safe.
+ * Sends messages to the actors with a given name on other nodes. Actors that are needed to serve
+ * requests use {@link Peers#connect}; all other actors use Akka's remoting. Thread-safe.
  */
 public final class PeerActors {
   private final String self;
@@ -30,8 +30,8 @@ public final class PeerActors {
   }
 
   /**
-   * Sends through Akka's remoting. Actors are addressed by their nodes' addresses, so that a node
-   * is reachable as soon as it has restarted.
+   * Creates an instance that sends through Akka's remoting. Actors are addressed by node address
+   * and path, so that a node is reachable as soon as it has restarted.
    *
    * @param path the actor's path on each node, such as {@code /system/relay}
    */

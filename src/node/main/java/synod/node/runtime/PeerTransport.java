@@ -11,7 +11,7 @@ import synod.paxos.Role;
  * message may be lost or reordered. Thread-safe.
  */
 public interface PeerTransport {
-  /** Sets the nodes that can be reached, and from which messages are accepted. */
+  /** Sets the nodes that this node sends messages to and accepts messages from. */
   void connectTo(Members members);
 
   void send(String to, Role role, Message message);
@@ -19,6 +19,6 @@ public interface PeerTransport {
   /** Sends a message to the actor that is {@linkplain #register registered} under this name. */
   void send(String to, String actor, CborSerializable message);
 
-  /** Makes a local actor reachable for other nodes. */
+  /** Makes a local actor reachable from other nodes. */
   void register(String actor, ActorRef<CborSerializable> ref);
 }

@@ -12,7 +12,7 @@ public final class Peers {
   private final Participation participation;
   private final PeerTransport transport;
 
-  /** Null unless a test injects network faults. */
+  /** The injected network faults; null except in tests. */
   private volatile NetworkFaults faults;
 
   public Peers(
@@ -40,7 +40,8 @@ public final class Peers {
   }
 
   /**
-   * Sends a message, which may be lost. It is always lost if the other node doesn't run the role.
+   * Sends a message, which may be lost. The message is dropped if the destination node doesn't run
+   * the role.
    */
   public void send(String to, Role role, Message message) {
     if (to.equals(node.name())) {

@@ -36,7 +36,7 @@ public final class PreciseScheduler extends AbstractScheduler implements Closeab
       try {
         timers.take().fire();
       } catch (InterruptedException e) {
-        // A timer's action left the interrupt flag set. The node would stall without this thread.
+        // A timer's action left the interrupt flag set. Keep running, or the node would stall.
       }
     }
   }
@@ -55,7 +55,10 @@ public final class PreciseScheduler extends AbstractScheduler implements Closeab
     return timer;
   }
 
-  /** The interval runs from the end of one execution to the next, as with Akka's own timers. */
+  /**
+   * Schedules a repeated task. As with Akka's own timers, the interval is measured from the end of
+   * one execution to the start of the next.
+   */
   @Override
   @SuppressWarnings("deprecation") // the superclass requires this method
   public Cancellable schedule(
@@ -68,7 +71,7 @@ public final class PreciseScheduler extends AbstractScheduler implements Closeab
     return PER_SECOND_MAX;
   }
 
-  /** Drops all timers except Akka's shutdown tasks, which stop its threads. */
+  /** Discards all timers except Akka's shutdown tasks, which stop Akka's threads. */
   @Override
   public void close() {
     closed = true;

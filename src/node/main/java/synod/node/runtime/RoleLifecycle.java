@@ -10,8 +10,8 @@ import synod.paxos.Role;
 import synod.storage.file.TransientStorageFailure;
 
 /**
- * The state of one role that outlives its incarnations. Also reports whether the role is up, in the
- * node's status and events. Thread-safe.
+ * The state of a role that is preserved across restarts of its actor. This class also reports in
+ * the node's status and events whether the role is up. Thread-safe.
  */
 public final class RoleLifecycle {
   private final NodeContext node;
@@ -39,7 +39,7 @@ public final class RoleLifecycle {
 
   // Between incarnations
 
-  /** The number of the next incarnation, from 1. */
+  /** Returns the number of the role's next incarnation, starting at 1. */
   public synchronized long nextIncarnation() {
     return ++incarnations;
   }

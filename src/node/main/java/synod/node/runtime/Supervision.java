@@ -6,8 +6,8 @@ import akka.actor.typed.javadsl.Behaviors;
 import java.time.Duration;
 
 /**
- * Supervision strategies for a node's auxiliary actors. Without one, an exception would stop the
- * actor until the process restarts. The four role actors declare their own strategies.
+ * Supervision strategies for a node's auxiliary actors. Without supervision, an exception would
+ * stop an actor until the process restarts. The four role actors declare their own strategies.
  */
 public final class Supervision {
   private static final Duration RESTART_MIN = Duration.ofMillis(100);

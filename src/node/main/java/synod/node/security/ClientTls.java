@@ -84,7 +84,7 @@ public final class ClientTls implements X509TrustManager {
     return !cas.get().isEmpty();
   }
 
-  /** An opaque value that stays equal for as long as the CAs and revocation lists are unchanged. */
+  /** Returns an opaque value that changes only when the CAs or revocation lists change. */
   public Object trustVersion() {
     return List.of(cas.get(), revocations.get());
   }

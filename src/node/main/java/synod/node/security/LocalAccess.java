@@ -6,8 +6,9 @@ import java.util.Optional;
 import javax.net.ssl.SSLContext;
 
 /**
- * The files that local tools need to call the nodes over HTTP when run as the same OS user. The
- * paths come from the nodes' configuration, and the files are read on demand.
+ * The files that local tools need in order to call the nodes over HTTP. The tools must run as the
+ * same OS user as the nodes. The paths come from the nodes' configuration, and the files are read
+ * on demand.
  *
  * @param ca the CA of the nodes' certificates; empty without TLS
  * @param tokensFile empty if the nodes need no token

@@ -6,7 +6,7 @@ import java.util.function.Supplier;
 
 /** The last valid contents of files that may change while the node runs. Thread-safe. */
 public final class Reloadable<T> implements Supplier<T> {
-  /** Reads and validates the files. Unchanged files must give an equal value. */
+  /** Reads and validates the files. Must return an equal value if the files are unchanged. */
   interface Loader<T> {
     T load() throws IOException;
   }

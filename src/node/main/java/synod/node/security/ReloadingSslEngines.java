@@ -11,10 +11,10 @@ import org.slf4j.LoggerFactory;
 import scala.Option;
 
 /**
- * Provides Akka's TLS engines for peer connections. Reloads the files when a connection is opened,
- * at most every 10 seconds. If they are invalid, the previous files stay in use, whereas Akka's own
- * provider would refuse all connections. Verifies that both certificates share a name. Akka
- * instantiates this class by reflection.
+ * Provides Akka's TLS engines for peer connections, and verifies that the local and peer
+ * certificates share a name. The TLS files are reloaded when a connection is opened, at most every
+ * 10 seconds. If the new files are invalid, the previous contents stay in use; Akka's own provider
+ * would refuse all connections. Akka instantiates this class by reflection.
  */
 public final class ReloadingSslEngines implements SSLEngineProvider {
   private static final Logger LOG = LoggerFactory.getLogger(ReloadingSslEngines.class);

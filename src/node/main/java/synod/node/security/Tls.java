@@ -48,7 +48,10 @@ public final class Tls implements Encryption {
   private final boolean keyMayBeOpen;
   private final Reloadable<Contents> contents;
 
-  /** Replaced whenever the files change, so that earlier TLS sessions cannot be resumed. */
+  /**
+   * The TLS context. It is replaced whenever the files change, so that earlier TLS sessions cannot
+   * be resumed.
+   */
   private volatile SSLContext context;
 
   private Tls(Path certificate, Path key, Path ca, boolean keyMayBeOpen) throws IOException {

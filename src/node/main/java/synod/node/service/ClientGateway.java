@@ -24,10 +24,10 @@ import synod.store.ReadView;
 /**
  * Authorizes client requests from all APIs, and passes them to the node's gateway. Thread-safe.
  *
- * <p>Invariant: a client receives only data that it is permitted to read under the users and roles
- * in effect at the state that was read, or at a later state. A read is therefore authorized again
- * when it is answered, since by then this node has applied all permission changes up to that state.
- * Writes are authorized again when they are applied: see {@link AccessControl}.
+ * <p>Invariant: a client receives only data that it is permitted to read. The permissions checked
+ * are at least as recent as the data. A read is therefore authorized again when it is answered, by
+ * which time this node has applied all permission changes that precede the data. Writes are
+ * authorized again when they are applied: see {@link AccessControl}.
  */
 public final class ClientGateway {
   /** The number of keys per lease that are checked for read permission when a user lists leases. */
@@ -92,7 +92,7 @@ public final class ClientGateway {
         timeout);
   }
 
-  /** The same for a transaction that only reads. */
+  /** Waits until this node's latest view is recent enough for a read-only transaction. */
   public CompletionStage<Outcome> awaitView(
       Principal client, Command.Transact readOnly, boolean isStale, Duration timeout) {
     Operation barrier =
@@ -123,7 +123,10 @@ public final class ClientGateway {
             });
   }
 
-  /** The users and roles of the latest view, which is published before the status is updated. */
+  /**
+   * Returns the users and roles from the latest view. The view is published before the node's
+   * status is updated.
+   */
   private AccessControl latestAccess() {
     AccessControl shown = status.access();
     try (ReadView view = status.views().pin()) {
@@ -146,7 +149,7 @@ public final class ClientGateway {
     return CompletableFuture.completedFuture(outcome);
   }
 
-  /** As in etcd, a user may list the leases only if that user may read their keys. */
+  /** As in etcd, a user may list the leases only if the user may read the keys attached to them. */
   private CompletionStage<Outcome> ifAllReadable(
       Principal client, List<Query.OpenLease> leases, Outcome list, Duration timeout) {
     CompletableFuture<Outcome> refusal = new CompletableFuture<>();

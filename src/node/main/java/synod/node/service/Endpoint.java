@@ -6,8 +6,8 @@ import synod.node.status.NodeEvent;
 /** An API through which a replica serves clients, in addition to the API for Java clients. */
 public interface Endpoint {
   /**
-   * Receives every event of the replica from the start, on the thread of the actor that publishes
-   * it.
+   * Receives every event of the replica from startup onward. Called on the thread of the actor that
+   * publishes the event.
    */
   void on(NodeEvent event);
 

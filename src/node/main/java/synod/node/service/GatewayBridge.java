@@ -154,7 +154,10 @@ final class GatewayBridge extends AbstractBehavior<GatewayBridge.Message> {
     return this;
   }
 
-  /** Leaves a running timer alone, because every new timer wakes the scheduler's thread. */
+  /**
+   * Starts the timer unless it is already running, because every new timer wakes the scheduler's
+   * thread.
+   */
   private void keepTicking() {
     if (!isTicking && !pending.isEmpty()) {
       isTicking = true;

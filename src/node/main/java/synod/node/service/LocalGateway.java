@@ -127,7 +127,7 @@ public final class LocalGateway implements AutoCloseable {
 
   /**
    * Delays a stale read until a linearizable read has succeeded. A restarted replica may have lost
-   * its latest changes, so it could return an older state than it returned before the restart.
+   * its latest changes, and could otherwise return older data than it did before the restart.
    */
   private CompletionStage<Outcome> afterCatchingUp(
       Operation read, Request.Stamp session, Duration timeout) {

@@ -73,7 +73,9 @@ public final class LocalWorker implements Worker {
         isShort ? readers.shortReads() : readers.longReads());
   }
 
-  /** Returns nothing if the replica is being reopened; the client then queries the ranges. */
+  /**
+   * Returns an empty result if the replica is being reopened; the client then queries the ranges.
+   */
   private static List<ReadPart> read(
       List<Query.Range> queries, ReadViews.Reservation reservation, long slot) {
     try (ReadView view = reservation.pin(slot)) {

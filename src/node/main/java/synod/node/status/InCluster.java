@@ -14,7 +14,10 @@ public record InCluster(NodeStatus.Membership membership, String id, String wait
     return membership == NodeStatus.Membership.FORMING;
   }
 
-  /** Explains to operators and clients why a node that {@link #isForming} does not serve. */
+  /**
+   * Returns the explanation, for operators and clients, of why a node that {@link #isForming} does
+   * not serve requests.
+   */
   public String whyForming() {
     return "the cluster has not formed yet, or has not been found: " + waitingFor;
   }

@@ -25,7 +25,7 @@ public record MemberStates(SortedMap<String, State> byName, Quorums quorums) {
     /** A responsive member that is not an acceptor. */
     LEARNING(""),
     SILENT("doesn't answer"),
-    /** An acceptor whose node has not yet applied the change that made it a voter. */
+    /** An acceptor whose node has not yet applied the membership change that made it a voter. */
     JOINING("hasn't learned of its vote yet"),
     /** An acceptor whose disk differs from the disk that is registered for it in the membership. */
     WITHOUT_DISK("lacks the disk that has its vote"),
@@ -79,7 +79,10 @@ public record MemberStates(SortedMap<String, State> byName, Quorums quorums) {
     return count(State.VOTING) < quorums.size();
   }
 
-  /** Returns a log line with the number of further failures tolerated and the unhealthy members. */
+  /**
+   * Returns a log line that lists the unhealthy members and says how many more failures the cluster
+   * can tolerate.
+   */
   public String summary() {
     return tolerance(
             count(State.VOTING), quorums.size(), Math.max(quorums.phase1(), quorums.phase2()))

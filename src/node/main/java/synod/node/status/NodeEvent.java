@@ -107,7 +107,9 @@ public sealed interface NodeEvent {
    */
   record QuotaExceeded(String node, Set<String> at) implements NodeEvent {}
 
-  /** The disk became nearly full (accepts are refused), or has enough free space again. */
+  /**
+   * The disk became nearly full, so accept requests are refused, or has enough free space again.
+   */
   record SpaceChanged(String node, boolean low) implements NodeEvent {}
 
   /** The learner failed to take a snapshot. Earlier snapshots are unaffected. */

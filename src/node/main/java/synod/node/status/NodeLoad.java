@@ -6,7 +6,7 @@ import synod.paxos.proposer.Proposer;
 
 /**
  * A node's load: its queue lengths, and the acceptors' progress as seen by the leader. Each value
- * is written by one role and may be read by any thread. Together they are not a consistent
+ * is written by one role and may be read by any thread. The values do not form a consistent
  * snapshot.
  */
 public final class NodeLoad {

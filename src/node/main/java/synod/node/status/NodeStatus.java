@@ -38,11 +38,14 @@ public final class NodeStatus {
 
   /** Whether this node has joined its cluster, and whether its acceptor may vote. */
   public enum Membership {
-    /** Not known yet: the cluster has not formed, or no peer has answered. */
+    /** The status is not known yet: the cluster has not formed, or no peer has answered. */
     FORMING,
     /** A full member of the cluster. */
     MEMBER,
-    /** The acceptor has lost its data. The node still learns, but neither votes nor campaigns. */
+    /**
+     * The acceptor has lost its data. The node still applies chosen values, but neither votes nor
+     * campaigns for leadership.
+     */
     FORGOTTEN,
     /** The node was removed from the cluster and can be shut down. */
     REMOVED
@@ -174,9 +177,9 @@ public final class NodeStatus {
     }
 
     /**
-     * Whether this node expects to be able to serve linearizable requests now. This is only an
-     * estimate, since the link to the leader may work in one direction only. A replica that lags
-     * far behind is not ready, because its node cannot take over leadership yet.
+     * Whether this node expects to be able to serve linearizable requests now. The result is only
+     * an estimate, since the link to the leader may work in one direction only. A node whose
+     * replica lags far behind is not ready, because it cannot take over leadership yet.
      */
     public boolean ready() {
       return membership() != Membership.FORMING
@@ -271,7 +274,7 @@ public final class NodeStatus {
   private volatile MemberStates memberStates;
   private volatile SortedSet<String> overQuota = Collections.emptySortedSet();
 
-  /** Null until the replica has opened its state, and always null on a node without a replica. */
+  /** The users and roles; null until a replica on this node has opened its state. */
   private volatile AccessControl access;
 
   private volatile boolean hasBeenCurrent;
@@ -334,8 +337,8 @@ public final class NodeStatus {
   }
 
   /**
-   * The users and roles in this node's replica. They are never older than any response that the
-   * replica has produced.
+   * Returns the users and roles in this node's replica. They are at least as recent as any response
+   * that the replica has produced.
    */
   public AccessControl access() {
     AccessControl known = access;
@@ -343,8 +346,9 @@ public final class NodeStatus {
   }
 
   /**
-   * Whether {@link #access} can be used to authorize clients. A replica without users may simply be
-   * lagging, so it is trusted only once it has been up to date since this node started.
+   * Whether {@link #access} can be used to authorize clients. A replica that has no users may
+   * simply be lagging. Such a replica is trusted only after it has caught up at least once since
+   * this node started.
    */
   public boolean knowsAccess() {
     return hasBeenCurrent || access().isEnabled();

@@ -9,7 +9,7 @@ import java.util.stream.Stream;
 import java.util.zip.CRC32C;
 
 /**
- * A small file that records the minimum contents of the database or log next to it: the last
+ * A small file that records what the adjacent database or log must contain at a minimum: the last
  * acknowledged write, and the number and length of one file. Without this mark, a truncated or
  * deleted log would look like a log that was never written.
  *

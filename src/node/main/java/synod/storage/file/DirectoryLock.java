@@ -19,8 +19,8 @@ import java.util.Set;
 public final class DirectoryLock implements AutoCloseable {
   /**
    * The directories that this process has locked. The set is checked before the lock file is
-   * opened, because on POSIX systems closing any descriptor of a file releases the process's locks
-   * on it.
+   * opened, because on POSIX systems closing any descriptor of a file releases all of the process's
+   * locks on that file.
    */
   private static final Set<Path> HELD = new HashSet<>();
 

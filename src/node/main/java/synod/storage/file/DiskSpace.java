@@ -7,8 +7,9 @@ import java.nio.file.Path;
 
 /**
  * Monitors the disk space of a data directory, so that writes can be refused before the disk is
- * full. Space is low below a threshold, and the disk is nearly full below twice that threshold.
- * Each condition lasts until free space is 10% above its threshold. Not thread-safe.
+ * full. Space is considered low when free space falls below a threshold. The disk is considered
+ * nearly full when free space falls below twice that threshold. Each condition lasts until free
+ * space is 10% above its own threshold. Not thread-safe.
  */
 public final class DiskSpace {
   /** Supplies the number of bytes that this process may still write. */

@@ -116,7 +116,7 @@ public final class Identity {
     expect(directory, "cluster", fields.get("cluster"), cluster);
     expect(directory, "node", fields.get("node"), node);
     String formed = fields.get("fingerprint");
-    // A node that has not begun to form a cluster may still be given other initial members.
+    // The initial members may still be changed if the node has not begun to form a cluster.
     if (!fingerprint.equals(formed) && !Standing.UNFORMED.name().equals(fields.get("standing"))) {
       throw new StorageRefusedException(
           "data directory "
@@ -160,7 +160,7 @@ public final class Identity {
         fields.put(line.substring(0, equals), line.substring(equals + 1));
       }
     }
-    // Check the format before the checksum, which another format may compute differently.
+    // Check the format first, because another format may compute the checksum differently.
     requireSupportedFormat(directory, text);
     if (end < 0 || !text.substring(end).equals(checksumLine(text.substring(0, end)))) {
       throw damaged(directory, "its checksum is wrong or missing");

@@ -29,8 +29,8 @@ public final class TransientStorageFailure extends RuntimeException {
   }
 
   /**
-   * Wraps an error on open storage: as a transient failure if only opening a file failed or RocksDB
-   * found the disk full, otherwise as a {@link StorageFailure}.
+   * Wraps an error that occurred on open storage. The result is a transient failure if a file could
+   * not be opened or RocksDB found the disk full, and a {@link StorageFailure} otherwise.
    */
   public static RuntimeException or(String message, Exception cause) {
     return isTransient(cause)
@@ -45,16 +45,17 @@ public final class TransientStorageFailure extends RuntimeException {
     if (error instanceof RocksDBException rocks) {
       Status status = rocks.getStatus();
       String message = String.valueOf(rocks.getMessage());
-      // RocksDB writes only new files, so a full disk leaves the earlier files valid. When it fails
-      // to write its options file, only the message has the cause, in RocksDB's own fixed words.
+      // RocksDB writes only new files, so a full disk leaves the earlier files valid. If RocksDB
+      // fails to write its options file, the cause appears only in the error message, which has a
+      // fixed text.
       return status != null
           && (status.getSubCode() == Status.SubCode.NoSpace
               || message.contains("IO error: No space left on device")
               || (status.getSubCode() == Status.SubCode.None && OPENING.matcher(message).find()));
     }
-    // Subclasses of FileSystemException mean a missing or forbidden file. Callers that can get a
-    // FileNotFoundException have checked that the file exists. Failed writes and fsyncs throw
-    // neither.
+    // Subclasses of FileSystemException indicate a missing or inaccessible file. Callers that can
+    // get a FileNotFoundException have already checked that the file exists. Failed writes and
+    // fsyncs throw neither exception.
     return error instanceof TransientStorageFailure
         || error instanceof FileNotFoundException
         || (error != null && error.getClass() == FileSystemException.class);

@@ -27,7 +27,9 @@ import synod.storage.file.TransientStorageFailure;
 public final class AcceptorLogWriter implements AutoCloseable {
   private static final Write STOP = new Write(List.of(), () -> {});
 
-  /** The total size of values at which a batch accepts no more writes. */
+  /**
+   * The maximum total size of the values in a batch; a batch that has reached this size is full.
+   */
   private static final int BATCH_BYTES = 4 << 20;
 
   /** The delay between attempts to write a batch. */
@@ -123,7 +125,7 @@ public final class AcceptorLogWriter implements AutoCloseable {
   }
 
   /**
-   * Finishes the queued writes, unless they can't be written now, and then stops the thread. The
+   * Completes the queued writes if the disk currently accepts them, and then stops the thread. The
    * log stays open.
    */
   @Override
@@ -161,8 +163,7 @@ public final class AcceptorLogWriter implements AutoCloseable {
         commit(batch);
       }
     } catch (Throwable e) {
-      // Any Throwable, including Errors: after a write that may have failed, the log's contents are
-      // unknown.
+      // Catch Errors too: after any write that may have failed, the log's contents are unknown.
       failure = e;
       queue.clear();
       onFailure.accept(e);

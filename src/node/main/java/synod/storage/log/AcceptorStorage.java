@@ -42,8 +42,8 @@ public final class AcceptorStorage implements AcceptorLog, ChosenLog, DurableLog
   private static final Logger LOG = LoggerFactory.getLogger(AcceptorStorage.class);
 
   /**
-   * The size of a log file in bytes. Trimming leaves at most this much obsolete data, which can be
-   * reread in milliseconds.
+   * The size of a log file in bytes. Trimming leaves at most one file's worth of obsolete data,
+   * which takes only milliseconds to reread.
    */
   private static final int SEGMENT = 8 << 20;
 
@@ -53,7 +53,8 @@ public final class AcceptorStorage implements AcceptorLog, ChosenLog, DurableLog
   private final SpareFiles spares;
   private SegmentWriter writer;
 
-  // Read by any thread. Each field is updated only after the corresponding write is durable.
+  // These fields may be read by any thread. Each is updated only after the corresponding write is
+  // durable.
   private volatile AcceptorState state = AcceptorState.NONE;
   private volatile List<LogSegment> segments = List.of(); // oldest first
 
@@ -107,7 +108,7 @@ public final class AcceptorStorage implements AcceptorLog, ChosenLog, DurableLog
     long next = mark.fileNumber();
     for (Path file : sortedFiles()) {
       if (LogSegment.number(file) < next && found.isEmpty()) {
-        Files.delete(file); // don't open it: reuse may have overwritten part of its header
+        Files.delete(file); // don't open the file: reuse may have overwritten part of its header
       } else {
         LogSegment segment = LogSegment.open(file);
         requireFile(next == 0 || segment.number() == next, next);
@@ -320,7 +321,8 @@ public final class AcceptorStorage implements AcceptorLog, ChosenLog, DurableLog
 
   @Override
   public List<byte[]> values(long from, int maxBytes) {
-    // Read the range before the file list, so that the list has every file with a slot in range.
+    // Read the range before the file list, so that the list includes the files of all slots in the
+    // range.
     ChosenRange range = state.chosen();
     return read(
         reader -> {
@@ -367,7 +369,9 @@ public final class AcceptorStorage implements AcceptorLog, ChosenLog, DurableLog
     }
   }
 
-  /** Whether one of these files may have been deleted or overwritten while it was being read. */
+  /**
+   * Whether any of the given files may have been deleted or overwritten while it was being read.
+   */
   private boolean isTrimmed(List<LogSegment> held) {
     return held.get(0).number() != segments.get(0).number();
   }

@@ -8,7 +8,7 @@ import synod.paxos.DurableRecord;
 import synod.paxos.Entry;
 
 /**
- * Finds entries in the files of an acceptor's log. Caches the last file and frame that it read,
+ * Finds entries in the files of an acceptor's log. Caches the most recently read file and frame,
  * because they often contain the next entry too. Not thread-safe.
  */
 final class EntryReader implements Closeable {

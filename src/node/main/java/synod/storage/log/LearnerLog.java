@@ -37,14 +37,17 @@ public final class LearnerLog implements ChosenLog {
 
   /**
    * Maximum size of {@link #accepted}, which would otherwise keep growing while the learner is
-   * down. The value of an evicted entry is written again.
+   * down. If an evicted entry is later chosen, its value is written to the log again.
    */
   private static final int MAX_ACCEPTED = 1 << 14;
 
   private final ChosenLog stored;
   private final BiConsumer<List<DurableRecord>, Runnable> writer;
 
-  /** The ballots of the queued or durable, untrimmed entries above {@link #queued}. */
+  /**
+   * The ballots of the untrimmed accepted entries, queued or durable, in slots after {@link
+   * #queued}.
+   */
   private final TreeMap<Long, Ballot> accepted = new TreeMap<>();
 
   /** The chosen entries at the end of {@link #range} whose records are not durable yet. */
@@ -56,10 +59,13 @@ public final class LearnerLog implements ChosenLog {
   /** The last slot whose record has been passed to the writer. */
   private long queued;
 
-  /** The size of the values after {@link #queued} that had no accepted entry when appended. */
+  /**
+   * The total size of the values after slot {@link #queued} that must be written in full, because
+   * the acceptor had no matching entry when they were appended.
+   */
   private long learnedBytes;
 
-  /** The end of the range at the previous {@link #tick}. */
+  /** The last slot of {@link #range} at the previous {@link #tick}. */
   private long upToAtTick;
 
   private boolean failed;
@@ -179,15 +185,18 @@ public final class LearnerLog implements ChosenLog {
   }
 
   /**
-   * Reports that the learner has failed permanently. From now on the values that the acceptor trims
-   * are released too, or the log would grow for as long as the acceptor votes. Other learners hold
-   * those slots durably, and this node's next learner fetches them if its state lacks them.
+   * Reports that the learner has failed permanently. From now on, values are released as soon as
+   * the acceptor trims them; otherwise the log would grow for as long as the acceptor votes. Other
+   * learners hold those slots durably, and this node's next learner fetches any slots that its
+   * state lacks.
    */
   public synchronized void abandon() {
     abandoned = true;
   }
 
-  /** To be called periodically. Writes the records that have waited since the previous call. */
+  /**
+   * Writes the records that have been pending since the previous call. Must be called periodically.
+   */
   public synchronized void tick() {
     if (queued < upToAtTick) {
       flush();
@@ -195,7 +204,7 @@ public final class LearnerLog implements ChosenLog {
     upToAtTick = range.upTo();
   }
 
-  /** Queues the waiting records now. */
+  /** Passes the pending records to the writer immediately. */
   public synchronized void flush() {
     if (queued < range.upTo()) {
       write(List.of(), () -> {});

@@ -61,7 +61,9 @@ final class LogSegment {
 
   private volatile long highestLearned;
 
-  /** The offset of the last frame that has been indexed. Every later index must include it. */
+  /**
+   * The offset of the last frame that has been indexed. A rebuilt index must include this frame.
+   */
   private volatile int lastPlace;
 
   /** The slot index. It is rebuilt from the file if the garbage collector has cleared it. */
@@ -205,11 +207,11 @@ final class LogSegment {
 
   /** What follows the last intact frame in a file. */
   enum Rest {
-    /** No trace of a frame with this file's random mark. */
+    /** No frame with this file's random mark follows. */
     FREE,
-    /** The beginning of a torn write, and no later frame. */
+    /** The beginning of a torn write follows, but no later frame does. */
     UNFINISHED,
-    /** A frame with a higher number, which shows that the unreadable frame is corrupt. */
+    /** A later frame follows, which shows that the unreadable frame is corrupt. */
     LATER_FRAME
   }
 

@@ -12,7 +12,10 @@ final class SlotIndex {
   private int size;
   private SlotIndex learned;
 
-  /** The index of the same file's learned values, which are not the acceptor's entries. */
+  /**
+   * Returns the index of the learned values in the same file. Learned values are stored separately
+   * from the acceptor's entries.
+   */
   synchronized SlotIndex learned() {
     if (learned == null) {
       learned = new SlotIndex();

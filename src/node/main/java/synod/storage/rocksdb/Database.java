@@ -27,7 +27,9 @@ import synod.store.backend.StoreReader.Cursor;
 final class Database implements AutoCloseable {
   private final Handle handle;
 
-  /** This field and {@link #reclaimer} are null if the database is read-only. */
+  /**
+   * Performs the flushes. This field and {@link #reclaimer} are null if the database is read-only.
+   */
   private final Flushes flushes;
 
   private final SpaceReclaimer reclaimer;
@@ -56,7 +58,7 @@ final class Database implements AutoCloseable {
     Handle handle = null;
     try {
       mark = AcknowledgedMark.openOrCreate(directory);
-      // The mark names no manifest if the database's creation was interrupted.
+      // The mark records no manifest if the database's creation was interrupted.
       boolean isNew = mark.fileNumber() == 0;
       if (!isNew) {
         Manifest.current(directory).check(directory, mark.fileNumber(), mark.fileLength());
@@ -200,7 +202,7 @@ final class Database implements AutoCloseable {
     return flushes != null && failure == null && !handle.isClosed();
   }
 
-  /** Writes, unless an earlier write failed. */
+  /** Runs a write operation, unless an earlier write failed. */
   private void attempt(Runnable write) {
     if (flushes == null) {
       throw new StorageFailure("can't write " + handle.directory + ": it is read-only", null);

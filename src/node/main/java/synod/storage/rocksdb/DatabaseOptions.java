@@ -23,9 +23,9 @@ import org.rocksdb.TablePropertiesCollectorFactory;
 import org.rocksdb.WriteOptions;
 
 /**
- * RocksDB options for a database that has no write-ahead log, never flushes by itself and never
- * stalls a write. They also keep memory use low and cause no activity when idle. Owns native
- * objects, and must be closed after the database.
+ * RocksDB options for a database that has no write-ahead log, never flushes automatically and never
+ * stalls a write. The options also keep memory use low and avoid background activity when idle.
+ * This object owns native resources, and must be closed after the database.
  */
 final class DatabaseOptions implements AutoCloseable {
   /** Values of at least this size are stored in blob files, which compaction does not rewrite. */
@@ -58,8 +58,8 @@ final class DatabaseOptions implements AutoCloseable {
   private static final int OPEN_FILES = 2048;
 
   /**
-   * Growing files are written back in chunks of this size. If one sync had to write a whole file,
-   * the acceptor's syncs would have to wait for it.
+   * Growing files are written to disk in chunks of this size. Syncing a whole file at once would
+   * delay the acceptor's syncs.
    */
   private static final long WRITE_BACK_BYTES = 512 << 10;
 
@@ -135,17 +135,20 @@ final class DatabaseOptions implements AutoCloseable {
   /** The Java binding has no setter for the blob cache. */
   private static ColumnFamilyOptions withBlobCache() {
     Properties settings = new Properties();
-    // With more shards, a shard would be too small for the largest values.
+    // Limit the number of cache shards, so that each shard can hold the largest values.
     settings.setProperty("blob_cache", "{capacity=" + BLOB_CACHE_BYTES + ";num_shard_bits=1}");
     return Objects.requireNonNull(ColumnFamilyOptions.getColumnFamilyOptionsFromProps(settings));
   }
 
-  /** Returns a copy of {@code base} with the options that all families share, and closes it. */
+  /**
+   * Returns a copy of {@code base} with the options that all column families share. Closes {@code
+   * base}.
+   */
   private ColumnFamilyOptions family(ColumnFamilyOptions base) {
     try (base;
         Options options = new Options(database, base)) {
-      // Tombstones are too small to trigger a merge by size, so the possibly large values that
-      // they delete would stay in lower levels. Only Options has this setter.
+      // Tombstones are too small to trigger a size-based compaction, so the deleted values, which
+      // may be large, would stay in lower levels. Only the Options class has this setter.
       options.setTablePropertiesCollectorFactory(List.of(deletions));
       return new ColumnFamilyOptions(options)
           .setWriteBufferSize(NEVER_FULL)
@@ -157,7 +160,8 @@ final class DatabaseOptions implements AutoCloseable {
           .setSoftPendingCompactionBytesLimit(0)
           .setHardPendingCompactionBytesLimit(0)
           .setDisableAutoCompactions(!compacts)
-          // Size the base level to match one merge into it, which limits write amplification.
+          // Size the base level to match the input of one compaction, which limits write
+          // amplification.
           .setMaxBytesForLevelBase(4 * FILE_BYTES)
           .setTargetFileSizeBase(FILE_BYTES)
           .setCompressionType(CompressionType.NO_COMPRESSION)

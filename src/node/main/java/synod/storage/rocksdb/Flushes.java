@@ -24,10 +24,10 @@ final class Flushes {
   private final Handle handle;
   private final AcknowledgedMark mark;
 
-  /** The sequence number of the last write in the latest flush. Guarded by this. */
+  /** The sequence number of the last write in the latest flush. Guarded by {@code this}. */
   private long started;
 
-  /** Invariant: all writes up to this sequence number are in files. Guarded by this. */
+  /** Invariant: all writes up to this sequence number are in files. Guarded by {@code this}. */
   private long durable;
 
   /**
@@ -90,7 +90,8 @@ final class Flushes {
   }
 
   /**
-   * Blocks until the latest flush has ended. Only for the writing thread, between commits.
+   * Blocks until the latest flush has ended. May be called only by the writing thread, between
+   * commits.
    *
    * <p>Fails after any background error, even one from which RocksDB has recovered: {@link #await}
    * cannot wait for a flush again until the database has been reopened.

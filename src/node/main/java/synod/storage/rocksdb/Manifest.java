@@ -6,8 +6,8 @@ import java.nio.file.Path;
 import synod.storage.file.StorageRefusedException;
 
 /**
- * The file in which RocksDB records which files make up a database. RocksDB starts a new one each
- * time the database is opened, and when the file has grown large.
+ * The file in which RocksDB records which files make up a database. RocksDB starts a new manifest
+ * each time the database is opened, and when the current manifest has grown large.
  */
 record Manifest(Path file) {
   private static final String PREFIX = "MANIFEST-";

@@ -18,24 +18,25 @@ import synod.storage.file.StorageRefusedException;
 
 /**
  * Loads RocksDB's native library from a permanent copy, by default in the data directory. RocksDB
- * itself would unpack it to a new temporary file at every start (15 MB), which a killed process
- * leaves behind.
+ * itself would unpack the library (15 MB) to a new temporary file at every start, and a killed
+ * process would leave that file behind.
  */
 public final class NativeLibrary {
   private static boolean loaded;
 
   private NativeLibrary() {}
 
-  /** Loads the library from the data directory; does nothing if this process has loaded it. */
+  /** Loads the library from the data directory, unless this process has already loaded it. */
   public static void load(Path dataDirectory) {
     loadFrom(dataDirectory.resolve("native"));
   }
 
   /**
-   * Loads the library; does nothing if this process has loaded it. Unpacks it into the directory
-   * first if it isn't there; creates the directory if necessary.
+   * Loads the library, unless this process has already loaded it. If necessary, first creates the
+   * directory and unpacks the library into it.
    *
-   * @throws StorageRefusedException if it can't be unpacked there or can't be run from there
+   * @throws StorageRefusedException if the library can't be unpacked into the directory or loaded
+   *     from it
    */
   public static synchronized void loadFrom(Path directory) {
     if (loaded) {
@@ -65,7 +66,10 @@ public final class NativeLibrary {
     }
   }
 
-  /** Unpacks the library unless this version is there and intact; returns its directory. */
+  /**
+   * Unpacks the library unless an intact copy of this version exists. Returns the library's
+   * directory.
+   */
   static Path unpack(JarURLConnection jar, Path parent) throws IOException {
     JarEntry entry = jar.getJarEntry();
     Path directory = parent.resolve(Long.toHexString(entry.getCrc())).toAbsolutePath();

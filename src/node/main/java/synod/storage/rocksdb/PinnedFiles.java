@@ -10,8 +10,8 @@ import synod.storage.file.StorageFailure;
 
 /**
  * The files that made up a database at one moment, retained while the database continues to change.
- * Tables and blob files are immutable, and the manifest only grows. With the manifest cut to its
- * length at that moment, they are a consistent database.
+ * Tables and blob files are immutable, and the manifest only grows. The files therefore form a
+ * consistent database once the manifest is truncated to its length at that moment.
  *
  * <p>May be passed to another thread. Closing is idempotent.
  */

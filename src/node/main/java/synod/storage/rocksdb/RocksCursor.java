@@ -18,7 +18,9 @@ final class RocksCursor implements Cursor, Handle.Resource {
   private final Slice upper;
   private final ReadOptions read;
 
-  /** The iterators of the first and the last family in the range; usually the same object. */
+  /**
+   * The iterators of the first and the last column family in the range; usually the same object.
+   */
   private final RocksIterator first;
 
   private final RocksIterator last;
@@ -26,7 +28,7 @@ final class RocksCursor implements Cursor, Handle.Resource {
   /** The iterator that is positioned on the current entry; null if there is no such entry. */
   private RocksIterator current;
 
-  /** The key that the next move seeks; null to continue from the current entry. */
+  /** The key to seek to on the next move; null to continue from the current entry. */
   private byte[] target;
 
   /**
@@ -38,7 +40,8 @@ final class RocksCursor implements Cursor, Handle.Resource {
     upper = new Slice(to);
     boolean spans = !Handle.isValue(from) && Arrays.compareUnsigned(to, Handle.FIRST_VALUE) > 0;
     read = new ReadOptions().setSnapshot(snapshot).setIterateUpperBound(upper);
-    // Values are scanned only to verify them, which must not evict those that clients read.
+    // Values are scanned only for verification, which must not evict cached values that clients
+    // read.
     read.setFillCache(!spans && !Handle.isValue(from));
     first = handle.rocks.newIterator(handle.familyOf(from), read);
     last = spans ? handle.rocks.newIterator(handle.values(), read) : first;

@@ -41,8 +41,8 @@ final class SpaceReclaimer implements AutoCloseable {
   private static final long MIN_BLOB_FILE_BYTES = 4 << 20;
 
   /**
-   * The number of consecutive small flushes that disables blob files. A single small flush, such as
-   * for a checkpoint, is not enough.
+   * Blob files are disabled after this many consecutive small flushes. A single small flush, such
+   * as for a checkpoint, does not disable them.
    */
   private static final int SMALL_FLUSHES = 2;
 
@@ -77,10 +77,10 @@ final class SpaceReclaimer implements AutoCloseable {
   }
 
   /**
-   * Decides whether the next flush writes a blob file. A slow writer would otherwise leave a tiny
-   * file for every flush, which nothing merges.
+   * Decides whether the next flush writes a blob file. At a low write rate, every flush would
+   * otherwise leave a tiny blob file that is never merged.
    *
-   * @param blobBytes the total size of the large values in that flush
+   * @param blobBytes the total size of the large values in the next flush
    */
   void beforeFlush(long blobBytes) {
     boolean wasOn = smallFlushes < SMALL_FLUSHES;
@@ -131,8 +131,9 @@ final class SpaceReclaimer implements AutoCloseable {
 
   private void collect() {
     while (shouldCollect() && !handle.hasBackgroundError()) {
-      // A running compaction keeps its options. If collection stayed enabled, RocksDB would start
-      // another compaction immediately, even if the running one removes enough garbage.
+      // A running compaction keeps its options. If garbage collection stayed enabled, RocksDB would
+      // start another compaction immediately, even if the running compaction removes enough
+      // garbage.
       setCollecting(!isCompacting());
       LockSupport.parkNanos(POLL_NANOS);
     }

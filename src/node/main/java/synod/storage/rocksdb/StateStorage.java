@@ -31,14 +31,17 @@ public final class StateStorage implements OrderedStore, AutoCloseable {
   /** The age of the oldest unflushed change that triggers a flush. */
   static final Duration WRITE_AGE = Duration.ofSeconds(5);
 
-  /** Bytes added to the size of each change, since small changes take longer per byte to replay. */
+  /**
+   * Bytes added to the size of each change, since small changes take longer per byte to replay than
+   * large ones.
+   */
   private static final int OVERHEAD = 128;
 
   private final Database database;
 
   /**
-   * The lock on a stopped node's data directory, released when this storage is closed; otherwise
-   * null.
+   * The lock on the data directory if this is a stopped node's state; otherwise null. The lock is
+   * released when this storage is closed.
    */
   private final DirectoryLock lock;
 
@@ -166,7 +169,10 @@ public final class StateStorage implements OrderedStore, AutoCloseable {
     return database.pin();
   }
 
-  /** On return every commit is durable, unless a write failed or a commit is incomplete. */
+  /**
+   * Closes the storage. On return every commit is durable, unless a write failed or a commit is
+   * incomplete.
+   */
   @Override
   public synchronized void close() {
     try (lock;

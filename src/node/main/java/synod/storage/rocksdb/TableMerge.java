@@ -13,9 +13,10 @@ import org.rocksdb.SstFileMetaData;
 import org.rocksdb.Status;
 
 /**
- * Merges a column family's tables into the last level, which removes deleted records. It empties
- * each level once, from the top, so it ends even if flushes continue. RocksDB's own manual
- * compaction cannot be used, because it flushes, possibly in the middle of a commit.
+ * Merges a column family's tables into the last level, which removes deleted records. Each level is
+ * emptied once, from the top, so the merge terminates even if flushes continue. RocksDB's own
+ * manual compaction cannot be used, because it triggers a flush, possibly in the middle of a
+ * commit.
  */
 final class TableMerge {
   private final Handle handle;

@@ -49,8 +49,8 @@ import synod.store.StoredPosition;
  */
 public final class Checkpoints {
   /**
-   * The number of checkpoints to keep. One stays complete while the next is created, and readers
-   * may still be using another.
+   * The number of checkpoints to keep. One checkpoint stays complete while the next is created, and
+   * readers may still be using an older one.
    */
   static final int KEPT = 2;
 
@@ -74,7 +74,7 @@ public final class Checkpoints {
   private final Duration hold;
   private final LongSupplier nanoTime;
 
-  /** The checkpoints by slot. Guarded by this. */
+  /** The checkpoints by slot. Guarded by {@code this}. */
   private final TreeMap<Long, Checkpoint> checkpoints = new TreeMap<>();
 
   /** A checkpoint, with the time of its last read. */
@@ -275,7 +275,10 @@ public final class Checkpoints {
     return checksums;
   }
 
-  /** Identifies a file: equal for all hard links to it, and unique while one of them exists. */
+  /**
+   * Returns a key that identifies a file. The key is the same for all hard links to the file, and
+   * is unique as long as any link exists.
+   */
   private static Object key(Path file) throws IOException {
     Object key = Files.readAttributes(file, BasicFileAttributes.class).fileKey();
     return key == null ? file : key;

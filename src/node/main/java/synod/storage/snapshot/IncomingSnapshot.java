@@ -116,7 +116,7 @@ public final class IncomingSnapshot implements AutoCloseable {
     }
   }
 
-  /** The bytes stored up to the end of the first incomplete file. */
+  /** Returns the number of bytes stored, up to and including the first incomplete file. */
   private long bytesOfFiles() throws IOException {
     long bytes = 0;
     for (SnapshotContents.Part part : contents.files()) {

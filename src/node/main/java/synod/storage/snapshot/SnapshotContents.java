@@ -49,7 +49,8 @@ record SnapshotContents(
   static final int FORMAT = 1;
 
   /**
-   * Maximum size of the encoded contents, for readers and writers. It allows about 30,000 files.
+   * Maximum size of the encoded header, enforced by readers and writers. It allows about 30,000
+   * files.
    */
   static final int MAX_BYTES = 1 << 20;
 
@@ -89,7 +90,7 @@ record SnapshotContents(
     return encoded;
   }
 
-  /** The snapshot with these contents. */
+  /** Returns the snapshot that this header describes. */
   Snapshot snapshot() {
     byte[] text = encode();
     long bytes = text.length;
@@ -139,9 +140,9 @@ record SnapshotContents(
   }
 
   /**
-   * Decodes contents that have no trailing bytes.
+   * Decodes a header, which must not be followed by other bytes.
    *
-   * @throws SnapshotException if they are corrupt, or the files have an unsupported format
+   * @throws SnapshotException if the header is corrupt, or the files have an unsupported format
    */
   static SnapshotContents decode(byte[] text) {
     if (length(text, text.length).orElse(-1) != text.length) {

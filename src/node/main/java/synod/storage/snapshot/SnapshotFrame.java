@@ -4,9 +4,9 @@ import java.security.MessageDigest;
 import synod.storage.file.Sha256;
 
 /**
- * The framing in which etcd's clients fetch and store a snapshot. The snapshot is padded with zeros
- * to whole sectors and followed by the SHA-256 of the padded data. {@code etcdctl} rejects any
- * other length.
+ * The format in which etcd's clients fetch and store a snapshot. The snapshot is padded with zeros
+ * to whole sectors and followed by the SHA-256 of the padded data. {@code etcdctl} rejects a file
+ * of any other length.
  */
 public final class SnapshotFrame {
   private static final int SECTOR_BYTES = 512;

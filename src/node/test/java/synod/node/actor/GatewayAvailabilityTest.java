@@ -26,7 +26,7 @@ import synod.storage.file.TransientStorageFailure;
 import synod.store.KvStateMachine;
 import synod.store.backend.MemoryStore;
 
-/** The gateway of a node that is stopping, or whose learner is unavailable. */
+/** Tests the gateway of a node that is stopping, or whose learner is unavailable. */
 class GatewayAvailabilityTest {
   private static final long NOW = 1_000_000_000L;
 

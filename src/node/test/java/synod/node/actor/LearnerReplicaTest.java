@@ -138,7 +138,7 @@ class LearnerReplicaTest {
     return new NodeContext(config, storage, () -> NOW, () -> 1, new Random(1), NEXT_VERSION);
   }
 
-  /** The first messages of a learner whose log has one entry. */
+  /** Returns the first messages that a learner with one log entry sends to other learners. */
   private static List<Message> toOtherLearners() {
     FakeStorage storage = new FakeStorage();
     new KvStateMachine(storage.state()).apply(1, List.of(firstEntry(List.of())));

@@ -191,8 +191,8 @@ public class RoleActorTest {
   }
 
   /**
-   * Advances the timers before the clock, so that a role that reads the clock in between may stay
-   * down too long, but never too briefly.
+   * Advances the timers first and then the clock. A role that reads the clock between the two steps
+   * may stay down too long, but never restarts too early.
    */
   private void pass(Duration duration) {
     time.timePasses(duration);
@@ -345,7 +345,9 @@ public class RoleActorTest {
     assertThat(begun).hasSize(2).containsOnly(begun.get(0));
   }
 
-  /** Otherwise a busy role's status would be stale and its timers would not fire. */
+  /**
+   * A busy role must still be settled, or its status would be stale and its timers would not fire.
+   */
   @Test
   void aRoleIsSettledThoughThereIsAlwaysMoreWorkThatMayBlock() throws Exception {
     BlockingQueue<CompletableFuture<List<Effect>>> begun = new LinkedBlockingQueue<>();

@@ -28,7 +28,7 @@ import synod.node.security.TestCredentials;
 import synod.node.security.Tls;
 import synod.testkit.Certificates;
 
-/** A running node reloads renewed files, and ignores invalid files. */
+/** Tests that a running node reloads renewed files and ignores invalid files. */
 class CredentialRenewalTest {
   private static final String OLD = "old-token-0123456789";
   private static final String NEW = "new-token-0123456789";

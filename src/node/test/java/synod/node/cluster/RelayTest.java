@@ -21,7 +21,10 @@ import synod.node.message.LiveView;
 import synod.node.message.RelayMessage;
 import synod.node.service.NodeServices;
 
-/** A node sends reports to another node only while a user is watching that node's live page. */
+/**
+ * Tests that a node sends reports to another node only while a user is watching the other node's
+ * live page.
+ */
 @Timeout(60)
 @Tag("slow")
 class RelayTest {

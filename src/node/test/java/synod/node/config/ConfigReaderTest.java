@@ -17,8 +17,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 import synod.paxos.Role;
 
 /**
- * The default files form a valid configuration. All invalid settings are reported together, each in
- * one sentence that names the setting.
+ * Tests that the default files form a valid configuration, and that all invalid settings are
+ * reported together, each in one sentence that names the setting.
  */
 class ConfigReaderTest {
   private static final Config SHIPPED = ConfigFiles.DEFAULT.load();

@@ -199,7 +199,7 @@ class MembersTest {
         .contains("none is (n1 doesn't answer; n2 doesn't answer)");
   }
 
-  /** Otherwise a mistyped address would leave no quorum to undo the change. */
+  /** Without this check, a mistyped address would leave no quorum to undo the change. */
   @Test
   void movingAnAcceptorRequiresAHealthyQuorumWithoutIt() {
     NodeConfig.Node moved =

@@ -23,7 +23,7 @@ import synod.node.config.ConfigFiles;
 import synod.paxos.DiskHistory;
 import synod.paxos.acceptor.Formation.Standing;
 
-/** The CBOR messages between nodes survive serialization. */
+/** Tests that the CBOR messages between nodes are unchanged by a serialization round trip. */
 class MessageSerializationTest {
   private static final Config CONFIG =
       ConfigFactory.parseString("akka.actor.provider = local")

@@ -16,7 +16,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Token permissions and invalid tokens files. No error message reveals a token. */
+/** Tests token permissions and invalid token files, and that no error message reveals a token. */
 class AccessTokensTest {
   private static final String A = "a".repeat(32);
   private static final String B = "b".repeat(32);

@@ -26,7 +26,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import synod.testkit.Certificates;
 
-/** Invalid certificates and keys are refused, with the file's name, before anything is started. */
+/**
+ * Tests that invalid certificates and keys are refused before startup, with an error that names the
+ * file.
+ */
 class TlsTest {
   @TempDir private static Path directory;
   private static Certificates lab;

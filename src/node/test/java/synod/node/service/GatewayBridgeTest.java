@@ -23,7 +23,7 @@ import synod.node.status.NodeStatus;
 import synod.paxos.Ballot;
 import synod.paxos.Role;
 
-/** How requests travel to the gateway and back, one message at a time. */
+/** Tests how requests are passed to the gateway and answered, one message at a time. */
 class GatewayBridgeTest {
   private static final Outcome ANSWER = new Outcome.Answered(new Query.KeyAnswer(null, 1), 1);
 

@@ -17,7 +17,7 @@ import synod.paxos.Entry;
 import synod.storage.DataDirectory;
 import synod.testkit.Programs;
 
-/** If a process dies while writing, every write that it acknowledged survives. */
+/** Tests that every acknowledged write survives if the process dies while writing. */
 class AcceptorCrashTest {
   private static final int FLIGHT = 8;
 

@@ -20,7 +20,10 @@ import synod.paxos.DurableRecord;
 import synod.paxos.Entry;
 import synod.storage.Directories;
 
-/** The acceptor's storage behaves like an in-memory map, across clean restarts and crashes. */
+/**
+ * Tests that the acceptor's storage behaves like an in-memory map across clean restarts and
+ * crashes.
+ */
 class AcceptorStorageModelTest {
   private sealed interface Step {}
 

@@ -159,7 +159,8 @@ class FullDiskTest {
     StorageRefusedException refusal =
         assertThrows(StorageRefusedException.class, () -> StateStorage.open(state));
     assertThat(TransientStorageFailure.or("", refusal)).isInstanceOf(TransientStorageFailure.class);
-    // With a little more room, RocksDB fails later, at its options file.
+    // With slightly more free space, RocksDB fails at a later step, when it writes its options
+    // file.
     for (int free = 4 << 10; free <= 16 << 10; free += 4 << 10) {
       try (RandomAccessFile file = new RandomAccessFile(filler.toFile(), "rw")) {
         file.setLength(file.length() - (4 << 10));

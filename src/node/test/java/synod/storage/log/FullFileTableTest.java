@@ -21,7 +21,7 @@ import synod.testkit.Programs;
 /** Tests a real process that runs out of file descriptors while an acceptor's log is in use. */
 @Timeout(120)
 class FullFileTableTest {
-  /** The limit on open files; more than a process with one log needs. */
+  /** The limit on open files, which is higher than a process with one log needs. */
   private static final int MOST = 400;
 
   private static final int FREE = 6;

@@ -59,7 +59,7 @@ class FlushesTest {
     }
   }
 
-  /** A recovery would flush at any moment, even in the middle of a commit. */
+  /** An automatic recovery could flush at any moment, even in the middle of a commit. */
   @EnabledOnOs(OS.LINUX)
   @Tag("nightly")
   @Test
@@ -85,7 +85,7 @@ class FlushesTest {
     }
   }
 
-  /** Links the names of the next tables to a device that is always full. */
+  /** Creates links from the file names of the next tables to a device that is always full. */
   private static List<Path> fillFutureTables(Path directory) throws IOException {
     List<Path> full = new ArrayList<>();
     for (int number = 1; number < 100; number++) {

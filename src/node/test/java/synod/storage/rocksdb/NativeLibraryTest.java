@@ -16,7 +16,7 @@ import org.rocksdb.RocksDB;
 import org.rocksdb.util.Environment;
 import synod.storage.file.StorageRefusedException;
 
-/** RocksDB's native library is loaded from a copy on disk if that copy is intact. */
+/** Tests that RocksDB's native library is loaded from a copy on disk if the copy is intact. */
 class NativeLibraryTest {
   @TempDir private Path directory;
 

@@ -25,7 +25,8 @@ class WorstEntriesTest {
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-Xmx192m",
                 "-XX:+UseSerialGC",
-                // Otherwise a full collection may leave garbage in place, which would be measured.
+                // Without this option, a full collection may leave garbage that would be counted as
+                // live heap.
                 "-XX:MarkSweepDeadRatio=0",
                 "-cp",
                 System.getProperty("java.class.path"),
