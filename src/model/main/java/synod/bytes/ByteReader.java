@@ -25,8 +25,8 @@ public final class ByteReader {
   }
 
   /**
-   * @param maxElements the maximum total number of elements in all lists, including nested ones;
-   *     each {@link #part} has its own limit of this size
+   * @param maxElements the maximum total number of elements in all lists, including nested lists;
+   *     the limit applies separately to each {@link #part}
    */
   public ByteReader(byte[] bytes, int maxElements) {
     this(bytes, 0, bytes.length, maxElements);
@@ -190,7 +190,8 @@ public final class ByteReader {
     if (elements > maxElements) {
       throw malformed("its lists have more than " + maxElements + " elements together");
     }
-    // Do not presize the list, because each nested list could claim all remaining bytes.
+    // Do not presize the list, because each nested list could declare a size as large as the
+    // remaining input.
     List<T> values = new ArrayList<>();
     for (int i = 0; i < size; i++) {
       values.add(read.apply(this));

@@ -6,7 +6,10 @@ import java.util.concurrent.CompletionException;
 public final class Causes {
   private Causes() {}
 
-  /** Removes the {@link CompletionException}s in which dependent stages wrap a failure. */
+  /**
+   * Removes the {@link CompletionException} wrappers that dependent completion stages add to a
+   * failure.
+   */
   public static Throwable unwrap(Throwable failure) {
     Throwable cause = failure;
     while (cause instanceof CompletionException && cause.getCause() != null) {

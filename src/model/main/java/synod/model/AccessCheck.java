@@ -36,9 +36,7 @@ record AccessCheck(AccessControl access, AccessControl.User user)
     return mayWrite(delete.key(), delete.condition(), delete.wantPrevious());
   }
 
-  /**
-   * Both branches are checked, as in etcd, because the choice of branch also reveals information.
-   */
+  /** Check both branches, as etcd does, because the choice of branch also reveals information. */
   @Override
   public Boolean transact(Command.Transact transact) {
     return mayDo(transact.transaction());

@@ -50,8 +50,8 @@ public record AccessControl(
   public static final int MAX_NAME_LENGTH = 256;
 
   /**
-   * Maximum number of sessions, and separately of leases, for a user who has no write permission on
-   * any key.
+   * Maximum number of sessions, and also the maximum number of leases, that a user without any
+   * write permission may hold.
    */
   public static final int MAX_HELD_BY_READER = 100;
 
@@ -155,7 +155,10 @@ public record AccessControl(
         : Verdict.ALLOWED;
   }
 
-  /** Whether a command is neither internal nor a session command: see {@code Session.admits}. */
+  /**
+   * Whether a command is neither an internal command nor a session command. See {@code
+   * Session.admits}.
+   */
   private static boolean concernsKeys(Command command) {
     return !(command instanceof Command.Internal
         || command instanceof Command.OpenSession
@@ -186,8 +189,8 @@ public record AccessControl(
   }
 
   /**
-   * Whether a restricted user may allocate another entry in a table that all users share. A user
-   * may hold at most half of the entries that other users are not using.
+   * Whether an ordinary user may allocate another entry in a table that all users share. A user may
+   * hold at most half of the entries that other users are not using.
    *
    * @param held the number of entries that the user has
    * @param free the number of unused entries

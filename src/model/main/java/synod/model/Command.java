@@ -16,7 +16,7 @@ public sealed interface Command {
     return 0;
   }
 
-  /** Whether the command asks for {@link Result.Applied#previous}. */
+  /** Whether the command requests the key's previous value in {@link Result.Applied#previous}. */
   default boolean wantPrevious() {
     return false;
   }
@@ -30,8 +30,8 @@ public sealed interface Command {
   <R> R accept(Visitor<R> visitor);
 
   /**
-   * Handles each kind of command. Code that depends on the kind uses a visitor, so that the
-   * compiler reports every place that a new kind affects.
+   * A visitor with one method per command type. Code that depends on the type uses a visitor, so
+   * that the compiler reports every place that must handle a new type.
    */
   interface Visitor<R> {
     R put(Put put);
@@ -240,8 +240,8 @@ public sealed interface Command {
   }
 
   /**
-   * Reports the state of the sender's replica immediately after a slot, so that other replicas can
-   * compare it with their own state. This command does not change the state.
+   * Reports the state of the sender's replica immediately after applying a slot, so that other
+   * replicas can compare it with their own state. This command does not change the state.
    *
    * @param fingerprint a hash of the state: see {@code ReplicaComparison}
    */
@@ -350,7 +350,10 @@ public sealed interface Command {
     }
   }
 
-  /** Replaces the members' encoded names and URLs, if they still have the revision {@code from}. */
+  /**
+   * Replaces the encoded names and URLs of the members, provided that their current revision is
+   * {@code from}.
+   */
   record Publish(long from, byte[] attributes) implements Internal {
     @Override
     public int payloadBytes() {

@@ -23,7 +23,7 @@ public record KeyRange(byte[] key, byte[] end) {
     Objects.requireNonNull(end, "end");
   }
 
-  /** Returns the range that contains only this key. */
+  /** Returns the range that contains only the given key. */
   public static KeyRange of(byte[] key) {
     return new KeyRange(key, ONLY_KEY);
   }

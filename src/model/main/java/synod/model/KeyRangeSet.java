@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A set of keys, represented by the smallest possible number of ranges. The ranges are sorted and
- * disjoint, and none is {@link KeyRange#isOneKey}.
+ * disjoint, and none uses the {@linkplain KeyRange#isOneKey single-key form}.
  */
 record KeyRangeSet(List<KeyRange> ranges) {
   private static final KeyRangeSet NONE = new KeyRangeSet(List.of());
@@ -52,7 +52,7 @@ record KeyRangeSet(List<KeyRange> ranges) {
     return isOpen(end) || Arrays.compareUnsigned(end, key) >= 0;
   }
 
-  /** Whether the first range end is greater than the second. */
+  /** Whether the range end {@code end} is greater than the range end {@code other}. */
   static boolean isBehind(byte[] end, byte[] other) {
     return !isOpen(other) && (isOpen(end) || Arrays.compareUnsigned(end, other) > 0);
   }

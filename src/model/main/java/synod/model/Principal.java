@@ -7,12 +7,12 @@ import java.util.Objects;
  *
  * @param user the user's name; empty for {@link #NODE} and {@link #NOBODY}
  * @param since the user's {@link AccessControl.User#since} at login, which distinguishes the user
- *     from a later one with the same name
+ *     from a user created later with the same name
  */
 public record Principal(String user, long since) {
   /**
-   * A node, or a client that presents one of the node's configured tokens. Roles do not restrict
-   * it.
+   * A node, or a client that presents one of the node's configured tokens. This principal is not
+   * subject to role permissions.
    */
   public static final Principal NODE = new Principal("", 0);
 

@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** A read by a client. Reads don't go through the log. */
+/** A client's read request. Reads are not written to the replicated log. */
 public sealed interface Query {
   /** Reads one key. */
   record Get(byte[] key) implements Query {
@@ -151,14 +151,14 @@ public sealed interface Query {
   record KeyAnswer(@Nullable KeyValue found, long revision) implements Answer {}
 
   /**
-   * One part of a range. To get the first keys of the whole range, merge the entries of all parts
-   * in the selection's order.
+   * One part of the response to a range query. To get the first keys of the whole range, merge the
+   * entries of all parts in the selection's order.
    *
    * @param entries the first keys of this part, in the selection's order
    * @param more whether the limit excluded any keys; always false if only the count was requested
    * @param count the number of keys in this part, regardless of the limit and the revision bounds
    * @param next the key at which the next part starts; null if this is the last part
-   * @param readAt the revision that was read, at which the remaining parts must be read
+   * @param readAt the revision that was read; the remaining parts must be read at the same revision
    */
   record RangeAnswer(
       List<KeyValue> entries,

@@ -6,7 +6,8 @@ import java.util.List;
  * Consecutive entries from one of a transaction's reads.
  *
  * @param read the index of the query in {@link Transaction#reads}
- * @param isLast whether this part completes the read. A read without such a part is incomplete
+ * @param isLast whether this is the final part of the read. A read that has no final part is
+ *     incomplete
  */
 public record ReadPart(int read, List<KeyValue> entries, boolean isLast) {
   public ReadPart {

@@ -4,9 +4,10 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * The largest request that a node admits. Nodes may have different limits, so nothing after
- * admission depends on them: every node decodes, replicates and applies any command within {@link
- * #HIGHEST}. Each check returns a description of the violation, or empty if there is none.
+ * The size limits for requests that a node accepts. Nodes may have different limits, so the limits
+ * apply only when a request is received: every node decodes, replicates and applies any command
+ * within {@link #HIGHEST}. Each check returns a description of the violation, or empty if there is
+ * none.
  *
  * @param maxBytes maximum size of a key, of a value, and of all keys and values of a transaction
  * @param maxOperations maximum number of comparisons, and of steps in either branch, counting those
@@ -31,10 +32,13 @@ public record RequestLimits(int maxBytes, int maxOperations, int maxSteps) {
 
   public static final RequestLimits DEFAULT = of(DEFAULT_BYTES, DEFAULT_OPERATIONS);
 
-  /** The highest limits that a node can have. Clients need not send anything larger. */
+  /**
+   * The highest limits that a node can be configured with. No node accepts a request that exceeds
+   * them.
+   */
   public static final RequestLimits HIGHEST = of(32 << 20, Integer.MAX_VALUE).within(32 << 20);
 
-  /** Returns the limits for these settings, with room for nested transactions. */
+  /** Returns the limits for the given settings, with an allowance for nested transactions. */
   public static RequestLimits of(int maxBytes, int maxOperations) {
     long steps = 8L * Math.max(DEFAULT_OPERATIONS, maxOperations);
     return new RequestLimits(maxBytes, maxOperations, (int) Math.min(steps, Integer.MAX_VALUE));
@@ -50,12 +54,15 @@ public record RequestLimits(int maxBytes, int maxOperations, int maxSteps) {
         (int) Math.min(maxSteps, bytes / STEP_BYTES));
   }
 
-  /** Describes why a command is invalid or too large. */
+  /** Describes why a command is invalid or too large; empty if it is acceptable. */
   public Optional<String> check(Command command) {
     return KvLimits.check(command).or(() -> checkSize(command));
   }
 
-  /** Describes why a command that passes {@link KvLimits#check(Command)} is too large. */
+  /**
+   * Describes why a command is too large; empty if it is within the limits. The command must
+   * already have passed {@link KvLimits#check(Command)}.
+   */
   public Optional<String> checkSize(Command command) {
     Command bare = command.bare();
     if (bare instanceof Command.Put put) {

@@ -31,8 +31,8 @@ public sealed interface Result {
   record ConditionFailed(long modRevision) implements Result {}
 
   /**
-   * The outcome of a transaction. It does not contain the data that the transaction read; {@link
-   * Transaction#reads} returns the queries for that data, also after a retry.
+   * The outcome of a transaction. It does not contain the data that the transaction read. {@link
+   * Transaction#reads} returns the queries that retrieve this data, even after a retry.
    *
    * @param revision the revision that the transaction created, or the store's revision if it
    *     changed nothing
@@ -67,12 +67,12 @@ public sealed interface Result {
   /** A lease with this id already exists. Nothing changed. */
   record LeaseExists() implements Result {}
 
-  /** An ordinary user has used up its share of the leases. Nothing changed. */
+  /** An ordinary user has reached their lease limit. Nothing changed. */
   record TooManyLeases() implements Result {}
 
   /**
-   * A transaction's comparisons, together with those of the preceding transactions in its log
-   * entry, had to examine too many keys or values one by one. Nothing changed.
+   * The transaction was rejected because its comparisons had to scan too many keys or values.
+   * Earlier transactions in the same log entry count towards the limit. Nothing changed.
    */
   record TooExpensive() implements Result {}
 
@@ -119,7 +119,7 @@ public sealed interface Result {
    */
   record AlreadyAcknowledged() implements Result {}
 
-  /** A limit on open sessions is reached. Nothing changed. */
+  /** A limit on the number of open sessions has been reached. Nothing changed. */
   record TooManySessions() implements Result {}
 
   /**
@@ -147,9 +147,9 @@ public sealed interface Result {
   record OtherEpoch(long epoch) implements Result {}
 
   /**
-   * The command's sequence number is not within {@link KvLimits#SESSION_WINDOW} after its
-   * acknowledged sequence number. Nothing changed, and a retry has the same result. Gateways reject
-   * such commands before proposing them.
+   * The command's sequence number is outside the window of {@link KvLimits#SESSION_WINDOW} numbers
+   * that follow its acknowledged sequence number. Nothing changed, and a retry has the same result.
+   * Gateways reject such commands before proposing them.
    */
   record OutsideWindow() implements Result {}
 

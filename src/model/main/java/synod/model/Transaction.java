@@ -93,8 +93,8 @@ public record Transaction(List<Comparison> comparisons, List<Step> success, List
   public sealed interface Step {}
 
   /**
-   * Sets a key's value and lease. To keep either unchanged, the key must exist before the
-   * transaction.
+   * Sets a key's value and lease. The current value or lease can be kept only if the key exists
+   * before the transaction.
    *
    * @param value null to keep the current value
    * @param lease 0 for none, or {@link #PRESENT_LEASE} to keep the current lease
@@ -141,8 +141,8 @@ public record Transaction(List<Comparison> comparisons, List<Step> success, List
   /**
    * Reads a range.
    *
-   * @param revision 0 for the state at this step; otherwise it must be above the compacted
-   *     revision, as a watch's start must be
+   * @param revision the revision to read, or 0 for the state at this step. Like the start revision
+   *     of a watch, a nonzero revision must be above the compacted revision
    */
   public record Read(Selection selection, long revision) implements Step {
     public Read {
@@ -239,8 +239,8 @@ public record Transaction(List<Comparison> comparisons, List<Step> success, List
   }
 
   /**
-   * Whether a result has the shape of this transaction. A client that reuses a sequence number gets
-   * the result of its earlier command instead.
+   * Whether a result matches the structure of this transaction. It may not match if a client reuses
+   * a sequence number, because the client then receives the result of its earlier command.
    */
   public boolean mayHave(Result.Transacted outcome) {
     Reads path = new Reads(outcome, new ArrayList<>());

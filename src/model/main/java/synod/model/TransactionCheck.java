@@ -83,7 +83,10 @@ final class TransactionCheck {
      */
     private final NavigableMap<byte[], KeyRange> deletes = new TreeMap<>(Arrays::compareUnsigned);
 
-    /** Adds steps; returns false if they change a key twice, counting the steps added earlier. */
+    /**
+     * Adds steps. Returns false if any key is changed twice by these steps and the steps added
+     * earlier.
+     */
     boolean addChecked(List<Step> steps) {
       for (Step step : steps) {
         if (step instanceof Transaction.Put put) {

@@ -22,7 +22,7 @@ import java.util.Objects;
  */
 public record Ballot(long epoch, long round, String proposer, long incarnation)
     implements Comparable<Ballot> {
-  /** Lower than every ballot that a proposer uses. */
+  /** A ballot that is lower than every ballot that a proposer uses. */
   public static final Ballot NONE = new Ballot(0, "", 0);
 
   private static final Comparator<Ballot> ORDER =

@@ -47,7 +47,7 @@ public record DiskHistory(List<Mark> marks) {
     return new DiskHistory(next.subList(Math.max(0, next.size() - PROCESSES), next.size()));
   }
 
-  /** Whether a disk with this history has ever held the latest mark of the other history. */
+  /** Whether a disk with this history has ever held the latest mark of {@code other}. */
   public boolean continues(DiskHistory other) {
     Mark mark = other.latest();
     for (int i = 0; i < marks.size(); i++) {

@@ -9,7 +9,8 @@ public sealed interface DurableRecord {
   record Promised(Ballot ballot) implements DurableRecord {}
 
   /**
-   * The acceptor accepted a value, which replaces any value that it accepted earlier at that slot.
+   * Records that the acceptor accepted a value, which replaces any value that it accepted earlier
+   * at the same slot.
    */
   record Accepted(Entry entry) implements DurableRecord {}
 
@@ -22,8 +23,8 @@ public sealed interface DurableRecord {
 
   /**
    * Marks a range of slots as chosen: the latest {@link Accepted} entry of each slot holds the
-   * chosen value. This record is written only if the entry's ballot is at least a ballot at which
-   * the slot was chosen, so any entry that replaces it has the same value (§2.2, P2b).
+   * chosen value. This record is written only if the slot was chosen at the entry's ballot or a
+   * lower ballot, so any later entry for the slot has the same value (§2.2, P2b).
    */
   record Chosen(long from, long upTo) implements DurableRecord {}
 
@@ -37,9 +38,9 @@ public sealed interface DurableRecord {
    * Discards the learner's chosen values below the given slot, because they have been durably
    * applied.
    *
-   * @param votesToo whether the acceptor's entries below the slot may be deleted too, although they
-   *     are not {@link Trimmed}. This is safe if the acceptor has no vote in its node's epoch,
-   *     because later epochs decide only later slots.
+   * @param votesToo whether the acceptor's entries below the slot may also be deleted, although
+   *     they are not {@link Trimmed}. Deleting them is safe if the acceptor may not vote in its
+   *     node's current epoch, because later epochs decide only later slots.
    */
   record Released(long below, boolean votesToo) implements DurableRecord {}
 

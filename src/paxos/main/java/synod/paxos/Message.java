@@ -23,9 +23,9 @@ public sealed interface Message {
    *
    * @param next the slot at which the next part begins; 0 if this is the last part, in which case
    *     the acceptor has no other entries at or after {@code from}
-   * @param trimmedBelow every slot below this one is chosen and its entry may have been deleted, so
-   *     a missing entry there does not mean that none was accepted. At least as recent as the
-   *     entries; 1 if nothing was ever trimmed
+   * @param trimmedBelow the acceptor's trim point, or 1 if nothing was ever trimmed. Every lower
+   *     slot is chosen, and may have had an accepted entry that has since been deleted. The trim
+   *     point is at least as recent as {@code entries}
    */
   record Promise(Ballot ballot, long from, List<Entry> entries, long next, long trimmedBelow)
       implements Message {}
@@ -65,15 +65,15 @@ public sealed interface Message {
   }
 
   /**
-   * The acceptor received the heartbeat with this nonce, and had promised no ballot above {@code
-   * promised} at that time.
+   * Confirms that the acceptor received the heartbeat with the given nonce, and had promised no
+   * ballot above {@code promised} at that time.
    */
   record HeartbeatAck(Ballot ballot, long nonce, Ballot promised) implements Message {}
 
   /**
-   * Evidence that the sender's proposer does not lead. The proposer sends this message when it
-   * stops or gives up, and the transport delivers it on behalf of a node that refuses connections.
-   * The evidence may be wrong or outdated; the next heartbeat overrides it.
+   * Indicates that the sender's proposer is not the leader. The proposer sends this message when it
+   * stops or steps down, and the transport delivers it on behalf of a node that refuses
+   * connections. The message may be wrong or outdated; the next heartbeat overrides it.
    */
   record ProposerDown() implements Message {}
 
@@ -90,18 +90,18 @@ public sealed interface Message {
    * An acceptor's reply to a {@link PreCampaign} request.
    *
    * @param missesLeader true if, within the election timeout, the acceptor has heard from neither a
-   *     leader nor the candidate that holds its promise, or if it has evidence that this node no
-   *     longer leads
-   * @param promised the acceptor's promised ballot, so that a campaign can use a higher one
+   *     leader nor the candidate that holds its promise, or if it has evidence that this leader or
+   *     candidate is no longer active
+   * @param promised the acceptor's promised ballot, so that a campaign can use a higher ballot
    */
   record PreCampaignReply(long nonce, boolean missesLeader, Ballot promised) implements Message {}
 
   /**
-   * The leader of this ballot asks the receiver to campaign immediately. A receiver whose replica
-   * is far behind declines by answering with {@link Progress}.
+   * A request from the leader of the given ballot that the receiver start an election immediately.
+   * A receiver whose replica is far behind declines by answering with {@link Progress}.
    *
    * @param epoch the epoch to campaign in: the ballot's epoch or the next. A node that has not
-   *     reached it waits to be asked again
+   *     reached that epoch waits to be asked again
    */
   record Handover(Ballot ballot, long epoch) implements Message {
     public Handover(Ballot ballot) {
@@ -112,9 +112,9 @@ public sealed interface Message {
   // Learning
 
   /**
-   * Every slot in {@code [from, upTo]} was proposed by the leader of this ballot and is chosen at
-   * this ballot. Every slot below {@code from} is also chosen, at some ballot, so even an empty
-   * range shows that the slots up to {@code upTo} are chosen.
+   * Announces that every slot in {@code [from, upTo]} was proposed and chosen at the given ballot.
+   * Every slot below {@code from} is also chosen, at some ballot, so even an empty range shows that
+   * the slots up to {@code upTo} are chosen.
    */
   record Chosen(Ballot ballot, long from, long upTo) implements Message {}
 
@@ -122,8 +122,8 @@ public sealed interface Message {
   record FetchAccepted(long from) implements Message {}
 
   /**
-   * Entries on an acceptor's disk, which need not be chosen. The acceptor pushes each new entry to
-   * the local learner, and sends entries to other learners on request.
+   * Entries that an acceptor has stored, whether or not they are chosen. The acceptor pushes each
+   * new entry to the local learner, and sends entries to other learners on request.
    */
   record AcceptedEntries(List<Entry> entries) implements Message {
     public AcceptedEntries {
@@ -192,9 +192,9 @@ public sealed interface Message {
    * configuration. A proposer uses it to decline a {@link Handover}, and forwards the progress of
    * other nodes to the local learner.
    *
-   * @param firstUnchosenSlot the learner has applied every slot below this one
-   * @param chosenUpTo the learner knows that the slots up to this one are chosen; may be lower than
-   *     {@code firstUnchosenSlot}
+   * @param firstUnchosenSlot the first slot that the learner has not applied
+   * @param chosenUpTo the slot up to which the learner knows all slots to be chosen; may be lower
+   *     than {@code firstUnchosenSlot}
    * @param configuration the configuration that decides {@code firstUnchosenSlot}; null in messages
    *     between nodes
    */
@@ -240,7 +240,8 @@ public sealed interface Message {
   record ReadIndex(long incarnation, long id, long slot) implements Message {}
 
   /**
-   * The proposer is not the leader. {@code leader} is {@link Ballot#NONE} if it knows of no leader.
+   * Rejects a request because the proposer is not the leader. {@code leader} is {@link Ballot#NONE}
+   * if the proposer knows of no leader.
    */
   record NotLeader(long incarnation, long id, Ballot leader) implements Message {}
 }

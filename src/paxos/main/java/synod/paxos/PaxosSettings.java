@@ -39,9 +39,9 @@ public record PaxosSettings(
 
   /**
    * Maximum time that a leader waits before notifying a learner of a chosen slot. The delay is long
-   * enough for the notice to be sent along with a busy client's next write, which saves waking the
-   * node separately. It is short enough to add little latency to stale reads and watches on other
-   * nodes.
+   * enough for the notification to be piggybacked on a busy client's next write, which avoids
+   * waking the learner's node twice. It is short enough to add little latency to stale reads and
+   * watches on other nodes.
    */
   public static final Duration NOTICE_DELAY = Duration.ofMillis(10);
 
@@ -57,7 +57,7 @@ public record PaxosSettings(
     }
   }
 
-  /** How long a write to the leader's disk may take before the leader hands over. */
+  /** How long a write to the leader's disk may take before the leader transfers leadership. */
   public Duration diskTimeout() {
     return electionTimeoutMax.multipliedBy(3);
   }

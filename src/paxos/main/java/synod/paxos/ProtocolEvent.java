@@ -29,7 +29,7 @@ public sealed interface ProtocolEvent {
   /** A leader or candidate stepped down. */
   record SteppedDown(Ballot ballot, String reason) implements ProtocolEvent {}
 
-  /** A leader began to hand over because its own disk does not complete writes. */
+  /** A leader began to transfer leadership because writes to its own disk have stalled. */
   record LeaderDiskStalled(Ballot ballot) implements ProtocolEvent {}
 
   /** A follower heard from a new leader. */
@@ -46,7 +46,7 @@ public sealed interface ProtocolEvent {
   record SlotChosen(long slot, Ballot ballot, Set<String> acceptedBy, int bytes, long micros)
       implements ProtocolEvent {}
 
-  /** An acceptor raised its promise. */
+  /** An acceptor promised a higher ballot than before. */
   record PromiseRaised(Ballot ballot) implements ProtocolEvent {}
 
   /** An acceptor accepted an entry and made it durable. */
@@ -58,7 +58,7 @@ public sealed interface ProtocolEvent {
   /** An acceptor rejected a ballot that is lower than its promised ballot. */
   record BallotRejected(Ballot ballot, Ballot promised) implements ProtocolEvent {}
 
-  /** A learner handed slots to the state machine. */
+  /** A learner passed the chosen values of a range of slots to the state machine. */
   record SlotsApplied(long from, long upTo) implements ProtocolEvent {}
 
   /** A snapshot taken by the local learner became durable. */

@@ -14,8 +14,8 @@ import java.util.TreeSet;
  *
  * <p>"Paxos Made Simple" uses majorities (§2.2), but safety requires only that every phase-1 quorum
  * intersects every phase-2 quorum (flexible quorums). The constructor enforces this as {@code
- * phase1 + phase2 > n}. Quorums are counted over the configured acceptors, never over the acceptors
- * that happen to be up.
+ * phase1 + phase2 > n}. Quorums are counted over all configured acceptors, not only those that are
+ * currently running.
  */
 public class Quorums {
   private final SortedSet<String> acceptors;
@@ -23,8 +23,8 @@ public class Quorums {
   private final int phase2;
 
   /**
-   * @throws IllegalArgumentException if the list is empty or names an acceptor twice, a size lies
-   *     outside 1..n, or the two kinds of quorum need not intersect
+   * @throws IllegalArgumentException if the list is empty or contains duplicates, if a size is
+   *     outside 1..n, or if a phase-1 quorum and a phase-2 quorum could be disjoint
    */
   public Quorums(Collection<String> acceptors, int phase1, int phase2) {
     this.acceptors = Collections.unmodifiableSortedSet(new TreeSet<>(acceptors));
@@ -59,7 +59,7 @@ public class Quorums {
     }
   }
 
-  /** Majorities for both phases. */
+  /** Returns quorums that require a majority in both phases. */
   public static Quorums majority(Collection<String> acceptors) {
     int majority = acceptors.size() / 2 + 1;
     return new Quorums(acceptors, majority, majority);
@@ -99,8 +99,8 @@ public class Quorums {
   }
 
   /**
-   * Returns the highest value such that the acceptors that have reached it {@linkplain
-   * #blocksPhase1 block phase 1}.
+   * Returns the highest threshold for which the acceptors with at least that value {@linkplain
+   * #blocksPhase1 intersect every phase-1 quorum}.
    *
    * @param values the value of each acceptor; a missing acceptor counts as 0, and other names are
    *     ignored

@@ -15,10 +15,10 @@ public interface ValueInspector {
   boolean endsEpoch(byte[] value, long epoch);
 
   /**
-   * Whether primary order is required, meaning that a value from an earlier leader must never be
-   * chosen at a slot after a new value from a later leader. Plain Paxos does not guarantee primary
-   * order: a third leader may recover a value that the first leader had in flight and the second
-   * leader never saw.
+   * Whether primary order is required, meaning that an earlier leader's value must never be chosen
+   * at a higher slot than a later leader's new value. Plain Paxos does not guarantee primary order:
+   * a third leader may recover a value that the first leader had in flight and the second leader
+   * never saw.
    */
   default boolean needPrimaryOrder() {
     return false;

@@ -8,7 +8,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Selects a role's effects by kind, for assertions. */
+/** Filters a role's effects by type, for use in assertions. */
 public final class Effects {
   /**
    * Test settings with simple values: election timeouts of 100 to 200 ms and retransmission after

@@ -176,7 +176,7 @@ class FailoverTest {
           for (int step = 0; step < 1_000; step++) {
             for (Node node : cluster.nodes) {
               if (node.pausedUntil + millis(10) < cluster.now) {
-                // The pauses grow to more than the configured timeouts.
+                // The pauses gradually become longer than the configured timeouts.
                 node.pausedUntil = cluster.now + millis(cluster.random.nextInt(200 + step));
               }
             }

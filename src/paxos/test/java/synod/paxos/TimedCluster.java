@@ -20,9 +20,9 @@ import synod.paxos.acceptor.MemoryAcceptorLog;
 import synod.paxos.proposer.Proposer;
 
 /**
- * Three nodes with the default timeouts, on links that have latency and bandwidth and keep their
- * messages in order. Time advances in steps of one millisecond. After a pause, every role checks
- * the clock before it reads its messages.
+ * A simulated cluster of three nodes with the default timeouts. The network links have latency and
+ * limited bandwidth, and deliver messages in order. Time advances in steps of one millisecond.
+ * After a pause, every role checks the clock before it reads its messages.
  */
 final class TimedCluster {
   private static final PaxosSettings SETTINGS =
@@ -86,7 +86,7 @@ final class TimedCluster {
       receive(name, Role.LEARNER, new Message.ProgressQuery());
     }
 
-    /** Stops the node without any notice. */
+    /** Stops the node without notifying its peers. */
     void vanish() {
       pausedUntil = Long.MAX_VALUE;
     }
@@ -173,7 +173,10 @@ final class TimedCluster {
     return chosenUpTo;
   }
 
-  /** Runs until a node other than the given one leads, and returns the milliseconds needed. */
+  /**
+   * Runs the cluster until a node other than {@code former} is the leader, and returns the elapsed
+   * milliseconds.
+   */
   int replace(Node former) {
     int waited = 0;
     for (; (leader() == null || leader() == former) && waited < 60_000; waited++) {

@@ -34,10 +34,10 @@ public final class Gateway {
     /** Sends a message to the proposer of the presumed leader. */
     void send(String node, Message message);
 
-    /** Requests that queries be answered from a view of this node's replica. */
+    /** Asks this node's replica to answer the given queries from a read view. */
     void read(LocalRead read);
 
-    /** Answers the request that was passed to {@link #request} with this handle. */
+    /** Replies to the request that was passed to {@link #request} with the given handle. */
     void reply(long handle, Outcome outcome);
 
     /**
@@ -245,7 +245,7 @@ public final class Gateway {
     reads.answered(id, answers, appliedSlot);
   }
 
-  /** Fails a {@link LocalRead} that no view will ever be able to answer. */
+  /** Fails a {@link LocalRead} that the local replica will never be able to answer. */
   public void readRefused(long id, String reason) {
     reads.refused(id, reason);
   }
@@ -258,7 +258,10 @@ public final class Gateway {
     writes.resubmitAll();
   }
 
-  /** Resends the commands and queries in flight, because the learner has lost track of them. */
+  /**
+   * Resends the commands and queries in flight, because the restarted learner has lost track of
+   * them.
+   */
   public void learnerRestarted() {
     writes.resubmitAll();
     reads.learnerRestarted();

@@ -9,7 +9,7 @@ import synod.paxos.PaxosSettings;
 
 /** The state that a gateway's reads and writes share: the leader and the unanswered requests. */
 final class GatewayContext {
-  /** The handle of a command that the gateway itself sends, and for which no client waits. */
+  /** The handle of the gateway's internal commands, which have no client waiting for a reply. */
   static final long INTERNAL = -1;
 
   /** A request that the gateway has accepted. */
@@ -22,7 +22,7 @@ final class GatewayContext {
       this.deadline = deadline;
     }
 
-    /** Answers the request with a timeout and stops working on it. */
+    /** Completes the request with a timeout error and stops processing it. */
     abstract void expire();
   }
 

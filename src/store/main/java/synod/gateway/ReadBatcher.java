@@ -12,9 +12,9 @@ import synod.model.request.Outcome;
 import synod.paxos.Message;
 
 /**
- * The read path of a {@link Gateway}. Linearizable reads are grouped into rounds: a round gets a
- * read index from the leader, and is answered once this node's learner has applied that slot. A
- * stale read is a round of its own that needs no read index.
+ * The read path of a {@link Gateway}. Linearizable reads are grouped into rounds. Each round
+ * obtains a read index from the leader, and is answered once this node's learner has applied the
+ * log up to that index. Each stale read forms a separate round, which needs no read index.
  */
 final class ReadBatcher {
   /** Maximum number of read rounds that may wait for a read index at the same time. */
@@ -53,9 +53,9 @@ final class ReadBatcher {
     final RetryTimer retry;
 
     /**
-     * The queries sent to the learner; null until the leader has returned a read index. They are
-     * not retried, because a message within a process is lost only if the receiving role has
-     * stopped, and a learner announces its restart. Retries would only add load to a slow learner.
+     * The queries sent to the learner; null until the leader has returned a read index. The queries
+     * are not retried, because retries would only add load to a slow learner. A local message is
+     * lost only if its receiver has stopped, and a learner announces its restart.
      */
     @Nullable LocalRead local;
 
@@ -150,7 +150,7 @@ final class ReadBatcher {
     return next;
   }
 
-  /** Resends the requests for a read index that are due, and returns their number. */
+  /** Resends the read index requests that have timed out, and returns how many were resent. */
   int retry(long now) {
     int retried = 0;
     for (Round round : rounds.values()) {

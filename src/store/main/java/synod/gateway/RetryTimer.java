@@ -11,7 +11,8 @@ final class RetryTimer {
   RetryTimer(PaxosSettings settings, long now) {
     long retransmit = settings.retransmitInterval().toNanos();
     maxInterval = PaxosSettings.MAX_BACKOFF * retransmit;
-    // Start well above a typical round-trip time, so that load alone causes no retries.
+    // Start with an interval well above a typical round-trip time, so that high load alone causes
+    // no retries.
     interval = 4 * retransmit;
     dueAt = now + interval;
   }

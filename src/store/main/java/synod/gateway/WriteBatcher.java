@@ -25,8 +25,9 @@ import synod.store.log.SessionCommand;
 
 /**
  * The write path of a {@link Gateway}. It submits commands to the leader in batches, and resubmits
- * each batch unchanged until this node's learner has applied its commands. Sessions make that safe:
- * a write whose client has no session is stamped with the gateway's own session.
+ * each batch unchanged until this node's learner has applied its commands. Resubmission is safe
+ * because sessions deduplicate commands. If a client has no session, its writes use the gateway's
+ * own session.
  */
 final class WriteBatcher {
   /** Maximum number of batches in flight. Further commands are queued for the next batch. */
@@ -69,7 +70,7 @@ final class WriteBatcher {
      */
     Request.@Nullable Stamp stamp;
 
-    /** Identifies the command's result; 0 until the write is submitted. */
+    /** The tag that matches the command to its result; 0 until the write is submitted. */
     long tag;
 
     /** The batch that contains the write; null until the write is submitted. */
@@ -188,7 +189,7 @@ final class WriteBatcher {
     return write;
   }
 
-  /** Whether the window of the gateway's session has room for another write. */
+  /** Whether the gateway's session has room for another write in its window of sequence numbers. */
   private boolean hasRoom() {
     return outstanding.isEmpty()
         || lastSequence + 1 - outstanding.first() < KvLimits.SESSION_WINDOW;
@@ -268,8 +269,8 @@ final class WriteBatcher {
   /**
    * Replies to the clients of a batch that the leader refused. The outcome is reported as unknown,
    * because a leader running an older version with fewer checks may have accepted an earlier
-   * attempt. The gateway's internal commands are still retried with backoff, because new commands
-   * to replace them would also be refused immediately.
+   * attempt. The gateway's internal commands are still retried with backoff, because any
+   * replacement commands would also be refused immediately.
    */
   void refused(long id, String problem) {
     Submission submission = submissions.get(id);
@@ -312,7 +313,7 @@ final class WriteBatcher {
     return next;
   }
 
-  /** Resubmits the batches that are due, and returns their number. */
+  /** Resubmits the batches that have timed out, and returns how many were resubmitted. */
   int retry(long now) {
     int retried = 0;
     for (Submission submission : submissions.values()) {

@@ -18,9 +18,9 @@ import synod.store.mvcc.ScanBudget;
 import synod.store.mvcc.TransactionPath;
 
 /**
- * Carries out commands that are not retries, on behalf of the {@link KvStateMachine}, after
- * checking their sender's permissions. Revisions work as in etcd: each command that changes keys
- * creates the next revision. A failed condition or the deletion of a missing key creates none.
+ * Executes new commands (not retries) for the {@link KvStateMachine}, after checking their sender's
+ * permissions. Revisions work as in etcd: each command that changes keys creates the next revision.
+ * A failed condition or the deletion of a missing key creates no revision.
  */
 final class CommandExecutor implements Command.Visitor<Result> {
   /**
@@ -44,7 +44,7 @@ final class CommandExecutor implements Command.Visitor<Result> {
   /** The members of the next epoch if the current entry has replaced them; otherwise null. */
   private byte[] nextMembers;
 
-  /** The budget of the current entry. */
+  /** The remaining budget for transaction comparisons in the current log entry. */
   private ScanBudget scans;
 
   /** The sender of the command being executed. */
@@ -257,7 +257,10 @@ final class CommandExecutor implements Command.Visitor<Result> {
     return verdict[0] == AccessControl.Verdict.ALLOWED ? null : new Result.NotPermitted(verdict[0]);
   }
 
-  /** Whether the sender is an ordinary user, who may not compact and whose leases are limited. */
+  /**
+   * Whether the sender is an ordinary user. Such a user may not compact the history, and may hold
+   * only a limited number of leases.
+   */
   private boolean isRestricted() {
     return !access.isUnrestricted(principal);
   }

@@ -20,8 +20,8 @@ import synod.store.log.SessionCommand;
 import synod.store.mvcc.Keys;
 
 /**
- * Applies one log entry: advances the log time, sweeps compacted history, ends expired sessions and
- * leases, and passes each command that is not a retry to the {@link CommandExecutor}.
+ * Applies one log entry: advances the log time, deletes compacted history, removes expired sessions
+ * and leases, and passes each command that is not a retry to the {@link CommandExecutor}.
  */
 final class EntryApplier {
   /**
@@ -51,7 +51,9 @@ final class EntryApplier {
   private final ReplicaComparison agreement;
   private long logTime;
 
-  /** Collects the results that one node waits for: see {@link KvStateMachine#apply}. */
+  /**
+   * Collects the command results that one node is waiting for. See {@link KvStateMachine#apply}.
+   */
   static final class Results {
     final List<AppliedCommand> list = new ArrayList<>();
     private final Predicate<String> isWanted;

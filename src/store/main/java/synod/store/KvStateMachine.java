@@ -45,13 +45,14 @@ import synod.store.mvcc.Keys;
  * result of closing it, so a retry of {@link Command.CloseSession} gets {@link
  * Result.SessionExpired}, which the client treats like {@link Result.Done}.
  *
- * <p>Not thread-safe, and calls may block on the disk. After a method that changes the state has
+ * <p>Not thread-safe, and calls may block on disk I/O. After a method that changes the state has
  * thrown (except for a wrong first slot), the instance is unusable; a new instance on the reopened
  * store continues from the last commit.
  */
 public final class KvStateMachine {
   /**
-   * Once uncommitted changes exceed this size, they are committed before the next entry is applied.
+   * Maximum size of uncommitted changes. If it is exceeded, the changes are committed before the
+   * next entry is applied.
    */
   static final int MAX_UNCOMMITTED_BYTES = 4 * 1024 * 1024;
 
@@ -223,7 +224,7 @@ public final class KvStateMachine {
     return records.bytes();
   }
 
-  /** An estimate of the heap that the key index, the leases and the sessions take, in bytes. */
+  /** The estimated heap usage of the key index, the leases and the sessions, in bytes. */
   public long indexBytes() {
     return keys.indexBytes() + leases.heapBytes() + sessions.heapBytes();
   }
@@ -239,7 +240,7 @@ public final class KvStateMachine {
     store.write();
   }
 
-  /** The last slot applied, 0 before the first. */
+  /** The last applied slot; 0 if no slot has been applied. */
   public long applied() {
     return applied;
   }
@@ -250,8 +251,8 @@ public final class KvStateMachine {
   }
 
   /**
-   * The log time in milliseconds, which determines when sessions and leases expire; negative before
-   * the first entry.
+   * The log time in milliseconds, which determines when sessions and leases expire; negative if no
+   * entry has been applied.
    */
   public long logTime() {
     return applier.logTime();
@@ -270,12 +271,12 @@ public final class KvStateMachine {
     return executor.version();
   }
 
-  /** The users and roles, and what they may do. */
+  /** The users, roles and permissions. */
   public AccessControl access() {
     return executor.access();
   }
 
-  /** The members that decide on the next slot. */
+  /** The current epoch, whose members decide the next slot. */
   public Epoch epoch() {
     return executor.epoch();
   }
@@ -319,9 +320,9 @@ public final class KvStateMachine {
   }
 
   /**
-   * Returns the answer that a retry of a command would get now: its result if it was applied,
-   * {@link Result.SessionExpired} or {@link Result.AlreadyAcknowledged}. These answers are final,
-   * except that a result may later be acknowledged or expire.
+   * Returns the response that a retry of a command would receive now: the stored result, {@link
+   * Result.SessionExpired} or {@link Result.AlreadyAcknowledged}. These responses are final, except
+   * that a stored result may later be acknowledged or expire.
    *
    * @return empty if the command has not been applied yet, or if this replica has not reached the
    *     slot that opens the session
@@ -345,7 +346,7 @@ public final class KvStateMachine {
 
   /**
    * Starts computing the digest of the current state incrementally. The caller must close the
-   * result.
+   * returned object.
    */
   public StateDigest beginDigest() {
     requireUsable();

@@ -7,8 +7,8 @@ import synod.store.backend.StoreKeys;
 import synod.store.backend.StoreReader;
 
 /**
- * What the members have published about themselves with {@link Command.Publish}. It is separate
- * from the {@link Epoch}, so that publishing needs no change of leadership.
+ * The attributes that members have published with {@link Command.Publish}. They are stored
+ * separately from the {@link Epoch}, so that publishing does not require a leader change.
  *
  * @param revision the number of changes so far
  * @param encoded opaque to the store; empty before the first change

@@ -15,11 +15,11 @@ import synod.store.mvcc.ScanBudget;
 import synod.store.mvcc.TransactionPath;
 
 /**
- * The replicated state as it was after one slot. Later writes and compactions do not affect it, so
- * an answer that is read from one view is consistent however long the reading takes.
+ * A read-only view of the replicated state after a particular slot was applied. Later writes and
+ * compactions do not affect the view, so a read is consistent no matter how long it takes.
  *
  * <p>A view retains disk space and memory until it is closed. Any thread may use it. Reads may
- * block on the disk, and fail if the store has been closed or replaced by a snapshot.
+ * block on disk I/O, and fail if the store has been closed or replaced by a snapshot.
  */
 public final class ReadView implements AutoCloseable {
   private final Shared shared;
@@ -87,9 +87,9 @@ public final class ReadView implements AutoCloseable {
   }
 
   /**
-   * Whether a past revision never existed in this store. A client can only have obtained such a
-   * revision from the cluster whose backup was restored, and may have seen changes there that this
-   * store lacks. See {@link Renumbering}.
+   * Whether the given past revision was skipped when this store was restored from a backup. A
+   * client can only have obtained such a revision from the original cluster, where it may have seen
+   * changes that this store lacks. See {@link Renumbering}.
    */
   public boolean neverHad(long aRevision) {
     return shared.restores().leftOut(aRevision);
@@ -117,7 +117,7 @@ public final class ReadView implements AutoCloseable {
     return expiring.leases((Query.ListLeases) query);
   }
 
-  /** Returns the result of a transaction without puts and deletes. Checks no permissions. */
+  /** Evaluates a read-only transaction and returns its result. Does not check permissions. */
   public Result evaluate(Transaction readOnly) {
     return new TransactionPath(readOnly, keys(), expiring()::isOpen, new ScanBudget())
         .readOnlyResult();

@@ -13,8 +13,8 @@ import java.util.Set;
  * after each compaction, before the deletion begins. That view is retained as long as an earlier
  * write is waiting for its response.
  *
- * <p>Invariant: for any slot applied after a {@link Reservation} was made, the open reservation
- * returns a view with everything that was readable at the start of that slot.
+ * <p>Invariant: an open {@link Reservation} can provide a view for any slot applied after the
+ * reservation was made. The view contains everything that was readable at the start of that slot.
  */
 public final class ReadViews implements AutoCloseable {
   private ReadView latest;
@@ -66,8 +66,8 @@ public final class ReadViews implements AutoCloseable {
   }
 
   /**
-   * Withdraws all views until the next view is published. Views that readers have pinned remain
-   * usable.
+   * Makes all views unavailable until the next view is published. Views that readers have already
+   * pinned remain usable.
    */
   @Override
   public synchronized void close() {

@@ -30,7 +30,10 @@ import synod.store.backend.StoreKeys;
  * on.
  */
 public final class Renumbering {
-  /** The amount added to revisions and session IDs after a restore if the clock cannot be used. */
+  /**
+   * The amount added to revisions and session IDs after a restore if the wall clock time is not
+   * greater than the backup's numbers.
+   */
   static final long LEAST_GAP = 1_000_000_000;
 
   private static final byte[] REQUIRED = {1};
@@ -43,7 +46,8 @@ public final class Renumbering {
   }
 
   /**
-   * Renumbers the state atomically if it is marked; otherwise does nothing.
+   * Renumbers the revisions and session IDs atomically if the state is marked as restored;
+   * otherwise does nothing.
    *
    * @param formedAtMillis when the cluster formed, in milliseconds since 1970; the same on all
    *     nodes

@@ -27,7 +27,9 @@ public final class ReplicaComparison {
 
   ReplicaComparison() {}
 
-  /** Remembers the fingerprint of this replica's state right after a slot. */
+  /**
+   * Records the fingerprint of this replica's state immediately after the given slot was applied.
+   */
   void remember(long slot, long fingerprint) {
     int at = (int) (slot % REMEMBERED);
     slots[at] = slot;
@@ -50,7 +52,7 @@ public final class ReplicaComparison {
     }
   }
 
-  /** The nodes whose latest comparable report differed from this replica. */
+  /** The nodes whose state differed from this replica's state in the latest comparison. */
   public Set<String> differing() {
     return differing;
   }

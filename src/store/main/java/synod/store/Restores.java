@@ -50,7 +50,7 @@ public final class Restores {
     return restores;
   }
 
-  /** The first component of the ids of sessions that are opened in this slot. */
+  /** Returns the first component of the ID of any session that is opened in the given slot. */
   long sessionNumber(long slot) {
     if (all.isEmpty()) {
       return slot;

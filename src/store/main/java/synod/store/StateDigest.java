@@ -41,7 +41,7 @@ public final class StateDigest implements AutoCloseable {
   /**
    * Hashes approximately {@code maxBytes} more bytes, and at least one record.
    *
-   * @return the digest once everything has been read; empty until then
+   * @return the digest if all records have been read; otherwise empty
    */
   public Optional<byte[]> step(long maxBytes) {
     long bytes = 0;

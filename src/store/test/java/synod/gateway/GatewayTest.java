@@ -714,7 +714,7 @@ class GatewayTest {
     put("opens the session", 1_000);
     gateway.flush(now);
     applied(output.lastCommand().tag(), new Result.SessionOpened(OWN, 1));
-    later(millis(1_000)); // Times out the initial put, so the session is unused.
+    later(millis(1_000)); // Let the initial put time out, so that the session is unused.
     output.clear();
   }
 

@@ -293,7 +293,7 @@ class CodecTest {
     assertThatThrownBy(
             () -> new SessionCommand(1, new SessionId(1, 0), 1, 0, new Command.OpenSession(1000)))
         .isInstanceOf(IllegalArgumentException.class);
-    // The session's kind is the byte after the tag of the only command.
+    // The byte that encodes the session type follows the tag of the batch's only command.
     byte[] batch = CommandCodec.encode(1, "n1", List.of(opening(1000)));
     batch[7] = 2;
     assertThatThrownBy(() -> CommandCodec.decode(batch)).isInstanceOf(CodecException.class);

@@ -36,7 +36,7 @@ class ReadViewsTest {
   private final Replica replica = new Replica(store);
   private final Replica.Client client;
 
-  /** Counts open snapshots, and reports each staged step. */
+  /** A store that counts its open snapshots and reports each batch of staged changes. */
   private static final class ObservedStore extends MemoryStore {
     int openSnapshots;
     Runnable afterStep = () -> {};
@@ -226,7 +226,10 @@ class ReadViewsTest {
     assertThat(count()).isZero();
   }
 
-  /** Otherwise a watch would take the missing changes for an empty revision, and skip them. */
+  /**
+   * If the view did not refuse, a watch would mistake the missing changes for an empty revision and
+   * skip them.
+   */
   @Test
   void aViewRefusesToListTheChangesOfARevisionThatItHasNotReached() {
     Replica behind = new Replica();

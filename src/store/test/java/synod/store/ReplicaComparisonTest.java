@@ -78,7 +78,8 @@ class ReplicaComparisonTest {
     byte[] damaged = other.store.get(key);
     damaged[damaged.length - 1] ^= 1;
     other.store.commit(List.of(new OrderedStore.Change(key, damaged)));
-    // Restart, or the replica would keep using the intact version in its index.
+    // Restart the replica, which would otherwise keep using the intact version in its in-memory
+    // index.
     other.restart();
     client.put("b", "1");
     other.apply(replica.lastEntry);

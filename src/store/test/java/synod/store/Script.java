@@ -45,7 +45,10 @@ final class Script {
           List.of(new Transaction.Read(Selection.all(KeyRange.of(Replica.bytes("a"))), 1_000)),
           List.of());
 
-  /** The first entry of half of the logs, which ensures that leases are exercised often enough. */
+  /**
+   * The log entry that starts half of the generated logs, to ensure that leases are exercised often
+   * enough.
+   */
   private static final Part LEASES =
       new Part(
           0,
@@ -129,7 +132,8 @@ final class Script {
     } else {
       model.beginEntry(clock);
       for (List<Step> batch : part.batches()) {
-        // Send a batch from the second node only rarely, because it may not use the same sessions.
+        // Send batches from the second node only rarely, because that node is not allowed to use
+        // the first node's sessions.
         String origin = part.millisLater() < 0 && !batches.isEmpty() ? "n1" : "n0";
         batches.add(add(batch, origin, results));
       }

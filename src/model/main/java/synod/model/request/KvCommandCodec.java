@@ -223,7 +223,7 @@ public final class KvCommandCodec {
   private static void writeStep(ByteWriter to, Transaction.Step step) {
     if (step instanceof Transaction.Put put) {
       to.oneByte(STEP_PUT).bytes(put.key()).optional(put.value(), ByteWriter::bytes);
-      // The offset makes both "no lease" and "keep the lease" fit in one byte.
+      // Subtract an offset, so that both "no lease" and "keep the lease" are encoded in one byte.
       to.varint(put.lease() - Transaction.Put.PRESENT_LEASE).bool(put.wantPrevious());
     } else if (step instanceof Transaction.Delete delete) {
       FieldCodec.writeRange(to.oneByte(STEP_DELETE), delete.range());

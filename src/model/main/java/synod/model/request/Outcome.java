@@ -8,10 +8,10 @@ import synod.model.Result;
 /** The outcome of a request. */
 public sealed interface Outcome {
   /**
-   * The command was chosen and applied, with this result.
+   * The command was chosen and applied.
    *
-   * @param slot the slot of the attempt that was answered
-   * @param reads what a transaction's steps read; empty for other commands
+   * @param slot the log slot of the attempt that produced this reply
+   * @param reads the data that a transaction's steps read; empty for other commands
    */
   record Written(Result result, long slot, List<ReadPart> reads) implements Outcome {
     public Written {
@@ -57,7 +57,7 @@ public sealed interface Outcome {
      * The request is invalid: for example, it exceeds a limit or has inconsistent sequence numbers.
      */
     INVALID,
-    /** The gateway's limit on requests in flight is reached. */
+    /** The gateway has reached its limit on requests in flight. */
     OVERLOADED,
     /** The request would grow the store, and a node has exceeded its disk quota. */
     QUOTA_EXCEEDED,

@@ -8,9 +8,10 @@ import synod.model.SessionId;
  * One request to a gateway.
  *
  * @param id an id chosen by the sender, which is returned with the reply
- * @param session the client's own session, for writes that it may retry at another node; null to
- *     use the gateway's session
- * @param timeoutMillis the gateway answers within this time, counted from the request's arrival
+ * @param session the client's own session, for writes that the client may retry at another node;
+ *     null to use the gateway's session
+ * @param timeoutMillis the time within which the gateway replies, measured from the request's
+ *     arrival
  */
 public record Request(long id, Operation operation, @Nullable Stamp session, long timeoutMillis) {
   public Request {

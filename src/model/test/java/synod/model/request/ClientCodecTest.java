@@ -107,7 +107,7 @@ class ClientCodecTest {
   void announcedListSizesAllocateNothing() {
     ByteWriter to = new ByteWriter().raw(new byte[] {1, 1, 1, 1, 0, 1, 10});
     for (int level = 0; level < 100; level++) {
-      to.varint(0).varint(300).oneByte(4); // No comparisons; the first step is a transaction.
+      to.varint(0).varint(300).oneByte(4); // No comparisons; step 1 is a nested transaction.
     }
     byte[] nested = to.raw(new byte[300]).toBytes();
     Runnable decode = () -> assertReadOrRefused(nested, ClientCodec::decodeRequests);

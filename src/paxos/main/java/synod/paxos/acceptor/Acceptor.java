@@ -42,12 +42,12 @@ public final class Acceptor {
   /** Null until the first call of {@link #enter}. Invariant: the epoch never decreases. */
   private @Nullable Configuration configuration;
 
-  /** Whether the configuration admits this disk. */
+  /** Whether the configuration allows this acceptor to vote with its current disk. */
   private boolean admitted;
 
   /**
-   * The highest prepare received for a future epoch, deferred until that epoch begins; null if
-   * there is none.
+   * The prepare request with the highest ballot received for a future epoch, deferred until that
+   * epoch begins; null if there is none.
    */
   private Message.@Nullable Prepare early;
 
@@ -64,9 +64,9 @@ public final class Acceptor {
   private long trimmedBelow;
 
   /**
-   * The highest durable slot that each configured acceptor node's learner has reported to this
-   * incarnation. A learner that has since lost its disk still counts, because the acceptor on its
-   * node has lost its data too and no longer votes.
+   * The highest durably applied slot that the learner on each acceptor node has reported since this
+   * acceptor started. A report still counts if the node has since lost its disk, because that
+   * node's acceptor has also lost its data and no longer votes.
    */
   private final Map<String, Long> durable = new TreeMap<>();
 
@@ -128,7 +128,9 @@ public final class Acceptor {
     return promised;
   }
 
-  /** Every slot below this one is chosen, and its entry has been or will be deleted. */
+  /**
+   * Returns the trim point. Every lower slot is chosen, and its entry has been or will be deleted.
+   */
   public long trimmedBelow() {
     return trimmedBelow;
   }
@@ -139,21 +141,21 @@ public final class Acceptor {
   }
 
   /**
-   * Sets whether disk space is low. While it is, the acceptor ignores requests to accept new
+   * Sets whether disk space is low. While space is low, the acceptor ignores requests to accept new
    * entries but handles other messages as usual.
    */
   public void setLowSpace(boolean low) {
     lowSpace = low;
   }
 
-  /** Reports that all writes up to this {@link Effect.Persist#id()} are durable. */
+  /** Reports that all writes up to the given {@link Effect.Persist#id()} are durable. */
   public void persisted(long id) {
     pendingBytes.persisted(id);
     entries.persisted(id);
   }
 
   /**
-   * Whether {@link #receive} may read the log, and thus block on the disk, for the given message.
+   * Whether {@link #receive} may read the log, and thus block on disk I/O, for the given message.
    * The common case, an accept request for a new slot, needs no read.
    */
   public boolean readsLog(Message message) {
@@ -234,9 +236,9 @@ public final class Acceptor {
   }
 
   /**
-   * Trims the log as far as the learners' reports allow. Reports from a later epoch do not count
+   * Trims the log as far as the learners' reports allow. Reports from a later epoch are not counted
    * yet. Otherwise this acceptor could trim the value that ends its own epoch, and candidates would
-   * attribute the following slots to this epoch.
+   * wrongly assume that the following slots still belong to that epoch.
    */
   private void durable(String learner, Message.Durable report, List<Effect> effects) {
     if (configuration == null

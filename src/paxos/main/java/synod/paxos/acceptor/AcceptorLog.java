@@ -8,7 +8,7 @@ import synod.paxos.Entry;
 
 /**
  * Read access to an acceptor's stable storage. Every answer reflects all writes that have
- * completed. {@link #entry} and {@link #entries} may block on the disk. Only the acceptor calls
+ * completed. {@link #entry} and {@link #entries} may block on disk I/O. Only the acceptor calls
  * these methods, one call at a time.
  */
 public interface AcceptorLog {
@@ -22,8 +22,8 @@ public interface AcceptorLog {
   long trimmedBelow();
 
   /**
-   * The highest slot that holds an accepted entry, or whose entry this incarnation has trimmed; 0
-   * if there is none.
+   * The highest slot that has an accepted entry, including entries trimmed since the acceptor
+   * started; 0 if there is none.
    */
   long lastSlot();
 
@@ -31,9 +31,9 @@ public interface AcceptorLog {
   Optional<Entry> entry(long slot);
 
   /**
-   * Accepted entries in slot order, from a slot on.
+   * Returns the accepted entries in slot order, starting at the given slot.
    *
-   * @param maxBytes stop after the entry that brings the values' total to this many bytes; at least
+   * @param maxBytes reading stops once the total size of the values reaches this limit; at least
    *     one entry is returned if there is any
    */
   List<Entry> entries(long from, int maxBytes);

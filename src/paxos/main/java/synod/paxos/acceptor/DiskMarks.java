@@ -41,8 +41,8 @@ import synod.paxos.Quorums;
 public final class DiskMarks {
   /**
    * How long a starting acceptor waits for the remaining peers after enough peers have answered.
-   * This is sufficient for any running node, since the peers that answered also had to connect
-   * first.
+   * The period is long enough for any running node, because the peers that answered also had to
+   * connect first.
    */
   static final Duration GRACE_PERIOD = Duration.ofMillis(500);
 
@@ -60,7 +60,9 @@ public final class DiskMarks {
   private final Set<String> others;
   private final int needed;
 
-  /** The known histories by acceptor. Invariant: all of them are on this node's disk. */
+  /**
+   * The known disk histories, by acceptor. Invariant: all of them are stored on this node's disk.
+   */
   private final SortedMap<String, DiskHistory> histories;
 
   /**
@@ -71,7 +73,9 @@ public final class DiskMarks {
 
   private final Map<String, Reply> replies = new HashMap<>();
 
-  /** The time at which enough peers had answered to form a quorum; null until then. */
+  /**
+   * The time at which enough peers had answered to form a quorum; null if too few have answered.
+   */
   private @Nullable Long enoughSince;
 
   private boolean setBack;
@@ -127,8 +131,8 @@ public final class DiskMarks {
     }
     if (!setBack && !of(node).continues(known.getOrDefault(node, DiskHistory.NONE))) {
       setBack = true;
-      // Erase the local marks, so that after a restart any peer that knows a mark reveals the
-      // rollback.
+      // Erase the local marks, so that the rollback is detected again after a restart if any peer
+      // knows a mark.
       news.add(new DurableRecord.Marked(node, DiskHistory.NONE));
     }
     return news;
@@ -159,7 +163,7 @@ public final class DiskMarks {
     }
   }
 
-  /** Reports that these records are durable. */
+  /** Reports that the given records are durable. */
   public void recorded(List<DurableRecord> records) {
     for (DurableRecord record : records) {
       if (record instanceof DurableRecord.Marked marked) {
@@ -171,19 +175,19 @@ public final class DiskMarks {
     }
   }
 
-  /** Whether every other acceptor holds this disk's latest mark. */
+  /** Whether every other acceptor has stored the latest mark of this node's disk. */
   public boolean isKnownToAll() {
     return count(Reply::holdsMark) == others.size();
   }
 
-  /** Whether enough peers have answered for this process to mark the disk. */
+  /** Whether enough peers have answered for this process to write a new mark to its disk. */
   public boolean mayMark(long now) {
     return !setBack
         && (replies.size() == others.size()
             || (enoughSince != null && now - enoughSince >= GRACE_PERIOD.toNanos()));
   }
 
-  /** Whether enough peers have confirmed that this process runs on the latest state of its disk. */
+  /** Whether enough peers have confirmed that this node's disk has not been rolled back. */
   public boolean mayVote() {
     return !setBack
         && of(node).latest().process() == process

@@ -43,7 +43,7 @@ public final class Formation {
     UNFORMED,
     /** The founder has generated the cluster ID and is waiting for all acceptors to join. */
     FORMING,
-    /** An acceptor that has joined and waits for the founder to confirm the cluster. */
+    /** An acceptor that has joined and is waiting for the founder to confirm the cluster. */
     JOINED,
     /** An acceptor that may vote. */
     MEMBER,
@@ -52,7 +52,7 @@ public final class Formation {
      * campaign.
      */
     FORGOTTEN,
-    /** A node that runs no acceptor and knows its cluster. */
+    /** A node that runs no acceptor and knows which cluster it belongs to. */
     LEARNER;
 
     /** Whether a node with this status has completed cluster formation. */

@@ -24,21 +24,26 @@ final class LeaderContact {
   private long heardAt;
   private long timeout;
 
-  /** Whether there is evidence, newer than {@code heardAt}, that the node does not lead. */
+  /**
+   * Whether there is evidence, newer than {@code heardAt}, that {@code leader} is no longer
+   * leading.
+   */
   private boolean isDown;
 
   /** The latest unanswered request of each proposer. */
   private final Map<String, Message.PreCampaign> questions = new TreeMap<>();
 
   /**
-   * The requests that were denied since the leader was last heard. They are answered again when
-   * evidence arrives, because the proposer may have received its evidence a moment earlier.
+   * The pre-campaign requests that were denied since the last contact with the leader. They are
+   * answered again if evidence arrives that the leader is down, because a proposer may have
+   * received the same evidence slightly earlier than this acceptor.
    */
   private final Map<String, Message.PreCampaign> denied = new TreeMap<>();
 
   /**
    * A restarted acceptor does not know when it last heard from the leader. It assumes recent
-   * contact with the holder of its promise, so that it does not help to depose a healthy leader.
+   * contact with the proposer of its promised ballot, so that it does not help to depose a healthy
+   * leader.
    */
   LeaderContact(PaxosSettings settings, Ballot promised, long now) {
     minTimeout = settings.electionTimeoutMin().toNanos();

@@ -20,7 +20,7 @@ final class LogOverlay {
 
   private final Deque<PendingWrite> pendingWrites = new ArrayDeque<>();
 
-  /** Invariant: at least the slot of every accepted entry. */
+  /** An upper bound on the slots of all accepted entries. */
   private long lastSlot;
 
   private record PendingWrite(long id, Entry entry) {}
@@ -41,14 +41,14 @@ final class LogOverlay {
     return lastSlot;
   }
 
-  /** Adds an entry that the write with this id will make durable. */
+  /** Adds an entry that will become durable when the write with the given ID completes. */
   void add(long id, Entry entry) {
     lastSlot = Math.max(lastSlot, entry.slot());
     pending.put(entry.slot(), entry);
     pendingWrites.add(new PendingWrite(id, entry));
   }
 
-  /** Records that all writes up to this id are durable. */
+  /** Records that all writes up to the given ID are durable. */
   void persisted(long id) {
     while (!pendingWrites.isEmpty() && pendingWrites.peek().id() <= id) {
       Entry durable = pendingWrites.remove().entry();
@@ -60,12 +60,15 @@ final class LogOverlay {
     return mustReadLog(slot) ? log.entry(slot) : Optional.ofNullable(pending.get(slot));
   }
 
-  /** Whether {@link #at} has to read the log for this slot. */
+  /** Whether {@link #at} has to read the log for the given slot. */
   boolean mustReadLog(long slot) {
     return slot <= lastSlot && !pending.containsKey(slot);
   }
 
-  /** Reads the untrimmed entries from a slot on, until their values reach {@code maxBytes}. */
+  /**
+   * Reads untrimmed entries, starting at the given slot, until the total size of their values
+   * reaches {@code maxBytes}.
+   */
   Part read(long from, long trimmedBelow, int maxBytes) {
     List<Entry> durable = log.entries(from, maxBytes);
     long lastRead = durable.isEmpty() ? 0 : durable.get(durable.size() - 1).slot();

@@ -18,12 +18,14 @@ final class PendingBytes {
   private final Deque<Write> writes = new ArrayDeque<>();
 
   /**
-   * Invariant: the sum of {@link #writes}, and at most {@link #MAX} unless there is only one write.
+   * The total size of {@link #writes}. Invariant: at most {@link #MAX}, unless there is only one
+   * write.
    */
   private long bytes;
 
   /**
-   * The oldest pending write that {@link #isStalled} has seen, and since when it has been timed.
+   * The oldest pending write that {@link #isStalled} has seen, and the time at which its stall
+   * timer started.
    */
   private long watched;
 

@@ -20,9 +20,10 @@ import synod.paxos.Snapshot;
  * then the other learners, then the other acceptors. If a peer offers a snapshot instead of values,
  * a {@link SnapshotTransfer} fetches it.
  *
- * <p>A learner answers with several {@link ValueParts parts}. The first part that can be applied
- * triggers the request for the slots after the answer, so the source does not wait while the rest
- * is applied. Invariant: unless a request has timed out, at most two answers are in flight.
+ * <p>A learner's response consists of several {@link ValueParts parts}. As soon as the first part
+ * can be applied, the next range of slots is requested, so the source is not idle while the
+ * remaining parts are applied. Invariant: unless a request has timed out, at most two responses are
+ * in flight.
  */
 final class CatchUp {
   /**
@@ -144,7 +145,10 @@ final class CatchUp {
 
   // Values
 
-  /** Asks the current source for the missing slots that are not already expected. */
+  /**
+   * Requests the missing slots from the current source, except for slots that are already in
+   * transit.
+   */
   void fetch(long missing, long chosenUpTo, long now, List<Effect> effects) {
     if (missingSince == 0) {
       missingSince = now;
@@ -197,9 +201,9 @@ final class CatchUp {
   }
 
   /**
-   * Handles a part of a learner's answer. Duplicates and parts that arrive early change nothing.
+   * Handles one part of a learner's response. Duplicate and out-of-order parts have no effect.
    *
-   * @param helped whether the learner could apply more slots
+   * @param helped whether the part allowed the learner to apply more slots
    */
   void valuesArrived(String peer, Message.ChosenValues part, boolean helped, long now) {
     if (part.values().isEmpty()) {
@@ -219,7 +223,7 @@ final class CatchUp {
     }
     partDeadline = now + timeouts.of(peer);
     if (fetchDeadline != 0) {
-      fetchDeadline = partDeadline; // The next response follows the current one.
+      fetchDeadline = partDeadline; // The next response queues after this part.
     }
   }
 

@@ -12,11 +12,11 @@ public interface ChosenLog {
   int REPLAY_BYTES = 1 << 20;
 
   /**
-   * The values of consecutive slots, all chosen. May block on the disk.
+   * Returns the chosen values of consecutive slots. May block on disk I/O.
    *
-   * @param maxBytes stop after the value that brings the total to this many bytes; at least one
-   *     value is returned if there is any
-   * @return an empty list if the log doesn't hold the slot as chosen
+   * @param maxBytes reading stops once the total size of the values reaches this limit; at least
+   *     one value is returned if there is any
+   * @return an empty list if the log has no chosen value for slot {@code from}
    */
   List<byte[]> values(long from, int maxBytes);
 
@@ -26,9 +26,9 @@ public interface ChosenLog {
   }
 
   /**
-   * Reads all values that follow a slot without a gap. May block on the disk.
+   * Reads the values of the slots after the given slot, up to the first gap. May block on disk I/O.
    *
-   * @param apply receives each run of values, with the slot of its first value
+   * @param apply receives each batch of consecutive values, with the slot of its first value
    */
   default void replay(long after, BiConsumer<Long, List<byte[]>> apply) {
     long next = after + 1;

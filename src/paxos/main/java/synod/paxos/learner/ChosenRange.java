@@ -3,7 +3,8 @@ package synod.paxos.learner;
 import synod.paxos.DurableRecord;
 
 /**
- * The consecutive slots whose chosen values a log holds. Neither bound ever decreases.
+ * The range of consecutive slots for which a log contains chosen values. Neither bound ever
+ * decreases.
  *
  * @param upTo the last slot; {@code from - 1} if the range is empty
  */
@@ -20,7 +21,7 @@ public record ChosenRange(long from, long upTo) {
     return from <= first && last <= upTo;
   }
 
-  /** Returns the range after a record has been written. */
+  /** Returns the range that results from writing the given record to the log. */
   public ChosenRange after(DurableRecord record) {
     if (record instanceof DurableRecord.Chosen chosen) {
       return with(chosen.from(), chosen.upTo());

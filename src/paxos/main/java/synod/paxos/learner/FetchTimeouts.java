@@ -31,7 +31,8 @@ final class FetchTimeouts {
   void answered(String peer, long now) {
     Long since = askedAt.remove(peer);
     if (since != null) {
-      // The timeout at most doubles, so that a single late or lost message has little effect.
+      // Limit the new timeout to twice the current timeout, so that a single late or lost message
+      // has little effect.
       long next = 2 * Math.min(now - since, of(peer));
       timeouts.put(peer, Math.max(least, Math.min(next, PaxosSettings.MAX_BACKOFF * least)));
     }

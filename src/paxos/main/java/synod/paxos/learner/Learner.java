@@ -49,8 +49,8 @@ public final class Learner {
   private Configuration configuration;
 
   /**
-   * The last applied slot. Invariant: all slots up to it were passed to the state machine exactly
-   * once, in order.
+   * The last applied slot. Invariant: this slot and all earlier slots were passed to the state
+   * machine exactly once, in order.
    */
   private long applied;
 
@@ -77,8 +77,8 @@ public final class Learner {
   private long reportedUpTo;
 
   /**
-   * When to resume applying after pausing for the log's write backlog; {@link Long#MAX_VALUE} if
-   * not paused.
+   * When to resume applying values after a pause caused by the log's write backlog; {@link
+   * Long#MAX_VALUE} if not paused.
    */
   private long resumeAt = Long.MAX_VALUE;
 
@@ -155,7 +155,7 @@ public final class Learner {
     return leader;
   }
 
-  /** When {@link #tick} is next due, unless something else happens first. */
+  /** The time at which {@link #tick} is next due, unless another event occurs first. */
   public long wakeUpAt() {
     return Math.min(Math.min(announceAt, resumeAt), catchUp.wakeUpAt());
   }
@@ -207,7 +207,10 @@ public final class Learner {
     return effects;
   }
 
-  /** Announces the leader and this node's progress when that is due, and fetches missing values. */
+  /**
+   * Sends the periodic announcements of the current leader and of this node's progress, and fetches
+   * missing values.
+   */
   public List<Effect> tick(long now) {
     List<Effect> effects = new ArrayList<>();
     if (now >= announceAt) {
@@ -224,7 +227,7 @@ public final class Learner {
       effects.add(new Effect.Send(node, Role.GATEWAY, new Message.LeaderKnown(leader)));
     }
     reportToProposer(effects);
-    // Report infrequently, because acceptors forget the durable slot only when they restart.
+    // Report the durable slot infrequently, because acceptors forget it only when they restart.
     if (announcements++ % PaxosSettings.MAX_BACKOFF == 0) {
       reportDurable(effects);
       reportToPeers(effects);

@@ -12,8 +12,9 @@ import synod.paxos.Role;
 import synod.paxos.Snapshot;
 
 /**
- * Fetches one snapshot from a peer's learner. Only a bounded window of parts is requested beyond
- * what is durable, so requests cannot outrun the disk. Lost parts are requested again.
+ * Fetches one snapshot from a peer's learner. The number of parts that are requested but not yet
+ * durable is limited, so that data does not arrive faster than the disk can store it. Lost parts
+ * are requested again.
  */
 final class SnapshotTransfer {
   /** Maximum number of parts that have been requested but are not yet durable. */
@@ -71,7 +72,7 @@ final class SnapshotTransfer {
     return snapshot;
   }
 
-  /** When {@link #repeat} is due. */
+  /** The time at which {@link #repeat} must next be called. */
   long repeatAt() {
     return installing ? Long.MAX_VALUE : repeatAt;
   }
@@ -80,7 +81,10 @@ final class SnapshotTransfer {
     return unanswered > MAX_UNANSWERED;
   }
 
-  /** Requests the parts that fit the window; installs the snapshot once all of it is durable. */
+  /**
+   * Requests as many parts as the request window allows. Installs the snapshot once all parts are
+   * durable.
+   */
   List<Effect> advance(long now) {
     List<Effect> effects = new ArrayList<>();
     if (kept == snapshot.bytes()) {

@@ -5,7 +5,7 @@ import synod.paxos.Snapshot;
 
 /**
  * Access to the snapshots that a learner's node has taken, and to the snapshot that it is fetching.
- * Only the learner calls these methods. They may block on the disk.
+ * Only the learner calls these methods. They may block on disk I/O.
  */
 public interface Snapshots {
   /** The newest complete and durable snapshot that this node has taken, if any. */
@@ -19,6 +19,8 @@ public interface Snapshots {
    */
   Optional<byte[]> read(Snapshot snapshot, long offset, int length);
 
-  /** How many leading bytes of a partly fetched snapshot are durable; 0 if none are. */
+  /**
+   * Returns the number of bytes of a partially downloaded snapshot that are durable; 0 if none are.
+   */
   long kept(Snapshot snapshot);
 }

@@ -65,7 +65,7 @@ final class ValueBuffer {
     return chosen.isEmpty() ? 0 : chosen.lastKey();
   }
 
-  /** An entry with the value chosen at a slot, or null if it is unknown. */
+  /** Returns an entry with the value chosen at the given slot, or null if the value is unknown. */
   @Nullable Entry chosenAt(long slot) {
     Entry known = chosen.get(slot);
     if (known != null) {

@@ -6,13 +6,13 @@ import synod.paxos.Message;
 import synod.paxos.PaxosSettings;
 
 /**
- * Splits the answer to a {@link Message.FetchChosen} into parts. The sender decides how many slots
- * an answer covers, because only it knows the sizes of their values.
+ * Splits the response to a {@link Message.FetchChosen} into parts. The sender decides how many
+ * slots a response covers, because the receiver does not know the sizes of the values.
  */
 final class ValueParts {
   /**
-   * The number of full parts in a response. This limits how much a learner can fetch per round
-   * trip.
+   * The number of full-size parts in a response, which limits how much a learner can fetch per
+   * round trip.
    */
   static final int PER_ANSWER = 12;
 

@@ -59,7 +59,7 @@ final class AcceptorContacts {
     return votedUpTo.getOrDefault(node, 0L);
   }
 
-  /** Whether a node is an acceptor that has not answered within the shortest election timeout. */
+  /** Whether a node is an acceptor that has not responded within the minimum election timeout. */
   boolean isSilent(String node, long now) {
     Long at = heardAt.get(node);
     return at != null && now - at > timeouts.silence();
@@ -81,7 +81,10 @@ final class AcceptorContacts {
     heardAt.replaceAll((acceptor, at) -> timeouts.afterPause(at + timeout, pause, now) - timeout);
   }
 
-  /** The progress of each acceptor within the leader's chosen slots, {@code [from, chosenUpTo]}. */
+  /**
+   * Returns each acceptor's progress through the slots chosen under this leader, {@code [from,
+   * chosenUpTo]}.
+   */
   Map<String, Proposer.Contact> report(long from, long chosenUpTo, long now) {
     Map<String, Proposer.Contact> contacts = new HashMap<>();
     heardAt.forEach(

@@ -16,19 +16,20 @@ import synod.paxos.Role;
  * distinguished learner of "Paxos Made Simple" §2.3.
  *
  * <p>Every message wakes a node, so a learner is notified immediately only if it is on the leader's
- * node or if its gateway waits for a result or a read. Other learners are notified with the first
- * accept to their node after {@link #GATHER_NANOS}, or else after {@link
+ * node or if its gateway is waiting for a result or a read. Other notices are piggybacked on the
+ * first accept request sent after {@link #GATHER_NANOS}, or sent separately after {@link
  * PaxosSettings#NOTICE_DELAY}.
  *
- * <p>Invariant: while the leader is alive, no notice of the chosen prefix is delayed for longer
- * than that. Every heartbeat repeats the notice, since messages may be lost. If a leader dies
- * before announcing a slot, its successor announces it: the successor either knows that the slot is
- * chosen, or finds it in the promises and proposes it again.
+ * <p>Invariant: while the leader is alive, no notice of the chosen log prefix is delayed for longer
+ * than {@code NOTICE_DELAY}. Every heartbeat repeats the notice, since messages may be lost. If a
+ * leader dies before announcing a slot, its successor announces it: the successor either knows that
+ * the slot is chosen, or finds it in the promises and proposes it again.
  */
 final class ChosenNotices {
   /**
-   * Minimum age of a notice that is sent with an accept. A learner applies the slots of one notice
-   * together, which costs much less than applying them one at a time.
+   * Minimum time that a notification is delayed before it is piggybacked on an accept request. A
+   * learner applies all slots in one notification together, which is much cheaper than applying
+   * them one at a time.
    */
   static final long GATHER_NANOS = 3_000_000;
 
@@ -38,8 +39,8 @@ final class ChosenNotices {
   private final Phase2 phase2;
 
   /**
-   * The learners that have not been notified of the whole chosen prefix, each with the time since
-   * which its notice has been pending.
+   * The learners that have not been notified of the latest chosen slots, mapped to the time at
+   * which their notification became pending.
    */
   private final Map<String, Long> pending = new TreeMap<>();
 
@@ -88,7 +89,10 @@ final class ChosenNotices {
     return notices;
   }
 
-  /** Called when an accept is being sent to a node. */
+  /**
+   * Called when an accept request is sent to a node, so that a pending notice can be piggybacked on
+   * it.
+   */
   void sendWithAccept(String learner, long now, List<Effect> effects) {
     sendIfPendingSince(now - GATHER_NANOS, learner, effects);
   }
@@ -115,7 +119,7 @@ final class ChosenNotices {
     return notices;
   }
 
-  /** Notices for all learners, whether or not they were notified before. */
+  /** Returns notices for all learners, including learners that were already notified. */
   List<Effect> all() {
     pending.clear();
     return learners.stream().<Effect>map(this::notice).toList();

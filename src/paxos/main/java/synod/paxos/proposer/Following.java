@@ -26,7 +26,10 @@ final class Following implements ProposerState {
   /** When this phase began. */
   private final long since;
 
-  /** Whether a heartbeat began this phase, and no evidence against the leader has arrived since. */
+  /**
+   * Whether this phase began with a heartbeat, and nothing has since indicated that the leader is
+   * down.
+   */
   private boolean hasLeader;
 
   Following(ProposerContext context, long now) {
@@ -46,14 +49,18 @@ final class Following implements ProposerState {
     return following;
   }
 
-  /** Waits briefly before the next pre-campaign, which cannot disturb a healthy leader. */
+  /**
+   * Returns a state that waits only briefly before the next pre-campaign. A short wait is safe
+   * because a pre-campaign cannot disrupt a healthy leader.
+   */
   static Following briefly(ProposerContext context, long now) {
     return new Following(context, context.timeouts.shortWait(), now);
   }
 
   /**
-   * Ends the wait early if the node is the leader. All followers receive the evidence at about the
-   * same time, so they take turns in the order of their names instead of competing.
+   * Handles a report that a node's proposer is down, and shortens the election timeout if that node
+   * is the leader. All followers receive the report at about the same time, so they take turns in
+   * name order instead of competing.
    */
   ProposerState proposerDown(String node, long now, List<Effect> effects) {
     if (!hasLeader || !node.equals(context.leader().proposer())) {
@@ -115,8 +122,8 @@ final class Following implements ProposerState {
   }
 
   /**
-   * The interval between pause checks. It is half the minimum election timeout, so that enough of
-   * the timeout remains after an undetected pause.
+   * The interval between checks for a process pause. The interval is half the minimum election
+   * timeout, so that enough of the timeout remains after an undetected pause.
    */
   private long checkInterval() {
     return context.settings.electionTimeoutMin().toNanos() / 2;

@@ -41,7 +41,8 @@ final class Handover {
   }
 
   /**
-   * Asks the responsive proposer whose acceptor has voted for the highest slot.
+   * Starts a leadership transfer to the responsive proposer whose acceptor has voted for the
+   * highest slot.
    *
    * @param excluded the nodes that must not be asked again
    * @return null if no node is left to ask
@@ -87,7 +88,10 @@ final class Handover {
     return this;
   }
 
-  /** Gives up on this successor. Returns the next handover, or null if no node is left to ask. */
+  /**
+   * Gives up on the current successor. Returns a handover to the next node, or null if no node is
+   * left to ask.
+   */
   @Nullable Handover askNext(long now, List<Effect> effects) {
     return start(context, contacts, asked, now, effects);
   }

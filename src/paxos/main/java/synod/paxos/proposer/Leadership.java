@@ -122,8 +122,8 @@ final class Leadership implements ProposerState {
       if (accept.message() instanceof Message.Accept proposal) {
         context.timeouts.backoff.proposed(proposal.slot(), proposal.value());
       }
-      // Skip unresponsive acceptors, because unread messages would pile up in this node's
-      // memory. Phase2.repeat resends the accept if the vote turns out to be needed.
+      // Skip unresponsive acceptors, because undelivered messages would accumulate in this node's
+      // memory. Phase2.repeat resends the request if the vote is needed.
       if (!contacts.isSilent(accept.node(), now)) {
         effects.add(accept);
         notices.sendWithAccept(accept.node(), now, effects);
@@ -215,7 +215,7 @@ final class Leadership implements ProposerState {
     }
   }
 
-  // Handing over
+  // Leadership transfer
 
   void handOver(long now, List<Effect> effects) {
     if (handover == null) {
@@ -223,7 +223,10 @@ final class Leadership implements ProposerState {
     }
   }
 
-  /** Hands over if the disk of another proposer's node has stored more than this node's disk. */
+  /**
+   * Transfers leadership if another proposer's node has stored more of the log on disk than this
+   * node has.
+   */
   void diskStalled(long now, List<Effect> effects) {
     if (handover != null) {
       return;

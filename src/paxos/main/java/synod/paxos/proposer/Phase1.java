@@ -38,20 +38,22 @@ final class Phase1 {
   private long first;
 
   /**
-   * The first slot that acceptors are asked to report. It is above {@code first} only while the
-   * current piece of the log is being extended to determine whether the epoch ends there.
+   * The first slot that acceptors are asked to report. This slot is above {@code first} only while
+   * the current piece of the log is being extended to determine whether the epoch ends in that
+   * piece.
    */
   private long from;
 
   /**
-   * For each acceptor that has promised this ballot, the exclusive end of the slots that it has
-   * reported, starting at {@code from}; {@link Long#MAX_VALUE} if it has no more entries.
+   * For each acceptor that has promised this ballot, the exclusive end of the slot range that it
+   * has reported. The range starts at {@code from}. The value is {@link Long#MAX_VALUE} if the
+   * acceptor has no more entries.
    */
   private final Map<String, Long> reported = new TreeMap<>();
 
   /**
-   * The highest trim point in the promises. Every slot below it is chosen and might not be
-   * reported.
+   * The highest trim point in the promises. Every lower slot is chosen, and may be missing from the
+   * promises.
    */
   private long trimmedBelow;
 
@@ -130,8 +132,8 @@ final class Phase1 {
    * Extends the current piece of the log if it contains an epoch-ending value, because the later
    * entries determine whether that value takes effect. The extension is small. If the value takes
    * effect, it is followed only by slots that earlier leaders left in flight. Otherwise, a later
-   * leader continued past the value, and that leader's entries begin within the same number of
-   * slots.
+   * leader continued past the value, and its entries begin no further away than those in-flight
+   * slots could reach.
    */
   private boolean growIfInDoubt() {
     long end = reportedByAQuorum();
@@ -155,8 +157,8 @@ final class Phase1 {
    * ends the epoch, or 0 if there is none.
    *
    * <p>An epoch-ending value takes effect only if no later slot was reported with a higher ballot.
-   * Otherwise a later leader went past the slot, because its promises showed that the value was not
-   * chosen. If the value takes effect, no later slot can be chosen in this epoch.
+   * Such a report means that a later leader learned in phase 1 that the value was not chosen, and
+   * continued past it. If the value takes effect, no later slot can be chosen in this epoch.
    */
   private long endOfEpoch(NavigableMap<Long, Entry> entries) {
     long last = 0;

@@ -30,8 +30,8 @@ import synod.paxos.ValueInspector;
  */
 final class Phase2 {
   /**
-   * Size at which the queue is full. Further submissions are dropped, and their gateways retry. A
-   * submission of any size fits into a queue that is not full.
+   * The size in bytes at which the submission queue is full. Further submissions are dropped, and
+   * their gateways retry them. A queue that is not full accepts a submission of any size.
    */
   static final long MAX_QUEUED_BYTES = 16L << 20;
 
@@ -62,13 +62,16 @@ final class Phase2 {
   /** The last slot that phase 1 has recovered so far. */
   private long recoverUpTo;
 
-  /** Whether the promises report nothing above {@code recoverUpTo}. */
+  /** Whether the promises contain no entries above {@code recoverUpTo}. */
   private boolean isAllReported;
 
   private final Deque<Submission> queue = new ArrayDeque<>();
   private long queuedBytes;
 
-  /** Submissions that are queued or in flight, so that a retry doesn't take a second slot. */
+  /**
+   * The submissions that are queued or in flight. They are tracked so that a retry is not proposed
+   * in a second slot.
+   */
   private final Set<Key> present = new HashSet<>();
 
   /** Invariant: every slot in [from, nextSlot) that is not in this map is chosen at this ballot. */
@@ -177,7 +180,8 @@ final class Phase2 {
   }
 
   /**
-   * Whether every slot that the promises reported is chosen. Reads must not be served until then.
+   * Whether every slot reported in the promises is chosen. Reads must not be served before recovery
+   * is complete.
    */
   boolean isRecovered() {
     return isAllReported && chosenUpTo() >= recoverUpTo;
@@ -223,8 +227,8 @@ final class Phase2 {
   }
 
   /**
-   * Fills the window: first with recovered entries, then with queued submissions, one batch per
-   * slot.
+   * Fills the pipeline, first with recovered entries and then with queued submissions, one batch
+   * per slot.
    */
   List<Effect.Send> propose(long now) {
     List<Effect.Send> effects = new ArrayList<>();
@@ -245,9 +249,9 @@ final class Phase2 {
 
   /**
    * Whether an earlier leader's value could still be chosen after the given slot. A leader proposes
-   * new values at most one pipeline depth beyond a chosen slot, and the promises report all slots
-   * that earlier leaders can still get chosen. This check assumes that no earlier leader had a
-   * deeper pipeline.
+   * new values at most one pipeline depth beyond a chosen slot, and the promises report every slot
+   * in which an earlier leader's value can still be chosen. This check assumes that no earlier
+   * leader used a greater pipeline depth than this leader.
    */
   private boolean mayHaveEarlierValueAfter(long slot) {
     return slot < recoverUpTo + settings.pipelineDepth();
@@ -305,7 +309,7 @@ final class Phase2 {
         slot, proposal.value, Set.copyOf(proposal.votes), gateways, proposal.startedAt);
   }
 
-  /** Resends overdue accepts to the acceptors that haven't voted. */
+  /** Resends timed-out accept requests to the acceptors that have not voted. */
   List<Effect> repeat(long now) {
     List<Effect> effects = new ArrayList<>();
     long longest = settings.retransmitInterval().toNanos() * PaxosSettings.MAX_BACKOFF;

@@ -21,7 +21,8 @@ final class PreCampaign implements ProposerState {
   private final long nonce;
 
   /**
-   * The first unchosen slot when the previous pre-campaign postponed a campaign; 0 if it did not.
+   * The first unchosen slot at the time when the previous pre-campaign postponed a campaign; 0 if
+   * no campaign was postponed.
    */
   private final long postponedBeforeAt;
 

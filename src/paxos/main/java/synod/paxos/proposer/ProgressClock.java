@@ -5,12 +5,12 @@ import synod.paxos.PaxosSettings;
 
 /**
  * Measures the time during which a leader is able to get values chosen. The clock stops {@link
- * #GRACE} after the leader last made progress, and continues when it makes progress again. It
- * therefore leaves out most of any stall, whether disks, lost messages or a paused process caused
- * it.
+ * #GRACE} after the leader last made progress, and resumes when the leader makes progress again.
+ * The clock therefore excludes most of any stall, whether caused by disks, lost messages or a
+ * process pause.
  *
- * <p>Invariant: the clock never goes back and never runs faster than the caller's clock. In
- * particular, it does not make up for the time that it has left out.
+ * <p>Invariant: the clock is monotonic and never runs faster than the caller's clock. In
+ * particular, it does not catch up after a stall.
  *
  * <p>Times are in nanoseconds of a monotonic clock. Not thread-safe.
  */
@@ -21,7 +21,7 @@ public final class ProgressClock {
   private final long grace;
   private long progressAt;
 
-  /** The reading at {@code progressAt}. */
+  /** This clock's reading at time {@code progressAt}. */
   private long counted;
 
   ProgressClock(PaxosSettings settings, long now) {

@@ -46,9 +46,9 @@ public final class Proposer {
   /**
    * An acceptor's progress, as seen by the leader.
    *
-   * @param slotsBehind the distance from the acceptor's latest vote to the last chosen slot,
-   *     counting only the slots of this leadership
-   * @param silentNanos the time since the acceptor last answered
+   * @param slotsBehind the number of slots between the acceptor's latest vote and the last chosen
+   *     slot, counting only slots proposed by the current leader
+   * @param silentNanos the time since the acceptor last responded
    */
   public record Contact(long slotsBehind, long silentNanos) {}
 
@@ -85,7 +85,7 @@ public final class Proposer {
         new ProposerContext(
             node, incarnation, round, configuration, settings, assemble, values, timeouts, now);
     state = new Following(context, now);
-    // Replies to an earlier incarnation must not be mistaken for replies to this one.
+    // Use a random first nonce, so that replies from before a restart match no new request.
     context.startNoncesAfter(random.applyAsLong(Long.MAX_VALUE / 2));
   }
 
@@ -117,7 +117,7 @@ public final class Proposer {
     return context.leader();
   }
 
-  /** The number of submissions that wait for a slot. */
+  /** The number of submissions that are waiting to be proposed. */
   public int submissionsQueued() {
     return state instanceof Leadership leadership ? leadership.submissionsQueued() : 0;
   }
@@ -137,7 +137,7 @@ public final class Proposer {
     return state instanceof Leadership leadership ? leadership.contacts(now) : Map.of();
   }
 
-  /** When {@link #tick} is next due, unless something else happens first. */
+  /** The time at which {@link #tick} is next due, unless another event occurs first. */
   public long wakeUpAt() {
     return state.wakeUpAt();
   }
@@ -159,7 +159,7 @@ public final class Proposer {
     return state instanceof Leadership leadership && leadership.wantsFlush();
   }
 
-  /** Proposes queued values and starts a round of reads, as far as the pipeline has room. */
+  /** Proposes as many queued values as the pipeline has room for, and starts a round of reads. */
   public List<Effect> flush(long now) {
     List<Effect> effects = new ArrayList<>();
     if (state instanceof Leadership leadership) {
@@ -168,7 +168,7 @@ public final class Proposer {
     return effects;
   }
 
-  /** Reports that all writes up to this {@link Effect.Persist#id()} are durable. */
+  /** Reports that all writes up to the given {@link Effect.Persist#id()} are durable. */
   public void persisted(long id) {
     if (state instanceof Campaign campaign) {
       campaign.persisted(id);
@@ -176,10 +176,10 @@ public final class Proposer {
   }
 
   /**
-   * Starts to hand leadership over, if this proposer leads. The responsive nodes are asked in turn
-   * to campaign immediately, starting with the node whose acceptor voted for the highest slot. A
-   * node whose replica is far behind declines. This proposer keeps leading until a successor has
-   * campaigned, so no request waits for the outcome.
+   * Starts a leadership transfer if this proposer is the leader. The responsive nodes are asked in
+   * turn to campaign immediately, starting with the node whose acceptor voted for the highest slot.
+   * A node whose replica is far behind declines. This proposer keeps leading until a successor has
+   * campaigned, so requests are not delayed while it waits.
    */
   public List<Effect> handOver(long now) {
     List<Effect> effects = new ArrayList<>();
@@ -189,7 +189,7 @@ public final class Proposer {
     return effects;
   }
 
-  /** Whether a successor has been asked and may still take over. */
+  /** Whether a leadership transfer is in progress. */
   public boolean isHandingOver() {
     return state instanceof Leadership leadership && leadership.isHandingOver();
   }
@@ -273,7 +273,7 @@ public final class Proposer {
     boolean isNewLeader = ballot.isAbove(leader());
     if (hasOwnBallot()) {
       if (!isNewLeader) {
-        return; // a delayed heartbeat of this proposer's own ballot
+        return; // Ignore a delayed heartbeat with this proposer's own ballot.
       }
       stepDown("heard the leader of " + ballot, now, effects);
     }
@@ -300,7 +300,10 @@ public final class Proposer {
     }
   }
 
-  /** Abandons a ballot as soon as an acceptor reports a higher promise (end of §2.2). */
+  /**
+   * Abandons a ballot as soon as an acceptor reports that it has promised a higher ballot (end of
+   * §2.2).
+   */
   private void rejected(Ballot ballot, Ballot promised, long now, List<Effect> effects) {
     context.observe(promised);
     if (hasOwnBallot() && ballot.equals(ballot()) && promised.isAbove(ballot)) {
@@ -350,8 +353,9 @@ public final class Proposer {
 
   /**
    * Moves to the next epoch. The leader that ended the previous epoch campaigns immediately, since
-   * no other node can lead yet, or hands over if it may not lead in the new epoch. Any other ballot
-   * of the previous epoch is abandoned, because its acceptors no longer answer it.
+   * no other node can lead yet. If it may not lead in the new epoch, it transfers leadership
+   * instead. Any other ballot of the previous epoch is abandoned, because the acceptors no longer
+   * respond to it.
    */
   private void enter(Configuration next, long now, List<Effect> effects) {
     boolean endedEpoch = state instanceof Leadership leadership && leadership.isEpochOver();
@@ -368,7 +372,7 @@ public final class Proposer {
 
   /** Campaigns at the leader's request, or declines if the local replica is far behind. */
   private void takeOver(String sender, Message.Handover handover, long now, List<Effect> effects) {
-    // In an epoch without a known leader, the request may carry any ballot.
+    // If no leader is known in the epoch, the handover request may have any ballot.
     boolean isFromLeader =
         handover.ballot().equals(leader()) || handover.epoch() > leader().epoch();
     if (hasOwnBallot()

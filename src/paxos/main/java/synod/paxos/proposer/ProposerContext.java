@@ -26,16 +26,13 @@ final class ProposerContext {
   final ProgressClock clock;
   private final long incarnation;
 
-  /**
-   * The highest round used. Invariant: no round that this node has ever used is higher. A round is
-   * made durable before it is used.
-   */
+  /** The highest round that this node has ever used. A round is made durable before it is used. */
   private long round;
 
   /** The highest ballot of any known leader. Invariant: never decreases. */
   private Ballot leader = Ballot.NONE;
 
-  /** The highest ballot reported by any role, so that a campaign can start above it. */
+  /** The highest ballot reported by any role. A new campaign uses a ballot above this value. */
   private Ballot highestSeen = Ballot.NONE;
 
   /**
@@ -59,11 +56,11 @@ final class ProposerContext {
 
   /**
    * The value of {@code firstUnchosen} when the latest {@link PreCampaign} postponed a campaign; 0
-   * if it did not.
+   * if no campaign was postponed.
    */
   private long postponedAt;
 
-  /** Why this proposer would start an election now. */
+  /** The reason to report if this proposer starts an election now. */
   private String cause = "no leader is known";
 
   private long nonce;

@@ -11,15 +11,18 @@ import synod.paxos.PaxosSettings;
  * Computes a proposer's timeouts, in nanoseconds. Timeouts affect only liveness, never safety
  * ("Paxos Made Simple" §2.4).
  *
- * <p>The configured timeouts are lower bounds. They are extended by long round trips, by pauses of
- * this process and by false alarms, and they shrink again while heartbeats flow. The leader
- * announces its value in every heartbeat, because only the leader measures round trips.
+ * <p>The configured timeouts are lower bounds. They grow after long round trips, process pauses and
+ * false alarms, and shrink again with each heartbeat. The leader announces its own timeout in every
+ * heartbeat, because only the leader measures round trips.
  */
 final class ProposerTimeouts {
   /** The number of round trips for which a node may be silent before it is suspected. */
   private static final int ROUND_TRIPS = 3;
 
-  /** Each heartbeat reduces {@link #adaptive} by this fraction, which halves it in 177 beats. */
+  /**
+   * Each heartbeat reduces {@link #adaptive} by {@code 1/DECAY}, which halves the timeout after 177
+   * heartbeats.
+   */
   private static final int DECAY = 256;
 
   final TimeoutBackoff backoff = new TimeoutBackoff();
@@ -28,7 +31,7 @@ final class ProposerTimeouts {
   private final LongUnaryOperator random;
 
   /**
-   * The timeout that recent observations call for. Invariant: at most {@link
+   * The timeout derived from recent observations. Invariant: at most {@link
    * PaxosSettings#MAX_BACKOFF} times the minimum election timeout.
    */
   private long adaptive;
@@ -49,19 +52,24 @@ final class ProposerTimeouts {
     return adaptive;
   }
 
-  /** The shortest silence after which a node is suspected to be down. */
+  /** The minimum time without a message after which a node is suspected to be down. */
   long silence() {
     return Math.max(settings.electionTimeoutMin().toNanos(), adaptive);
   }
 
-  /** Draws a random timeout, so that two proposers rarely campaign at the same time. */
+  /**
+   * Returns a randomized election timeout, so that two proposers rarely campaign at the same time.
+   */
   long electionTimeout() {
     long min = settings.electionTimeoutMin().toNanos();
     long drawn = min + random.applyAsLong(settings.electionTimeoutMax().toNanos() - min);
     return scaled(drawn) * backoff.factor();
   }
 
-  /** Draws a short wait before a pre-campaign, for a proposer that knows of no live leader. */
+  /**
+   * Returns a short random delay before a pre-campaign, for a proposer that knows of no live
+   * leader.
+   */
   long shortWait() {
     long heartbeat = settings.heartbeatInterval().toNanos();
     return scaled(heartbeat + random.applyAsLong(heartbeat));
@@ -73,8 +81,9 @@ final class ProposerTimeouts {
   }
 
   /**
-   * How long a leader continues without hearing from a quorum. This timeout grows twice as fast as
-   * the followers' timeout, because the replies are queued behind the leader's own data.
+   * How long a leader may remain leader without hearing from a quorum. This timeout grows twice as
+   * fast as the followers' timeout, because replies are delayed by the data that the leader itself
+   * is sending.
    */
   long quorumTimeout() {
     return Math.max(silence(), 2 * adaptive) * backoff.factor();
@@ -86,7 +95,7 @@ final class ProposerTimeouts {
     return Math.max(configured, Math.min(adaptive / 2, PaxosSettings.MAX_BACKOFF * configured));
   }
 
-  /** The time until an unanswered prepare is sent again. */
+  /** The time until an unanswered prepare request is retransmitted. */
   long prepareInterval() {
     return retransmitInterval() * backoff.factor();
   }
@@ -118,7 +127,7 @@ final class ProposerTimeouts {
     extend(ROUND_TRIPS * nanos);
   }
 
-  /** Records a pause of this process. A starved machine is likely to pause again. */
+  /** Records a pause of this process, because an overloaded machine is likely to pause again. */
   void paused(long nanos) {
     extend(2 * nanos);
   }
@@ -138,7 +147,8 @@ final class ProposerTimeouts {
    * @param isLate whether a message from one of these nodes shows that the node was merely slow
    */
   void expired(Set<String> silent, Predicate<Message> isLate, long now) {
-    // A node that stays silent for much longer has really failed, even if it returns.
+    // A node that stays silent for much longer than the timeout has really failed, even if it comes
+    // back later.
     alarm = new Alarm(silent, isLate, now + 2 * silence());
   }
 

@@ -4,10 +4,10 @@ import java.util.TreeMap;
 
 /**
  * Computes the factor by which a proposer extends its timeouts while large values are undecided.
- * Each promise and each accept carries such a value in full, which delays the heartbeats behind it.
- * If the transfer takes longer than an election timeout, every campaign times out or is preempted
- * before its promises arrive, and the next campaign requests the same value again. This is the
- * dueling-proposers livelock of "Paxos Made Simple" §2.4.
+ * Each promise and each accept request carries such a value in full, which delays subsequent
+ * heartbeats. If the transfer takes longer than an election timeout, every campaign times out or is
+ * preempted before its promises arrive, and the next campaign requests the same value again. The
+ * backoff prevents this livelock of dueling proposers ("Paxos Made Simple" §2.4).
  *
  * <p>Invariant: small values and slots known to be chosen never extend a timeout. This class
  * affects only liveness, not safety.

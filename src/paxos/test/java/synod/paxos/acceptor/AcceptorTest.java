@@ -122,7 +122,7 @@ class AcceptorTest {
     for (long slot = 1; slot <= 20; slot++) {
       List<Effect> effects = accept(LOW, slot, "12345");
       if (slot <= 10) {
-        complete(effects); // The other entries are still being written.
+        complete(effects); // The writes of slots 11 to 20 remain pending.
       }
       expected.add(new Entry(slot, LOW, value("12345")));
     }
@@ -286,8 +286,8 @@ class AcceptorTest {
   }
 
   /**
-   * Sends accepts, in ascending slots, until the acceptor ignores them; returns the writes in
-   * flight.
+   * Sends accept requests for ascending slots until the acceptor ignores them, and returns the
+   * pending writes.
    */
   private List<List<Effect>> fillUp(Ballot ballot) {
     List<List<Effect>> waiting = new ArrayList<>();
@@ -568,7 +568,7 @@ class AcceptorTest {
     return acceptor.receive("a", message, now);
   }
 
-  /** Completes the write that these effects request. */
+  /** Completes the disk write that the given effects request. */
   private List<Effect.Released> complete(List<Effect> effects) {
     Effect.Persist write = persist(effects);
     disk.write(write.records());

@@ -348,7 +348,7 @@ class DiskMarksTest {
       running.get(name).marks.recorded(records);
     }
 
-    /** Completes some of the writes in flight without reporting them. */
+    /** Simulates a crash in which some pending writes reach the disk but are not reported. */
     void crash(String name, Random random) {
       Deque<List<DurableRecord>> writing = running.get(name).writing;
       while (!writing.isEmpty() && random.nextBoolean()) {
@@ -390,7 +390,7 @@ class DiskMarksTest {
 
     /**
      * Whether every set of peers that is large enough to let the acceptor start includes a peer
-     * that knows a later mark than the copy.
+     * that knows a mark newer than those in the given disk copy.
      */
     boolean isBetterKnown(String name, MemoryAcceptorLog copy) {
       long last = latest(copy, name);

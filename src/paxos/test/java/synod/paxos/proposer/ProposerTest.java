@@ -201,7 +201,7 @@ class ProposerTest {
       receive("a", new Message.PreCampaignReply(question, true, OTHER));
       receive("c", new Message.PreCampaignReply(question, true, OTHER));
 
-      assertThat(now - before).isEqualTo(millis(800)); // doubled by the late promise
+      assertThat(now - before).isEqualTo(millis(800)); // The late promise doubled the timeout.
       assertThat(proposer.phase()).isEqualTo(expected);
     }
   }

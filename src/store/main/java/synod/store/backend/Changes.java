@@ -7,9 +7,9 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The changes of the next commit. They are collected in memory, at most one per key, and staged in
- * the store whenever they exceed a fixed size. A commit of any size therefore needs a bounded
- * amount of heap. Reads see all changes.
+ * Buffers the changes for the next commit. Changes are collected in memory, at most one per key,
+ * and staged in the store whenever they exceed a fixed size. A commit of any size therefore needs a
+ * bounded amount of heap. Reads see all buffered changes.
  */
 public final class Changes implements StoreReader {
   private static final int STEP_BYTES = 1024 * 1024;
@@ -72,7 +72,8 @@ public final class Changes implements StoreReader {
 
   private List<OrderedStore.Change> takePending() {
     List<OrderedStore.Change> taken = new ArrayList<>(pending.values());
-    // A cleared map would keep its capacity, and every later commit would iterate over all of it.
+    // Allocate a new map. A cleared map would keep its capacity, and every later commit would
+    // iterate over all its buckets.
     pending = new HashMap<>();
     stagedBytes += pendingBytes;
     pendingBytes = 0;

@@ -25,7 +25,7 @@ public final class ChecksummedStore implements StoreReader {
     return sum;
   }
 
-  /** The total length of the records and their keys. */
+  /** The total size in bytes of the records, including their keys. */
   public long bytes() {
     return bytes;
   }

@@ -4,8 +4,9 @@ import java.util.List;
 import java.util.Objects;
 
 /**
- * The ordered map of bytes that holds the replicated state. A crash may lose the most recent
- * commits, but commits are atomic, and a commit is never lost while a later commit survives.
+ * The ordered map from byte keys to byte values that holds the replicated state. A crash may lose
+ * the most recent commits, but commits are atomic, and a commit is never lost while a later commit
+ * survives.
  *
  * <p>The store has one owner at a time; other threads may use only its snapshots. After a failure
  * between {@link #stage} and {@link #commit}, the store must be reopened, which discards the staged

@@ -19,8 +19,8 @@ public final class RecordHash {
   private static final long FACTOR = 0xd6e8feb86659fd93L;
 
   /**
-   * Values longer than this are first reduced with CRC-32C, which processors compute several times
-   * faster than this hash.
+   * Values longer than this number of bytes are first condensed to a CRC-32C checksum, which is
+   * several times faster to compute than the record hash.
    */
   private static final int MAX_MIXED_BYTES = 256;
 

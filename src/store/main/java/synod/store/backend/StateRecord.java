@@ -5,15 +5,16 @@ import synod.bytes.ByteWriter;
 import synod.model.FormatVersion;
 
 /**
- * The state machine's position in the log, with its counters: the one record that every commit
- * rewrites.
+ * The record that holds the state machine's log position and counters. Every commit rewrites this
+ * record.
  *
- * @param applied the last slot applied, 0 before the first
- * @param revision the store's revision, 1 before the first change, as in etcd
- * @param logTime the log's time in milliseconds, {@link #NO_TIME} before the first entry
+ * @param applied the last applied slot; 0 if there is none
+ * @param revision the store's revision; 1 before the first change, as in etcd
+ * @param logTime the log time in milliseconds; {@link #NO_TIME} before the first entry
  * @param version the cluster's format version: see {@link FormatVersion}
- * @param compacted changes up to this revision can't be read any more
- * @param oldestRevision with {@code oldestPosition}, the first change that has not been swept
+ * @param compacted changes up to this revision can no longer be read
+ * @param oldestRevision together with {@code oldestPosition}, identifies the oldest change that is
+ *     still stored
  * @param historyBytes the size of the history
  * @param dataBytes see {@link ChecksummedStore#bytes}
  * @param sum see {@link ChecksummedStore#sum}

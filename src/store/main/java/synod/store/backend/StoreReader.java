@@ -1,8 +1,8 @@
 package synod.store.backend;
 
 /**
- * Read access to an ordered map of bytes. Keys are compared as unsigned bytes. Calls may block on
- * the disk.
+ * Read access to an ordered map from byte keys to byte values. Keys are compared as unsigned bytes.
+ * Calls may block on disk I/O.
  */
 public interface StoreReader {
   /**

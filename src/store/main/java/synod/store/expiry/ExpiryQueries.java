@@ -93,10 +93,10 @@ public record ExpiryQueries(StoreReader store, long logTime, long revision) {
   }
 
   /**
-   * Fills a page from the records between a key and the end of its space.
+   * Fills a page with records, starting at the given key and stopping at the end of its key space.
    *
    * @param select converts a record; returns null to skip it
-   * @return whether further records would have been selected
+   * @return whether more matching records follow the page
    */
   private <T> boolean fill(
       List<T> page, int limit, byte[] from, Function<StoreReader.Cursor, T> select) {

@@ -11,16 +11,16 @@ import synod.store.backend.StoreKeys;
 /**
  * Deletes result records that can no longer be requested, because their session has ended or has
  * acknowledged all their results. A record is identified by the sequence number of its last result.
- * Each entry deletes a bounded number of records, and later entries delete the rest in key order.
- * Like the rest of the state, the deletions depend only on the log.
+ * Each log entry deletes a bounded number of records, and later entries delete the rest in key
+ * order. Like the rest of the state, the deletions depend only on the log.
  *
- * <p>Invariant: after each entry, {@link #left} contains exactly the stored records that belong to
- * no open session or have been acknowledged.
+ * <p>Invariant: after each log entry, {@link #left} contains exactly the stored records that belong
+ * to no open session or have been acknowledged.
  */
 final class ForgottenResults {
   /**
-   * Maximum number of result records that one log entry deletes. Their total size has an
-   * approximate limit too.
+   * Maximum number of result records that one log entry deletes. The total size of the deleted
+   * records is also approximately limited.
    */
   static final int RECORDS = 256;
 

@@ -6,9 +6,9 @@ import synod.bytes.ByteWriter;
 /**
  * An open lease.
  *
- * @param ttlMillis the lease expires if it is not renewed for longer than this
+ * @param ttlMillis the time after which the lease expires unless it is renewed
  * @param renewedAt the log time when the lease was granted or last renewed
- * @param user the ordinary user who granted the lease; empty for an unrestricted client
+ * @param user the ordinary user who requested the lease; empty for an unrestricted client
  */
 record LeaseRecord(long id, long ttlMillis, long renewedAt, String user) {
   private static final int VERSION = 1;
@@ -25,8 +25,8 @@ record LeaseRecord(long id, long ttlMillis, long renewedAt, String user) {
   static LeaseRecord decode(long id, byte[] stored) {
     ByteReader from = new ByteReader(stored);
     from.version(VERSION, "a stored lease");
-    // Share one copy of the user name among its leases, because the names would otherwise
-    // dominate memory use.
+    // Share one copy of the user name among all of the user's leases, because the names would
+    // otherwise dominate memory use.
     LeaseRecord lease = new LeaseRecord(id, from.varint(), from.varint(), from.string().intern());
     from.end();
     return lease;

@@ -16,21 +16,22 @@ import synod.store.backend.StoreKeys;
 import synod.store.backend.StoreReader;
 
 /**
- * The table of leases. A lease's keys are deleted together when it has not been renewed within its
- * TTL, measured in log time. Leases are kept in memory, so a renewal reads nothing from disk; their
- * keys are recorded only in the store.
+ * The table of leases. If a lease is not renewed within its TTL, measured in log time, its keys are
+ * deleted together. Leases are kept in memory, so a renewal reads nothing from disk; their keys are
+ * recorded only in the store.
  *
- * <p>Expiry is checked at the start of an entry, before its commands, and an overdue lease can no
- * longer be renewed. If more leases are overdue than one entry may end, the rest count as expired
- * immediately, and later entries delete their keys.
+ * <p>Expiry is checked at the start of a log entry, before its commands are applied, and an expired
+ * lease can no longer be renewed. If more leases have expired than one entry may remove, the
+ * remaining leases still count as expired, and later entries delete their keys.
  *
  * <p>Invariant: a key's record refers to a lease if and only if the store lists the key under that
  * lease.
  */
 public final class Leases {
   /**
-   * Maximum number of open leases of all ordinary users together. They need no permission to grant
-   * a lease, and could otherwise fill the heap. Other clients are limited only by admission.
+   * Maximum total number of open leases held by ordinary users. Granting a lease requires no
+   * permission, so these users could otherwise exhaust the heap. Other clients are limited only by
+   * admission control.
    */
   public static final int MAX_OF_USERS = 120_000;
 
@@ -55,7 +56,7 @@ public final class Leases {
       new TreeSet<>(
           Comparator.comparingLong(LeaseRecord::deadline).thenComparingLong(LeaseRecord::id));
 
-  /** The number of open leases per ordinary user. */
+  /** The number of open leases of each ordinary user. */
   private final Map<String, Integer> users = new HashMap<>();
 
   private int ofUsers;
@@ -101,7 +102,8 @@ public final class Leases {
   /**
    * Starts processing a log entry.
    *
-   * @param number unique among the entries of this store and of any store that it was restored from
+   * @param number identifies the entry; unique across this store and any store from which it was
+   *     restored
    */
   public void beginEntry(long time, long number) {
     logTime = time;
@@ -136,7 +138,7 @@ public final class Leases {
     return get(id) != null;
   }
 
-  /** The number of leases that an ordinary user holds. */
+  /** The number of leases that the given ordinary user holds. */
   public int heldBy(String user) {
     return users.getOrDefault(user, 0);
   }
@@ -146,14 +148,16 @@ public final class Leases {
     return MAX_OF_USERS - ofUsers;
   }
 
-  /** An estimate of the heap that the open leases take, in bytes. */
+  /** The estimated heap usage of the open leases, in bytes. */
   public long heapBytes() {
     return LEASE_BYTES * open.size();
   }
 
   /**
-   * @param id the lease's id, or a non-positive number to generate one; must not be the id of a
-   *     lease that {@link #isEnding}
+   * Grants a lease.
+   *
+   * @param id the lease's ID, or a non-positive number to generate an ID; must not identify a lease
+   *     for which {@link #isEnding} is true
    * @param user see {@link LeaseRecord}
    */
   public Result grant(long id, long ttlMillis, String user) {
@@ -170,8 +174,8 @@ public final class Leases {
   }
 
   /**
-   * Generates an unused id. It is derived from a hash so that it is unlikely to have been used
-   * before: a client may still hold an old id, even one from the cluster that a backup came from.
+   * Generates an unused lease ID. The ID is derived from a hash, so that it is unlikely to match an
+   * old ID that a client still holds, including an ID from before a restore from backup.
    */
   private long chooseId() {
     long id;
@@ -211,8 +215,8 @@ public final class Leases {
   }
 
   /**
-   * Visits the keys that a lease has at the time of the call, in order, until the visitor returns
-   * false. The visitor may delete them.
+   * Visits the keys that are attached to a lease at the time of the call, in order, until the
+   * visitor returns false. The visitor may delete the keys.
    */
   public void visitKeys(long id, Predicate<byte[]> visitor) {
     try (StoreReader.Cursor leased =
@@ -224,7 +228,7 @@ public final class Leases {
     }
   }
 
-  /** Moves a key from one lease to another. Either may be 0, for none. */
+  /** Moves a key from one lease to another. A lease ID of 0 means no lease. */
   public void move(byte[] key, long from, long to) {
     if (from != to && from != 0) {
       records.delete(StoreKeys.leased(from, key), PRESENT);

@@ -34,8 +34,8 @@ public final class Session {
   private final long[] last = new long[KvLimits.SESSION_WINDOW / Long.SIZE];
 
   /**
-   * Consecutive results that have not been stored yet; {@code freshLast} is the last one's sequence
-   * number.
+   * The consecutive results that have not been stored yet. {@code freshLast} is the sequence number
+   * of the last result.
    */
   private List<Result> fresh = new ArrayList<>();
 
@@ -130,7 +130,10 @@ public final class Session {
         id, holder.client(), holder.node(), ttlMillis, Math.max(0, logTime - lastUsed));
   }
 
-  /** Includes the entries in the tables. Each name is held as a string and in the stored record. */
+  /**
+   * Estimates the session's heap usage, including its entries in the session tables. Each name
+   * counts twice: as a string and in the stored record.
+   */
   long heapBytes() {
     return 1_000
         + 3L * (holder.client().length() + holder.node().length() + holder.user().user().length());
@@ -220,15 +223,18 @@ public final class Session {
     return isLast;
   }
 
-  /** Whether a result can share a record with the results that are not stored yet. */
+  /**
+   * Whether a new result can be stored in the same record as the results that have not been stored
+   * yet.
+   */
   boolean joins(long sequence, int bytes) {
     return sequence == freshLast + 1 && freshBytes + bytes <= Sessions.RECORD_BYTES;
   }
 
   /**
-   * Retains a result that is not stored yet.
+   * Retains a result in memory until it is stored.
    *
-   * @param bytes its approximate size
+   * @param bytes the approximate size of the result
    */
   void keep(long sequence, Result result, int bytes) {
     kept[word(sequence)] |= bit(sequence);
@@ -249,15 +255,18 @@ public final class Session {
     return freshBytes;
   }
 
-  /** Returns the result if it is not stored yet; otherwise null. */
+  /**
+   * Returns the result with the given sequence number if it has not been stored yet; otherwise
+   * null.
+   */
   Result fresh(long sequence) {
     long index = sequence - (freshLast - fresh.size() + 1);
     return index >= 0 && index < fresh.size() ? fresh.get((int) index) : null;
   }
 
-  /** Drops the unstored results, after they have been stored or acknowledged. */
+  /** Discards the results buffered in memory, after they have been stored or acknowledged. */
   void clearFresh() {
-    // A cleared list would keep its capacity.
+    // Allocate a new list, because a cleared list would keep its capacity.
     fresh = new ArrayList<>();
     freshBytes = 0;
   }

@@ -21,9 +21,9 @@ import synod.store.backend.StoreReader;
 
 /**
  * The table of open sessions, which makes retries idempotent. A retry of an applied command is
- * answered from this table instead of being applied again, as long as its session is open and has
- * not acknowledged it. The sessions and an index of their results are in memory; the results are in
- * the store.
+ * answered from this table instead of being applied again, as long as the session is open and the
+ * client has not acknowledged the result. The sessions and an index of their results are in memory;
+ * the results are in the store.
  */
 public final class Sessions {
 
@@ -31,8 +31,8 @@ public final class Sessions {
   public static final int MAX_OPEN = 10_000;
 
   /**
-   * The number of sessions reserved for gateways, each of which needs one to serve clients that
-   * have no session.
+   * The number of sessions reserved for gateways. Each gateway needs its own session to serve
+   * clients that have none.
    */
   public static final int RESERVED = 1_000;
 
@@ -40,8 +40,8 @@ public final class Sessions {
   public static final int MAX_OF_CLIENT = 2_000;
 
   /**
-   * Approximate limit on the size of a record with several results, because a retry reads the whole
-   * record.
+   * Approximate size limit for a record that contains several results. Records are kept small
+   * because a retry reads the whole record.
    */
   static final int RECORD_BYTES = 16 * 1024;
 
@@ -90,7 +90,10 @@ public final class Sessions {
     return sessions;
   }
 
-  /** Begins an entry: expires the sessions that have been unused for longer than their TTL. */
+  /**
+   * Starts processing a log entry by expiring the sessions that have been unused for longer than
+   * their TTL.
+   */
   public void beginEntry(long logTime) {
     forgotten.beginEntry();
     while (!byDeadline.isEmpty() && byDeadline.first().deadline() < logTime) {
@@ -111,7 +114,8 @@ public final class Sessions {
   }
 
   /**
-   * Returns a refusal if access control does not let this client open a session; otherwise null.
+   * Returns an error result if access control does not allow the given client to open a session;
+   * otherwise null.
    */
   public Result refusal(Principal client, AccessControl access) {
     AccessControl.Verdict verdict = access.judge(client);
@@ -126,8 +130,8 @@ public final class Sessions {
   }
 
   /**
-   * Returns the groups in which a session counts towards limits: one for its user, and one for the
-   * combination of address and user.
+   * Returns the groups whose session limits apply to the given holder: one group for the user, and
+   * one for the combination of address and user.
    */
   private static List<List<String>> groups(Session.Holder holder) {
     String user = holder.user().user();
@@ -150,7 +154,7 @@ public final class Sessions {
     }
   }
 
-  /** An estimate of the heap that the open sessions take, in bytes. */
+  /** The estimated heap usage of the open sessions, in bytes. */
   public long heapBytes() {
     return heapBytes;
   }
@@ -285,7 +289,10 @@ public final class Sessions {
     }
   }
 
-  /** The approximate size of a result in bytes. It determines which results share a record. */
+  /**
+   * Returns the approximate size of a result in bytes, which determines how results are grouped
+   * into records.
+   */
   public static int expectedSize(Result result) {
     if (result instanceof Result.LeasesRenewed renewed) {
       return 32 + 4 * renewed.ttlsMillis().size();

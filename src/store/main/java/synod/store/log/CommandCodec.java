@@ -13,8 +13,8 @@ import synod.model.request.FieldCodec;
 import synod.model.request.KvCommandCodec;
 
 /**
- * Encodes a batch: the commands that a gateway submits to the log together. A batch is opaque
- * between the gateway and the state machines; it is encoded once, and decoded where it is applied.
+ * Encodes a batch: the commands that a gateway submits to the log together. The gateway encodes a
+ * batch once, and it is treated as opaque bytes until a state machine decodes it.
  */
 public final class CommandCodec {
   private static final int VERSION = 1;
@@ -103,7 +103,8 @@ public final class CommandCodec {
       to.oneByte(SESSION);
       FieldCodec.writeSessionId(to, command.session());
     }
-    // Encode the acknowledged number as a difference, which is always small.
+    // Encode the acknowledged sequence number relative to the command's sequence number, because
+    // the difference is always small.
     to.varint(command.sequence()).varint(command.sequence() - command.acknowledged());
     KvCommandCodec.writeCommand(to, command.command());
   }
@@ -140,10 +141,11 @@ public final class CommandCodec {
   }
 
   /**
-   * Checks that replicas which support format versions up to {@code known} can apply a batch. Call
-   * this before proposing the batch, because one that cannot be applied stops all replicas.
+   * Checks that replicas that support format versions up to {@code known} can apply a batch. Call
+   * this method before proposing the batch, because a batch that cannot be applied stops all
+   * replicas.
    *
-   * @throws CodecException if they cannot apply it
+   * @throws CodecException if such replicas cannot apply the batch
    */
   public static void requireApplicable(byte[] batch, int known) {
     for (SessionCommand sent : read(ByteReader.withoutPayloads(batch)).commands()) {

@@ -69,7 +69,7 @@ public final class EntryCodec {
             sent -> sent.command() instanceof Command.Configure change && change.from() == epoch);
   }
 
-  /** Whether an entry changes nothing, not even the log's time. */
+  /** Whether an entry is a no-op, which changes nothing and does not advance the log time. */
   public static boolean isNoOp(byte[] entry) {
     return entry.length == 0;
   }

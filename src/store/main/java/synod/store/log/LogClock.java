@@ -4,16 +4,16 @@ import java.util.List;
 import java.util.function.LongSupplier;
 
 /**
- * The clock of one leader's term: the log time when the term began, plus the time that a monotonic
- * clock has measured since. No wall clock is used, so a wrong one can neither expire a session
- * early nor keep it open, whichever node leads next. Time without a leader is not counted, and the
- * leader's {@link synod.paxos.proposer.ProgressClock} leaves out stalls. Time between two entries
- * is counted only up to {@link #MAX_STEP_MILLIS}, because later entries would otherwise catch up
- * immediately and expire sessions that had just been used.
+ * Computes the log time during one leader's term: the log time when the term began, plus the time
+ * elapsed since then on a monotonic clock. No wall clock is used, so an incorrect wall clock on any
+ * leader can neither expire a session early nor keep it open. Time without a leader is not counted,
+ * and the leader's {@link synod.paxos.proposer.ProgressClock} excludes stalls. Time between two
+ * entries is counted only up to {@link #MAX_STEP_MILLIS}, because later entries would otherwise
+ * catch up immediately and expire sessions that had just been used.
  *
  * <p>An entry that was never chosen may therefore have a later timestamp than the next leader's
- * entries. Proposers must prevent it from being chosen after them; otherwise the log time would
- * jump and leases would expire early.
+ * entries. Proposers must prevent such an entry from being chosen after the next leader's entries;
+ * otherwise the log time would jump and leases would expire early.
  *
  * <p>Not thread-safe.
  */

@@ -24,7 +24,7 @@ public record SessionCommand(
     }
   }
 
-  /** Whether a command is valid with this session, which may be null. */
+  /** Whether the given command may be sent with the given session, which may be null. */
   static boolean fit(@Nullable SessionId session, Command command) {
     return (session == null) == (command.bare() instanceof Command.OpenSession);
   }

@@ -2,7 +2,7 @@ package synod.store.mvcc;
 
 import synod.store.backend.StoreReader;
 
-/** Reads changes in the order in which they were made. Not thread-safe; may block on the disk. */
+/** Reads changes in the order in which they were made. Not thread-safe; may block on disk I/O. */
 public final class ChangeCursor implements AutoCloseable {
   private final StoreReader.Cursor records;
 

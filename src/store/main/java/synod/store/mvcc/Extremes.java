@@ -1,6 +1,9 @@
 package synod.store.mvcc;
 
-/** The lowest and highest version, create revision and mod revision of a set of live keys. */
+/**
+ * The minimum and maximum of the version, create revision and mod revision over a set of existing
+ * keys.
+ */
 record Extremes(
     long minVersion,
     long maxVersion,
@@ -9,7 +12,7 @@ record Extremes(
     long minModified,
     long maxModified) {
 
-  /** The extremes of the empty set. */
+  /** The minimum and maximum values for an empty set of keys. */
   static final Extremes NONE =
       new Extremes(Long.MAX_VALUE, 0, Long.MAX_VALUE, 0, Long.MAX_VALUE, 0);
 
@@ -23,7 +26,7 @@ record Extremes(
     return maxVersion == 0;
   }
 
-  /** Returns the extremes of the union of both sets. */
+  /** Returns the minimum and maximum values over this set of keys and {@code other} combined. */
   Extremes union(Extremes other) {
     return new Extremes(
         Math.min(minVersion, other.minVersion),

@@ -85,7 +85,8 @@ public final class History {
   /**
    * Deletes up to {@code limit} compacted changes.
    *
-   * @param onDeletion receives the tombstone of each swept delete
+   * @param onDeletion called with the tombstone of each key deletion that is removed from the
+   *     history
    */
   void sweep(long limit, Consumer<KeyVersion> onDeletion) {
     byte[] from = StoreKeys.history(oldestRevision, oldestPosition);

@@ -7,16 +7,16 @@ import java.util.function.Predicate;
 import synod.model.KeyRange;
 
 /**
- * An immutable, ordered index of the latest version of every key: a B+ tree whose changes copy the
- * path to the root and share everything else. A deleted key remains as a tombstone until it is
- * compacted, because reads of the past start from the latest version.
+ * An immutable, ordered index of the latest version of every key. It is a copy-on-write B+ tree: an
+ * update copies the path to the root and shares all other nodes. A deleted key remains as a
+ * tombstone until it is compacted, because historical reads start from the latest version.
  *
- * <p>Each node knows how many live keys it holds and when it last changed. Counting a range
- * therefore visits only its edges and the nodes that changed after the revision being read, and
- * scans skip whole subtrees of tombstones.
+ * <p>Each node records how many live keys it holds and when it last changed. Counting a range
+ * therefore visits only the range's boundaries and the nodes that changed after the revision being
+ * read. Scans skip whole subtrees of tombstones.
  *
  * <p>Invariants: all leaves have the same depth; only the root may be empty; {@code live} is the
- * number of versions below a node that are not tombstones; none of its versions is newer than
+ * number of versions below a node that are not tombstones; no version below a node is newer than
  * {@code newest}. Nodes are not merged when they shrink. Their arrays are exactly as long as
  * needed, so a sparse tree wastes little memory.
  */
@@ -35,8 +35,9 @@ final class KeyIndex {
   private final long newest;
 
   /**
-   * The extremes of all live keys below this node; null until a comparison needs them, so that
-   * writes do not pay for them. Threads may race to set the field to equal, immutable values.
+   * The {@link Extremes} of all live keys below this node. Computed lazily when a comparison needs
+   * them, so that writes are not slowed down. Races are harmless, because all threads compute
+   * equal, immutable values.
    */
   private Extremes extremes;
 
@@ -169,8 +170,9 @@ final class KeyIndex {
   }
 
   /**
-   * Returns the extremes of the live keys in {@code [from, to)}. A null bound is open. Visits only
-   * the edges of the range and the nodes that have changed since an earlier call covered them.
+   * Returns the {@link Extremes} of the live keys in {@code [from, to)}. A null bound means
+   * unbounded. Visits only the boundaries of the range and the nodes that have no cached result
+   * from an earlier call.
    */
   Extremes extremes(byte[] from, byte[] to) {
     boolean isWhole = from == null && to == null;
@@ -198,7 +200,7 @@ final class KeyIndex {
 
   /**
    * Visits the latest versions of the keys in {@code [from, to)} in order, until the visitor
-   * returns false. A null bound is open.
+   * returns false. A null bound means unbounded.
    *
    * @param completed tombstones up to this revision are skipped
    * @return false if the visitor ended the scan

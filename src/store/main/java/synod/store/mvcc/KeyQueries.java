@@ -13,10 +13,13 @@ import synod.model.Selection;
 
 /** Answers queries about keys, one page per query. Out-of-range limits are clamped. */
 public final class KeyQueries {
-  /** Added to each entry's size, so that a page of small entries is bounded too. */
+  /**
+   * Bytes added to the size of each entry, so that the page size limit also bounds the number of
+   * small entries.
+   */
   private static final int ENTRY_OVERHEAD_BYTES = 100;
 
-  /** The approximate number of changes that one query examines, whether or not they match. */
+  /** The approximate maximum number of changes that one query scans, whether or not they match. */
   private static final int MAX_SCANNED_CHANGES = 20_000;
 
   private static final byte[] NO_VALUE = {};
@@ -59,8 +62,8 @@ public final class KeyQueries {
   /** Returns the whole range if it fits in one page; otherwise returns the first page. */
   public static Query.Answer range(KeySpace keys, Query.Range query) {
     long at = query.revision() == Query.Range.PRESENT ? keys.revision() : query.revision();
-    // A read within a transaction needs the changes of the transaction's own revision, which
-    // compacting that revision discards.
+    // A read within a transaction needs the changes made in the transaction's revision. Those
+    // changes are discarded when the revision is compacted.
     long oldest = keys.oldestReadable() + (query.changes() == Query.Range.ALL_CHANGES ? 0 : 1);
     if (at < oldest || at > keys.revision()) {
       return new Query.Unreadable(oldest, keys.revision());

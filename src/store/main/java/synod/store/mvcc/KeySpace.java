@@ -11,8 +11,8 @@ import synod.store.backend.StoreKeys;
 import synod.store.backend.StoreReader;
 
 /**
- * The keys and their history as of one revision. Later writes and compactions do not affect it.
- * Thread-safe; reading values or the past may block on the disk.
+ * A view of the keys and their history as of one revision. Later writes and compactions do not
+ * affect the view. Thread-safe; reading values or past revisions may block on disk I/O.
  */
 public final class KeySpace {
   private final StoreReader store;
@@ -23,11 +23,12 @@ public final class KeySpace {
   private final IndexUse use;
 
   /**
-   * The heap use of an index.
+   * The heap usage of a key index.
    *
-   * @param origin identifies the load from disk from which the index derives
-   * @param replacedBytes the total size of the entries that have been replaced or removed since
-   *     then
+   * @param origin identifies the index, originally loaded from disk, from which this index is
+   *     derived
+   * @param replacedBytes the total size of the entries that have been replaced or removed since the
+   *     index was loaded
    */
   record IndexUse(Object origin, long bytes, long replacedBytes) {}
 
@@ -53,7 +54,10 @@ public final class KeySpace {
     return compacted;
   }
 
-  /** Estimates the heap that this key space retains in addition to a later one. Does not block. */
+  /**
+   * Estimates the heap memory that this key space retains and does not share with {@code later}.
+   * Does not block.
+   */
   public long heapBeyond(KeySpace later) {
     return use.origin() == later.use.origin()
         ? Math.min(use.bytes(), later.use.replacedBytes() - use.replacedBytes())
@@ -97,12 +101,12 @@ public final class KeySpace {
     return latest == null || latest.isDeleted() ? null : latest;
   }
 
-  /** Visits the present keys of a range; returns false as soon as the visitor does. */
+  /** Visits the existing keys in a range. Stops and returns false if the visitor returns false. */
   boolean visit(KeyRange range, Predicate<KeyVersion> visitor) {
     return index.visit(range.key(), KeyIndex.end(range), false, Long.MAX_VALUE, visitor);
   }
 
-  /** Returns the extremes of the present keys of a range. */
+  /** Returns the {@link Extremes} of the existing keys in a range. */
   Extremes extremes(KeyRange range) {
     return index.extremes(range.key(), KeyIndex.end(range));
   }

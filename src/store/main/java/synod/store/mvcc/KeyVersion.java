@@ -10,14 +10,14 @@ import synod.store.backend.StoreKeys;
  * One version of a key, without its value: the result of one put or delete. A change is identified
  * by its revision and its position within that revision. The arrays must not be modified.
  *
- * @param createRevision the revision that created the key; in a tombstone, that of the deleted key
+ * @param createRevision the revision that created the key, even if this version is a tombstone
  * @param modRevision the revision of the change
- * @param position the number of changes that precede this one in its revision
+ * @param position the number of earlier changes in the same revision
  * @param version the number of puts since the key was created; 0 in a tombstone
  * @param lease the key's lease; 0 for none
  * @param valueBytes the length of the value
- * @param valueRevision with {@code valuePosition}, the change under which the value is stored. That
- *     is an earlier change if a put kept the key's value
+ * @param valueRevision together with {@code valuePosition}, identifies the change under which the
+ *     value is stored, which is an earlier change if a put kept the key's value
  * @param valueHash the {@link RecordHash} of the value's record, so that the value can be deleted
  *     without being read
  * @param earlier an encoded {@link RevisionSkipList}
@@ -58,7 +58,7 @@ public record KeyVersion(
     return StoreKeys.value(valueRevision, valuePosition);
   }
 
-  /** Encodes the record that is stored under the key. */
+  /** Encodes this version as the record that is stored under its key. */
   byte[] encode() {
     return write(new ByteWriter(48 + earlier.length).oneByte(FORMAT)).toBytes();
   }

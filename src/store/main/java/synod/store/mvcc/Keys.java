@@ -68,7 +68,7 @@ public final class Keys {
     return revision;
   }
 
-  /** An estimate of the heap that the index takes, in bytes. */
+  /** The estimated heap usage of the key index, in bytes. */
   public long indexBytes() {
     return indexBytes;
   }
@@ -135,7 +135,10 @@ public final class Keys {
         KeyVersion.tombstone(present.key(), present.createRevision(), next, changes, earlier));
   }
 
-  /** Deletes the keys of a range, as part of the next revision, and returns their number. */
+  /**
+   * Deletes the keys in a range as part of the next revision, and returns the number of deleted
+   * keys.
+   */
   int delete(KeyRange range) {
     int before = changes;
     index.visit(

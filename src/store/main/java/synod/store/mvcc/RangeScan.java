@@ -12,15 +12,15 @@ import java.util.function.Predicate;
 import synod.model.Selection;
 
 /**
- * The keys that a {@link Selection} picks at one moment, in its order and up to its limit. Values
- * are read only to sort by them. The scan may be iterated more than once, for example first to
- * compute the length of a response.
+ * Iterates over the keys that match a {@link Selection} at one point in history, honoring the
+ * selection's sort order and limit. Values are read only when sorting by value. The scan may be
+ * iterated more than once, for example first to compute the length of a response.
  *
- * <p>Memory is bounded whatever the size of the range, because keys are found a page at a time. In
- * key order, the index yields the next page directly. In any other order, each page takes one pass
- * over the range that keeps the first keys after the preceding page.
+ * <p>Memory use is bounded regardless of the size of the range, because keys are found one page at
+ * a time. In key order, the index yields the next page directly. In any other order, each page
+ * requires a pass over the whole range to find the keys that follow the previous page.
  *
- * <p>Not thread-safe; may block on the disk.
+ * <p>Not thread-safe; may block on disk I/O.
  */
 public final class RangeScan implements Iterable<KeyVersion> {
   private static final int PAGE_IN_KEY_ORDER = 1024;

@@ -20,7 +20,8 @@ import synod.store.backend.StoreKeys;
  */
 final class RevisionSkipList {
   /**
-   * The skip list of a key's first change. Most keys have only this list, so they share the array.
+   * The skip list of a key's first change. Most keys are changed only once, so they all share this
+   * array.
    */
   private static final byte[] FIRST = {1};
 
@@ -36,11 +37,11 @@ final class RevisionSkipList {
   }
 
   /**
-   * Encodes the list of a key's next version.
+   * Encodes the skip list of a key's next version.
    *
-   * @param present null if the key has no version yet
+   * @param present the key's latest version; null if there is none
    * @param revision the revision of the next version
-   * @param compacted changes up to this revision get no link
+   * @param compacted the compacted revision; changes up to this revision are not linked
    */
   static byte[] next(KeyVersion present, long revision, long compacted) {
     if (present == null) {

@@ -1,9 +1,9 @@
 package synod.store.mvcc;
 
 /**
- * Bounds the time that the comparisons of one log entry, or of one read-only transaction, spend on
- * examining keys one by one. Each comparison also has a small allowance of its own, so a cheap
- * comparison succeeds even after other transactions have exhausted the budget.
+ * Limits the work that transaction comparisons spend on scanning keys. One budget covers a log
+ * entry or a read-only transaction. Each comparison also has a small allowance of its own, so a
+ * cheap comparison succeeds even after other transactions have exhausted the budget.
  *
  * <p>Invariant: costs depend only on the keys and values, never on the shape of the index or on
  * time. All replicas therefore refuse the same transactions.
@@ -12,7 +12,10 @@ public final class ScanBudget {
   /** The budget in units. Examining a key's metadata costs one unit. */
   static final long UNITS = 1 << 23;
 
-  /** The allowance of each comparison, in addition to the cost of reading its operand. */
+  /**
+   * The number of units that each comparison may spend outside the shared budget, in addition to
+   * the cost of reading its operand.
+   */
   private static final long OWN_UNITS = 256;
 
   private static final int UNITS_PER_READ = 32;
@@ -30,7 +33,9 @@ public final class ScanBudget {
     own = OWN_UNITS + ofValue(operandBytes);
   }
 
-  /** Returns false if the current comparison cannot afford the units. */
+  /**
+   * Charges units to the current comparison. Returns false if the remaining budget is insufficient.
+   */
   boolean spend(long units) {
     if (units > own + shared) {
       return false;

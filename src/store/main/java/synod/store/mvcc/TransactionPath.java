@@ -7,16 +7,25 @@ import java.util.function.LongPredicate;
 import synod.model.Result;
 import synod.model.Transaction;
 
-/** The branches that a transaction's comparisons choose in one state. May block on the disk. */
+/**
+ * Determines which branches a transaction takes by evaluating its comparisons against one state of
+ * the store. May block on disk I/O.
+ */
 public final class TransactionPath {
   private final KeySpace keys;
   private final LongPredicate isLeaseOpen;
   private final ScanBudget budget;
 
-  /** Whether the budget ran out, in which case the chosen branches are meaningless. */
+  /**
+   * Whether the {@link ScanBudget} was exhausted, in which case the selected branches are not
+   * valid.
+   */
   private boolean isTooExpensive;
 
-  /** Whether the comparisons held, for each transaction that was reached, the outer one first. */
+  /**
+   * Whether the comparisons held, for the outermost transaction and then for each nested
+   * transaction that was reached.
+   */
   private final List<Boolean> succeeded = new ArrayList<>();
 
   private final List<Transaction.Step> steps = new ArrayList<>();
@@ -33,12 +42,12 @@ public final class TransactionPath {
     return isTooExpensive;
   }
 
-  /** The steps to take, without nested transactions. */
+  /** Returns the steps of the selected branches, with nested transactions flattened. */
   List<Transaction.Step> steps() {
     return steps;
   }
 
-  /** The result of a transaction that has no puts and deletes. */
+  /** Returns the result of a read-only transaction. */
   public Result readOnlyResult() {
     Result refusal = isTooExpensive ? new Result.TooExpensive() : unreadable();
     return refusal != null ? refusal : result(keys.revision(), 0, List.of());
@@ -48,7 +57,10 @@ public final class TransactionPath {
     return new Result.Transacted(revision, changes, succeeded, deleted);
   }
 
-  /** Returns the refusal of the first read of a compacted or future revision; null if none. */
+  /**
+   * Returns the error result for the first step that reads a compacted or future revision; null if
+   * there is no such step.
+   */
   Result unreadable() {
     for (Transaction.Step step : steps) {
       if (step instanceof Transaction.Read read
@@ -88,7 +100,10 @@ public final class TransactionPath {
     };
   }
 
-  /** The extremes decide, unless the operand of "not equal" lies strictly between them. */
+  /**
+   * The minimum and maximum determine the result of a comparison, unless it is a "not equal"
+   * comparison whose operand lies strictly between them.
+   */
   private boolean holdsBetween(long min, long max, Transaction.Comparison comparison) {
     Transaction.Relation relation = comparison.relation();
     long number = comparison.number();
@@ -117,7 +132,7 @@ public final class TransactionPath {
 
   private static long cost(KeyVersion version, Transaction.Comparison comparison) {
     if (comparison.target() == Transaction.Target.LEASE && version.lease() != 0) {
-      return ScanBudget.ofValue(0); // A view reads the lease from the disk.
+      return ScanBudget.ofValue(0); // A read view loads the lease from disk.
     }
     return readsValue(version, comparison) ? ScanBudget.ofValue(version.valueBytes()) : 1;
   }

@@ -10,13 +10,17 @@ import synod.model.ReadPart;
 import synod.model.Selection;
 
 /**
- * Reads what an applied transaction's steps saw, in pages. Each page is planned from metadata
- * before its values are read. A read whose data is no longer stored gets no {@link ReadPart}.
+ * Retrieves the data that the steps of an applied transaction read, one page at a time. The
+ * contents of each page are determined from metadata before any values are loaded. A read whose
+ * data is no longer stored produces no {@link ReadPart}.
  *
- * <p>Not thread-safe; may block on the disk.
+ * <p>Not thread-safe; may block on disk I/O.
  */
 public final class TransactionReads {
-  /** Added to the size of each entry and each part, so that a page of small ones is bounded too. */
+  /**
+   * Bytes added to the size of each entry and each part, so that the page size limit also bounds
+   * the number of small entries and parts.
+   */
   private static final int OVERHEAD_BYTES = 100;
 
   private static final byte[] NO_VALUE = {};
@@ -41,7 +45,10 @@ public final class TransactionReads {
     this.queries = queries.listIterator();
   }
 
-  /** Extends the page until it reaches the given size or is the last one, and returns its size. */
+  /**
+   * Adds entries to the planned page until it reaches the given size or no entries remain, and
+   * returns the page's size.
+   */
   public long plan(long targetBytes) {
     while (pageBytes < targetBytes && !isLast()) {
       if (rest != null) {

@@ -22,7 +22,7 @@ public class MemoryStore implements OrderedStore {
   /** The changes that undo each commit since the last flush, newest first. */
   private final Deque<Deque<Change>> undo = new ArrayDeque<>();
 
-  /** The changes that undo the staged steps, newest first; null between commits. */
+  /** The changes that undo the staged changes, newest first; null between commits. */
   private Deque<Change> staged;
 
   /**
@@ -80,7 +80,7 @@ public class MemoryStore implements OrderedStore {
     return staged != null;
   }
 
-  /** Discards the staged steps, as reopening a store does. */
+  /** Discards the staged changes, as reopening a store does. */
   public synchronized void rollBack() {
     if (staged != null) {
       staged.forEach(this::apply);

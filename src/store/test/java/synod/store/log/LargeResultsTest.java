@@ -21,7 +21,8 @@ class LargeResultsTest {
   private final Replica replica = new Replica();
 
   /**
-   * Applies renewals with large results, and returns an entry of tiny commands that repeat them.
+   * Applies lease renewals that have large results, and returns a log entry of tiny commands that
+   * retry those renewals.
    */
   private static List<byte[]> retries(Replica replica) {
     Replica.Client client = replica.client();

@@ -33,7 +33,7 @@ class ComparisonCostTest {
         new Command.Transact(
             transaction(128, compare(KeyRange.ALL, Target.MOD_REVISION, Relation.GREATER, 0)));
 
-    // Scanning would cost eight times the budget.
+    // Scanning the keys one by one would cost eight times the scan budget.
     assertThat(client.applyMany(100, i -> many)).allMatch(ComparisonCostTest::succeeded);
   }
 

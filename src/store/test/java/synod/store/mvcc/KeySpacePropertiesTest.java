@@ -51,7 +51,9 @@ class KeySpacePropertiesTest {
    */
   private record Version(long revision, int position, KeyValue value) {}
 
-  /** Uses few keys, so that each key has a long history and is often deleted and recreated. */
+  /**
+   * Uses only a few keys, so that each key has a long history and is often deleted and recreated.
+   */
   @Property(tries = 5, shrinking = ShrinkingMode.OFF, edgeCases = EdgeCasesMode.NONE)
   void longHistoriesReadLikeTheModel(@ForAll long seed) {
     new KeySpacePropertiesTest().run(seed, 40, 300, 4);
