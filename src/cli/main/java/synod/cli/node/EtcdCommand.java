@@ -2,6 +2,7 @@ package synod.cli.node;
 
 import com.typesafe.config.Config;
 import java.io.PrintWriter;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -73,9 +74,9 @@ public final class EtcdCommand implements Runnable {
 
   /** Runs the command without picocli, and returns the exit code. */
   public static int execute(List<String> flags) {
-    PrintWriter err = new PrintWriter(System.err, true);
+    PrintWriter err = new PrintWriter(System.err, true, StandardCharsets.UTF_8);
     try {
-      run(flags, new PrintWriter(System.out, true), err);
+      run(flags, new PrintWriter(System.out, true, StandardCharsets.UTF_8), err);
       return 0;
     } catch (RuntimeException e) {
       try {
