@@ -156,7 +156,10 @@ final class InboundConnection extends SimpleChannelInboundHandler<byte[]> {
     }
     try {
       MessageCodec.Addressed message = MessageCodec.read(reader);
-      if (message.role() == Role.PROPOSER && message.message() instanceof Message.Heartbeat beat) {
+      if (message.message() instanceof Message.ProposerDown) {
+        heartbeat = null; // Redelivering it would delay the election.
+      } else if (message.role() == Role.PROPOSER
+          && message.message() instanceof Message.Heartbeat beat) {
         heartbeat = beat;
         heartbeatAt = System.nanoTime();
       }

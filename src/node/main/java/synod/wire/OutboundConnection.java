@@ -176,7 +176,8 @@ final class OutboundConnection {
       }
       FrameCodec frames = new FrameCodec(MAX_ANSWER_BYTES);
       dialed = channels.port().connect(address, MAX_WAITING_BYTES, frames, this);
-      dialed.addListener(this::onDialed);
+      // If no socket could be created, Netty notifies the listener on another thread.
+      dialed.addListener(done -> channels.loop().execute(() -> onDialed(done)));
     }
 
     boolean isDialing() {
@@ -185,7 +186,9 @@ final class OutboundConnection {
 
     private void onDialed(Future<?> done) {
       Throwable cause = done.cause();
-      if (cause == null) {
+      if (attempt != this) {
+        return;
+      } else if (cause == null) {
         pings =
             channels
                 .loop()
@@ -296,7 +299,7 @@ final class OutboundConnection {
       if (pings != null) {
         pings.cancel(false);
       }
-      if (dialed != null) {
+      if (dialed != null && dialed.channel().isRegistered()) {
         // Bypass the TLS handler when closing, to free the queue without waiting for a dead peer to
         // read it.
         ChannelHandlerContext tls = dialed.channel().pipeline().context(SslHandler.class);

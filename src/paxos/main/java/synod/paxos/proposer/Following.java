@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.Set;
 import synod.paxos.Ballot;
 import synod.paxos.Effect;
+import synod.paxos.Message;
 import synod.paxos.ProtocolEvent;
 
 /**
@@ -104,7 +105,7 @@ final class Following implements ProposerState {
       String leader = context.leader().proposer();
       long millis = (now - since) / 1_000_000;
       context.setCause("the leader " + leader + " sent no heartbeat for " + millis + " ms");
-      context.timeouts.expired(Set.of(leader), any -> true, now);
+      context.timeouts.expired(Set.of(leader), any -> !(any instanceof Message.ProposerDown), now);
     }
     return context.mayLead()
         ? PreCampaign.start(context, now, effects)

@@ -83,7 +83,7 @@ public final class PublishedMembers {
     }
     String self = services.config().self().name();
     PublishedMembers present = read(services);
-    if (!present.of(self).equals(options.attributes())) {
+    if (options.attributes().isPresent() && !present.of(self).equals(options.attributes())) {
       List<String> removed =
           services.members().get().former().stream().map(NodeConfig.Node::name).toList();
       Command publish = present.with(self, options.attributes().orElseThrow(), removed);
