@@ -17,7 +17,7 @@ public enum Permission {
   /** Allows copying all data: keys, their history and the sessions. */
   BACKUP;
 
-  /** The name used in tokens files and messages. */
+  /** The name of this permission in the tokens file and in error messages. */
   public String label() {
     return name().toLowerCase(Locale.ROOT);
   }

@@ -13,7 +13,7 @@ import synod.store.log.LogClock;
  * @param seenAt when that entry was applied, in nanoseconds of the node's clock
  */
 public record LogTime(long millis, long nextLeaseEnd, long seenAt) {
-  /** The time of a replica that has not been opened yet. */
+  /** The log time that is reported until the replica has been opened. */
   public static final LogTime INITIAL = new LogTime(0, Long.MAX_VALUE, 0);
 
   /**

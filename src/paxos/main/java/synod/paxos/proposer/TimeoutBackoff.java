@@ -18,7 +18,7 @@ final class TimeoutBackoff {
    */
   static final int BYTES_PER_TIMEOUT = 128 << 10;
 
-  /** The timeout multiplier for each undecided slot whose value needs a multiplier above 1. */
+  /** For each undecided slot with a large value, the factor by which it extends the timeouts. */
   private final TreeMap<Long, Integer> factors = new TreeMap<>();
 
   private long chosenUpTo;

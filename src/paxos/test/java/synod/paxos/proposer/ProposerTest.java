@@ -63,6 +63,21 @@ class ProposerTest {
   }
 
   @Test
+  void evidenceThatASilentLeaderIsDownIsNotAFalseAlarm() {
+    heartbeat(OTHER);
+    long heardAt = now;
+    missTheLeader();
+    long timeout = now - heardAt;
+    receive("b", new Message.ProposerDown());
+
+    heartbeat(ballot(4, "c"));
+    heardAt = now;
+    missTheLeader();
+
+    assertThat(now - heardAt).isEqualTo(timeout);
+  }
+
+  @Test
   void aFollowerThatMissesTheLeaderAsksBeforeItRaisesItsRound() {
     List<Effect> effects = missTheLeader();
 

@@ -83,7 +83,7 @@ final class WatchIndex {
     return found;
   }
 
-  /** Marks a change with the highest level of detail that any watch needs. Thread-safe. */
+  /** Decides which of the values of a change must be loaded for the watches. Thread-safe. */
   LoadedChange select(Change change) {
     LoadedChange.Need most = LoadedChange.Need.NOTHING;
     for (WatchGroup group : watching(change.version())) {
