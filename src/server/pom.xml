@@ -93,6 +93,8 @@
             </goals>
             <configuration>
               <silent>true</silent>
+              <!-- The plugin would skip this after the classes were deleted, because it keeps a marker elsewhere. -->
+              <overWriteReleases>true</overWriteReleases>
               <artifactItems>
                 <artifactItem>
                   <groupId>org.webjars.npm</groupId>
