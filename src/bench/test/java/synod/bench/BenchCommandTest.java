@@ -43,7 +43,7 @@ class BenchCommandTest {
     return new ObjectMapper().readTree(directory.resolve("r.json").toFile());
   }
 
-  @Tag("long")
+  @Tag("nightly")
   @Test
   void aShortRunOnThreeNodesMeasuresEveryLoadThroughClientAndHttp() throws Exception {
     PackagedNodes.use();

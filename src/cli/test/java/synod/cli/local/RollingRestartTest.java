@@ -32,7 +32,7 @@ import synod.node.config.Ports;
 import synod.testkit.PackagedNodes;
 
 /** Checks with real processes that a rolling restart causes no failures for clients. */
-@Tag("slow")
+@Tag("nightly")
 @Timeout(240)
 class RollingRestartTest {
   private static final int NODES = 3;

@@ -34,7 +34,7 @@ class TortureCommandTest {
         .setErr(err);
   }
 
-  @Tag("long")
+  @Tag("nightly")
   @Test
   void aShortRunLosesNothingAndItsFaultsHaveAnEffect() throws Exception {
     PackagedNodes.use();
