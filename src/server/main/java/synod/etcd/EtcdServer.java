@@ -6,7 +6,6 @@ import io.vertx.core.http.Http2Settings;
 import io.vertx.core.http.HttpServer;
 import io.vertx.core.http.HttpServerOptions;
 import io.vertx.core.http.HttpServerRequest;
-import io.vertx.core.http.HttpServerResponse;
 import io.vertx.core.http.HttpVersion;
 import io.vertx.core.net.NetClient;
 import io.vertx.core.net.NetClientOptions;
@@ -14,8 +13,6 @@ import java.net.BindException;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.time.Duration;
-import java.util.HashSet;
-import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -29,6 +26,7 @@ import synod.concurrent.Causes;
 import synod.etcd.admin.AutoPromotion;
 import synod.etcd.admin.EtcdOptions;
 import synod.etcd.admin.MaintenanceService;
+import synod.etcd.admin.Probes;
 import synod.etcd.admin.PublishedMembers;
 import synod.etcd.rpc.CallAuthorization;
 import synod.etcd.rpc.Clients;
@@ -41,10 +39,6 @@ import synod.etcd.rpc.Listener.Service;
 import synod.etcd.rpc.Method;
 import synod.etcd.rpc.MethodTable;
 import synod.etcd.rpc.OpenCalls;
-import synod.model.Principal;
-import synod.model.Query;
-import synod.model.request.Operation;
-import synod.model.request.Outcome;
 import synod.node.config.Addresses;
 import synod.node.config.Hosts;
 import synod.node.config.NodeConfig;
@@ -68,9 +62,6 @@ public final class EtcdServer {
 
   /** Maximum time to wait for the first bytes on a new connection. */
   private static final Duration FIRST_BYTES_WITHIN = Duration.ofSeconds(10);
-
-  /** Timeout of the read that checks the node's health. */
-  private static final Duration HEALTH_WITHIN = Duration.ofSeconds(1);
 
   /** The HTTP/2 flow control window shared by all streams of a connection. */
   private static final int CONNECTION_WINDOW_BYTES = 1 << 20;
@@ -96,13 +87,7 @@ public final class EtcdServer {
 
   private final ClientLimits limits;
 
-  /**
-   * The pending health checks. They share one read, so that unauthenticated clients cannot flood
-   * the gateway.
-   */
-  private final Set<HttpServerResponse> awaitingHealth = new HashSet<>();
-
-  private boolean isCheckingHealth;
+  private final Probes probes;
 
   private EtcdServer(SharedResources resources, EtcdOptions options) {
     this.resources = resources;
@@ -116,6 +101,7 @@ public final class EtcdServer {
     // Monitoring ports speak only HTTP/1.1, so a connection has at most one stream.
     int monitoring = limits.monitoringConnections();
     monitors = new Clients(monitoring, monitoring, monitoring);
+    probes = new Probes(resources);
     methods = Methods.create(resources, options);
     calls =
         new OpenCalls(
@@ -263,8 +249,8 @@ public final class EtcdServer {
     boolean hasJson = served.contains(Service.JSON);
     if (isGrpc) {
       grpc(request, path, stream, served.contains(Service.GRPC));
-    } else if (path.equals("/health") && (hasJson || served.contains(Service.MONITORING))) {
-      health(request.response());
+    } else if (Probes.serves(path) && (hasJson || served.contains(Service.MONITORING))) {
+      probes.handle(request);
     } else if (path.equals("/version") && hasJson) {
       JsonFormat.answer(
           request.response(),
@@ -307,43 +293,6 @@ public final class EtcdServer {
     } else {
       calls.open(request, stream, jsonFormat, method.get(), timeout(request));
     }
-  }
-
-  private void health(HttpServerResponse response) {
-    if (!services.status().overQuota().isEmpty()) {
-      health(response, "ALARM NOSPACE");
-      return;
-    }
-    if (!isCheckingHealth) {
-      isCheckingHealth = true;
-      resources
-          .gateway()
-          .submit(
-              Principal.NODE,
-              new Operation.LinearizableRead(new Query.Revisions()),
-              null,
-              HEALTH_WITHIN)
-          .handleAsync(
-              (outcome, failure) -> outcome instanceof Outcome.Answered ? "" : "RAFT NO LEADER",
-              resources.loop()::next)
-          .thenAccept(
-              problem -> {
-                List<HttpServerResponse> waiting = List.copyOf(awaitingHealth);
-                awaitingHealth.clear();
-                isCheckingHealth = false;
-                waiting.forEach(each -> health(each, problem));
-              });
-    }
-    awaitingHealth.add(response);
-    response.closeHandler(closed -> awaitingHealth.remove(response));
-  }
-
-  private static void health(HttpServerResponse response, String problem) {
-    boolean isHealthy = problem.isEmpty();
-    JsonFormat.answer(
-        response,
-        isHealthy ? 200 : 503,
-        JsonFormat.object().put("health", Boolean.toString(isHealthy)).put("reason", problem));
   }
 
   // Timeouts

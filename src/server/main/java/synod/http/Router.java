@@ -106,7 +106,8 @@ final class Router {
     String path = RequestTarget.path(request);
     if (!request.isRead() || !MONITORING.contains(path)) {
       throw new Problem(
-          Problem.Type.NOT_FOUND, "this port serves only GET /metrics and GET /health");
+          Problem.Type.NOT_FOUND,
+          "this port serves only GET /metrics, /livez, /readyz and /health");
     }
     Routes.Match match = routes.find(request.method(), path);
     return match.route().handler().handle(request, RequestTarget.of(request, match.wildcard()));

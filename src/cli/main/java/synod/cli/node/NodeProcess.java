@@ -67,6 +67,7 @@ final class NodeProcess {
     Signals.register("INT", process::stop);
     if (process.node.awaitReady()) {
       whenReady.run();
+      Systemd.notifyReady();
     }
     process.node.awaitEnd();
     if (!process.stopRequested) {

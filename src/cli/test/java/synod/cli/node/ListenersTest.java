@@ -82,7 +82,8 @@ class ListenersTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"/metrics", "/health", "/health/live", "/health/ready"})
+  @ValueSource(
+      strings = {"/metrics", "/livez", "/readyz", "/health", "/health/live", "/health/ready"})
   void theMetricsPortServesMonitoringWithoutCredentials(String path) throws IOException {
     assertThat(status(METRICS, "GET " + path, "", "")).isEqualTo(200);
   }

@@ -293,10 +293,20 @@ public final class ClusterService {
         // An empty name indicates to clients that the member has not started yet.
         .setName(
             published.map(PublishedMembers.Attributes::name).orElse(isKnown ? node.name() : ""))
-        .setIsLearner(
-            !node.roles().contains(Role.ACCEPTOR) && !node.roles().contains(Role.PROPOSER))
+        .setIsLearner(isLearner(node))
         .addPeerURLs(node.peerUrl(security.tls().isPresent()))
         .addAllClientURLs(urls)
         .build();
+  }
+
+  /** Whether this node is a learner in etcd's sense: a member that neither votes nor leads. */
+  static boolean isLearner(NodeServices services) {
+    String self = services.config().self().name();
+    return services.members().get().nodes().stream()
+        .anyMatch(node -> node.name().equals(self) && isLearner(node));
+  }
+
+  private static boolean isLearner(NodeConfig.Node node) {
+    return !node.roles().contains(Role.ACCEPTOR) && !node.roles().contains(Role.PROPOSER);
   }
 }

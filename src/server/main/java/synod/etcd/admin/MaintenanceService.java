@@ -73,6 +73,7 @@ public final class MaintenanceService {
             .setDbSizeInUse(bytes)
             .setDbSizeQuota(services.config().limits().quotaBytes())
             .setLeader(view.leadership().isHeard() ? MemberIds.member(view.leader().proposer()) : 0)
+            .setIsLearner(ClusterService.isLearner(services))
             .setRaftTerm(view.leader().round())
             .setRaftIndex(view.progress().chosenSlot())
             .setRaftAppliedIndex(view.appliedSlot())

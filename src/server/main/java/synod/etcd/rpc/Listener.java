@@ -17,7 +17,7 @@ public record Listener(URI url, Set<Service> services) {
   public enum Service {
     /** etcd's API over gRPC. */
     GRPC,
-    /** etcd's JSON API under {@code /v3}, plus {@code /version} and {@code /health}. */
+    /** etcd's JSON API under {@code /v3}, plus {@code /version} and etcd's probes. */
     JSON,
     /** Synod's own HTTP API: {@code /v1}, the live page, health probes and metrics. */
     SYNOD_HTTP,

@@ -1,0 +1,228 @@
+package synod.etcd.admin;
+
+import io.netty.handler.codec.http.QueryStringDecoder;
+import io.vertx.core.http.HttpMethod;
+import io.vertx.core.http.HttpServerRequest;
+import io.vertx.core.http.HttpServerResponse;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.function.Consumer;
+import synod.etcd.rpc.JsonFormat;
+import synod.model.Principal;
+import synod.model.Query;
+import synod.model.request.Operation;
+import synod.model.request.Outcome;
+import synod.node.status.NodeStatus;
+import synod.paxos.Role;
+import synod.server.SharedResources;
+
+/**
+ * Serves etcd's probes: {@code /livez}, {@code /readyz} and {@code /health}. Liveness depends only
+ * on this node, so that a supervisor does not kill the survivors when the quorum is lost or the
+ * quota is exceeded. Confined to the event loop.
+ */
+public final class Probes {
+  /** Timeout of the linearizable read that checks for a quorum. */
+  private static final Duration READ_TIMEOUT = Duration.ofSeconds(1);
+
+  private static final Operation READ = new Operation.LinearizableRead(new Query.Revisions());
+
+  /** The checks that {@code /livez} and {@code /readyz} consist of. */
+  private enum Check {
+    DATA_CORRUPTION,
+    SERIALIZABLE_READ,
+    LINEARIZABLE_READ,
+    NON_LEARNER;
+
+    String label() {
+      return name().toLowerCase(Locale.ROOT);
+    }
+  }
+
+  /** The checks at each path. As in etcd, every check also has a path of its own. */
+  private static final Map<String, List<Check>> CHECKS = checksByPath();
+
+  private final SharedResources resources;
+  private final NodeStatus status;
+
+  /**
+   * The probes that wait for the read in flight. They share one read, so that unauthenticated
+   * clients cannot flood the gateway.
+   */
+  private final Map<HttpServerResponse, Consumer<Boolean>> waiting = new LinkedHashMap<>();
+
+  private boolean isReading;
+
+  public Probes(SharedResources resources) {
+    this.resources = resources;
+    status = resources.services().status();
+  }
+
+  private static Map<String, List<Check>> checksByPath() {
+    Map<String, List<Check>> paths = new HashMap<>();
+    paths.put("/livez", List.of(Check.SERIALIZABLE_READ));
+    paths.put("/livez/" + Check.SERIALIZABLE_READ.label(), List.of(Check.SERIALIZABLE_READ));
+    paths.put("/readyz", List.of(Check.values()));
+    for (Check check : Check.values()) {
+      paths.put("/readyz/" + check.label(), List.of(check));
+    }
+    return Map.copyOf(paths);
+  }
+
+  /** Whether {@link #handle} serves this path. */
+  public static boolean serves(String path) {
+    return path.equals("/health") || CHECKS.containsKey(path);
+  }
+
+  /** Answers a probe with 200 or 503. Like etcd, it ignores unknown query parameters. */
+  public void handle(HttpServerRequest request) {
+    HttpServerResponse response = request.response();
+    if (request.method() != HttpMethod.GET && request.method() != HttpMethod.HEAD) {
+      text(response.putHeader("Allow", "GET, HEAD"), 405, "Method Not Allowed\n");
+      return;
+    }
+    Map<String, List<String>> parameters;
+    try {
+      parameters = new QueryStringDecoder(request.uri()).parameters();
+    } catch (IllegalArgumentException e) {
+      text(response, 400, "the query is not correctly percent-encoded\n");
+      return;
+    }
+    List<String> excluded = parameters.getOrDefault("exclude", List.of());
+    String path = request.path();
+    if (path.equals("/health")) {
+      health(
+          response, excluded, parameters.getOrDefault("serializable", List.of()).contains("true"));
+      return;
+    }
+    List<Check> checks = new ArrayList<>(CHECKS.get(path));
+    checks.removeIf(check -> excluded.contains(check.label()));
+    boolean isLiveness = path.startsWith("/livez");
+    boolean isVerbose = parameters.containsKey("verbose");
+    if (checks.contains(Check.LINEARIZABLE_READ)) {
+      read(response, isServed -> report(response, checks, isLiveness, isVerbose, isServed));
+    } else {
+      report(response, checks, isLiveness, isVerbose, false);
+    }
+  }
+
+  private void report(
+      HttpServerResponse response,
+      List<Check> checks,
+      boolean isLiveness,
+      boolean isVerbose,
+      boolean isReadServed) {
+    StringBuilder lines = new StringBuilder();
+    boolean isHealthy = true;
+    for (Check check : checks) {
+      String problem = isLiveness ? failedRole() : problem(check, isReadServed);
+      isHealthy &= problem.isEmpty();
+      lines.append(
+          problem.isEmpty()
+              ? "[+]" + check.label() + " ok\n"
+              : "[-]" + check.label() + " failed: " + problem + "\n");
+    }
+    if (isHealthy) {
+      text(response, 200, isVerbose ? lines + "ok\n" : "ok\n");
+    } else {
+      text(response, 503, lines.toString());
+    }
+  }
+
+  /** Returns why a readiness check fails, or an empty string if it passes. */
+  private String problem(Check check, boolean isReadServed) {
+    return switch (check) {
+      case DATA_CORRUPTION -> isCorrupt() ? "alarm activated: CORRUPT" : "";
+      case SERIALIZABLE_READ -> whyNoLocalReads();
+      case LINEARIZABLE_READ ->
+          isReadServed ? "" : "no read was confirmed within " + READ_TIMEOUT.toMillis() + " ms";
+      case NON_LEARNER ->
+          ClusterService.isLearner(resources.services()) ? "not supported for learner" : "";
+    };
+  }
+
+  private String whyNoLocalReads() {
+    NodeStatus.View view = status.view();
+    if (!view.live()) {
+      return failedRole();
+    }
+    if (view.stopping()) {
+      return "the node is stopping";
+    }
+    return status.hasBeenCurrent() && view.hasCaughtUp() ? "" : "the replica has not caught up";
+  }
+
+  private String failedRole() {
+    return status.view().roles().entrySet().stream()
+        .filter(role -> role.getValue().state() == NodeStatus.RoleState.FAILED)
+        .map(role -> "the " + role.getKey().label() + " failed: " + role.getValue().detail())
+        .findFirst()
+        .orElse("");
+  }
+
+  /** Whether this node's learner has stopped because its replica differs from the others. */
+  private boolean isCorrupt() {
+    NodeStatus.RoleView learner = status.view().roles().get(Role.LEARNER);
+    return learner != null
+        && learner.state() == NodeStatus.RoleState.FAILED
+        && !status.replica().differing().isEmpty();
+  }
+
+  private void health(HttpServerResponse response, List<String> excluded, boolean isSerializable) {
+    if (!status.overQuota().isEmpty() && !excluded.contains("NOSPACE")) {
+      health(response, "ALARM NOSPACE");
+    } else if (isCorrupt() && !excluded.contains("CORRUPT")) {
+      health(response, "ALARM CORRUPT");
+    } else if (isSerializable) {
+      health(response, status.view().live() ? "" : "RANGE ERROR:" + failedRole());
+    } else {
+      read(response, isServed -> health(response, isServed ? "" : "RAFT NO LEADER"));
+    }
+  }
+
+  private static void health(HttpServerResponse response, String problem) {
+    boolean isHealthy = problem.isEmpty();
+    JsonFormat.answer(
+        response,
+        isHealthy ? 200 : 503,
+        JsonFormat.object().put("health", Boolean.toString(isHealthy)).put("reason", problem));
+  }
+
+  /** Reports whether a linearizable read succeeds, unless the client disconnects first. */
+  private void read(HttpServerResponse response, Consumer<Boolean> whenDone) {
+    waiting.put(response, whenDone);
+    response.closeHandler(closed -> waiting.remove(response));
+    if (isReading) {
+      return;
+    }
+    isReading = true;
+    resources
+        .gateway()
+        .submit(Principal.NODE, READ, null, READ_TIMEOUT)
+        .handleAsync((outcome, failure) -> isServing(outcome), resources.loop()::next)
+        .thenAccept(
+            isServed -> {
+              List<Consumer<Boolean>> probes = List.copyOf(waiting.values());
+              waiting.clear();
+              isReading = false;
+              probes.forEach(probe -> probe.accept(isServed));
+            });
+  }
+
+  /** An overloaded node that has a leader is healthy, because it serves what it accepts. */
+  private boolean isServing(Outcome outcome) {
+    return outcome instanceof Outcome.Answered
+        || (outcome instanceof Outcome.Refused refused
+            && refused.reason() == Outcome.Reason.OVERLOADED
+            && status.view().ready());
+  }
+
+  private static void text(HttpServerResponse response, int code, String text) {
+    response.setStatusCode(code).putHeader("Content-Type", "text/plain; charset=utf-8").end(text);
+  }
+}
