@@ -16,6 +16,8 @@ import java.util.List;
  * are created with openssl.
  */
 public record Certificates(Path directory) {
+  private static final String NODE = "subjectAltName=DNS:synod-cluster,IP:127.0.0.1";
+
   /** A program's exit code and output. */
   public record Ended(int exitCode, String said) {}
 
@@ -48,20 +50,28 @@ public record Certificates(Path directory) {
    * Replaces a certificate with an expired certificate, which {@code scripts/certs} cannot create.
    */
   public void expire(String name) throws IOException {
-    issue(name, -1);
+    issue(name, -1, NODE);
   }
 
   /** Creates a certificate with an RSA key, which {@code scripts/certs} cannot create. */
   public void makeWithRsaKey(String name) throws IOException {
-    openssl("genpkey", "-algorithm", "RSA", "-out", key(name).toString());
-    issue(name, 1);
+    issue(name, "RSA", NODE);
   }
 
-  private void issue(String name, int days) throws IOException {
+  /**
+   * Creates a certificate as another CA would, with the name as its common name.
+   *
+   * @param algorithm the key's algorithm, such as RSA or ED25519
+   * @param extensions in the format of openssl, one per line
+   */
+  public void issue(String name, String algorithm, String extensions) throws IOException {
+    openssl("genpkey", "-algorithm", algorithm, "-out", key(name).toString());
+    issue(name, 1, extensions);
+  }
+
+  private void issue(String name, int days, String lines) throws IOException {
     Path request = directory.resolve(name + ".csr");
-    Path extensions =
-        Files.writeString(
-            directory.resolve(name + ".ext"), "subjectAltName=DNS:synod-cluster,IP:127.0.0.1\n");
+    Path extensions = Files.writeString(directory.resolve(name + ".ext"), lines + "\n");
     openssl(
         "req",
         "-new",

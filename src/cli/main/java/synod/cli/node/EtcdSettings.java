@@ -260,6 +260,7 @@ final class EtcdSettings {
     if (Stream.concat(Stream.of(peerUrl), members.values().stream())
         .anyMatch(url -> url.getScheme().equals("https"))) {
       String tls = "synod.security.tls.";
+      settings.put(tls + "peers", "ca");
       settings.put(tls + "certificate", required("peer-cert-file", "peer URLs with https need"));
       settings.put(tls + "key", required("peer-key-file", "peer URLs with https need"));
       settings.put(tls + "ca", required("peer-trusted-ca-file", "peer URLs with https need"));

@@ -75,7 +75,10 @@ final class ClientTlsReader {
     Set<String> protocols =
         Stream.of(min, max).map(each -> each.replace("TLS", "TLSv")).collect(Collectors.toSet());
     return new ClientTls.Policy(
-        settings.flag(PATH + ".require-certificate"), protocols, cipherSuites(min, max));
+        settings.flag(PATH + ".require-certificate"),
+        protocols,
+        cipherSuites(min, max),
+        SecurityReader.allowedNames(settings, PATH));
   }
 
   private List<String> cipherSuites(String min, String max) {

@@ -209,7 +209,8 @@ public record NodeConfig(
     }
 
     public Optional<OwnCertificate> firstToExpire() {
-      return Stream.concat(tls.map(Tls::own).stream(), clientTls.map(ClientTls::own).stream())
+      return Stream.concat(
+              tls.stream().flatMap(Tls::certificates), clientTls.map(ClientTls::own).stream())
           .min(Comparator.comparing(OwnCertificate::expires));
     }
 

@@ -10,9 +10,13 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import synod.node.security.AccessTokens;
+import synod.node.security.AllowedNames;
 import synod.node.security.ClientTls;
 import synod.node.security.LocalAccess;
 import synod.node.security.Tls;
+import synod.node.security.TlsSettings;
+import synod.node.security.TlsSettings.Identity;
+import synod.node.security.TlsSettings.Peers;
 
 /**
  * Reads and validates {@code synod.security}, the files that it names, and {@code
@@ -29,6 +33,7 @@ final class SecurityReader {
   /** Placeholder for the node's name in a path. */
   private static final String NODE = "{node}";
 
+  private static final Pattern PEERS = Pattern.compile("shared-name|ca|anyone");
   private static final Pattern ANY_OR_NOTHING = Pattern.compile(".*");
 
   /**
@@ -60,7 +65,8 @@ final class SecurityReader {
     List<String> hostNames = settings.words(SECURITY + ".host-names");
     Duration userTokenTtl = settings.duration(SECURITY + ".user-token-ttl");
     boolean keyMayBeOpen = settings.flag(SECURITY + ".allow-open-key-files");
-    Optional<Tls> tls = self == null ? Optional.empty() : tls(tlsFiles, keyMayBeOpen);
+    Peers peers = peers();
+    Optional<Tls> tls = tls(tlsFiles, peers, keyMayBeOpen);
     Optional<ClientTls> clientTls =
         new ClientTlsReader(settings, setting -> path(file(setting)).orElse(null), keyMayBeOpen)
             .read(tls);
@@ -68,7 +74,8 @@ final class SecurityReader {
       return NodeConfig.Security.NONE;
     }
     if (!allowInsecure && settings.valid(INSECURE)) {
-      refuseInsecure(listening, tlsFiles.stream().allMatch(String::isEmpty), tokensFile.isEmpty());
+      boolean lacksTls = tlsFiles.stream().allMatch(String::isEmpty) || peers == Peers.ANYONE;
+      refuseInsecure(listening, lacksTls, tokensFile.isEmpty());
     }
     Optional<AccessTokens> tokens =
         tokensFile.isEmpty()
@@ -125,8 +132,30 @@ final class SecurityReader {
     }
   }
 
-  private Optional<Tls> tls(List<String> files, boolean keyMayBeOpen) {
-    if (files.stream().allMatch(String::isEmpty)) {
+  private Peers peers() {
+    return switch (settings.text(TLS + ".peers", PEERS, "shared-name, ca or anyone")) {
+      case "ca" -> Peers.CA;
+      case "anyone" -> Peers.ANYONE;
+      default -> Peers.SHARED_NAME;
+    };
+  }
+
+  /** Reads the two lists of names below the given path. */
+  static AllowedNames allowedNames(Settings settings, String path) {
+    return new AllowedNames(
+        settings.words(path + ".allowed-common-names"), settings.words(path + ".allowed-hosts"));
+  }
+
+  private Optional<Tls> tls(List<String> files, Peers peers, boolean keyMayBeOpen) {
+    Optional<Path> clientCertificate = path(tlsFile("client-certificate"));
+    Optional<Path> clientKey = path(tlsFile("client-key"));
+    Optional<Path> crl = path(tlsFile("crl"));
+    AllowedNames names = allowedNames(settings, TLS);
+    if (clientCertificate.isPresent() != clientKey.isPresent()) {
+      settings.problem(TLS, "needs both client-certificate and client-key");
+      return Optional.empty();
+    }
+    if (self == null || files.stream().allMatch(String::isEmpty)) {
       return Optional.empty();
     }
     if (files.stream().anyMatch(String::isEmpty)) {
@@ -135,8 +164,15 @@ final class SecurityReader {
     }
     try {
       return Optional.of(
-          Tls.read(
-              Path.of(files.get(0)), Path.of(files.get(1)), Path.of(files.get(2)), keyMayBeOpen));
+          new Tls(
+              new TlsSettings(
+                  new Identity(Path.of(files.get(0)), Path.of(files.get(1))),
+                  clientCertificate.map(file -> new Identity(file, clientKey.orElseThrow())),
+                  Path.of(files.get(2)),
+                  crl,
+                  peers,
+                  names,
+                  keyMayBeOpen)));
     } catch (IOException e) {
       settings.problem(TLS, e.getMessage());
       return Optional.empty();

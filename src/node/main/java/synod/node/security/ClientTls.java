@@ -24,9 +24,13 @@ public final class ClientTls implements X509TrustManager {
    * @param requiresCertificate whether clients without a certificate are refused
    * @param protocols the allowed protocols by their Java names, such as {@code TLSv1.3}
    * @param cipherSuites the allowed cipher suites; empty for the JVM's defaults
+   * @param names the names that a client's certificate may have
    */
   public record Policy(
-      boolean requiresCertificate, Set<String> protocols, List<String> cipherSuites) {}
+      boolean requiresCertificate,
+      Set<String> protocols,
+      List<String> cipherSuites,
+      AllowedNames names) {}
 
   private final List<Reloadable<?>> files = new ArrayList<>();
   private final Policy policy;
@@ -92,12 +96,8 @@ public final class ClientTls implements X509TrustManager {
   @Override
   public void checkClientTrusted(X509Certificate[] chain, String type) throws CertificateException {
     Tls.trust(cas.get()).checkClientTrusted(chain, type);
-    for (X509Certificate link : chain) {
-      if (revocations.get().stream().anyMatch(list -> list.isRevoked(link))) {
-        throw new CertificateException(
-            "the certificate of " + link.getSubjectX500Principal() + " is revoked");
-      }
-    }
+    Tls.requireNotRevoked(chain, revocations.get());
+    policy.names().check(chain[0]);
   }
 
   @Override

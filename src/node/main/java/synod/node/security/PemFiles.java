@@ -143,11 +143,14 @@ final class PemFiles {
 
   private static PrivateKey pkcs8(byte[] key) throws GeneralSecurityException {
     PKCS8EncodedKeySpec encoded = new PKCS8EncodedKeySpec(key);
-    try {
-      return KeyFactory.getInstance("EC").generatePrivate(encoded);
-    } catch (InvalidKeySpecException e) {
-      return KeyFactory.getInstance("RSA").generatePrivate(encoded);
+    for (String algorithm : List.of("EC", "EdDSA")) {
+      try {
+        return KeyFactory.getInstance(algorithm).generatePrivate(encoded);
+      } catch (InvalidKeySpecException e) {
+        // The key belongs to another algorithm.
+      }
     }
+    return KeyFactory.getInstance("RSA").generatePrivate(encoded);
   }
 
   /**
@@ -166,11 +169,18 @@ final class PemFiles {
     if (!secret.getAlgorithm().equals(shown.getAlgorithm())) {
       return false;
     }
-    boolean isRsa = secret.getAlgorithm().equals("RSA");
-    Signature signature = Signature.getInstance(isRsa ? "SHA256withRSA" : "SHA256withECDSA");
+    Signature signature =
+        Signature.getInstance(
+            switch (secret.getAlgorithm()) {
+              case "RSA" -> "SHA256withRSA";
+              case "EC" -> "SHA256withECDSA";
+              default -> "EdDSA";
+            });
     signature.initSign(secret);
+    signature.update(shown.getEncoded());
     byte[] signed = signature.sign();
     signature.initVerify(shown);
+    signature.update(shown.getEncoded());
     return signature.verify(signed);
   }
 }

@@ -5,16 +5,17 @@ import akka.remote.artery.tcp.SSLEngineProvider;
 import java.io.IOException;
 import java.time.Duration;
 import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLSession;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import scala.Option;
 
 /**
- * Provides Akka's TLS engines for peer connections, and verifies that the local and peer
- * certificates share a name. The TLS files are reloaded when a connection is opened, at most every
- * 10 seconds. If the new files are invalid, the previous contents stay in use; Akka's own provider
- * would refuse all connections. Akka instantiates this class by reflection.
+ * Provides Akka's TLS engines for peer connections, and verifies the peer's certificate. The TLS
+ * files are reloaded when a connection is opened, at most every 10 seconds. If the new files are
+ * invalid, the previous contents stay in use; Akka's own provider would refuse all connections.
+ * Akka instantiates this class by reflection.
  */
 public final class ReloadingSslEngines implements SSLEngineProvider {
   private static final Logger LOG = LoggerFactory.getLogger(ReloadingSslEngines.class);
@@ -24,7 +25,7 @@ public final class ReloadingSslEngines implements SSLEngineProvider {
   private volatile long readAt = System.nanoTime();
 
   public ReloadingSslEngines(ActorSystem system) throws IOException {
-    tls = Tls.ofAkkaSettings(system.settings().config());
+    tls = new Tls(TlsSettings.ofAkka(system.settings().config()));
   }
 
   @Override
@@ -39,12 +40,21 @@ public final class ReloadingSslEngines implements SSLEngineProvider {
 
   @Override
   public Option<Throwable> verifyClientSession(String hostname, SSLSession session) {
-    return tls.problemWith(session);
+    return problemWith(session);
   }
 
   @Override
   public Option<Throwable> verifyServerSession(String hostname, SSLSession session) {
-    return tls.problemWith(session);
+    return problemWith(session);
+  }
+
+  private Option<Throwable> problemWith(SSLSession session) {
+    try {
+      tls.check(session);
+      return Option.empty();
+    } catch (SSLException e) {
+      return Option.apply(e);
+    }
   }
 
   private Tls latest() {

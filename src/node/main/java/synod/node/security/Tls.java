@@ -1,25 +1,30 @@
 package synod.node.security;
 
 import akka.remote.artery.tcp.ssl.PeerSubjectVerifier;
-import com.typesafe.config.Config;
+import io.netty.handler.ssl.util.InsecureTrustManagerFactory;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
+import java.security.cert.Certificate;
 import java.security.cert.CertificateException;
+import java.security.cert.X509CRL;
 import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
-import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509TrustManager;
 import scala.Option;
+import synod.node.security.TlsSettings.Identity;
+import synod.node.security.TlsSettings.Peers;
 import synod.wire.Encryption;
 
 /**
@@ -27,8 +32,6 @@ import synod.wire.Encryption;
  * The files are accepted only if they match each other and are valid now. Thread-safe.
  */
 public final class Tls implements Encryption {
-  private static final String AKKA = "akka.remote.artery.ssl.";
-
   /** The peer protocol. Older TLS versions are unnecessary because all peers run Synod. */
   private static final String BETWEEN_NODES = "TLSv1.3";
 
@@ -40,45 +43,52 @@ public final class Tls implements Encryption {
 
   private static final String FOR_ANYTHING = "2.5.29.37.0";
 
-  private record Contents(OwnCertificate own, List<X509Certificate> cas) {}
+  /**
+   * @param client the certificate for outgoing connections; usually the same as {@code own}
+   */
+  private record Contents(
+      OwnCertificate own,
+      OwnCertificate client,
+      List<X509Certificate> cas,
+      List<X509CRL> revocations) {}
 
-  private final Path certificateFile;
-  private final Path keyFile;
-  private final Path caFile;
-  private final boolean keyMayBeOpen;
+  private record Contexts(SSLContext server, SSLContext client) {}
+
+  private final TlsSettings settings;
   private final Reloadable<Contents> contents;
 
-  /**
-   * The TLS context. It is replaced whenever the files change, so that earlier TLS sessions cannot
-   * be resumed.
-   */
-  private volatile SSLContext context;
-
-  private Tls(Path certificate, Path key, Path ca, boolean keyMayBeOpen) throws IOException {
-    certificateFile = certificate.toAbsolutePath();
-    keyFile = key.toAbsolutePath();
-    caFile = ca.toAbsolutePath();
-    this.keyMayBeOpen = keyMayBeOpen;
-    contents = new Reloadable<>(certificate, () -> load(certificate, key, ca, keyMayBeOpen));
-    context = context(contents.get());
-  }
+  /** Replaced whenever the files change, so that earlier TLS sessions cannot be resumed. */
+  private volatile Contexts contexts;
 
   /**
    * Reads and validates the files.
    *
+   * @throws IOException if a file is invalid; the message names it and says why
+   */
+  public Tls(TlsSettings settings) throws IOException {
+    this.settings = settings;
+    contents = new Reloadable<>(settings.own().certificate(), () -> load(settings));
+    contexts = contexts(settings, contents.get());
+  }
+
+  /**
+   * Reads and validates the files, with the default rules for peers.
+   *
    * @param certificate the certificate, followed by any intermediate CAs
-   * @param key an unencrypted RSA or EC key, accessible only to its owner and group
+   * @param key an unencrypted RSA, EC or Ed25519 key, accessible only to its owner and group
    * @param ca one or more CA certificates
    * @throws IOException if a file is invalid; the message names it and says why
    */
   public static Tls read(Path certificate, Path key, Path ca) throws IOException {
-    return read(certificate, key, ca, false);
-  }
-
-  /** Like {@link #read(Path, Path, Path)}, but can accept a key file that all users can access. */
-  public static Tls read(Path certificate, Path key, Path ca, boolean keyMayBeOpen)
-      throws IOException {
-    return new Tls(certificate, key, ca, keyMayBeOpen);
+    return new Tls(
+        new TlsSettings(
+            new Identity(certificate, key),
+            Optional.empty(),
+            ca,
+            Optional.empty(),
+            Peers.SHARED_NAME,
+            AllowedNames.ANY,
+            false));
   }
 
   /**
@@ -90,19 +100,30 @@ public final class Tls implements Encryption {
   public synchronized boolean renew() throws IOException {
     boolean isNew = contents.renew();
     if (isNew) {
-      context = context(contents.get());
+      contexts = contexts(settings, contents.get());
     }
     return isNew;
   }
 
-  private static Contents load(Path certificate, Path key, Path ca, boolean keyMayBeOpen)
-      throws IOException {
-    OwnCertificate own = PemFiles.own(certificate, key, keyMayBeOpen);
-    List<X509Certificate> cas = PemFiles.cas(ca);
-    if (own.chain().stream().noneMatch(link -> cas.stream().anyMatch(by -> isIssued(link, by)))) {
-      throw new IOException(certificate + ": was not issued by a CA in " + ca);
+  private static Contents load(TlsSettings from) throws IOException {
+    OwnCertificate own = load(from.own(), from);
+    OwnCertificate client = from.client().isPresent() ? load(from.client().get(), from) : own;
+    List<X509Certificate> cas = PemFiles.cas(from.ca());
+    for (OwnCertificate each : List.of(own, client)) {
+      if (each.chain().stream()
+          .noneMatch(link -> cas.stream().anyMatch(by -> isIssued(link, by)))) {
+        throw new IOException(each + ": was not issued by a CA in " + from.ca());
+      }
     }
-    return new Contents(own, cas);
+    return new Contents(
+        own,
+        client,
+        cas,
+        from.crl().isPresent() ? PemFiles.revocationLists(from.crl().get()) : List.of());
+  }
+
+  private static OwnCertificate load(Identity files, TlsSettings from) throws IOException {
+    return PemFiles.own(files.certificate(), files.key(), from.keyMayBeOpen());
   }
 
   private static boolean isIssued(X509Certificate certificate, X509Certificate ca) {
@@ -128,7 +149,7 @@ public final class Tls implements Encryption {
    * certificate on request.
    */
   public SSLContext client() {
-    return context;
+    return contexts.client();
   }
 
   /**
@@ -136,35 +157,14 @@ public final class Tls implements Encryption {
    * ReloadingSslEngines}.
    */
   public Map<String, Object> akkaSettings() {
-    return Map.of(
-        "akka.remote.artery.transport",
-        "tls-tcp",
-        AKKA + "ssl-engine-provider",
-        ReloadingSslEngines.class.getName(),
-        AKKA + "rotating-keys-engine.cert-file",
-        certificateFile.toString(),
-        AKKA + "rotating-keys-engine.key-file",
-        keyFile.toString(),
-        AKKA + "rotating-keys-engine.ca-cert-file",
-        caFile.toString(),
-        AKKA + "rotating-keys-engine.allow-open-key-file",
-        keyMayBeOpen);
-  }
-
-  /** Reads the files named in settings that {@link #akkaSettings} produced. */
-  static Tls ofAkkaSettings(Config settings) throws IOException {
-    Config files = settings.getConfig(AKKA + "rotating-keys-engine");
-    return read(
-        Path.of(files.getString("cert-file")),
-        Path.of(files.getString("key-file")),
-        Path.of(files.getString("ca-cert-file")),
-        files.getBoolean("allow-open-key-file"));
+    return settings.forAkka();
   }
 
   /** Creates an engine for one peer connection, on which both sides must present a certificate. */
   @Override
   public SSLEngine engine(String host, int port, boolean isClient) {
-    SSLEngine engine = context.createSSLEngine(host, port);
+    SSLEngine engine =
+        (isClient ? contexts.client() : contexts.server()).createSSLEngine(host, port);
     engine.setUseClientMode(isClient);
     engine.setEnabledProtocols(new String[] {BETWEEN_NODES});
     engine.setEnabledCipherSuites(CIPHERS_BETWEEN_NODES.toArray(String[]::new));
@@ -174,35 +174,55 @@ public final class Tls implements Encryption {
     return engine;
   }
 
+  /**
+   * Checks that the peer is a node of this cluster. Its certificate must be valid for server
+   * authentication, because a user's client certificate may have any name. That rule cannot apply
+   * if nodes have separate client certificates.
+   */
   @Override
   public void check(SSLSession session) throws SSLException {
-    Option<Throwable> problem = problemWith(session);
-    if (problem.isDefined()) {
-      throw new SSLException(problem.get().getMessage(), problem.get());
+    Contents now = contents.get();
+    Certificate[] chain = session.getPeerCertificates();
+    X509Certificate other = (X509Certificate) chain[0];
+    try {
+      requireNotRevoked(chain, now.revocations());
+      settings.names().check(other);
+      List<String> uses = other.getExtendedKeyUsage();
+      boolean isForServers =
+          uses == null || uses.contains(FOR_SERVERS) || uses.contains(FOR_ANYTHING);
+      if (!isForServers && settings.client().isEmpty()) {
+        throw new CertificateException(
+            "the certificate of " + other.getSubjectX500Principal() + " is not a node certificate");
+      }
+    } catch (CertificateException e) {
+      throw new SSLException(e.getMessage(), e);
+    }
+    if (settings.peers() == Peers.SHARED_NAME) {
+      Option<Throwable> problem =
+          new PeerSubjectVerifier(now.own().chain().get(0))
+              .verifyClientSession(session.getPeerHost(), session);
+      if (problem.isDefined()) {
+        throw new SSLException(problem.get().getMessage(), problem.get());
+      }
     }
   }
 
-  /**
-   * Returns an error if the peer is not a node of this cluster. The two certificates must share a
-   * name. The peer's certificate must also be valid for server authentication, because a user's
-   * client certificate may have any name.
-   */
-  Option<Throwable> problemWith(SSLSession session) {
-    try {
-      X509Certificate other = (X509Certificate) session.getPeerCertificates()[0];
-      List<String> uses = other.getExtendedKeyUsage();
-      if (uses != null && !uses.contains(FOR_SERVERS) && !uses.contains(FOR_ANYTHING)) {
-        return Option.apply(
-            new SSLException(
-                "the certificate of "
-                    + other.getSubjectX500Principal()
-                    + " is not a node certificate"));
+  static void requireNotRevoked(Certificate[] chain, List<X509CRL> revocations)
+      throws CertificateException {
+    for (Certificate link : chain) {
+      if (revocations.stream().anyMatch(list -> list.isRevoked(link))) {
+        throw new CertificateException(
+            "the certificate of "
+                + ((X509Certificate) link).getSubjectX500Principal()
+                + " is revoked");
       }
-    } catch (SSLPeerUnverifiedException | CertificateException e) {
-      return Option.apply(e);
     }
-    return new PeerSubjectVerifier(own().chain().get(0))
-        .verifyClientSession(session.getPeerHost(), session);
+  }
+
+  /** The certificates that this node presents to its peers. */
+  public Stream<OwnCertificate> certificates() {
+    Contents now = contents.get();
+    return Stream.of(now.own(), now.client());
   }
 
   public OwnCertificate own() {
@@ -215,7 +235,7 @@ public final class Tls implements Encryption {
 
   @Override
   public String toString() {
-    return certificateFile.toString();
+    return settings.own().certificate().toAbsolutePath().toString();
   }
 
   static X509TrustManager trust(List<X509Certificate> cas) {
@@ -234,14 +254,24 @@ public final class Tls implements Encryption {
     }
   }
 
-  private static SSLContext context(Contents contents) {
-    return context(new KeyManager[] {new ReloadingKeys(contents::own)}, contents.cas());
+  private static Contexts contexts(TlsSettings settings, Contents contents) {
+    TrustManager trust =
+        settings.peers() == Peers.ANYONE
+            ? InsecureTrustManagerFactory.INSTANCE.getTrustManagers()[0]
+            : trust(contents.cas());
+    return new Contexts(
+        context(new KeyManager[] {new ReloadingKeys(contents::own)}, trust),
+        context(new KeyManager[] {new ReloadingKeys(contents::client)}, trust));
   }
 
   public static SSLContext context(KeyManager[] keys, List<X509Certificate> cas) {
+    return context(keys, trust(cas));
+  }
+
+  private static SSLContext context(KeyManager[] keys, TrustManager trust) {
     try {
       SSLContext context = SSLContext.getInstance("TLS");
-      context.init(keys, new TrustManager[] {trust(cas)}, null);
+      context.init(keys, new TrustManager[] {trust}, null);
       return context;
     } catch (GeneralSecurityException e) {
       throw new IllegalStateException("this JVM does not support TLS", e);

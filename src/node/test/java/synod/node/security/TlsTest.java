@@ -20,10 +20,13 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import javax.net.ssl.SSLSession;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import synod.node.security.TlsSettings.Identity;
+import synod.node.security.TlsSettings.Peers;
 import synod.testkit.Certificates;
 
 /**
@@ -63,9 +66,19 @@ class TlsTest {
   void anOpenKeyFileThatIsAllowedIsAlsoAcceptedForAkkasConnections() throws IOException {
     Path key = Files.copy(lab.key("n1"), directory.resolve("allowed.key"));
     Files.setPosixFilePermissions(key, PosixFilePermissions.fromString("rw-r--r--"));
-    Tls tls = Tls.read(lab.certificate("n1"), key, lab.ca(), true);
+    Tls tls =
+        new Tls(
+            new TlsSettings(
+                new Identity(lab.certificate("n1"), key),
+                Optional.of(new Identity(lab.certificate("n2"), lab.key("n2"))),
+                lab.ca(),
+                Optional.of(lab.revoke()),
+                Peers.CA,
+                new AllowedNames(List.of("n1"), List.of("a", "b")),
+                true));
 
-    Tls forAkka = Tls.ofAkkaSettings(ConfigFactory.parseMap(tls.akkaSettings()));
+    Tls forAkka = new Tls(TlsSettings.ofAkka(ConfigFactory.parseMap(tls.akkaSettings())));
+    assertThat(forAkka.akkaSettings()).isEqualTo(tls.akkaSettings());
 
     assertThat(forAkka.own().chain()).isEqualTo(tls.own().chain());
   }

@@ -1,0 +1,66 @@
+package synod.node.security;
+
+import io.netty.util.NetUtil;
+import java.security.cert.CertificateException;
+import java.security.cert.X509Certificate;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.List;
+import java.util.Locale;
+import javax.naming.InvalidNameException;
+import javax.naming.ldap.LdapName;
+
+/**
+ * Restricts which certificates of a trusted CA are accepted. An empty list allows any name.
+ *
+ * @param commonNames the subject's common name must be one of these
+ * @param hosts the certificate must be valid for one of these host names or IP addresses
+ */
+public record AllowedNames(List<String> commonNames, List<String> hosts) {
+  /** Accepts every certificate. */
+  public static final AllowedNames ANY = new AllowedNames(List.of(), List.of());
+
+  /** Types of subject alternative names (RFC 5280). */
+  private static final int DNS_NAME = 2;
+
+  private static final int IP_ADDRESS = 7;
+
+  void check(X509Certificate certificate) throws CertificateException {
+    String subject = certificate.getSubjectX500Principal().getName();
+    if (!commonNames.isEmpty() && !hasCommonName(subject)) {
+      throw new CertificateException(
+          "the common name of " + subject + " is not one of " + commonNames);
+    }
+    Collection<List<?>> names = certificate.getSubjectAlternativeNames();
+    if (!hosts.isEmpty() && (names == null || names.stream().noneMatch(this::isAllowed))) {
+      throw new CertificateException(
+          "the certificate of " + subject + " is not valid for any of " + hosts);
+    }
+  }
+
+  private boolean hasCommonName(String subject) throws CertificateException {
+    try {
+      return new LdapName(subject)
+          .getRdns().stream()
+              .anyMatch(
+                  part -> part.getType().equals("CN") && commonNames.contains(part.getValue()));
+    } catch (InvalidNameException e) {
+      throw new CertificateException(e);
+    }
+  }
+
+  private boolean isAllowed(List<?> alternativeName) {
+    String name = alternativeName.get(1).toString().toLowerCase(Locale.ROOT);
+    return switch ((Integer) alternativeName.get(0)) {
+      case DNS_NAME ->
+          hosts.stream()
+              .map(host -> host.toLowerCase(Locale.ROOT))
+              .anyMatch(host -> name.equals(host) || name.equals(host.replaceFirst("^[^.]+", "*")));
+      case IP_ADDRESS ->
+          hosts.stream()
+              .map(NetUtil::createByteArrayFromIpAddressString)
+              .anyMatch(ip -> Arrays.equals(ip, NetUtil.createByteArrayFromIpAddressString(name)));
+      default -> false;
+    };
+  }
+}

@@ -1,0 +1,149 @@
+package synod.node.security;
+
+import static org.assertj.core.api.Assertions.assertThatCode;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLEngineResult.HandshakeStatus;
+import javax.net.ssl.SSLException;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import synod.node.security.TlsSettings.Identity;
+import synod.node.security.TlsSettings.Peers;
+import synod.testkit.Certificates;
+
+/** Runs TLS handshakes between nodes whose certificates were not made by {@code scripts/certs}. */
+class PeerCertificatesTest {
+  @TempDir private static Path directory;
+  private static Certificates lab;
+  private static Certificates other;
+
+  @BeforeAll
+  static void make() throws IOException {
+    lab = Certificates.make(directory.resolve("lab"), "--user", "ann");
+    other = Certificates.make(directory.resolve("other"), "x=127.0.0.1");
+    lab.issue(
+        "a", "RSA", "subjectAltName=DNS:a,IP:10.0.0.1\nextendedKeyUsage=serverAuth,clientAuth");
+    lab.issue("b", "ED25519", "subjectAltName=DNS:*.b.lab\nextendedKeyUsage=serverAuth,clientAuth");
+    lab.issue("server", "ED25519", "extendedKeyUsage=serverAuth");
+  }
+
+  private static Identity identity(Certificates files, String name) {
+    return new Identity(files.certificate(name), files.key(name));
+  }
+
+  private static Tls node(Certificates files, String name, Peers peers, AllowedNames names)
+      throws IOException {
+    return new Tls(
+        new TlsSettings(
+            identity(files, name),
+            Optional.empty(),
+            files.ca(),
+            Optional.empty(),
+            peers,
+            names,
+            false));
+  }
+
+  private static Tls node(String name, Peers peers) throws IOException {
+    return node(lab, name, peers, AllowedNames.ANY);
+  }
+
+  /** Completes a handshake in memory, and lets each side check the other. */
+  private static void connect(Tls from, Tls to) throws SSLException {
+    SSLEngine client = from.engine("peer", 1, true);
+    SSLEngine server = to.engine("peer", 1, false);
+    ByteBuffer up = ByteBuffer.allocate(1 << 16);
+    ByteBuffer down = ByteBuffer.allocate(1 << 16);
+    client.beginHandshake();
+    server.beginHandshake();
+    for (int step = 0; step < 30; step++) {
+      step(client, down, up);
+      step(server, up, down);
+    }
+    from.check(client.getSession());
+    to.check(server.getSession());
+  }
+
+  private static void step(SSLEngine engine, ByteBuffer in, ByteBuffer out) throws SSLException {
+    engine.wrap(ByteBuffer.allocate(0), out);
+    engine.unwrap(in.flip(), ByteBuffer.allocate(1 << 16));
+    in.compact();
+    while (engine.getHandshakeStatus() == HandshakeStatus.NEED_TASK) {
+      engine.getDelegatedTask().run();
+    }
+  }
+
+  @Test
+  void certificatesWithoutASharedNameWorkIfTheCaAloneDecides() {
+    assertThatCode(() -> connect(node("a", Peers.CA), node("b", Peers.CA)))
+        .doesNotThrowAnyException();
+    assertThatThrownBy(() -> connect(node("a", Peers.CA), node("b", Peers.SHARED_NAME)))
+        .hasMessageContaining("None of the peer subject names");
+    assertThatThrownBy(() -> connect(node("ann", Peers.CA), node("b", Peers.CA)))
+        .hasMessageContaining("is not a node certificate");
+  }
+
+  @Test
+  void aCertificateOfAnotherCaWorksOnlyIfAnyoneIsAccepted() throws IOException {
+    Tls stranger = node(other, "x", Peers.ANYONE, AllowedNames.ANY);
+    connect(stranger, node("a", Peers.ANYONE));
+    assertThatThrownBy(() -> connect(stranger, node("a", Peers.CA)))
+        .isInstanceOf(SSLException.class);
+  }
+
+  @Test
+  void aSeparateClientCertificateIsUsedForOutgoingConnections() throws IOException {
+    Tls separate =
+        new Tls(
+            new TlsSettings(
+                identity(lab, "server"),
+                Optional.of(identity(lab, "ann")),
+                lab.ca(),
+                Optional.empty(),
+                Peers.CA,
+                AllowedNames.ANY,
+                false));
+    connect(separate, separate);
+    assertThatThrownBy(() -> connect(node("server", Peers.CA), separate))
+        .hasMessageContaining("Extended key usage");
+  }
+
+  @Test
+  void onlyAllowedNamesAreAccepted() throws IOException {
+    for (AllowedNames onlyA :
+        List.of(
+            new AllowedNames(List.of("c", "a"), List.of()),
+            new AllowedNames(List.of(), List.of("A", "b.lab", "x.y.b.lab")),
+            new AllowedNames(List.of(), List.of("10.0.0.1")))) {
+      Tls strict = node(lab, "a", Peers.CA, onlyA);
+      connect(node("a", Peers.CA), strict);
+      assertThatThrownBy(() -> connect(node("b", Peers.CA), strict)).hasMessageContaining("CN=b");
+    }
+    AllowedNames wildcard = new AllowedNames(List.of(), List.of("x.b.lab"));
+    connect(node("b", Peers.CA), node(lab, "a", Peers.CA, wildcard));
+  }
+
+  @Test
+  void aRevokedPeerIsRefused() throws IOException {
+    Tls checking =
+        new Tls(
+            new TlsSettings(
+                identity(lab, "a"),
+                Optional.empty(),
+                lab.ca(),
+                Optional.of(lab.revoke("b")),
+                Peers.CA,
+                AllowedNames.ANY,
+                false));
+    connect(node("a", Peers.CA), checking);
+    assertThatThrownBy(() -> connect(node("b", Peers.CA), checking))
+        .hasMessageEndingWith("is revoked");
+  }
+}
