@@ -36,8 +36,7 @@ import synod.client.exception.RefusedException;
     name = "console",
     sortOptions = false,
     description = {
-      "Read commands until Ctrl-D: put, get, delete, list, cas, txn, lock, lease, watch, status, move-leader,"
-          + " chaos, kill, help.",
+      "Run commands interactively until Ctrl-D. Type help to list them. Their names are not case-sensitive.",
       "With piped input, each line is a command, and long runs of puts are batched into one revision."
     },
     exitCodeListHeading = ExitCodes.HEADING,
@@ -115,7 +114,7 @@ public final class ConsoleCommand implements Callable<Integer> {
     for (String line = lines.readLine();
         line != null && !runner.isOver();
         line = lines.readLine()) {
-      Optional<List<String>> words = Words.of(begun + line);
+      Optional<List<String>> words = Words.of(begun + line).map(StoreCommands::normalized);
       begun = words.isPresent() ? "" : begun + line + "\n";
       boolean isPut = words.filter(PipedPuts::isPlain).isPresent();
       if (!(isPut && puts.hasRoomFor(words.get()))) {

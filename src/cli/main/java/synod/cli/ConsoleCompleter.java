@@ -27,7 +27,7 @@ final class ConsoleCompleter implements Completer {
 
   @Override
   public void complete(LineReader reader, ParsedLine line, List<Candidate> candidates) {
-    List<String> before = line.words().subList(0, line.wordIndex());
+    List<String> before = StoreCommands.normalized(line.words().subList(0, line.wordIndex()));
     Stream<String> fitting = line.word().startsWith("-") ? options(before) : words(before);
     fitting.forEach(text -> candidates.add(new Candidate(text)));
   }

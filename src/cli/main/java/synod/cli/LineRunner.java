@@ -61,14 +61,14 @@ final class LineRunner {
     if (words.isEmpty()) {
       return ExitCode.OK;
     }
-    String name = words.get(0);
+    String name = StoreCommands.normalized(words).get(0);
     List<String> arguments = words.subList(1, words.size());
     if (LEAVE.contains(name)) {
       over = true;
       return ExitCode.OK;
     }
     if (name.equals(HELP)) {
-      return help(arguments);
+      return help(StoreCommands.normalized(arguments));
     }
     if (name.equals(HISTORY)) {
       history.get().forEach(streams::line);

@@ -12,7 +12,9 @@ import java.util.stream.Stream;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
+import picocli.CommandLine.Model.UsageMessageSpec;
 import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.ParseResult;
 import picocli.CommandLine.UnmatchedArgumentException;
 import synod.cli.io.AddedCommand;
 import synod.cli.io.Failures;
@@ -36,7 +38,10 @@ import synod.cli.remote.StoreCommand;
     name = "synod",
     mixinStandardHelpOptions = true,
     versionProvider = Version.class,
-    description = "A strongly consistent key-value store replicated by Multi-Paxos.",
+    description = "A Paxos key-value store that speaks etcd's API.",
+    commandListHeading = "",
+    footer = "%nRun synod COMMAND --help for a command's options.",
+    preprocessor = LeadingOptions.class,
     synopsisSubcommandLabel = "COMMAND")
 public final class Main {
   private Main() {}
@@ -52,6 +57,9 @@ public final class Main {
   public static CommandLine commandLine(Streams streams) {
     CommandLine synod = own(streams, command -> true);
     ServiceLoader.load(AddedCommand.class).forEach(synod::addSubcommand);
+    synod.addSubcommand(new CompletionCommand());
+    synod.getCommandSpec().usageMessage().width(100);
+    synod.getHelpSectionMap().put(UsageMessageSpec.SECTION_KEY_COMMAND_LIST, CommandGroups::render);
     return withHandlers(synod);
   }
 
@@ -154,13 +162,17 @@ public final class Main {
     int exitCode = synod.execute(args);
     // Stop the HTTP clients only after client commands. Other commands may still need HTTP in their
     // shutdown hooks.
-    if (synod.getSubcommands().values().stream().allMatch(Main::isClient)) {
+    ParseResult parsed = synod.getParseResult();
+    if (parsed != null
+        && parsed.hasSubcommand()
+        && isClient(parsed.subcommand().commandSpec().commandLine())) {
       Http.stopAll();
     }
     System.exit(exitCode);
   }
 
-  private static boolean isClient(CommandLine command) {
+  /** Whether a command connects to a running cluster, instead of starting nodes. */
+  static boolean isClient(CommandLine command) {
     return command.getCommand() instanceof StoreCommand
         || command.getCommand() instanceof ConsoleCommand
         || command.getSubcommands().values().stream().anyMatch(Main::isClient);

@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -93,12 +94,30 @@ final class StoreCommands {
       byName.put(
           type.getAnnotation(Command.class).name(),
           () -> {
-            CommandLine top = new CommandLine(type);
+            CommandLine top = new CommandLine(type).setSubcommandsCaseInsensitive(true);
             leaves(top).forEach(line -> line.<StoreCommand>getCommand().bind(access, streams));
             return top;
           });
     }
     return byName;
+  }
+
+  /** Returns the words of a console line, with the command in lower case and its alias resolved. */
+  static List<String> normalized(List<String> words) {
+    if (words.isEmpty()) {
+      return words;
+    }
+    List<String> normalized = new ArrayList<>(words);
+    String typed = words.get(0).toLowerCase(Locale.ROOT);
+    normalized.set(
+        0,
+        COMMANDS.stream()
+            .map(type -> type.getAnnotation(Command.class))
+            .filter(command -> List.of(command.aliases()).contains(typed))
+            .map(Command::name)
+            .findFirst()
+            .orElse(typed));
+    return normalized;
   }
 
   /** Returns the subcommands of a command group, or the command itself if it is not a group. */

@@ -128,6 +128,16 @@ class ConsoleTest {
   }
 
   @Test
+  void commandsMayHaveAnyCaseAndAliasesButKeysKeepTheirCase() throws IOException {
+    Path file = clusterFile(open(RemoteGateway.store()).port());
+    int exitCode = pipe("PUT A 1\nGet A\nLS\ndel A\nEXIT\nget A\n", "--cluster", file.toString());
+    assertThat(err.toString()).isEmpty();
+    assertThat(exitCode).isZero();
+    assertThat(printed())
+        .isEqualTo("revision 1, version 1, slot 17\n1\nA\t1\nrevision 2, slot 17\n");
+  }
+
+  @Test
   void aFailedCommandDoesNotEndThePipeButShowsInTheExitCode() throws IOException {
     Path file = clusterFile(open(RemoteGateway.store()).port());
     assertThat(pipe("get nothing\nput a 1\ncas a 9 2\nget a\n", "--cluster", file.toString()))

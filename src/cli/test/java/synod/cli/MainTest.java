@@ -6,7 +6,12 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
+import picocli.CommandLine.ParseResult;
+import synod.cli.remote.Address;
 
 /** Tests the root command's help, version and usage errors, independently of its subcommands. */
 class MainTest {
@@ -20,6 +25,69 @@ class MainTest {
     assertThat(synod.execute("--help")).isZero();
     assertThat(out.toString()).contains("Usage: synod").contains("--version");
     assertThat(err.toString()).isEmpty();
+  }
+
+  @Test
+  void helpGroupsTheCommandsByWhoUsesThem() {
+    synod.execute("--help");
+    assertThat(out.toString())
+        .containsSubsequence(
+            "Read and write data:",
+            "\n  put ",
+            "\n  console ",
+            "Run nodes:",
+            "\n  etcd ",
+            "Operate a cluster:",
+            "\n  backup ",
+            "Learn and test:",
+            "\n  chaos ")
+        .doesNotContain("rehearse");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "--node get --json lease list",
+        "lease --node get list --json",
+        "--node=get lease --json list"
+      })
+  void optionsMayPrecedeTheCommand(String line) {
+    ParseResult list = synod.parseArgs(line.split(" ")).subcommand().subcommand();
+    assertThat(list.commandSpec().qualifiedName()).isEqualTo("synod lease list");
+    assertThat(list.matchedOptionValue("--node", "")).isEqualTo("get");
+    assertThat(list.hasMatchedOption("--json")).isTrue();
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "--json gett a | there is no command gett; did you mean get?",
+        "--data d node n1 | write --data after node",
+        "status --http https://a:1 | needs a CA certificate",
+        "status --http http://a:1/v1 | takes HOST:PORT or a URL",
+        "status --http a | takes HOST:PORT or a URL"
+      })
+  void aMisplacedOrInvalidArgumentIsNamed(String line, String message) {
+    assertThat(synod.execute(line.split(" "))).isEqualTo(2);
+    assertThat(err.toString()).contains(message).hasLineCount(1);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "a:1,http://a:1",
+    "http://a:1/,http://a:1",
+    "HTTP://a,http://a:80",
+    "http://[::1]:2,http://[::1]:2"
+  })
+  void anAddressIsAUrlOrAHostAndPort(String given, String url) {
+    assertThat(Address.parse("--http", given, false).url()).isEqualTo(url);
+  }
+
+  @Test
+  void theCompletionScriptKnowsSubcommandsAndOptions() {
+    assertThat(synod.execute("completion")).isZero();
+    assertThat(out.toString()).contains("_picocli_synod_lease_grant", "--min-revision");
   }
 
   @Test

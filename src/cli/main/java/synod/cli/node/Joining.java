@@ -30,7 +30,7 @@ public final class Joining {
   /**
    * Returns the node's cluster file, blocking while it is fetched from the member.
    *
-   * @param member the member's HTTP address, as {@code HOST:PORT}
+   * @param member the member's HTTP address, as a URL or {@code HOST:PORT}
    * @param settings the node's settings, which name its data directory, CA and tokens
    * @throws CommandFailedException if the member doesn't answer, or the node wasn't added
    */

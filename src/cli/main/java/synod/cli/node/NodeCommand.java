@@ -36,9 +36,9 @@ public final class NodeCommand implements Runnable {
 
   @Option(
       names = "--join",
-      paramLabel = "HOST:PORT",
+      paramLabel = "ADDRESS",
       description =
-          "Instead of --cluster, after synod member add: the HTTP address of any member, which is asked at the first start.")
+          "Instead of --cluster, after synod member add: the URL or HOST:PORT of any member, which is asked at the first start.")
   private String member;
 
   @Override

@@ -43,7 +43,9 @@ final class NodeOptions {
     return name;
   }
 
-  /** Fetches the cluster file from a running member, whose address is {@code HOST:PORT}. */
+  /**
+   * Fetches the cluster file from a running member, whose address is a URL or {@code HOST:PORT}.
+   */
   void join(String member) {
     if (clusterFile != null) {
       throw new ConfigurationException(List.of("give --join or --cluster, and not both"));

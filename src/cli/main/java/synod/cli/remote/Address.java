@@ -5,6 +5,9 @@ import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.SocketTimeoutException;
 import java.util.List;
+import java.util.Objects;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import synod.cli.io.HttpNode;
 import synod.cli.io.UsageException;
 import synod.client.config.ClientSettings;
@@ -19,19 +22,38 @@ import synod.node.config.Hosts;
 public record Address(String name, String host, int port, boolean tls, boolean servesClients)
     implements HttpNode {
   private static final int PROBE_MILLIS = 100;
+  private static final Pattern ADDRESS =
+      Pattern.compile(
+          "(?i)((?<scheme>https?)://)?(?<host>\\[[^/]+]|[^/:@?#]+)(:(?<port>[0-9]+))?/?");
 
   /**
-   * Parses the {@code HOST:PORT} value of an option.
+   * Parses the value of an option, which is {@code HOST:PORT} or an HTTP or HTTPS URL.
    *
-   * @throws UsageException if it has another form
+   * @param tls whether a CA certificate is configured
+   * @throws UsageException if the value has another form, or its scheme contradicts {@code tls}
    */
-  public static Address parse(String option, String hostAndPort, boolean tls) {
+  public static Address parse(String option, String value, boolean tls) {
+    String scheme = tls ? "https" : "http";
+    Matcher parts = ADDRESS.matcher(value);
+    String wrong =
+        option + " takes HOST:PORT or a URL, as in " + scheme + "://127.0.0.1:8081, not " + value;
+    if (!parts.matches() || (parts.group("scheme") == null && parts.group("port") == null)) {
+      throw new UsageException(wrong);
+    }
+    if (parts.group("scheme") != null && !parts.group("scheme").equalsIgnoreCase(scheme)) {
+      String fault =
+          tls
+              ? " has no TLS, but a CA certificate is set: use https://"
+              : " needs a CA certificate: set --ca, or synod.security.tls for a node";
+      throw new UsageException(option + " " + value + fault);
+    }
+    String port = Objects.requireNonNullElse(parts.group("port"), tls ? "443" : "80");
+    String name = parts.group("host") + ":" + port;
     try {
-      ClientSettings.Node node = ClientSettings.Node.at(hostAndPort, hostAndPort);
-      return new Address(hostAndPort, node.host(), node.port(), tls, true);
+      ClientSettings.Node node = ClientSettings.Node.at(name, name);
+      return new Address(name, node.host(), node.port(), tls, true);
     } catch (IllegalArgumentException e) {
-      throw new UsageException(
-          option + " takes HOST:PORT, as in 127.0.0.1:8081, not " + hostAndPort);
+      throw new UsageException(wrong);
     }
   }
 

@@ -2,6 +2,7 @@ package synod.cli.remote;
 
 import com.typesafe.config.Config;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -31,6 +32,9 @@ import synod.paxos.Role;
  * thread-safe.
  */
 public final class ClusterAccess implements AutoCloseable {
+  /** The cluster file of the Debian package and of the container image. */
+  private static final Path INSTALLED = Path.of("/etc/synod/cluster.conf");
+
   @Option(
       names = "--node",
       order = 50,
@@ -43,16 +47,17 @@ public final class ClusterAccess implements AutoCloseable {
       order = 51,
       paramLabel = "FILE",
       description =
-          "The cluster file. Defaults to the file that cluster start created in this directory, or else the"
-              + " built-in cluster.conf.")
+          "The cluster file. Defaults to the file that cluster start created in this directory, then"
+              + " /etc/synod/cluster.conf, then the built-in cluster.conf.")
   private Path clusterFile;
 
   @Option(
       names = "--http",
       order = 52,
-      paramLabel = "HOST:PORT",
+      paramLabel = "ADDRESS",
       split = ",",
-      description = "The nodes' HTTP addresses instead of a file, separated by commas.")
+      description =
+          "The nodes' URLs or HOST:PORT addresses, separated by commas, instead of a cluster file.")
   private List<String> given = List.of();
 
   @Option(
@@ -275,7 +280,11 @@ public final class ClusterAccess implements AutoCloseable {
    * @throws synod.node.config.ConfigurationException if the cluster file is unreadable or invalid
    */
   private List<Address> configured() {
-    Path file = clusterFile == null ? LocalCluster.clusterFileHere().orElse(null) : clusterFile;
+    Path file =
+        Optional.ofNullable(clusterFile)
+            .or(LocalCluster::clusterFileHere)
+            .or(() -> Optional.of(INSTALLED).filter(Files::exists))
+            .orElse(null);
     Config config = new ConfigFiles(null, file, Map.of()).loadCluster();
     return ConfigReader.nodes(config).stream().map(this::address).toList();
   }
@@ -289,7 +298,7 @@ public final class ClusterAccess implements AutoCloseable {
         node.name(), node.host(), node.httpPort(), ca != null, node.roles().contains(Role.GATEWAY));
   }
 
-  private Address address(String hostAndPort) {
-    return Address.parse("--http", hostAndPort, ca != null);
+  private Address address(String value) {
+    return Address.parse("--http", value, ca != null);
   }
 }

@@ -10,7 +10,8 @@ import synod.cli.remote.NodeAnswers.NodeAnswer;
 
 /**
  * Finds the current members, for commands that address all nodes. The cluster file may predate a
- * membership change, so the nodes that it lists are queried for the current members.
+ * membership change or be the built-in default, so the nodes that it lists are queried for the
+ * current members.
  */
 public final class PresentMembers {
   /**
@@ -34,7 +35,7 @@ public final class PresentMembers {
         answers.stream()
             .filter(NodeAnswer::isOk)
             .map(answer -> answer.json().path("config"))
-            .filter(config -> config.path("epoch").asLong() > 0)
+            .filter(config -> !config.path("nodes").isEmpty())
             .max(Comparator.comparingLong(config -> config.path("epoch").asLong()));
     if (latest.isEmpty() || !access.isWholeCluster()) {
       return answers;

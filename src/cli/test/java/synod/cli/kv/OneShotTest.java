@@ -522,6 +522,26 @@ class OneShotTest {
   }
 
   @Test
+  void statusOmitsNodesOfTheClusterFileThatAreNotMembers(@TempDir Path temporary)
+      throws IOException {
+    String status = "{\"ready\":true,\"config\":{\"epoch\":0,\"nodes\":[{\"name\":\"n1\"}]}}";
+    String entry =
+        "{ name = n%d, host = 127.0.0.1, akka-port = %1$d, http-port = %s, roles = [acceptor, proposer, learner, gateway] }";
+    String member = entry.formatted(1, node(Reply.json(200, status)).address().split(":")[1]);
+    String absent = entry.formatted(2, closedAddress().split(":")[1]);
+    Path file = temporary.resolve("cluster.conf");
+    Files.writeString(
+        file,
+        """
+        synod.cluster { name = synod, nodes = [%s, %s], acceptors = [n1, n2], seed-nodes = [n1]
+          quorum { phase1 = majority, phase2 = majority } }
+        """
+            .formatted(member, absent));
+    assertThat(runAsIs("status", "--cluster", file.toString())).isZero();
+    assertThat(printed()).contains("n1").doesNotContain("n2");
+  }
+
+  @Test
   void statusSaysHowManyAcceptorsMayStillFail() throws IOException {
     String status =
         "{\"node\":\"%s\",\"ready\":true,\"roles\":{\"acceptor\":{\"state\":\"up\"}},\"config\":{\"nodes\":[{},{},{}],"

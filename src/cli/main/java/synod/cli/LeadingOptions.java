@@ -1,0 +1,67 @@
+package synod.cli;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Stack;
+import java.util.stream.Stream;
+import picocli.CommandLine;
+import picocli.CommandLine.IParameterPreprocessor;
+import picocli.CommandLine.Model.ArgSpec;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
+import picocli.CommandLine.ParameterException;
+
+/**
+ * Moves options that precede a command to their place after it, so that {@code synod --http ADDRESS
+ * lease list} is parsed as {@code synod lease list --http ADDRESS}.
+ */
+final class LeadingOptions implements IParameterPreprocessor {
+  @Override
+  @SuppressWarnings("JdkObsolete") // picocli passes the arguments as a Stack.
+  public boolean preprocess(
+      Stack<String> stack, CommandSpec root, ArgSpec argument, Map<String, Object> info) {
+    List<String> ordered = new ArrayList<>();
+    List<String> moved = new ArrayList<>();
+    CommandSpec command = root;
+    while (!stack.isEmpty() && !command.subcommands().isEmpty()) {
+      String word = stack.peek();
+      CommandLine next = command.subcommands().get(word);
+      if (next != null) {
+        // The launcher selects the JVM's flags for nodes and benchmarks by the first argument.
+        if (command.parent() == null && !moved.isEmpty() && !Main.isClient(next)) {
+          throw new ParameterException(next, "write " + moved.get(0) + " after " + word);
+        }
+        ordered.add(stack.pop());
+        command = next.getCommandSpec();
+        continue;
+      }
+      String name = word.split("=", 2)[0];
+      OptionSpec option = optionsNamed(name, command).findFirst().orElse(null);
+      if (option == null) {
+        break;
+      }
+      List<String> target = command.optionsMap().containsKey(name) ? ordered : moved;
+      target.add(stack.pop());
+      if (name.equals(word) && option.arity().min() > 0 && !stack.isEmpty()) {
+        target.add(stack.pop());
+      }
+    }
+    // If the command is missing or misspelled, that error is more useful than "unknown option".
+    if (command.subcommands().isEmpty()) {
+      ordered.addAll(moved);
+    }
+    for (int i = ordered.size() - 1; i >= 0; i--) {
+      stack.push(ordered.get(i));
+    }
+    return false;
+  }
+
+  /** Returns the options with this name of a command and, recursively, of its subcommands. */
+  private static Stream<OptionSpec> optionsNamed(String name, CommandSpec command) {
+    return Stream.concat(
+        Stream.ofNullable(command.optionsMap().get(name)),
+        command.subcommands().values().stream()
+            .flatMap(each -> optionsNamed(name, each.getCommandSpec())));
+  }
+}
