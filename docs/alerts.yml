@@ -1,33 +1,7 @@
-# Rules for Prometheus, all nodes of a cluster being one job named "synod". docs/operations.md tells what to do about each.
+# Prometheus rules for the conditions that etcd's standard rules don't cover; load both. docs/operations.md says what to do about each alert.
 groups:
   - name: synod
     rules:
-      - alert: SynodNodeDown
-        expr: up{job="synod"} == 0
-        for: 1m
-        labels: { severity: warning }
-        annotations:
-          summary: "{{ $labels.instance }} doesn't answer"
-          description: "Read its log and start it again: it catches up by itself. Replace a machine that is lost for good."
-          runbook_url: docs/operations.md#synodnodedown
-
-      - alert: SynodNoLeader
-        expr: (sum by (job) (synod_leading) or sum by (job) (up{job="synod"}) * 0) == 0
-        for: 15s
-        labels: { severity: critical }
-        annotations:
-          summary: "no node leads: no writes and no linearizable reads are served"
-          description: "Bring acceptors or the network back until a quorum is connected. Never make an acceptor out of an empty disk."
-          runbook_url: docs/operations.md#synodnoleader
-
-      - alert: SynodElections
-        expr: sum by (job) (increase(synod_elections_total[10m])) > 5
-        labels: { severity: warning }
-        annotations:
-          summary: "leaders change again and again: {{ $value | humanize }} times in ten minutes"
-          description: "Look for stalled disks, pauses, packet loss or chaos. No data is lost."
-          runbook_url: docs/operations.md#synodelections
-
       - alert: SynodNotReady
         # A node without a gateway is never ready.
         expr: synod_ready == 0 and on (job, instance) synod_role_up{role="gateway"}
@@ -98,22 +72,13 @@ groups:
 
       - alert: SynodReplicaBehind
         # A node without a learner applies nothing.
-        expr: (scalar(max(synod_slot_chosen)) - synod_slot_applied > 1000) and on (job, instance) synod_role_up{role="learner"}
+        expr: (scalar(max(etcd_server_proposals_committed_total)) - etcd_server_proposals_applied_total > 1000) and on (job, instance) synod_role_up{role="learner"}
         for: 1m
         labels: { severity: warning }
         annotations:
           summary: "the replica of {{ $labels.instance }} is {{ $value | humanize }} slots behind"
           description: "Check its disk, processor and network, and send clients to other nodes."
           runbook_url: docs/operations.md#synodreplicabehind
-
-      - alert: SynodSlowDisk
-        expr: histogram_quantile(0.99, rate(synod_log_flushes_seconds_bucket[5m])) > 0.1
-        for: 5m
-        labels: { severity: warning }
-        annotations:
-          summary: "one of a hundred syncs of {{ $labels.instance }}'s log takes {{ $value | humanizeDuration }} or more"
-          description: "Take other load off that disk, or move the data directory to a faster one."
-          runbook_url: docs/operations.md#synodslowdisk
 
       - alert: SynodOverloaded
         expr: rate(synod_requests_refused_total{reason="overloaded"}[5m]) > 0
@@ -123,23 +88,6 @@ groups:
           summary: "{{ $labels.instance }} refuses requests because too many are in flight"
           description: "Spread clients over all nodes, or let them send less. Refused requests have no effect and may be repeated."
           runbook_url: docs/operations.md#synodoverloaded
-
-      - alert: SynodUnknownOutcomes
-        expr: increase(synod_requests_unknown_total[5m]) > 0
-        labels: { severity: warning }
-        annotations:
-          summary: "writes through {{ $labels.instance }} ended without a known outcome"
-          description: "Look for elections and slow disks. Clients with a session may repeat these writes; others must read the key first."
-          runbook_url: docs/operations.md#synodunknownoutcomes
-
-      - alert: SynodQuotaNear
-        expr: sum by (instance) (synod_data_bytes) > 0.8 * sum by (instance) (synod_disk_quota_bytes > 0)
-        for: 5m
-        labels: { severity: warning }
-        annotations:
-          summary: "{{ $labels.instance }} has used more than 80 % of its disk quota"
-          description: "Delete keys, or raise synod.storage.quota by a rolling restart."
-          runbook_url: docs/operations.md#synodquotanear
 
       - alert: SynodQuotaExceeded
         expr: synod_quota_exceeded == 1

@@ -145,6 +145,7 @@ class ArchitectureTest {
       usesOnly(
           "synod.wire..",
           "javax.net.ssl..",
+          "synod.concurrent..",
           "synod.paxos..",
           "synod.store..",
           "synod.bytes..",

@@ -1,5 +1,5 @@
 /**
- * Helpers for code that uses futures.
+ * Helpers for concurrent code.
  *
  * <p>Internal API: may change in any release.
  */

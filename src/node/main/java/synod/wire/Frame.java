@@ -15,7 +15,7 @@ final class Frame {
   /** A Paxos message; see {@link MessageCodec}. */
   static final int MESSAGE = 4;
 
-  /** Asks for a {@link #PONG}, so that a dead connection is noticed. */
+  /** Asks for an {@link #ECHO}, to detect a dead connection and measure the round-trip time. */
   static final int PING = 5;
 
   /** Confirms that bytes have arrived. */
@@ -26,6 +26,9 @@ final class Frame {
 
   /** A {@link PeerChannels.ActorMessage}. */
   static final int ACTOR_MESSAGE = 8;
+
+  /** Returns the content of a {@link #PING}, which is a reading of its sender's clock. */
+  static final int ECHO = 9;
 
   private Frame() {}
 
@@ -39,7 +42,8 @@ final class Frame {
     return new ByteWriter().oneByte(kind).string(text).toBytes();
   }
 
-  static byte[] welcome(long incarnation) {
-    return new ByteWriter().oneByte(WELCOME).varint(incarnation).toBytes();
+  /** A frame that contains one number. */
+  static byte[] of(int kind, long number) {
+    return new ByteWriter().oneByte(kind).varint(number).toBytes();
   }
 }

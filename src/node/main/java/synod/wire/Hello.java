@@ -14,7 +14,7 @@ import synod.bytes.ByteWriter;
  */
 record Hello(String fingerprint, String from, String to, long incarnation) {
   /** Incremented for incompatible changes to the wire format. */
-  static final int VERSION = 4;
+  static final int VERSION = 5;
 
   byte[] toBytes() {
     return new ByteWriter()

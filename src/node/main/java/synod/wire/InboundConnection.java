@@ -37,6 +37,7 @@ final class InboundConnection extends SimpleChannelInboundHandler<byte[]> {
   private final PeerChannels channels;
   private final FrameCodec frames;
   private String from;
+  private PeerTraffic traffic;
   private String cluster = "";
   private boolean isRefused;
   private long pongAt = System.nanoTime();
@@ -70,11 +71,15 @@ final class InboundConnection extends SimpleChannelInboundHandler<byte[]> {
     } else if (from == null) {
       onHello(context, kind, reader);
     } else if (kind == Frame.MESSAGE) {
+      traffic.received.addAndGet(frame.length);
       onMessage(reader);
+    } else if (kind == Frame.PING && context.channel().isWritable()) {
+      channels.loop().write(context.channel(), Frame.of(Frame.ECHO, reader.varint()));
     } else if (kind == Frame.CLUSTER) {
       cluster = reader.string();
     } else if (kind == Frame.ACTOR_MESSAGE
         && frame.length <= PeerChannels.MAX_ACTOR_MESSAGE_BYTES) {
+      traffic.received.addAndGet(frame.length);
       channels
           .local()
           .receive(
@@ -132,8 +137,9 @@ final class InboundConnection extends SimpleChannelInboundHandler<byte[]> {
       return;
     }
     from = hello.from();
+    traffic = channels.traffic(from);
     frames.maxBytes(PeerChannels.MAX_FRAME_BYTES);
-    channels.loop().write(context.channel(), Frame.welcome(channels.incarnation()));
+    channels.loop().write(context.channel(), Frame.of(Frame.WELCOME, channels.incarnation()));
     channels.known(hello, context.channel());
   }
 

@@ -56,6 +56,7 @@ final class OutboundConnection {
 
   private final PeerChannels channels;
   private final String name;
+  private final PeerTraffic traffic;
 
   /** The peer; null once its address has changed or it is no longer known. */
   private PeerChannels.Peer peer;
@@ -81,6 +82,7 @@ final class OutboundConnection {
     this.channels = channels;
     this.name = name;
     this.peer = peer;
+    traffic = channels.traffic(name);
   }
 
   String name() {
@@ -115,9 +117,16 @@ final class OutboundConnection {
   }
 
   void write(ByteWriter frame) {
-    if (isUp) {
+    if (isUp && attempt.dialed.channel().isWritable()) {
       attempt.write(frame);
+      traffic.sent.addAndGet(frame.size());
+    } else {
+      countDropped();
     }
+  }
+
+  void countDropped() {
+    traffic.dropped.incrementAndGet();
   }
 
   /**
@@ -161,6 +170,7 @@ final class OutboundConnection {
 
   /** One connection attempt, from the address lookup until the connection is closed. */
   private final class Attempt extends SimpleChannelInboundHandler<byte[]> {
+    private final long createdAt = System.nanoTime();
     private ChannelFuture dialed;
     private Future<?> pings;
     private int silentPings;
@@ -209,7 +219,9 @@ final class OutboundConnection {
     private void ping() {
       silentPings++;
       if (isUp) {
-        channels.loop().write(dialed.channel(), Frame.of(Frame.PING));
+        channels
+            .loop()
+            .write(dialed.channel(), Frame.of(Frame.PING, System.nanoTime() - createdAt));
       }
       checkSilence();
     }
@@ -228,14 +240,12 @@ final class OutboundConnection {
 
     void write(ByteWriter frame) {
       Channel channel = dialed.channel();
-      if (channel.isWritable()) {
-        String cluster = channels.local().clusterId();
-        if (!cluster.equals(announcedCluster)) {
-          announcedCluster = cluster;
-          channels.loop().write(channel, Frame.of(Frame.CLUSTER, cluster));
-        }
-        channels.loop().write(channel, FrameCodec.encoded(frame, channel.alloc()));
+      String cluster = channels.local().clusterId();
+      if (!cluster.equals(announcedCluster)) {
+        announcedCluster = cluster;
+        channels.loop().write(channel, Frame.of(Frame.CLUSTER, cluster));
       }
+      channels.loop().write(channel, FrameCodec.encoded(frame, channel.alloc()));
     }
 
     @Override
@@ -255,6 +265,8 @@ final class OutboundConnection {
         silentIncarnation = 0;
         lastRefusal = "";
         isUp = true;
+      } else if (kind == Frame.ECHO) {
+        traffic.roundTrips().record(System.nanoTime() - createdAt - reader.varint());
       } else if (kind == Frame.REFUSED) {
         String reason = reader.string();
         if (!reason.equals(lastRefusal)) {

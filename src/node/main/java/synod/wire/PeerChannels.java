@@ -2,6 +2,7 @@ package synod.wire;
 
 import io.netty.channel.Channel;
 import java.net.InetSocketAddress;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -84,6 +85,8 @@ public final class PeerChannels {
   private final Executor lookups = PeerPort.threads("synod-dns", 8);
   private final Map<String, OutboundConnection> links = new ConcurrentHashMap<>();
 
+  private final Map<String, PeerTraffic> traffic = new ConcurrentHashMap<>();
+
   /** Inbound connections by peer name. Confined to the loop's thread. */
   private final Map<String, ConnectionLimit> inbound = new HashMap<>();
 
@@ -111,12 +114,22 @@ public final class PeerChannels {
     loop.execute(
         () -> {
           links.values().removeIf(link -> !link.update(peers.get(link.name())));
+          traffic.keySet().retainAll(peers.keySet());
           peers.forEach(
               (name, peer) ->
                   links
                       .computeIfAbsent(name, same -> new OutboundConnection(this, same, peer))
                       .connect());
         });
+  }
+
+  /** A read-only, thread-safe view of the traffic with each known peer. */
+  public Map<String, PeerTraffic> traffic() {
+    return Collections.unmodifiableMap(traffic);
+  }
+
+  PeerTraffic traffic(String peer) {
+    return traffic.computeIfAbsent(peer, name -> new PeerTraffic());
   }
 
   /** Sends a Paxos message, which may be lost. */
@@ -145,7 +158,11 @@ public final class PeerChannels {
    */
   private OutboundConnection connected(String peer) {
     OutboundConnection link = links.get(peer);
-    return link != null && link.request() ? link : null;
+    if (link != null && !link.request()) {
+      link.countDropped();
+      return null;
+    }
+    return link;
   }
 
   private void write(OutboundConnection link, ByteWriter frame, int maxBytes) {

@@ -231,6 +231,24 @@ class PeerChannelsTest {
   }
 
   @Test
+  void trafficIsCountedForEachPeer() throws Exception {
+    TestPeer a = peer("a");
+    TestPeer b = peer("b");
+    a.connectTo("b", b.port);
+    await(() -> a.reaches(b));
+    PeerTraffic toB = a.channels.traffic().get("b");
+    PeerTraffic fromA = b.channels.traffic().get("a");
+
+    a.channels.send("b", Role.ACCEPTOR, accept(1, 100_000));
+    await(() -> fromA.receivedBytes() > 100_000 && fromA.receivedBytes() == toB.sentBytes());
+    await(() -> toB.roundTrips().sumSeconds() > 0);
+
+    long dropped = toB.droppedMessages();
+    b.loop.stop();
+    await(() -> !a.reaches(b) && toB.droppedMessages() > dropped);
+  }
+
+  @Test
   void unknownClientsAreDisconnectedAndDelayNoPeer() throws Exception {
     TestPeer a = peer("a");
     TestPeer b = peer("b");

@@ -103,6 +103,7 @@ public final class EtcdServer {
     monitors = new Clients(monitoring, monitoring, monitoring);
     probes = new Probes(resources);
     methods = Methods.create(resources, options);
+    resources.traffic().rpcs().addAll(methods.rpcs());
     calls =
         new OpenCalls(
             resources,

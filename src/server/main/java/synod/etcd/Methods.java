@@ -80,7 +80,12 @@ final class Methods {
     KvService keys = new KvService(resources, views, ids);
     LeaseService leases = new LeaseService(resources, keys, views, ids);
     ReplicaChanges changes = new ReplicaChanges(resources);
-    Watches watches = new Watches(changes, resources.watches(), options.progressInterval());
+    Watches watches =
+        new Watches(
+            changes,
+            resources.watches(),
+            resources.traffic().watches(),
+            options.progressInterval());
     Function<Answers<WatchResponse>, Requests<WatchRequest>> watching =
         answers ->
             new WatchCall(watches, resources.answers(), ids::header, changes::access, answers);

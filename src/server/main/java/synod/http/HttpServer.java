@@ -32,6 +32,7 @@ import synod.server.ServerSetup;
 import synod.server.SharedResources;
 import synod.server.TlsGuard;
 import synod.server.ViewReader;
+import synod.server.metrics.ClientTraffic;
 
 /**
  * A node's HTTP API: the store, sessions, status, events, health, metrics and fault injection. The
@@ -58,7 +59,7 @@ public final class HttpServer {
     NodeConfig config = services.config();
     this.services = services;
     this.metrics = metrics;
-    metrics.show(services);
+    view = new ClusterView(services, new LocalChaos(services)::receive);
     gateway = new LocalGateway(services, loop, loop::next);
     MemoryBudget answers = new MemoryBudget(loop, config.budget(HeapBudget.RESPONSES));
     shared =
@@ -76,13 +77,13 @@ public final class HttpServer {
                 answers,
                 config.budget(HeapBudget.KEY_INDEX_COPY)),
             new RequestMemory(config.budget(HeapBudget.WATCHES)),
+            new ClientTraffic(view::answered),
             wire -> requestElsewhere(wire, false),
             wire -> requestElsewhere(wire, true));
     recent = new RecentSlots(services.events());
-    view = new ClusterView(services, new LocalChaos(services)::receive);
     Authorization authorization = new Authorization(services, shared.authenticator());
     Routes routes = new Routes(shared, authorization, metrics, view, recent);
-    Router router = new Router(services, routes, authorization, metrics, view);
+    Router router = new Router(services, routes, authorization, shared.traffic());
     connections = new Connections(loop, router, authorization, ClientLimits.of(config));
   }
 

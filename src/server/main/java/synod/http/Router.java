@@ -9,7 +9,6 @@ import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import synod.concurrent.Causes;
-import synod.http.admin.Metrics;
 import synod.http.io.Authorization;
 import synod.http.io.HttpRequest;
 import synod.http.io.HttpResponse;
@@ -18,10 +17,11 @@ import synod.http.io.Problems;
 import synod.http.io.RequestTarget;
 import synod.http.kv.KeyHandler;
 import synod.http.kv.LoginHandler;
-import synod.http.live.ClusterView;
 import synod.node.service.NodeServices;
 import synod.node.service.NotPermittedException;
 import synod.server.Requirement;
+import synod.server.metrics.ClientTraffic;
+import synod.server.metrics.HttpCounts;
 import synod.server.read.ViewLostException;
 
 /**
@@ -36,20 +36,13 @@ final class Router {
   private final NodeServices services;
   private final Routes routes;
   private final Authorization authorization;
-  private final Metrics metrics;
-  private final ClusterView view;
+  private final ClientTraffic traffic;
 
-  Router(
-      NodeServices services,
-      Routes routes,
-      Authorization authorization,
-      Metrics metrics,
-      ClusterView view) {
+  Router(NodeServices services, Routes routes, Authorization authorization, ClientTraffic traffic) {
     this.services = services;
     this.routes = routes;
     this.authorization = authorization;
-    this.metrics = metrics;
-    this.view = view;
+    this.traffic = traffic;
   }
 
   /** Handles a request. The returned stage never fails. */
@@ -115,10 +108,10 @@ final class Router {
 
   private HttpResponse instrumented(HttpRequest request, HttpResponse response, long start) {
     long nanos = System.nanoTime() - start;
-    String path = RequestTarget.path(request);
-    metrics.answered(request.method(), path, response.status(), nanos);
-    if (path.startsWith(KeyHandler.PREFIX)) {
-      view.answered(nanos);
+    HttpCounts.Resource resource = HttpCounts.Resource.of(RequestTarget.path(request));
+    traffic.http().record(resource, request.method(), response.status(), nanos);
+    if (resource.isOperation()) {
+      traffic.answered(nanos, 1);
     }
     response.addHeader("Synod-Node", services.config().self().name());
     authorization.origins().mark(request, response);

@@ -39,7 +39,7 @@ public final class AuditLog {
   }
 
   private static Counter counter(MeterRegistry registry, String name, String description) {
-    return Counter.builder(name).description(description).register(registry);
+    return Counter.builder(name).description("Number of " + description).register(registry);
   }
 
   void loginFailed(String user, String address, String reason) {

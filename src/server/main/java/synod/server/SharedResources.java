@@ -5,6 +5,7 @@ import java.util.function.Consumer;
 import synod.model.RequestLimits;
 import synod.node.service.ClientGateway;
 import synod.node.service.NodeServices;
+import synod.server.metrics.ClientTraffic;
 
 /**
  * The resources that a node's client APIs share, so that an additional API needs no additional
@@ -16,6 +17,7 @@ import synod.node.service.NodeServices;
  * @param answers the memory for large responses
  * @param reader reads responses from views
  * @param watches the memory that open watches retain
+ * @param traffic counts requests and watches
  * @param http handles an HTTP/1.1 request from another port as if it had arrived on the node's HTTP
  *     port
  * @param monitoring like {@code http}, but serves only metrics and health probes, without
@@ -30,6 +32,7 @@ public record SharedResources(
     MemoryBudget answers,
     ViewReader reader,
     RequestMemory watches,
+    ClientTraffic traffic,
     Consumer<HttpServerRequest> http,
     Consumer<HttpServerRequest> monitoring) {
   /** The limits on the size of a request. */

@@ -14,6 +14,7 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import synod.etcd.EtcdServer;
 import synod.http.admin.Metrics;
 import synod.http.io.Json;
 import synod.node.Node;
@@ -39,7 +40,7 @@ public final class OneNode {
    * @param heap size of the heap from which the node derives its budgets
    */
   OneNode(Path directory, long heap) throws Exception {
-    List<Integer> ports = FreePorts.find(2);
+    List<Integer> ports = FreePorts.find(3);
     Config config =
         ConfigFactory.parseString(
                 """
@@ -49,12 +50,12 @@ public final class OneNode {
                 synod.chaos.http = on
                 synod.cluster {
                   nodes = [ { name = n1, host = 127.0.0.1, akka-port = %d, http-port = %d,
-                    roles = [acceptor, proposer, learner, gateway] } ]
+                    etcd-port = %d, roles = [acceptor, proposer, learner, gateway] } ]
                   acceptors = [ n1 ]
                   seed-nodes = [ n1 ]
                 }
                 """
-                    .formatted(directory, heap, ports.get(0), ports.get(1)))
+                    .formatted(directory, heap, ports.get(0), ports.get(1), ports.get(2)))
             .withFallback(ConfigFiles.DEFAULT.load());
     NodeConfig read = ConfigReader.read(config, "n1");
     Metrics metrics = new Metrics();
@@ -64,6 +65,12 @@ public final class OneNode {
     binding =
         HttpServer.start(node.services(), metrics).toCompletableFuture().get(10, TimeUnit.SECONDS);
     ServerFixture.await(() -> send("GET", "/health/ready", "").statusCode() == 200);
+  }
+
+  /** Also serves the etcd API, and returns its URL. */
+  public URI startEtcd() throws Exception {
+    EtcdServer.start(binding.resources()).toCompletableFuture().get(10, TimeUnit.SECONDS);
+    return URI.create("http://127.0.0.1:" + node.services().config().self().etcdPort().number());
   }
 
   /**

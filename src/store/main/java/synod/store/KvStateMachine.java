@@ -224,6 +224,16 @@ public final class KvStateMachine {
     return records.bytes();
   }
 
+  /** The number of keys that currently exist. */
+  public long keyCount() {
+    return keys.count();
+  }
+
+  /** The number of open leases. */
+  public int leaseCount() {
+    return leases.count();
+  }
+
   /** The estimated heap usage of the key index, the leases and the sessions, in bytes. */
   public long indexBytes() {
     return keys.indexBytes() + leases.heapBytes() + sessions.heapBytes();

@@ -130,7 +130,7 @@ public abstract class SynodServers implements Servers {
     try {
       for (Member member : members()) {
         ServerMetrics metrics = member.metrics();
-        flushes += metrics.get("synod_log_flushes_seconds_count");
+        flushes += metrics.get("etcd_disk_wal_fsync_duration_seconds_count");
         elections += metrics.get("synod_elections_total");
       }
     } catch (IOException e) {

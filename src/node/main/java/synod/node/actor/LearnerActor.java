@@ -151,10 +151,14 @@ public final class LearnerActor implements RoleHandler<LearnerMessage> {
     node.status().access(machine.access());
   }
 
-  private void writeIfDue() {
-    if (machine.wantsWrite()) {
-      machine.write();
+  /** Returns the time spent, in nanoseconds. */
+  private long writeIfDue() {
+    if (!machine.wantsWrite()) {
+      return 0;
     }
+    long start = node.now();
+    machine.write();
+    return node.now() - start;
   }
 
   @Override
@@ -238,8 +242,10 @@ public final class LearnerActor implements RoleHandler<LearnerMessage> {
   /** Records and applies chosen values, then passes the results to the gateway. Blocks. */
   private List<Effect> apply(Effect.Apply values) {
     log.append(values.entries());
+    long start = node.now();
     List<AppliedCommand> ours =
         applyToMachine(values.firstSlot(), values.values(), node.name()::equals);
+    long applyNanos = node.now() - start;
     showState();
     List<String> replicas = participation.members().nodesWith(Role.LEARNER);
     machine.agreement().verdict(replicas).ifPresent(this::stopServing);
@@ -257,7 +263,7 @@ public final class LearnerActor implements RoleHandler<LearnerMessage> {
     if (snapshotting.isDue(values.entries())) {
       snapshotting.take();
     }
-    writeIfDue();
+    node.status().load().commits().record(applyNanos + writeIfDue());
     return hasNewEpoch() ? continueInNewEpoch() : List.of();
   }
 

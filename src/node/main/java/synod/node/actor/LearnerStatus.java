@@ -59,6 +59,7 @@ final class LearnerStatus {
 
   private void showReplica(KvStateMachine machine) {
     node.status().load().heaps().indexBytes(machine.indexBytes());
+    node.status().load().replica(machine.keyCount(), machine.leaseCount());
     ReplicaView seen = node.status().replica();
     Set<String> differing = machine.agreement().differing();
     if (machine.version() == seen.clusterVersion()

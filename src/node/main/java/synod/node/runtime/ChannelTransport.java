@@ -76,6 +76,7 @@ public final class ChannelTransport implements PeerTransport, PeerChannels.Local
     port = new PeerPort(loop, node.config().security().tls().map(tls -> tls));
     channels =
         new PeerChannels(port, node.name(), node.incarnation(), node.config().fingerprint(), this);
+    node.status().load().peers(channels.traffic());
   }
 
   /** Starts delivering actor messages and forwarding Akka connections to the actor system. */

@@ -2,7 +2,9 @@ package synod.node.status;
 
 import java.util.Map;
 import java.util.function.IntSupplier;
+import synod.concurrent.LatencyHistogram;
 import synod.paxos.proposer.Proposer;
+import synod.wire.PeerTraffic;
 
 /**
  * A node's load: its queue lengths, and the acceptors' progress as seen by the leader. Each value
@@ -11,6 +13,10 @@ import synod.paxos.proposer.Proposer;
  */
 public final class NodeLoad {
   private final MemberHeaps heaps = new MemberHeaps();
+  private final LatencyHistogram commits = new LatencyHistogram();
+  private volatile Map<String, PeerTraffic> peers = Map.of();
+  private volatile long keys;
+  private volatile int leases;
   private volatile int requestsInFlight;
   private volatile int requestsWaiting;
   private volatile int submissionsQueued;
@@ -21,6 +27,36 @@ public final class NodeLoad {
 
   public MemberHeaps heaps() {
     return heaps;
+  }
+
+  /** How long the learner takes to apply and commit a batch of slots. */
+  public LatencyHistogram commits() {
+    return commits;
+  }
+
+  /** The traffic with each known peer, by name. */
+  public Map<String, PeerTraffic> peers() {
+    return peers;
+  }
+
+  /** Sets the thread-safe map that {@link #peers()} returns. */
+  public void peers(Map<String, PeerTraffic> traffic) {
+    peers = traffic;
+  }
+
+  public void replica(long liveKeys, int openLeases) {
+    keys = liveKeys;
+    leases = openLeases;
+  }
+
+  /** The number of keys in this node's replica. */
+  public long keys() {
+    return keys;
+  }
+
+  /** The number of leases in this node's replica. */
+  public int leases() {
+    return leases;
   }
 
   public void gateway(int inFlight, int waiting) {

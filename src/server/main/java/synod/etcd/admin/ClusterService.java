@@ -300,7 +300,7 @@ public final class ClusterService {
   }
 
   /** Whether this node is a learner in etcd's sense: a member that neither votes nor leads. */
-  static boolean isLearner(NodeServices services) {
+  public static boolean isLearner(NodeServices services) {
     String self = services.config().self().name();
     return services.members().get().nodes().stream()
         .anyMatch(node -> node.name().equals(self) && isLearner(node));

@@ -7,28 +7,61 @@ import java.util.function.BiFunction;
 import java.util.function.Function;
 import synod.server.MemoryBudget;
 import synod.server.Requirement;
+import synod.server.metrics.ClientTraffic;
+import synod.server.metrics.RpcCounts;
 
 /**
  * An RPC method that clients can call.
  *
  * @param example an empty request
- * @param needed returns the permission that a request requires; given an empty request, returns the
- *     minimum permission for the method
- * @param isStream whether the method streams its responses
+ * @param needed returns the permission that a request requires
+ * @param least the requirement of an empty request, which is checked before any request is read
+ * @param kind how the method responds
  * @param service creates the request handler for one call
+ * @param counts the metrics of this method
  */
 public record Method<Q extends Message, A extends Message>(
     Q example,
     Function<Q, Requirement> needed,
-    boolean isStream,
-    Function<Answers<A>, Requests<Q>> service) {
-  public Method {
-    Objects.requireNonNull(needed.apply(example), "every call must declare its requirement");
+    Requirement least,
+    Kind kind,
+    Function<Answers<A>, Requests<Q>> service,
+    RpcCounts counts) {
+  /** How a method responds. */
+  public enum Kind {
+    /** With one response, as soon as possible. */
+    UNARY,
+    /** With one response, which may wait indefinitely for other clients. */
+    WAITING,
+    /** With any number of responses. */
+    STREAM
   }
 
-  /** The requirement that can be checked before any request has been read. */
-  Requirement least() {
-    return needed.apply(example);
+  public Method {
+    Objects.requireNonNull(least, "every call must declare its requirement");
+  }
+
+  Method(
+      Q example,
+      Function<Q, Requirement> needed,
+      Kind kind,
+      Function<Answers<A>, Requests<Q>> service) {
+    this(example, needed, needed.apply(example), kind, service, new RpcCounts());
+  }
+
+  boolean isStream() {
+    return kind == Kind.STREAM;
+  }
+
+  /** Counts a call that has ended with a gRPC status code, after the given time. */
+  void count(int code, long nanos, ClientTraffic traffic) {
+    counts.end(code);
+    if (kind == Kind.UNARY) {
+      counts.latency().record(nanos);
+      if (least == Requirement.READ_KEYS || least == Requirement.WRITE_KEYS) {
+        traffic.answered(nanos, 1);
+      }
+    }
   }
 
   /**
@@ -66,7 +99,7 @@ public record Method<Q extends Message, A extends Message>(
       Function<Q, Requirement> needed,
       BiFunction<Q, Answers<?>, CompletionStage<Answer<A>>> service) {
     return new Method<Q, A>(
-        example, needed, false, answers -> new SingleRequest<>(service, answers));
+        example, needed, Kind.UNARY, answers -> new SingleRequest<>(service, answers));
   }
 
   /** Like {@link #single}, for a method that sends several responses to one request. */
@@ -75,7 +108,7 @@ public record Method<Q extends Message, A extends Message>(
       Requirement needed,
       BiFunction<Q, Answers<?>, CompletionStage<Answer<A>>> service) {
     return new Method<Q, A>(
-        example, request -> needed, true, answers -> new SingleRequest<>(service, answers));
+        example, request -> needed, Kind.STREAM, answers -> new SingleRequest<>(service, answers));
   }
 
   /** Answers the first request and ends the call. */

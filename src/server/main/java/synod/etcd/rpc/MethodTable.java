@@ -1,8 +1,11 @@
 package synod.etcd.rpc;
 
 import com.google.protobuf.Descriptors.Descriptor;
+import com.google.protobuf.Descriptors.MethodDescriptor;
 import com.google.protobuf.Message;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -11,11 +14,13 @@ import java.util.function.BiFunction;
 import java.util.function.Function;
 import synod.etcd.rpc.Method.Answer;
 import synod.server.Requirement;
+import synod.server.metrics.ClientTraffic;
 
 /** The RPC methods of a server, indexed by gRPC name and by JSON path. */
 public final class MethodTable {
   private final Map<String, Method<?, ?>> byName = new HashMap<>();
   private final Map<String, Method<?, ?>> byPath = new HashMap<>();
+  private final List<ClientTraffic.Rpc> rpcs = new ArrayList<>();
 
   /**
    * Adds a method under its gRPC name from the .proto files.
@@ -23,20 +28,25 @@ public final class MethodTable {
    * @param path the JSON path after the version prefix; null if the method has no JSON form
    */
   public void add(String path, Method<?, ?> method) {
-    byName.put(nameOf(method), method);
+    MethodDescriptor rpc = describe(method);
+    byName.put(rpc.getService().getFullName() + "/" + rpc.getName(), method);
+    String type =
+        rpc.isClientStreaming() ? "bidi_stream" : method.isStream() ? "server_stream" : "unary";
+    rpcs.add(
+        new ClientTraffic.Rpc(
+            rpc.getService().getFullName(), rpc.getName(), type, method.counts()));
     if (path != null) {
       byPath.put(path, method);
     }
   }
 
-  /** Finds a method's gRPC name from its request type and from whether it streams responses. */
-  private static String nameOf(Method<?, ?> method) {
+  /** Finds a method's descriptor from its request type and from whether it streams responses. */
+  private static MethodDescriptor describe(Method<?, ?> method) {
     Descriptor request = method.example().getDescriptorForType();
     return request.getFile().getServices().stream()
         .flatMap(service -> service.getMethods().stream())
         .filter(
             rpc -> rpc.getInputType() == request && rpc.isServerStreaming() == method.isStream())
-        .map(rpc -> rpc.getService().getFullName() + "/" + rpc.getName())
         .findFirst()
         .orElseThrow();
   }
@@ -62,18 +72,23 @@ public final class MethodTable {
   /** Adds a unary method that may wait indefinitely. */
   public <Q extends Message, A extends Message> void waiting(
       String path, Q example, Requirement needed, Function<Answers<A>, Requests<Q>> handler) {
-    add(path, new Method<>(example, request -> needed, false, handler));
+    add(path, new Method<>(example, request -> needed, Method.Kind.WAITING, handler));
   }
 
   /** Adds a method that streams its responses. */
   public <Q extends Message, A extends Message> void streaming(
       String path, Q example, Requirement needed, Function<Answers<A>, Requests<Q>> handler) {
-    add(path, new Method<>(example, request -> needed, true, handler));
+    add(path, new Method<>(example, request -> needed, Method.Kind.STREAM, handler));
   }
 
   /** Registers a second JSON path for the method at an existing path. */
   public void alias(String path, String existing) {
     byPath.put(path, byPath.get(existing));
+  }
+
+  /** All methods with their metrics. */
+  public List<ClientTraffic.Rpc> rpcs() {
+    return rpcs;
   }
 
   /** The gRPC names of all methods. */

@@ -67,10 +67,11 @@ public final class OpenCalls {
       Format format,
       Method<Q, A> method,
       Duration timeout) {
-    if (isStopping) {
-      format.fail(wire.response(), false, EtcdError.STOPPED);
-    } else if (needsLeader(wire) && !hearsLeader()) {
-      format.fail(wire.response(), false, EtcdError.NO_LEADER);
+    method.counts().start();
+    if (isStopping || (needsLeader(wire) && !hearsLeader())) {
+      EtcdError error = isStopping ? EtcdError.STOPPED : EtcdError.NO_LEADER;
+      format.fail(wire.response(), false, error);
+      method.counts().end(error.code().number());
     } else {
       RpcCall<Q, A> call = new RpcCall<>(this, wire, stream, format, method, timeout);
       open.add(call);

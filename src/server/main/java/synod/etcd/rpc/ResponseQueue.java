@@ -14,6 +14,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import synod.server.MemoryBudget;
 import synod.server.Receiver;
+import synod.server.metrics.RpcCounts;
 
 /**
  * Writes the responses of one call, only as fast as the client reads them. A queued large response
@@ -31,6 +32,7 @@ final class ResponseQueue {
   private final RpcCall<?, ?> call;
   private final HttpServerResponse response;
   private final Format format;
+  private final Method<?, ?> method;
   private final boolean isStream;
   private final Deque<Outgoing> answers = new ArrayDeque<>();
 
@@ -45,8 +47,13 @@ final class ResponseQueue {
   /** Whether some, but not all, slices of a message have been queued. */
   private boolean isInMessage;
 
+  /** The gRPC status that the call ends with. */
+  private int status = RpcCounts.CANCELED;
+
+  private final long startedAt = System.nanoTime();
+
   /** When the client last sent or received data. */
-  private long progressAt = System.nanoTime();
+  private long progressAt = startedAt;
 
   /** Size of the unwritten responses that have no reserved memory. */
   private long unsent;
@@ -85,12 +92,13 @@ final class ResponseQueue {
       RpcCall<?, ?> call,
       HttpServerResponse response,
       Format format,
-      boolean isStream) {
+      Method<?, ?> method) {
     this.calls = calls;
     this.call = call;
     this.response = response;
     this.format = format;
-    this.isStream = isStream;
+    this.method = method;
+    isStream = method.isStream();
   }
 
   /**
@@ -193,7 +201,7 @@ final class ResponseQueue {
       Outgoing next = answers.peek();
       if (next == null) {
         if (isComplete) {
-          format.end(response);
+          succeed();
           response.end();
           call.over();
         }
@@ -244,8 +252,9 @@ final class ResponseQueue {
     Buffer bytes = BufferInternal.buffer(Unpooled.wrappedBuffer(parts.toArray(ByteBuf[]::new)));
     boolean isEnd = isComplete && answers.isEmpty();
     if (isEnd) {
-      format.end(response);
+      succeed();
     }
+    calls.resources().traffic().rpcBytesSent().addAndGet(bytes.length());
     writing++;
     Future<Void> written = isEnd ? response.end(bytes) : response.write(bytes);
     if (isEnd) {
@@ -269,8 +278,20 @@ final class ResponseQueue {
     }
   }
 
-  /** Drops the queued responses and releases their memory. */
-  void dropAll() {
+  private void succeed() {
+    status = RpcCounts.OK;
+    format.end(response);
+  }
+
+  /** Sends the status of a failed call. */
+  void fail(EtcdError error) {
+    status = error.code().number();
+    format.fail(response, hasBegun, error);
+  }
+
+  /** Counts the call's end, drops the queued responses and releases their memory. Called once. */
+  void close() {
+    method.count(status, System.nanoTime() - startedAt, calls.resources().traffic());
     while (!answers.isEmpty()) {
       answers.remove().release();
     }
@@ -295,10 +316,6 @@ final class ResponseQueue {
 
   boolean isInMessage() {
     return isInMessage;
-  }
-
-  boolean hasBegun() {
-    return hasBegun;
   }
 
   boolean isWriting() {

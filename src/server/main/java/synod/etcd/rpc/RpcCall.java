@@ -78,7 +78,7 @@ final class RpcCall<Q extends Message, A extends Message> implements Answers<A> 
     this.method = method;
     this.timeout = timeout;
     HttpServerResponse response = wire.response();
-    answers = new ResponseQueue(calls, this, response, format, method.isStream());
+    answers = new ResponseQueue(calls, this, response, format, method);
     client = wire.remoteAddress().hostAddress();
     memory = new CallMemory(calls, this, wire, calls.memory(stream));
     arrived = memory.input();
@@ -112,6 +112,7 @@ final class RpcCall<Q extends Message, A extends Message> implements Answers<A> 
    * outside the memory limits.
    */
   private void receive(Buffer bytes) {
+    calls.resources().traffic().rpcBytesReceived().addAndGet(bytes.length());
     if (isOver || !(isFirst || method.isStream())) {
       discarded += bytes.length();
       if (discarded > MAX_DISCARDED_BYTES) {
@@ -280,7 +281,7 @@ final class RpcCall<Q extends Message, A extends Message> implements Answers<A> 
     if (!isOver) {
       EtcdError error = calls.access().reported(EtcdError.of(failure), caller, wire);
       boolean isResumable = method.isStream() && error == EtcdError.TOO_MANY_REQUESTS;
-      format.fail(wire.response(), answers.hasBegun(), isResumable ? EtcdError.OVERLOADED : error);
+      answers.fail(isResumable ? EtcdError.OVERLOADED : error);
       over();
     }
   }
@@ -378,7 +379,7 @@ final class RpcCall<Q extends Message, A extends Message> implements Answers<A> 
       memory.count(stream.bytes());
       background.whenComplete((done, failure) -> calls.execute(() -> memory.hold(-stream.bytes())));
     }
-    answers.dropAll();
+    answers.close();
     forget();
   }
 

@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicLong;
 import synod.etcd.messages.Event;
 import synod.etcd.rpc.Requests;
 import synod.model.Query;
@@ -55,12 +56,17 @@ public final class Watches {
 
   private final RequestMemory retained;
 
+  /** The number of open watches on this node, for metrics. */
+  private final AtomicLong open;
+
   /**
    * @param retained the memory that open watches retain
    * @param progressInterval the interval between progress notifications for idle watches that
    *     request them
    */
-  public Watches(ChangeSource source, RequestMemory retained, Duration progressInterval) {
+  public Watches(
+      ChangeSource source, RequestMemory retained, AtomicLong open, Duration progressInterval) {
+    this.open = open;
     this.source = source;
     this.retained = retained;
     lagging = new LaggingWatches(this, source);
@@ -116,11 +122,16 @@ public final class Watches {
    * its memory limit.
    */
   boolean reserve(Watcher watcher) {
-    return retained.hold(watcher.call().client(), watcher.bytes());
+    boolean isHeld = retained.hold(watcher.call().client(), watcher.bytes());
+    if (isHeld) {
+      open.incrementAndGet();
+    }
+    return isHeld;
   }
 
   void remove(Watcher watcher) {
     retained.release(watcher.call().client(), watcher.bytes());
+    open.decrementAndGet();
     watcher.close();
     lagging.remove(watcher);
     leave(watcher);

@@ -3,7 +3,6 @@ package synod.http.admin;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.DistributionSummary;
 import io.micrometer.core.instrument.MeterRegistry;
-import io.micrometer.core.instrument.Timer;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.HashMap;
@@ -13,8 +12,10 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import synod.concurrent.LatencyHistogram;
 import synod.model.request.Outcome;
 import synod.node.status.NodeEvent;
+import synod.paxos.Ballot;
 import synod.paxos.ProtocolEvent;
 import synod.paxos.Role;
 
@@ -32,9 +33,9 @@ final class EventMetrics {
   private final Counter unknown;
   private final DistributionSummary writes;
   private final DistributionSummary reads;
-  private final Timer chosen;
+  private final LatencyHistogram chosen = new LatencyHistogram();
   private final DistributionSummary slotBytes;
-  private final Timer flushes;
+  private final LatencyHistogram flushes = new LatencyHistogram();
   private final DistributionSummary flushRecords;
 
   /**
@@ -42,6 +43,9 @@ final class EventMetrics {
    * construction.
    */
   private final Map<Class<?>, Counter> plain = new HashMap<>();
+
+  private Ballot leader = Ballot.NONE;
+  private long leaderChanges;
 
   EventMetrics(MeterRegistry registry) {
     this.registry = registry;
@@ -64,23 +68,13 @@ final class EventMetrics {
             List.of(Outcome.Reason.values()),
             reason -> reason.name().toLowerCase(Locale.ROOT));
     unknown =
-        counter("synod.requests.unknown", "Writes whose outcome was unknown at their timeout");
+        counter("etcd.server.proposals.failed", "Writes that timed out with an unknown outcome");
     writes = batches("write");
     reads = batches("read");
-    chosen =
-        Timer.builder("synod.slots.chosen")
-            .description("Slots chosen while this node led: first accept sent to quorum reached")
-            .serviceLevelObjectives(Metrics.BUCKETS)
-            .register(registry);
     slotBytes =
         DistributionSummary.builder("synod.slot.bytes")
             .description("Sizes of the values chosen while this node led")
             .serviceLevelObjectives(0x1p8, 0x1p10, 0x1p12, 0x1p14, 0x1p16, 0x1p18, 0x1p20)
-            .register(registry);
-    flushes =
-        Timer.builder("synod.log.flushes")
-            .description("Writes of the acceptor's log, each with its sync to disk")
-            .serviceLevelObjectives(Metrics.BUCKETS)
             .register(registry);
     flushRecords =
         DistributionSummary.builder("synod.log.flush.records")
@@ -159,7 +153,7 @@ final class EventMetrics {
     if (event instanceof NodeEvent.Protocol step) {
       count(step);
     } else if (event instanceof NodeEvent.LogFlushed flush) {
-      flushes.record(flush.nanos(), TimeUnit.NANOSECONDS);
+      flushes.record(flush.nanos());
       flushRecords.record(flush.records());
     } else if (event instanceof NodeEvent.BatchSent batch) {
       (batch.writes() ? writes : reads).record(batch.requests());
@@ -181,11 +175,45 @@ final class EventMetrics {
     ProtocolEvent event = step.event();
     countPlain(event);
     if (event instanceof ProtocolEvent.SlotChosen slot) {
-      chosen.record(slot.micros(), TimeUnit.MICROSECONDS);
+      chosen.record(TimeUnit.MICROSECONDS.toNanos(slot.micros()));
       slotBytes.record(slot.bytes());
     } else if (event instanceof ProtocolEvent.MessagesRepeated again) {
       repeated.get(step.role()).increment(again.messages());
+    } else if (event instanceof ProtocolEvent.LeaderElected elected) {
+      countLeader(elected.ballot());
+    } else if (event instanceof ProtocolEvent.LeaderObserved observed) {
+      countLeader(observed.ballot());
     }
+  }
+
+  /** Counts a leader's ballot if it is new, and returns the number of leaders so far. */
+  private synchronized long countLeader(Ballot ballot) {
+    if (ballot.isAbove(leader)) {
+      leader = ballot;
+      leaderChanges++;
+    }
+    return leaderChanges;
+  }
+
+  /**
+   * Adds the metrics that are not kept in the registry.
+   *
+   * @param knownLeader the leader in the node's status. A node without a proposer gets no events
+   *     about leaders, and therefore counts at most one change per scrape
+   */
+  void addTo(Scrape scrape, Ballot knownLeader) {
+    scrape.counter(
+        "etcd_server_leader_changes_seen",
+        "New leaders that this node has seen, including the first",
+        countLeader(knownLeader));
+    scrape.histogram(
+        "synod_slots_chosen_seconds",
+        "Time from a slot's first accept request to its quorum; only at the leader",
+        chosen);
+    scrape.histogram(
+        "etcd_disk_wal_fsync_duration_seconds",
+        "Duration of the writes to the log, each with its fsync",
+        flushes);
   }
 
   private DistributionSummary batches(String kind) {

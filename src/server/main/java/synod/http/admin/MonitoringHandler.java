@@ -18,6 +18,7 @@ import synod.model.Principal;
 import synod.node.service.NodeServices;
 import synod.server.MemoryBudget;
 import synod.server.SharedResources;
+import synod.server.metrics.ClientTraffic;
 
 /**
  * Serves the health probes and the metrics: {@code /health/live}, {@code /health/ready} and {@code
@@ -29,6 +30,7 @@ public final class MonitoringHandler {
 
   private final NodeServices services;
   private final Metrics metrics;
+  private final ClientTraffic traffic;
   private final MemoryBudget budget;
   private final RequestOptions options;
   private final Readiness readiness;
@@ -39,6 +41,7 @@ public final class MonitoringHandler {
     this.budget = budget;
     this.options = options;
     services = shared.services();
+    traffic = shared.traffic();
     readiness =
         new Readiness(
             services.status(),
@@ -77,7 +80,7 @@ public final class MonitoringHandler {
 
   private CompletionStage<HttpResponse> scrape(boolean isReady) {
     return CompletableFuture.supplyAsync(
-            () -> metrics.scrape(isReady), services.system().executionContext())
+            () -> metrics.scrape(services, traffic, isReady), services.system().executionContext())
         .thenApply(
             text -> HttpResponse.create().withEntity(Metrics.CONTENT_TYPE, text.getBytes(UTF_8)));
   }

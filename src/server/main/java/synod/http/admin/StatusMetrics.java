@@ -1,16 +1,15 @@
 package synod.http.admin;
 
-import io.micrometer.core.instrument.Gauge;
-import io.micrometer.core.instrument.MeterRegistry;
-import io.micrometer.core.instrument.MultiGauge;
-import io.micrometer.core.instrument.Tags;
+import io.prometheus.metrics.model.snapshots.Labels;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
-import java.util.function.Supplier;
-import java.util.function.ToDoubleFunction;
-import java.util.stream.Collectors;
+import java.util.function.Function;
+import synod.etcd.admin.ClusterService;
 import synod.node.config.NodeConfig;
+import synod.node.service.NodeServices;
 import synod.node.status.MemberStates;
 import synod.node.status.NodeLoad;
 import synod.node.status.NodeStatus;
@@ -18,219 +17,218 @@ import synod.node.status.NodeStatus.Membership;
 import synod.paxos.Role;
 import synod.paxos.proposer.Proposer;
 
-/** Gauges of a node's status, read at each scrape. */
+/** The metrics of a node's status at one scrape. They have etcd's names where etcd has one. */
 final class StatusMetrics {
-  private static final double NANOS_PER_SECOND = 1e9;
-
-  private final MeterRegistry registry;
+  private final Scrape scrape;
+  private final NodeServices services;
+  private final NodeConfig config;
   private final NodeStatus status;
-  private final MultiGauge used;
-  private final MultiGauge behind;
-  private final MultiGauge silent;
-  private volatile boolean ready;
+  private final NodeStatus.View view;
+  private final NodeLoad load;
 
-  StatusMetrics(MeterRegistry registry, NodeStatus status, NodeConfig config) {
-    this.registry = registry;
-    this.status = status;
-    used = multi("synod.disk.used", "Disk space used in the data directory, by part", "bytes");
-    behind =
-        multi(
-            "synod.acceptor.behind",
-            "How far each acceptor lags behind the last chosen slot; reported by the leader",
-            "slots");
-    silent =
-        multi(
-            "synod.acceptor.silent",
-            "Time since each acceptor last answered; reported by the leader",
-            "seconds");
-    slots();
-    leadership();
-    health();
-    members();
-    queues();
-    disk(config.self().name(), config.limits().quotaBytes());
-    of(
-        "synod.certificate.valid.seconds",
-        "How long the node's certificate is still valid; not a number without TLS",
-        config::security,
-        security ->
-            security
-                .certificateExpiry()
-                .map(end -> (double) Duration.between(Instant.now(), end).toSeconds())
-                .orElse(Double.NaN));
-    for (Role role : config.self().roles()) {
-      Gauge.builder("synod.role.up", status, now -> flag(now.view().isUp(role)))
-          .description("1 if the role is up")
-          .tag("role", role.label())
-          .register(registry);
-    }
+  private StatusMetrics(Scrape scrape, NodeServices services) {
+    this.scrape = scrape;
+    this.services = services;
+    config = services.config();
+    status = services.status();
+    view = status.view();
+    load = status.load();
   }
 
-  /** Updates the readiness gauge and the gauges whose labels can change. */
-  void refresh(boolean isReady) {
-    ready = isReady;
-    used.register(rows("part", status.diskUse().usedBytes(), Long::doubleValue), true);
-    Map<String, Proposer.Contact> contacts = status.load().contacts();
-    behind.register(rows("acceptor", contacts, Proposer.Contact::slotsBehind), true);
-    silent.register(
-        rows("acceptor", contacts, contact -> contact.silentNanos() / NANOS_PER_SECOND), true);
+  /**
+   * @param isReady whether the node serves linearizable requests now
+   */
+  static void addTo(Scrape scrape, NodeServices services, boolean isReady) {
+    StatusMetrics metrics = new StatusMetrics(scrape, services);
+    metrics.progress();
+    metrics.leadership();
+    metrics.health(isReady);
+    metrics.queues();
+    metrics.data();
+    metrics.space();
   }
 
-  private void slots() {
-    view("synod.slot.accepted", "Highest slot accepted here", now -> now.progress().acceptedSlot());
-    view(
-        "synod.slot.chosen", "Highest slot known to be chosen", now -> now.progress().chosenSlot());
-    view("synod.slot.applied", "Last slot applied here", now -> now.appliedSlot());
-    view("synod.revision", "The store's revision here", now -> now.revision());
-    of(
-        "synod.history.bytes",
-        "Size of the stored changes, including changes that await deletion",
-        status::replica,
-        replica -> replica.historyBytes());
+  private void progress() {
+    scrape.gauge(
+        "synod_slot_accepted", "Highest slot accepted here", view.progress().acceptedSlot());
+    scrape.gauge(
+        "etcd_server_proposals_committed_total",
+        "Highest slot known to be chosen. A slot holds a batch of writes",
+        view.progress().chosenSlot());
+    scrape.gauge(
+        "etcd_server_proposals_applied_total", "Last slot applied here", view.appliedSlot());
+    Map<String, Proposer.Contact> contacts = load.contacts();
+    scrape.gauge(
+        "synod_acceptor_behind_slots",
+        "How far each acceptor lags behind the last chosen slot; only at the leader",
+        by("acceptor", contacts.keySet(), name -> name, name -> contacts.get(name).slotsBehind()));
+    scrape.gauge(
+        "synod_acceptor_silent_seconds",
+        "Time since each acceptor last answered; only at the leader",
+        by(
+            "acceptor",
+            contacts.keySet(),
+            name -> name,
+            name -> contacts.get(name).silentNanos() / 1e9));
   }
 
   private void leadership() {
-    view("synod.leading", "1 if this node leads", now -> flag(now.leading()));
-    view("synod.leader.round", "Round of the leader's ballot", now -> now.leader().round());
-    view(
-        "synod.epoch",
-        "How often the members were replaced before the leader's ballot",
-        now -> now.leader().epoch());
-    view(
-        "synod.promised.round",
-        "Round of the ballot that the local acceptor promised",
-        now -> now.promised().round());
-    view(
-        "synod.leader.heard",
-        "1 if this node has recently heard from a leader with a quorum",
-        now -> flag(now.leadership().isHeard()));
-  }
-
-  private void health() {
-    of("synod.ready", "1 if linearizable requests are served", () -> ready, now -> flag(now));
-    view("synod.live", "1 unless a role has failed permanently", now -> flag(now.live()));
-    view(
-        "synod.removed",
-        "1 if this node has been removed from the cluster",
-        now -> flag(now.membership() == Membership.REMOVED));
-    view(
-        "synod.forgotten",
-        "1 for an acceptor that lost its data and has no vote",
-        now -> flag(now.membership() == Membership.FORGOTTEN));
-    view("synod.unreachable", "Members that can't be reached", now -> now.unreachable().size());
-    of(
-        "synod.replicas.differing",
-        "Nodes whose replica was found to differ from this node's",
-        status::replica,
-        replica -> replica.differing().size());
-  }
-
-  private void members() {
-    for (MemberStates.State state : MemberStates.State.values()) {
-      Gauge.builder(
-              "synod.members",
-              status,
-              now -> now.memberStates().map(all -> (double) all.count(state)).orElse(Double.NaN))
-          .description("Members in each state, as this node last found them")
-          .tag("state", state.label())
-          .register(registry);
+    scrape.gauge("etcd_server_is_leader", "1 if this node leads", view.leading());
+    // Only a learner tracks the leader. A constant 0 would fire etcd's alert on other nodes.
+    if (config.has(Role.LEARNER)) {
+      scrape.gauge(
+          "etcd_server_has_leader",
+          "1 if a leader with a quorum was heard within two election timeouts",
+          view.leadership().isHeard());
     }
+    scrape.gauge("synod_leader_round", "Round of the leader's ballot", view.leader().round());
+    scrape.gauge(
+        "synod_epoch",
+        "Number of membership changes before the leader's ballot",
+        view.leader().epoch());
+    scrape.gauge(
+        "synod_promised_round",
+        "Round of the ballot that the local acceptor promised",
+        view.promised().round());
+  }
+
+  private void health(boolean isReady) {
+    scrape.gauge(
+        "synod_ready", "1 if linearizable requests are served; each scrape is a probe", isReady);
+    scrape.gauge("synod_live", "1 unless a role has failed permanently", view.live());
+    scrape.gauge(
+        "synod_role_up",
+        "1 if the role is up",
+        by("role", config.self().roles(), Role::label, role -> view.isUp(role) ? 1 : 0));
+    scrape.gauge(
+        "etcd_server_is_learner",
+        "1 if this member neither votes nor leads",
+        ClusterService.isLearner(services));
+    scrape.gauge(
+        "synod_removed",
+        "1 if this node has been removed from the cluster and can be shut down",
+        view.membership() == Membership.REMOVED);
+    scrape.gauge(
+        "synod_forgotten",
+        "1 for an acceptor that lost its data and has no vote",
+        view.membership() == Membership.FORGOTTEN);
+    scrape.gauge(
+        "synod_unreachable",
+        "Members that the Akka cluster can't reach",
+        view.unreachable().size());
+    scrape.gauge(
+        "synod_replicas_differing",
+        "Nodes whose replica was found to differ from this node's",
+        status.replica().differing().size());
+    scrape.gauge(
+        "synod_members",
+        "Members that are voting, learning, silent, joining, without_disk or failed; polled every 5 s, and NaN before the first poll",
+        by(
+            "state",
+            List.of(MemberStates.State.values()),
+            MemberStates.State::label,
+            state ->
+                status.memberStates().map(all -> (double) all.count(state)).orElse(Double.NaN)));
+    scrape.gauge(
+        "synod_certificate_valid_seconds",
+        "Time until the node's certificate expires; NaN without TLS",
+        config
+            .security()
+            .certificateExpiry()
+            .map(end -> (double) Duration.between(Instant.now(), end).toSeconds())
+            .orElse(Double.NaN));
   }
 
   private void queues() {
-    load(
-        "synod.requests.in.flight",
+    scrape.gauge(
+        "synod_requests_in_flight",
         "Requests that the gateway has accepted but not answered",
-        NodeLoad::requestsInFlight);
-    load(
-        "synod.requests.waiting",
+        load.requestsInFlight());
+    scrape.gauge(
+        "synod_requests_waiting",
         "Requests that the gateway has not sent to the leader yet",
-        NodeLoad::requestsWaiting);
-    load(
-        "synod.proposer.queue",
+        load.requestsWaiting());
+    scrape.gauge(
+        "synod_proposer_queue",
         "Batches that wait for a slot at this node's proposer",
-        NodeLoad::submissionsQueued);
-    load(
-        "synod.slots.in.flight",
+        load.submissionsQueued());
+    scrape.gauge(
+        "etcd_server_proposals_pending",
         "Slots proposed by this node that are not chosen yet",
-        NodeLoad::slotsInFlight);
-    load(
-        "synod.log.queue",
+        load.slotsInFlight());
+    scrape.gauge(
+        "synod_log_queue",
         "Writes queued for the acceptor's log, excluding writes in progress",
-        NodeLoad::writesQueued);
+        load.writesQueued());
   }
 
-  private void disk(String self, long quotaBytes) {
-    load(
-        "synod.log.slots",
-        "Number of slots from the first to the last in the acceptor's log",
-        NodeLoad::slotsInLog);
-    view("synod.space.low", "1 while the disk is nearly full", now -> flag(now.lowSpace()));
-    of(
-        "synod.disk.free.bytes",
-        "Free space on the data directory's disk",
-        status::diskUse,
-        use -> use.freeBytes());
-    of(
-        "synod.data.bytes",
-        "Size of the keys, values and history",
-        status::replica,
-        replica -> replica.dataBytes());
-    load(
-        "synod.index.bytes",
+  private void data() {
+    scrape.gauge("etcd_debugging_mvcc_current_revision", "The store's revision", view.revision());
+    scrape.gauge(
+        "etcd_debugging_mvcc_compact_revision",
+        "The revision up to which changes are compacted",
+        status.replica().compacted());
+    scrape.gauge("etcd_debugging_mvcc_keys_total", "Keys in the store", load.keys());
+    scrape.gauge("synod_leases", "Open leases", load.leases());
+    scrape.gauge(
+        "synod_history_bytes",
+        "Size of the stored changes, including compacted changes that await deletion",
+        status.replica().historyBytes());
+    scrape.gauge(
+        "synod_index_bytes",
         "Estimated heap use of the key index, leases and sessions",
-        load -> load.heaps().indexBytes());
-    load(
-        "synod.index.limit.bytes",
+        load.heaps().indexBytes());
+    scrape.gauge(
+        "synod_index_limit_bytes",
         "Size of the key index at which new keys are refused",
-        load -> load.heaps().smallest().indexLimit());
-    of(
-        "synod.disk.quota.bytes",
-        "Maximum size of the data; 0 for no limit",
-        () -> quotaBytes,
-        quota -> quota);
-    of(
-        "synod.quota.exceeded",
+        load.heaps().smallest().indexLimit());
+    scrape.histogram(
+        "etcd_disk_backend_commit_duration_seconds",
+        "Time to apply a batch of slots and commit it to RocksDB, including any wait for a flush. A commit needs no fsync",
+        load.commits());
+    scrape.gauge("synod_log_slots", "Slots that the acceptor's log holds", load.slotsInLog());
+  }
+
+  private void space() {
+    long bytes = status.replica().dataBytes();
+    long free = status.diskUse().freeBytes();
+    long quota = config.limits().quotaBytes();
+    scrape.gauge(
+        "etcd_mvcc_db_total_size_in_bytes",
+        "Size of the keys, values and history, which the quota limits",
+        bytes);
+    scrape.gauge(
+        "etcd_mvcc_db_total_size_in_use_in_bytes",
+        "Equal to the total size, because deleted data never counts against the quota",
+        bytes);
+    scrape.gauge(
+        "etcd_server_quota_backend_bytes",
+        "The quota. If there is none, the size of the data plus the free disk space",
+        quota > 0 ? quota : bytes + free);
+    Map<String, Long> used = status.diskUse().usedBytes();
+    scrape.gauge(
+        "synod_disk_used_bytes",
+        "Disk space used by each part of the data directory",
+        by("part", used.keySet(), part -> part, used::get));
+    scrape.gauge("synod_disk_free_bytes", "Free space on the data directory's disk", free);
+    scrape.gauge(
+        "synod_space_low",
+        "1 while the disk is so full that the acceptor refuses new values",
+        view.lowSpace());
+    scrape.gauge(
+        "synod_quota_exceeded",
         "1 while puts are refused because of this node's quota or disk",
-        status::overQuota,
-        nodes -> flag(nodes.contains(self)));
-    of(
-        "synod.puts.refused.for",
+        status.overQuota().contains(config.self().name()));
+    scrape.gauge(
+        "synod_puts_refused_for",
         "Nodes whose quota or disk makes this gateway refuse puts",
-        status::overQuota,
-        nodes -> nodes.size());
+        status.overQuota().size());
   }
 
-  private static double flag(boolean on) {
-    return on ? 1 : 0;
-  }
-
-  private void view(String name, String description, ToDoubleFunction<NodeStatus.View> value) {
-    of(name, description, status::view, value);
-  }
-
-  private void load(String name, String description, ToDoubleFunction<NodeLoad> value) {
-    of(name, description, status::load, value);
-  }
-
-  private <T> void of(
-      String name, String description, Supplier<T> source, ToDoubleFunction<T> value) {
-    Gauge.builder(name, status, unused -> value.applyAsDouble(source.get()))
-        .description(description)
-        .register(registry);
-  }
-
-  private MultiGauge multi(String name, String description, String unit) {
-    return MultiGauge.builder(name).description(description).baseUnit(unit).register(registry);
-  }
-
-  private static <T> Iterable<MultiGauge.Row<?>> rows(
-      String tag, Map<String, T> values, ToDoubleFunction<T> value) {
-    return values.entrySet().stream()
-        .map(
-            entry ->
-                MultiGauge.Row.of(
-                    Tags.of(tag, entry.getKey()), value.applyAsDouble(entry.getValue())))
-        .collect(Collectors.toList());
+  private static <T> Map<Labels, Number> by(
+      String label, Iterable<T> items, Function<T, String> name, Function<T, Number> value) {
+    Map<Labels, Number> series = new HashMap<>();
+    items.forEach(item -> series.put(Labels.of(label, name.apply(item)), value.apply(item)));
+    return series;
   }
 }

@@ -133,6 +133,7 @@ public final class BatchHandler {
   }
 
   private CompletionStage<HttpResponse> answerSoon(HttpRequest request, List<Request> requests) {
+    long start = System.nanoTime();
     Queue<Request> later = new ArrayDeque<>();
     List<Reply> replies = new ArrayList<>();
     List<CompletableFuture<?>> soon = new ArrayList<>();
@@ -170,6 +171,7 @@ public final class BatchHandler {
             })
         .thenApply(
             done -> {
+              shared.traffic().answered(System.nanoTime() - start, replies.size());
               HttpResponse response =
                   HttpResponse.create()
                       .addHeader("Synod-Leader", services.status().view().leader().proposer());
@@ -336,7 +338,12 @@ public final class BatchHandler {
           ? CompletableFuture.completedFuture(null)
           : answer(each)
               .exceptionally(failure -> response(each, refused(request, each, failure)))
-              .thenApply(response -> new Piece(response.body(), response.reservation()));
+              .thenApply(this::answered);
+    }
+
+    private Piece answered(HttpResponse response) {
+      shared.traffic().answered(System.nanoTime() - begunAt, 1);
+      return new Piece(response.body(), response.reservation());
     }
 
     private CompletionStage<HttpResponse> answer(Request each) {

@@ -48,7 +48,12 @@ public final class WatchHandler {
     maxProtected = ClientLimits.of(shared.services().config()).httpConnections() / 4;
     // Use half the keep-alive interval, so that every keep-alive reports a recent revision.
     Duration progressInterval = WatchStream.KEEP_ALIVE.dividedBy(2);
-    watches = new Watches(new ReplicaChanges(shared), shared.watches(), progressInterval);
+    watches =
+        new Watches(
+            new ReplicaChanges(shared),
+            shared.watches(),
+            shared.traffic().watches(),
+            progressInterval);
   }
 
   public CompletionStage<HttpResponse> handle(HttpRequest request, RequestTarget target) {

@@ -92,9 +92,9 @@ public final class ClusterView implements LiveView, AutoCloseable {
     return feed;
   }
 
-  /** Records the latency of a completed key request. */
-  public void answered(long nanos) {
-    collector.answered(nanos);
+  /** Records the latency of operations on keys or leases. */
+  public void answered(long nanos, int operations) {
+    collector.answered(nanos, operations);
   }
 
   /** Adds a reader. */

@@ -85,10 +85,10 @@ final class EventCollector implements AutoCloseable {
     }
   }
 
-  /** Records the latency of a completed key request. */
-  void answered(long nanos) {
+  /** Records the latency of operations on keys or leases. */
+  void answered(long nanos, int operations) {
     if (watched) {
-      requests.add(nanos / 1000);
+      requests.add(nanos / 1000, operations);
     }
   }
 
@@ -157,7 +157,7 @@ final class EventCollector implements AutoCloseable {
       }
     } else if (event instanceof ProtocolEvent.SlotChosen slot) {
       if (watched) {
-        chosen.add(slot.micros());
+        chosen.add(slot.micros(), 1);
         addSlots(1, step, slot.slot(), slot.slot());
       }
     } else if (event instanceof ProtocolEvent.SlotsApplied applied) {

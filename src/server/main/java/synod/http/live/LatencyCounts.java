@@ -14,9 +14,9 @@ final class LatencyCounts {
 
   private final AtomicLongArray counts = new AtomicLongArray(BUCKETS);
 
-  void add(long micros) {
+  void add(long micros, int times) {
     double doublings = Math.log(Math.max(1, micros)) / Math.log(2);
-    counts.incrementAndGet(Math.min(BUCKETS - 1, (int) (doublings * PER_DOUBLING)));
+    counts.addAndGet(Math.min(BUCKETS - 1, (int) (doublings * PER_DOUBLING)), times);
   }
 
   /** Writes the non-empty buckets to the JSON object, and resets their counts. */

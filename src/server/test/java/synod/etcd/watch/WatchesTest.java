@@ -18,6 +18,7 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
@@ -50,7 +51,8 @@ class WatchesTest {
   private final FakeChanges changes = new FakeChanges();
   private final MemoryBudget memory = new MemoryBudget(LOOP, 32 << 20);
   private final Watches watches =
-      new Watches(changes, new RequestMemory(14 << 20), EtcdOptions.PROGRESS_INTERVAL);
+      new Watches(
+          changes, new RequestMemory(14 << 20), new AtomicLong(), EtcdOptions.PROGRESS_INTERVAL);
 
   @AfterAll
   static void stop() {

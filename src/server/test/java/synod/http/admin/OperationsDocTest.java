@@ -3,55 +3,63 @@ package synod.http.admin;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import synod.http.OneNode;
 import synod.http.ServerFixture;
 import synod.http.io.Json;
+import synod.wire.PeerTraffic;
 
 /**
- * Checks that docs/operations.md documents exactly the metrics that a node exposes. The alert rules
- * and the dashboard may use only these metrics, and every rule must have a section in the document.
+ * Checks that docs/metrics.md documents exactly the metrics that a node exposes. The alert rules
+ * and the dashboard may use only these metrics, and every rule must have a section in
+ * docs/operations.md.
  */
 class OperationsDocTest {
   private static final Path OPERATIONS = Path.of("docs/operations.md");
   private static final Path ALERTS = Path.of("docs/alerts.yml");
-  private static final Pattern METRIC = Pattern.compile("\\bsynod_[a-z0-9_]+");
-  private static final Pattern TYPE = Pattern.compile("# TYPE (synod_\\w+) (\\w+)");
+  private static final Pattern METRIC = Pattern.compile("\\b(?:synod|etcd|grpc_server)_[a-z0-9_]+");
   private static final Pattern ALERT = Pattern.compile("alert: (\\w+)");
   private static final Pattern SECTION = Pattern.compile("### (Synod\\w+)");
 
   @TempDir static Path directory;
   private static OneNode node;
 
-  /** The types of the metrics, by name. */
-  private static final Map<String, String> EXPOSED = new TreeMap<>();
+  private static MetricsReference reference;
 
   @BeforeAll
   static void start() throws Exception {
     node = new OneNode(directory);
     // Some metrics appear only after the first event that they measure.
     node.send("PUT", "/v1/kv/a", "1");
+    OneNode.CLIENT.send(
+        HttpRequest.newBuilder(node.startEtcd().resolve("/v3/maintenance/status"))
+            .POST(HttpRequest.BodyPublishers.ofString("{}"))
+            .build(),
+        HttpResponse.BodyHandlers.discarding());
+    node.services().status().load().peers(Map.of("n2", new PeerTraffic()));
     ServerFixture.await(
         () -> {
-          read(node.send("GET", "/metrics", "").body());
-          return EXPOSED.containsKey("synod_disk_used_bytes")
-              && EXPOSED.containsKey("synod_acceptor_silent_seconds");
+          reference = new MetricsReference(node.send("GET", "/metrics", "").body());
+          return reference.types.containsKey("synod_disk_used_bytes")
+              && reference.types.containsKey("synod_acceptor_silent_seconds");
         });
   }
 
@@ -61,19 +69,13 @@ class OperationsDocTest {
   }
 
   @Test
-  void everyMetricIsExplainedAndNoOther() throws IOException {
-    Set<String> exposed =
-        EXPOSED.keySet().stream()
-            .filter(name -> !isMaximum(name))
-            .collect(Collectors.toCollection(TreeSet::new));
-
-    Set<String> explained = new TreeSet<>();
-    Files.readString(OPERATIONS)
-        .lines()
-        .filter(line -> line.startsWith("| `synod_"))
-        .forEach(row -> explained.addAll(found(METRIC, row.substring(0, row.indexOf('|', 1)))));
-
-    assertThat(explained).isEqualTo(exposed);
+  @EnabledOnOs(value = OS.LINUX, disabledReason = "some process metrics exist only on Linux")
+  void theReferenceListsEveryMetricAndNoOther() throws IOException {
+    Path file = Path.of("docs/metrics.md");
+    if (System.getProperty("docs.update") != null) {
+      Files.writeString(file, reference.markdown());
+    }
+    assertThat(file).as("regenerate it with -Ddocs.update").hasContent(reference.markdown());
   }
 
   @ParameterizedTest
@@ -81,7 +83,7 @@ class OperationsDocTest {
   void rulesAndDashboardUseOnlyExposedMetrics(String file) throws IOException {
     assertThat(found(METRIC, Files.readString(Path.of("docs", file))))
         .isNotEmpty()
-        .allSatisfy(name -> assertThat(EXPOSED).containsKey(family(name)));
+        .allSatisfy(name -> assertThat(reference.types).containsKey(family(name)));
   }
 
   @Test
@@ -108,19 +110,8 @@ class OperationsDocTest {
     assertThat(Json.mapper().readTree(dashboard).path("panels")).isNotEmpty();
   }
 
-  private static void read(String metrics) {
-    Matcher types = TYPE.matcher(metrics);
-    while (types.find()) {
-      EXPOSED.put(types.group(1), types.group(2));
-    }
-  }
-
-  private static boolean isMaximum(String name) {
-    return name.endsWith("_max") && isHistogram(name.substring(0, name.length() - 4));
-  }
-
   private static boolean isHistogram(String name) {
-    return "histogram".equals(EXPOSED.get(name));
+    return "histogram".equals(reference.types.get(name));
   }
 
   /** The metric to which a series belongs. */

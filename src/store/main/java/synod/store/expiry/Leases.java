@@ -148,6 +148,11 @@ public final class Leases {
     return MAX_OF_USERS - ofUsers;
   }
 
+  /** The number of open leases. */
+  public int count() {
+    return open.size();
+  }
+
   /** The estimated heap usage of the open leases, in bytes. */
   public long heapBytes() {
     return LEASE_BYTES * open.size();

@@ -142,6 +142,11 @@ final class KeyIndex {
     return copy;
   }
 
+  /** The number of keys that are not deleted. */
+  int live() {
+    return live;
+  }
+
   /**
    * Counts the keys in {@code [from, to)} that existed at a given point in history. A null bound
    * means unbounded.

@@ -68,6 +68,11 @@ public final class Keys {
     return revision;
   }
 
+  /** The number of keys that currently exist. */
+  public long count() {
+    return index.live();
+  }
+
   /** The estimated heap usage of the key index, in bytes. */
   public long indexBytes() {
     return indexBytes;

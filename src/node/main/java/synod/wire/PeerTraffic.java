@@ -1,0 +1,32 @@
+package synod.wire;
+
+import java.util.concurrent.atomic.AtomicLong;
+import synod.concurrent.LatencyHistogram;
+
+/** Counts the traffic between this node and one peer, across all connections. Thread-safe. */
+public final class PeerTraffic {
+  final AtomicLong sent = new AtomicLong();
+  final AtomicLong received = new AtomicLong();
+  final AtomicLong dropped = new AtomicLong();
+  private final LatencyHistogram roundTrips = new LatencyHistogram();
+
+  /** The size of the messages sent to the peer, without framing and TLS. */
+  public long sentBytes() {
+    return sent.get();
+  }
+
+  /** The size of the messages received from the peer, without framing and TLS. */
+  public long receivedBytes() {
+    return received.get();
+  }
+
+  /** The number of messages dropped because the connection was down or its buffer was full. */
+  public long droppedMessages() {
+    return dropped.get();
+  }
+
+  /** The round-trip times of pings, which include the wait behind earlier messages. */
+  public LatencyHistogram roundTrips() {
+    return roundTrips;
+  }
+}

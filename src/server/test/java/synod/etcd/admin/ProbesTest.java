@@ -1,0 +1,84 @@
+package synod.etcd.admin;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.net.InetSocketAddress;
+import java.net.URI;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.util.Set;
+import java.util.TreeSet;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import synod.http.OneNode;
+import synod.http.ServerFixture;
+import synod.model.request.Outcome;
+import synod.paxos.Role;
+import synod.server.EventLoop;
+
+/** Checks that a supervisor that uses etcd's probes restarts only the nodes that need it. */
+@Timeout(60)
+class ProbesTest {
+  /** The liveness probe of kubeadm before version 1.31. */
+  private static final String OLD_LIVENESS = "/health?exclude=NOSPACE&serializable=true";
+
+  private final ServerFixture node = new ServerFixture();
+  private int port;
+
+  @BeforeEach
+  void listen() throws Exception {
+    EventLoop loop = node.binding.resources().loop();
+    Probes probes = new Probes(node.binding.resources());
+    port =
+        loop.listen(
+                loop.vertx().createHttpServer().requestHandler(probes::handle),
+                new InetSocketAddress("127.0.0.1", 0))
+            .toCompletableFuture()
+            .get();
+  }
+
+  @AfterEach
+  void stop() throws Exception {
+    node.close();
+  }
+
+  private String probe(String target) throws Exception {
+    HttpResponse<String> response =
+        OneNode.CLIENT.send(
+            HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + target)).build(),
+            HttpResponse.BodyHandlers.ofString());
+    return response.statusCode() + " " + response.body();
+  }
+
+  @Test
+  void aNodeWithoutAQuorumIsLiveButNotReady() throws Exception {
+    node.gateway.answer = request -> new Outcome.Refused(Outcome.Reason.UNAVAILABLE, "no quorum");
+
+    assertThat(probe("/livez?verbose")).isEqualTo("200 [+]serializable_read ok\nok\n");
+    assertThat(probe(OLD_LIVENESS)).startsWith("200 ");
+    assertThat(probe("/health")).startsWith("503 ").contains("RAFT NO LEADER");
+    assertThat(probe("/readyz")).startsWith("503 ").contains("[-]linearizable_read failed");
+    assertThat(probe("/readyz?exclude=unknown&exclude=linearizable_read")).isEqualTo("200 ok\n");
+  }
+
+  @Test
+  void aNodeWithoutSpaceIsLive() throws Exception {
+    node.status.overQuota(new TreeSet<>(Set.of("n1")));
+
+    assertThat(probe("/livez")).startsWith("200 ");
+    assertThat(probe(OLD_LIVENESS)).startsWith("200 ");
+    assertThat(probe("/health?serializable=true")).startsWith("503 ").contains("ALARM NOSPACE");
+  }
+
+  @Test
+  void aNodeWithAFailedRoleIsNotLive() throws Exception {
+    node.status.update(view -> view.withRole(Role.ACCEPTOR, role -> role.failedPermanently("EIO")));
+
+    assertThat(probe("/livez")).startsWith("503 ").contains("the acceptor failed: EIO");
+    assertThat(probe(OLD_LIVENESS)).startsWith("503 ");
+    assertThat(probe("/readyz/serializable_read")).startsWith("503 ");
+    assertThat(probe("/readyz/data_corruption")).startsWith("200 ");
+  }
+}

@@ -1,0 +1,81 @@
+package synod.http.admin;
+
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+
+/** Generates docs/metrics.md from the names, types, labels and descriptions in a scrape. */
+final class MetricsReference {
+  private static final Pattern FAMILY =
+      Pattern.compile("# HELP (\\w+) (.*)\n# TYPE \\w+ (\\w+)\n(.*)");
+  private static final Pattern LABEL = Pattern.compile("(\\w+)=\"");
+
+  /** Micrometer's metrics, which depend on the JVM and its garbage collector. */
+  private static final Pattern OF_THE_JVM =
+      Pattern.compile("(jvm|system)_.*|process_(cpu_usage|cpu_time.*|uptime.*|start.*)");
+
+  private static final String INTRODUCTION =
+      """
+      # Metrics
+
+      <!-- Generated from a running node: scripts/test -Dtest=OperationsDocTest -Ddocs.update -->
+
+      Every node serves these metrics at `/metrics`, in Prometheus's text format. Counters start at 0 when the process starts.
+      [operations.md](operations.md) shows how to scrape them, and what to do about each alert.
+      Micrometer's standard `jvm_*`, `system_*` and `process_*` metrics are served too.
+      """;
+
+  /** The types of the metrics, by name. */
+  final SortedMap<String, String> types = new TreeMap<>();
+
+  private final SortedMap<String, String> rows = new TreeMap<>();
+
+  MetricsReference(String scrape) {
+    FAMILY
+        .matcher(scrape)
+        .results()
+        .forEach(
+            family -> {
+              types.put(family.group(1), family.group(3));
+              rows.put(
+                  family.group(1),
+                  "| `%s` | %s | %s | %s. |\n"
+                      .formatted(
+                          family.group(1),
+                          family.group(3),
+                          labels(family.group(4)),
+                          family.group(2)));
+            });
+  }
+
+  private static String labels(String series) {
+    return LABEL
+        .matcher(series)
+        .results()
+        .map(label -> label.group(1))
+        .filter(label -> !label.equals("le"))
+        .map(label -> "`" + label + "`")
+        .collect(Collectors.joining(", "));
+  }
+
+  String markdown() {
+    StringBuilder text = new StringBuilder(INTRODUCTION);
+    for (boolean isOwn : List.of(false, true)) {
+      text.append(isOwn ? "\n## Synod's own metrics\n" : "\n## Metrics with etcd's names\n");
+      text.append("\n| Metric | Type | Labels | Meaning |\n|---|---|---|---|\n");
+      for (Map.Entry<String, String> row : rows.entrySet()) {
+        String name = row.getKey();
+        boolean isMaximum = name.endsWith("_max") && types.containsKey(name.replace("_max", ""));
+        if (name.startsWith("synod_") == isOwn
+            && !isMaximum
+            && !OF_THE_JVM.matcher(name).matches()) {
+          text.append(row.getValue());
+        }
+      }
+    }
+    return text.toString();
+  }
+}
