@@ -25,6 +25,7 @@ import synod.http.admin.LogLevelHandler;
 import synod.http.admin.MembersHandler;
 import synod.http.admin.Metrics;
 import synod.http.admin.MonitoringHandler;
+import synod.http.admin.OpenApiHandler;
 import synod.http.admin.SnapshotHandler;
 import synod.http.io.Actors;
 import synod.http.io.Authorization;
@@ -219,6 +220,8 @@ final class Routes {
     at("/health/live").onRead(NONE, monitoring::live, NO_PARAMETERS);
     at("/health/ready").onRead(NONE, monitoring::ready, NO_PARAMETERS);
     at("/metrics").onRead(METRICS, monitoring::metrics, NO_PARAMETERS);
+    OpenApiHandler description = new OpenApiHandler(Actors.blocking(services), shared.loop());
+    at("/openapi.json").onRead(NONE, description::handle, NO_PARAMETERS);
   }
 
   private Resource at(String path) {

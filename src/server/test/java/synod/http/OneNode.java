@@ -24,6 +24,7 @@ import synod.node.config.FreePorts;
 import synod.node.config.HeapBudget;
 import synod.node.config.NodeConfig;
 import synod.node.service.NodeServices;
+import synod.server.SharedResources;
 
 /** A real single-node cluster with its HTTP API. It is ready when the constructor returns. */
 public final class OneNode {
@@ -99,6 +100,10 @@ public final class OneNode {
 
   ActorSystem<?> system() {
     return node.services().system();
+  }
+
+  SharedResources resources() {
+    return binding.resources();
   }
 
   public NodeServices services() {
