@@ -1,5 +1,6 @@
 # Sourced by the other scripts: finds the repository, Java and Maven, builds whatever is missing or out of date (one build at a time,
-# even if several scripts start at once), and runs Synod. Needs bash; doesn't change the caller's directory.
+# even if several scripts start at once), and runs Synod. It does not change the caller's directory. It uses only bash 3.2 and
+# POSIX tools, because macOS has nothing newer.
 #
 #   ensure_built                    build target/synod.jar and target/lib if they are not up to date
 #   ensure_package                  build target/synod-VERSION.tar.gz if it is not up to date; package_file prints its path
@@ -12,9 +13,11 @@
 # SYNOD_BUILD=never (take the jar as it is), SYNOD_CACHE (directory for the class data archive, 70 MB; else target/, or for an unpacked package
 # ~/.cache/synod). In an unpacked package, where synod.jar lies beside scripts/, nothing is ever built.
 
+# shellcheck shell=bash disable=SC2034 # The scripts that source this file use its variables.
+
 # Exported for commands that run other scripts.
 export SYNOD_ROOT
-SYNOD_ROOT="$(cd "$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")/.." && pwd -P)"
+SYNOD_ROOT="$(cd "$(dirname "$(realpath "${BASH_SOURCE[0]}")")/.." && pwd -P)"
 SYNOD_BUILT="$SYNOD_ROOT/target"
 if [[ -f "$SYNOD_ROOT/synod.jar" ]]; then
   SYNOD_BUILT="$SYNOD_ROOT"
@@ -41,7 +44,13 @@ SHORT_JVM_FLAGS=(-Xms16m -Xmx128m -Xss512k -XX:+UseSerialGC -XX:TieredStopAtLeve
 # A load generator has to be as fast as what it measures.
 BENCH_JVM_FLAGS=(-Xms256m -Xmx1g -XX:+UseSerialGC -Xshare:auto -XX:-UsePerfData '-Xlog:cds*=off' -Dsynod.log.target=System.err
   -Dsynod.log.level=WARN)
-mapfile -t NODE_JVM_FLAGS < <(grep '^-' "$SYNOD_ROOT/scripts/node.jvmopts")
+read -r -d '' -a NODE_JVM_FLAGS < <(grep '^-' "$SYNOD_ROOT/scripts/node.jvmopts") || true
+# If the user's flags choose a collector, ours is turned off first, because Java refuses two.
+case "${SYNOD_JAVA_OPTS:-}" in
+  *-XX:+UseSerialGC* | *-XX:+UseParallelGC* | *-XX:+UseG1GC* | *-XX:+UseZGC* | *-XX:+UseShenandoahGC*) OTHER_COLLECTOR='-XX:-UseG1GC -XX:-UseSerialGC' ;;
+  *) OTHER_COLLECTOR= ;;
+esac
+read -r -d '' -a USER_JVM_FLAGS <<<"$OTHER_COLLECTOR ${SYNOD_JAVA_OPTS:-}" || true
 # Limits glibc's malloc arenas. With the default, one for every few threads, memory freed by RocksDB stays fragmented over all of them: under
 # load a node used 300 MiB after two and a half minutes and kept growing, with two arenas 265 MiB.
 export MALLOC_ARENA_MAX="${MALLOC_ARENA_MAX:-2}"
@@ -52,27 +61,34 @@ die() { say "$@"; exit 1; }
 # Prints a script's opening comment, which is its help.
 show_help() { sed -n -e '1d' -e '/^#/!q' -e 's/^# \{0,1\}//p' "$1"; }
 
-# Sets JAVA and JAVA_MAJOR, and JAVA_HOME so that Maven uses the same JDK. Asks the JDK's release file rather than starting a
-# JVM only for its version.
+# Sets JAVA, JAVA_HOME (so that Maven uses the same JDK), and JAVA_COMMAND, which is java with the flags that its version needs.
 find_java() {
-  local found version=
+  local found home version properties
   if [[ -n "${JAVA_HOME:-}" ]]; then
     found="$JAVA_HOME/bin/java"
     [[ -x "$found" ]] || die "JAVA_HOME is $JAVA_HOME, but there is no bin/java in it"
   else
     found="$(command -v java)" || die "java is not installed: install a JDK, 17 or newer (Debian: apt install openjdk-17-jdk-headless)"
   fi
-  JAVA="$(readlink -f "$found")"
-  local home="${JAVA%/bin/java}"
+  JAVA="$(realpath "$found")"
+  home="${JAVA%/bin/java}"
+  # Reading the release file is faster than starting a JVM.
   if [[ -r "$home/release" ]]; then
     version="$(sed -n 's/^JAVA_VERSION="\(.*\)"/\1/p' "$home/release")"
+  else
+    # This java is a launcher outside the JDK, such as /usr/bin/java on macOS or the shim of a version manager.
+    properties="$("$JAVA" -XshowSettings:properties -version 2>&1)" || true
+    home="$(sed -n 's/^ *java\.home = //p' <<<"$properties")"
+    version="$(sed -n 's/^ *java\.version = //p' <<<"$properties")"
   fi
-  [[ -n "$version" ]] || version="$("$JAVA" -version 2>&1 | sed -n '1s/.*"\(.*\)".*/\1/p')"
-  JAVA_MAJOR="${version%%[!0-9]*}"
-  if [[ -z "$JAVA_MAJOR" || "$JAVA_MAJOR" -lt 17 ]]; then
+  local major="${version%%[!0-9]*}"
+  if [[ -z "$major" || "$major" -lt 17 ]]; then
     die "$JAVA is version ${version:-unknown}: install a JDK, 17 or newer (Debian: apt install openjdk-17-jdk-headless)"
   fi
   export JAVA_HOME="$home"
+  JAVA_COMMAND=("$JAVA")
+  # Akka uses sun.misc.Unsafe and RocksDB a native library. JDK 24 and newer warn about both unless they are allowed.
+  if [[ "$major" -ge 24 ]]; then JAVA_COMMAND+=(--sun-misc-unsafe-memory-access=allow --enable-native-access=ALL-UNNAMED); fi
 }
 
 # Checks for the additional tools of a build, Maven and a compiler, and sets MAVEN. If Maven is not installed, the wrapper downloads it.
@@ -92,7 +108,7 @@ is_built() {
   # A build of only some modules, as by mvn -pl, leaves the jar without the laboratory.
   [[ -f "$SYNOD_JAR" && -f "$SYNOD_BUILT/lib-lab/synod-bench.jar" && -f "$SYNOD_STAMP" ]] || return 1
   [[ -z "$(find "$SYNOD_ROOT"/{pom.xml,application.conf,cluster.conf,LICENSE,NOTICE,scripts/node.jvmopts,src/*/{pom.xml,main}} \
-    -newer "$SYNOD_STAMP" -print -quit)" ]]
+    -newer "$SYNOD_STAMP" | head -n 1)" ]]
 }
 
 # Runs a command while no other script builds in this tree; the lock is the root directory itself, and ends with the
@@ -116,7 +132,8 @@ run_maven() { MAVEN_OPTS="$SHORT_LIVED_FLAGS ${MAVEN_OPTS:--XX:+UseSerialGC}" "$
 maven_build() {
   local started
   mkdir -p "$SYNOD_ROOT/target"
-  started="$(mktemp "$SYNOD_ROOT/target/synod.built.XXXXXX")"
+  started="$SYNOD_STAMP.$$"
+  : >"$started"
   if ! run_maven "$@"; then
     rm -f "$started"
     return 1
@@ -143,13 +160,13 @@ ensure_built() {
   with_build_lock build_if_needed || exit 1
 }
 
-package_file() { find "$SYNOD_ROOT/target" -maxdepth 1 -name 'synod-*.tar.gz' -newer "$SYNOD_STAMP" 2>/dev/null | head -n 1; }
+package_file() { find "$SYNOD_ROOT"/target/synod-*.tar.gz -newer "$SYNOD_STAMP" 2>/dev/null | head -n 1; }
 
 build_package_if_needed() {
   local built
   built="$(package_file)"
   # The package also has files that a build doesn't check.
-  if is_built && [[ -n "$built" && -z "$(find "$SYNOD_ROOT"/{scripts,docs,README.md,CHANGELOG.md,SECURITY.md} -newer "$built" -print -quit)" ]]; then return 0; fi
+  if is_built && [[ -n "$built" && -z "$(find "$SYNOD_ROOT"/{scripts,docs,README.md,CHANGELOG.md,SECURITY.md} -newer "$built" | head -n 1)" ]]; then return 0; fi
   find_build_tools
   say "building the package (the first time this downloads the libraries)"
   maven_build -q -Dstyle.color=never package -Dmaven.test.skip=true >&2 || die "the build failed; see the messages above"
@@ -160,23 +177,10 @@ ensure_package() {
   with_build_lock build_package_if_needed || exit 1
 }
 
-# Prints flags that only newer JVMs have: Akka uses sun.misc.Unsafe, which JDK 24 and newer report at every start unless it is explicitly allowed.
-version_flags() {
-  if [[ "$JAVA_MAJOR" -ge 24 ]]; then echo --sun-misc-unsafe-memory-access=allow; fi
-}
-
-# Prints the flags of SYNOD_JAVA_OPTS, one per line. If they choose a collector, ours is turned off first, because Java refuses two.
-user_flags() {
-  local flags
-  read -r -d '' -a flags <<<"${SYNOD_JAVA_OPTS:-}" || true
-  if [[ "${SYNOD_JAVA_OPTS:-}" =~ -XX:\+Use(Serial|Parallel|G1|Z|Shenandoah|Epsilon)GC($|[[:space:]]) ]]; then printf '%s\n' -XX:-UseG1GC -XX:-UseSerialGC; fi
-  if [[ ${#flags[@]} -gt 0 ]]; then printf '%s\n' "${flags[@]}"; fi
-}
-
 # Whether the archive is younger than every jar that nodes use: Java takes no other.
 has_archive() {
   [[ -f "$SYNOD_ARCHIVE" ]] &&
-    [[ -z "$(find "$SYNOD_JAR" "${SYNOD_JAR%/*}/lib" -name '*.jar' ! -name synod-lab.jar -newer "$SYNOD_ARCHIVE" -print -quit)" ]]
+    [[ -z "$(find "$SYNOD_JAR" "${SYNOD_JAR%/*}/lib" -name '*.jar' ! -name synod-lab.jar -newer "$SYNOD_ARCHIVE" | head -n 1)" ]]
 }
 
 make_archive_if_needed() {
@@ -188,12 +192,10 @@ make_archive_if_needed() {
   fi
   say "preparing the class data archive for fast startup"
   rm -f "$SYNOD_ARCHIVE"
-  local flags
-  mapfile -t flags < <(version_flags)
   # Renamed only when durable: Java trusts an existing archive, and a power failure may leave a file of zeros.
   local new="$SYNOD_ARCHIVE.new"
   # The rehearsal ends before an optimizing compiler would pay off, and the archive holds no compiled code.
-  if ! { "$JAVA" "${NODE_JVM_FLAGS[@]}" -XX:TieredStopAtLevel=1 ${flags[@]+"${flags[@]}"} -XX:ArchiveClassesAtExit="$new" \
+  if ! { "${JAVA_COMMAND[@]}" "${NODE_JVM_FLAGS[@]}" -XX:TieredStopAtLevel=1 -XX:ArchiveClassesAtExit="$new" \
     -jar "$SYNOD_JAR" rehearse >"$log" 2>&1 9<&- && sync "$new" && mv -f "$new" "$SYNOD_ARCHIVE"; }; then
     say "nodes will start more slowly, see $log"
     # Not again before the next build.
@@ -222,19 +224,17 @@ run_synod() {
     *[Uu][Tt][Ff]*) ;;
     *) export LC_ALL=C.UTF-8 ;;
   esac
-  mapfile -t -O "${#flags[@]}" flags < <(version_flags)
   if [[ -f "$SYNOD_ARCHIVE" ]]; then flags+=(-XX:SharedArchiveFile="$SYNOD_ARCHIVE"); fi
-  mapfile -t -O "${#flags[@]}" flags < <(user_flags)
   # A node starts faster with fewer jars to search.
   case "${1-}" in node | etcd) SYNOD_CLASS_PATH="$SYNOD_JAR" ;; esac
   # The data directory keeps other users out. With this, its files also stay private when they are copied elsewhere.
   case "${1-}" in node | etcd | restore | cluster) umask 077 ;; esac
-  exec "$JAVA" "${flags[@]}" -cp "$SYNOD_CLASS_PATH" synod.cli.Main "$@"
+  exec "${JAVA_COMMAND[@]}" "${flags[@]}" ${USER_JVM_FLAGS[@]+"${USER_JVM_FLAGS[@]}"} -cp "$SYNOD_CLASS_PATH" synod.cli.Main "$@"
 }
 
 build_tests_if_needed() {
   if [[ -f "$SYNOD_TESTS_STAMP" ]] && is_built &&
-    [[ -z "$(find "$SYNOD_ROOT"/{pom.xml,src/*/{pom.xml,main,test}} -newer "$SYNOD_TESTS_STAMP" -print -quit)" ]]; then
+    [[ -z "$(find "$SYNOD_ROOT"/{pom.xml,src/*/{pom.xml,main,test}} -newer "$SYNOD_TESTS_STAMP" | head -n 1)" ]]; then
     return 0
   fi
   say "building with the tests (the first time this downloads the libraries)"
@@ -245,13 +245,10 @@ build_tests_if_needed() {
 
 # run_test_tool CLASS ARGS...: runs tools that are part of the tests, since they break the production classes on purpose.
 run_test_tool() {
-  local flags=()
   find_java
   find_build_tools
   with_build_lock build_tests_if_needed || exit 1
-  mapfile -t flags < <(version_flags)
-  mapfile -t -O "${#flags[@]}" flags < <(user_flags)
   # Scripts read their reports, so numbers must look the same in every locale.
-  exec "$JAVA" -Duser.language=en -XX:+UseSerialGC -XX:-UsePerfData ${flags[@]+"${flags[@]}"} \
+  exec "${JAVA_COMMAND[@]}" -Duser.language=en -XX:+UseSerialGC -XX:-UsePerfData ${USER_JVM_FLAGS[@]+"${USER_JVM_FLAGS[@]}"} \
     -cp "$(printf '%s:' "$SYNOD_ROOT"/src/{testkit,paxos,store,client,node,server,cli,lab,bench}/target/test-classes)$SYNOD_CLASS_PATH" "$@"
 }

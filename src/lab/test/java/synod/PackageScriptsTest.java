@@ -1,6 +1,7 @@
 package synod;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -8,7 +9,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -17,7 +20,8 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * Tests that the scripts of an unpacked package do not write to the package directory, which may
  * belong to another user. Java is replaced by a stub script that creates the requested class-data
- * archive and prints which archive is in use.
+ * archive and prints which archive is in use. The scripts find only POSIX tools, and none of the
+ * builtins that bash 3.2 lacks.
  */
 class PackageScriptsTest {
   private static final String JAVA =
@@ -28,19 +32,32 @@ class PackageScriptsTest {
           -XX:ArchiveClassesAtExit=*) echo classes >"${flag#*=}" ;;
           -XX:SharedArchiveFile=*) echo "starts with ${flag#*=}" ;;
           -XX:?Use*GC) [ -z "$SYNOD_JAVA_OPTS" ] || echo "$flag" ;;
+          -XshowSettings:properties) printf '    java.home = %s\\n    java.version = 17.0.1\\n' "$JAVA_HOME" ;;
           node) echo "runs a node" ;;
         esac
       done
       """;
 
+  /** The scripts that must run on macOS. */
+  private static final List<String> PORTABLE =
+      List.of("client", "cluster", "demo", "etcd", "lib.sh", "node", "synod", "test");
+
+  private static final String POSIX_TOOLS = "dirname find grep head mkdir mv realpath rm sed";
+
+  /** Syntax that needs bash 4 or newer, and options that only the GNU tools have. */
+  private static final Pattern NOT_PORTABLE =
+      Pattern.compile(
+          "\\b(mapfile|readarray|coproc|wait -n|(declare|local) -[Agn]|shopt -s)\\b|\\$\\{\\w+(,|\\^|@|\\[-)|;;&| \\|& |&>>|\\[\\[ -v "
+              + "|readlink|sed -i|stat -c|grep -P| -(printf|quit|maxdepth)\\b");
+
   @TempDir private Path directory;
   private Path unpacked;
 
   @BeforeEach
-  void unpack() throws IOException {
+  void unpack() throws Exception {
     unpacked = Files.createDirectories(directory.toRealPath().resolve("synod"));
     Files.createDirectory(unpacked.resolve("scripts"));
-    for (String script : List.of("node", "synod", "lib.sh", "node.jvmopts")) {
+    for (String script : Stream.concat(PORTABLE.stream(), Stream.of("node.jvmopts")).toList()) {
       Files.copy(Path.of("scripts", script), unpacked.resolve("scripts").resolve(script));
     }
     Path jar = Files.createFile(unpacked.resolve("synod.jar"));
@@ -49,6 +66,15 @@ class PackageScriptsTest {
     Files.writeString(java, JAVA);
     Files.setPosixFilePermissions(java, PosixFilePermissions.fromString("rwx------"));
     Files.writeString(directory.resolve("jdk/release"), "JAVA_VERSION=\"17.0.1\"\n");
+    Files.createDirectory(directory.resolve("bin"));
+    run(
+        new ProcessBuilder(
+                "sh",
+                "-c",
+                "for t in bash sync " + POSIX_TOOLS + "; do ln -s \"$(command -v $t)\" bin; done")
+            .directory(directory.toFile()));
+    Files.writeString(
+        directory.resolve("bash-3.2"), "BASH_COMPAT=3.2; enable -n mapfile readarray\n");
   }
 
   @Test
@@ -77,14 +103,50 @@ class PackageScriptsTest {
   @Test
   void helpAndVersionDoNotWaitForTheArchive() throws Exception {
     for (String option : List.of("--help", "--version")) {
-      assertThat(runNode(directory.resolve("home"), option, "")).doesNotContain("preparing");
+      assertThat(run("node", directory.resolve("home"), option, "")).doesNotContain("preparing");
     }
   }
 
   @Test
   void theUsersCollectorReplacesTheDefaultOne() throws Exception {
-    assertThat(runNode(directory.resolve("home"), "--help", "-Xmx1g -XX:+UseZGC").lines())
+    assertThat(run("node", directory.resolve("home"), "--help", "-Xmx1g -XX:+UseZGC").lines())
         .containsSubsequence("-XX:+UseG1GC", "-XX:-UseG1GC", "-XX:+UseZGC");
+  }
+
+  @Test
+  void aJavaLauncherOutsideTheJdkIsAskedForItsVersion() throws Exception {
+    Files.delete(directory.resolve("jdk/release"));
+
+    assertThat(startNode(directory.resolve("home"))).contains("runs a node");
+  }
+
+  @Test
+  void theOtherScriptsReachJava() throws Exception {
+    for (String script : List.of("client", "cluster", "demo", "etcd")) {
+      assertThat(run(script, directory.resolve("home"), "status", "-XX:+UseZGC"))
+          .as(script)
+          .endsWith("-XX:+UseZGC\n");
+    }
+  }
+
+  @Test
+  void theScriptsAvoidWhatMacOsLacks() throws IOException {
+    for (String script : PORTABLE) {
+      assertThat(Files.readAllLines(Path.of("scripts", script)))
+          .as(script)
+          .noneMatch(NOT_PORTABLE.asPredicate());
+    }
+  }
+
+  @Test
+  void shellCheckFindsNothing() throws Exception {
+    assumeTrue(
+        new ProcessBuilder("sh", "-c", "command -v shellcheck").start().waitFor() == 0,
+        "ShellCheck is not installed");
+    List<String> command = new ArrayList<>(List.of("shellcheck", "-x", "-P", "scripts"));
+    PORTABLE.forEach(script -> command.add("scripts/" + script));
+
+    assertThat(run(new ProcessBuilder(command))).isEmpty();
   }
 
   private static List<Path> files(Path tree) throws IOException {
@@ -94,18 +156,23 @@ class PackageScriptsTest {
   }
 
   private String startNode(Path home) throws Exception {
-    return runNode(home, "n1", "");
+    return run("node", home, "n1", "");
   }
 
-  private String runNode(Path home, String argument, String jvmFlags) throws Exception {
+  private String run(String script, Path home, String argument, String jvmFlags) throws Exception {
     ProcessBuilder builder =
-        new ProcessBuilder(unpacked.resolve("scripts/node").toString(), argument)
-            .redirectErrorStream(true);
+        new ProcessBuilder(unpacked.resolve("scripts").resolve(script).toString(), argument);
     builder.environment().keySet().removeIf(name -> name.matches("SYNOD_.*|XDG_.*"));
     builder.environment().put("SYNOD_JAVA_OPTS", jvmFlags);
     builder.environment().put("HOME", home.toString());
     builder.environment().put("JAVA_HOME", directory.resolve("jdk").toString());
-    Process process = builder.start();
+    builder.environment().put("PATH", directory.resolve("bin").toString());
+    builder.environment().put("BASH_ENV", directory.resolve("bash-3.2").toString());
+    return run(builder);
+  }
+
+  private static String run(ProcessBuilder builder) throws Exception {
+    Process process = builder.redirectErrorStream(true).start();
     process.getOutputStream().close();
     String said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
     assertThat(process.waitFor()).as(said).isZero();

@@ -98,6 +98,9 @@ public record NodeLauncher(
     // Without setsid, Ctrl-C in the terminal would reach the node too.
     if (Files.isExecutable(SETSID)) {
       command.add(SETSID.toString());
+    } else {
+      // The JVM does not handle signals that were ignored when it started. macOS has no setsid.
+      command.addAll(List.of("sh", "-c", "trap '' INT HUP TSTP; exec \"$@\"", "sh"));
     }
     command.addAll(wrappers.getOrDefault(node, List.of()));
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());

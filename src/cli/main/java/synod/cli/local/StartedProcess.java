@@ -1,6 +1,7 @@
 package synod.cli.local;
 
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -67,7 +68,19 @@ record StartedProcess(long pid, String birth) {
   /** Whether the process is frozen by SIGSTOP. */
   boolean isPaused() {
     List<String> stat = stat(pid);
-    return isAlive() && !stat.isEmpty() && stat.get(0).equals("T");
+    return isAlive() && (stat.isEmpty() ? stateFromPs() : stat.get(0)).startsWith("T");
+  }
+
+  /** Returns the state on a system without /proc, such as macOS, or "" if ps cannot be run. */
+  private String stateFromPs() {
+    try (InputStream output =
+        new ProcessBuilder("ps", "-o", "stat=", "-p", Long.toString(pid))
+            .start()
+            .getInputStream()) {
+      return new String(output.readAllBytes(), StandardCharsets.UTF_8).strip();
+    } catch (IOException e) {
+      return "";
+    }
   }
 
   /**

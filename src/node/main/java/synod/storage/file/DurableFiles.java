@@ -11,6 +11,7 @@ import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Comparator;
@@ -21,7 +22,8 @@ import java.util.stream.Stream;
 
 /**
  * Creates files and directories that only their owner can access, atomically and durably. All
- * methods block.
+ * methods block. On a file system without POSIX permissions, as on Windows, files inherit the
+ * access rights of their directory.
  */
 public final class DurableFiles {
   private static final Set<PosixFilePermission> OWNER =
@@ -56,7 +58,7 @@ public final class DurableFiles {
         Files.newByteChannel(
             temporary,
             Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE),
-            PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------"))));
+            permissions(temporary, "rw-------")));
   }
 
   /** Gives a completely written file its final name, atomically and durably. */
@@ -70,7 +72,7 @@ public final class DurableFiles {
 
   /** Creates a directory durably. Its parent must exist. */
   public static void createDirectory(Path directory) throws IOException {
-    Files.createDirectory(directory, PosixFilePermissions.asFileAttribute(OWNER));
+    Files.createDirectory(directory, permissions(directory, "rwx------"));
     syncDirectory(directory.toAbsolutePath().getParent());
   }
 
@@ -84,6 +86,9 @@ public final class DurableFiles {
 
   /** Removes all permissions of the group and of other users. */
   public static void restrictToOwner(Path path) throws IOException {
+    if (!isPosix(path)) {
+      return;
+    }
     Set<PosixFilePermission> permissions = new HashSet<>(Files.getPosixFilePermissions(path));
     if (permissions.retainAll(OWNER)) {
       Files.setPosixFilePermissions(path, permissions);
@@ -106,10 +111,28 @@ public final class DurableFiles {
     }
   }
 
-  /** Makes the creation, renaming and deletion of files in a directory durable. */
+  /**
+   * Makes the creation, renaming and deletion of files in a directory durable. This does nothing on
+   * Windows, where Java cannot open a directory and NTFS journals these changes.
+   */
   public static void syncDirectory(Path directory) throws IOException {
+    if (!isPosix(directory)) {
+      return;
+    }
     try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {
       channel.force(true);
     }
+  }
+
+  private static FileAttribute<?>[] permissions(Path path, String permissions) {
+    return isPosix(path)
+        ? new FileAttribute<?>[] {
+          PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString(permissions))
+        }
+        : new FileAttribute<?>[0];
+  }
+
+  private static boolean isPosix(Path path) {
+    return path.getFileSystem().supportedFileAttributeViews().contains("posix");
   }
 }
