@@ -837,6 +837,8 @@ has passed). 2.8.6 is under the BSL until 2027-06-27, and from 2.8.8 on an actor
                 <include>synod/http/HttpEndpoint.java</include>
                 <include>synod/junit/*.java</include>
                 <include>synod/model/*.java</include>
+                <include>synod/model/request/Operation.java</include>
+                <include>synod/model/request/Outcome.java</include>
                 <include>synod/node/Synod.java</include>
                 <include>synod/node/config/ConfigurationException.java</include>
                 <include>synod/node/config/StartException.java</include>

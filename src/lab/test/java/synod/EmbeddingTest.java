@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
-import synod.client.Range;
+import synod.client.RangeQuery;
 import synod.client.RemoteGateway;
 import synod.client.SynodClient;
 import synod.http.HttpEndpoint;
@@ -189,7 +189,7 @@ class EmbeddingTest {
                         .lines()
                         .anyMatch(("report by akka://" + instance)::equals));
         assertThat(reports.get()).as("the worker reports").isTrue();
-        assertThat(store.range(Range.prefix("akka/lease/")).await().entries())
+        assertThat(store.range(RangeQuery.prefix("akka/lease/")).await().entries())
             .extracting(KeyValue::text)
             .containsExactly(instance);
       } finally {

@@ -1,12 +1,11 @@
 package example;
 
-import java.time.Duration;
+import java.time.Instant;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import javax.net.ssl.SSLContext;
-import synod.client.Lease;
-import synod.client.Range;
+import synod.client.RangeQuery;
 import synod.client.ReadOptions;
 import synod.client.SynodClient;
 import synod.client.TxnResult;
@@ -16,11 +15,15 @@ import synod.client.WriteResult;
 import synod.client.config.ClientSettings;
 import synod.client.exception.RefusedException;
 import synod.client.exception.UnknownOutcomeException;
-import synod.client.recipe.Cache;
-import synod.client.recipe.Counter;
+import synod.client.recipe.ConnectionMonitor;
+import synod.client.recipe.EphemeralKey;
 import synod.client.recipe.LeaderElection;
-import synod.client.recipe.Lock;
 import synod.client.recipe.Ownership;
+import synod.client.recipe.PrefixCache;
+import synod.client.recipe.SharedCounter;
+import synod.client.recipe.SynodLock;
+import synod.client.recipe.TypedKeys;
+import synod.client.recipe.ValueCodec;
 import synod.model.KeyValue;
 
 /** The examples from docs/java.md, in order. */
@@ -28,21 +31,22 @@ public final class Tour {
   /**
    * @param addresses HTTP addresses of nodes, as in 127.0.0.1:8081
    */
-  public static void main(String[] addresses) {
+  public static void main(String[] addresses) throws InterruptedException {
     try (SynodClient client = SynodClient.connect(ClientSettings.of(addresses))) {
       client.put("greeting", "hello").await();
-      KeyValue greeting = client.get("greeting").await().found();
-      System.out.println(greeting.text());
+      Optional<String> greeting = client.get("greeting").await().text();
+      System.out.println(greeting.orElse("none"));
 
       change(client);
       past(client);
       sell(client);
       watch(client);
-      lease(client);
       lock(client);
       lead(client);
+      register(client);
+      typed(client);
       cache(client);
-      long ticket = new Counter(client, "tickets").add(1).await();
+      long ticket = new SharedCounter(client, "tickets").add(1).await();
       System.out.println("ticket " + ticket);
       System.out.println(later(client).toCompletableFuture().join());
     }
@@ -65,11 +69,11 @@ public final class Tour {
     long before = client.get("fruit/apple").await().revision();
     client.put("fruit/apple", "green").await();
     client.put("fruit/pear", "ripe").await();
-    for (KeyValue fruit : client.range(Range.prefix("fruit/").limit(10)).await().entries()) {
+    for (KeyValue fruit : client.range(RangeQuery.prefix("fruit/").limit(10)).await().entries()) {
       System.out.println(fruit.text());
     }
     ReadOptions then = ReadOptions.LINEARIZABLE.at(before);
-    System.out.println(client.range(Range.prefix("fruit/"), then).await().entries().size());
+    System.out.println(client.range(RangeQuery.prefix("fruit/"), then).await().entries().size());
   }
 
   private static void sell(SynodClient client) {
@@ -89,7 +93,7 @@ public final class Tour {
   }
 
   private static void watch(SynodClient client) {
-    long seen = client.range(Range.prefix("door/")).await().revision();
+    long seen = client.range(RangeQuery.prefix("door/")).await().revision();
     CompletableFuture<Long> opened = new CompletableFuture<>();
     try (Watch watch =
         client.watch(
@@ -102,34 +106,55 @@ public final class Tour {
     }
   }
 
-  private static void lease(SynodClient client) {
-    Lease lease = client.grantLease(Duration.ofSeconds(10)).await();
-    client.put("workers/7", "10.0.0.7", WriteOptions.DEFAULT.withLease(lease)).await();
-    lease.lost().thenAccept(why -> System.out.println("others think that we are gone: " + why));
-    lease.close();
-  }
-
   private static void lock(SynodClient client) {
-    Lock lock = new Lock(client, "backup");
-    try (Ownership held = lock.acquire().await()) {
-      held.lost().thenAccept(why -> System.out.println("stop at once: " + why));
-      System.out.println("backup with token " + held.token());
+    SynodLock lock = new SynodLock(client, "backup");
+    lock.lock();
+    try {
+      lock.ownership().lost().thenAccept(why -> System.out.println("stop at once: " + why));
+      System.out.println("backup with token " + lock.token());
+    } finally {
+      lock.unlock();
     }
-    Optional<Ownership> soon = lock.tryAcquire(Duration.ofSeconds(1)).await();
-    soon.ifPresent(Ownership::close);
   }
 
-  private static void lead(SynodClient client) {
-    LeaderElection election = new LeaderElection(client, "primary");
-    try (Ownership leadership = election.campaign("10.0.0.1:5432").await()) {
-      leadership.lost().thenAccept(why -> System.out.println("step down: " + why));
-      System.out.println("leader: " + election.leader().await().map(KeyValue::text).orElse("none"));
-    }
+  private static void lead(SynodClient client) throws InterruptedException {
+    LeaderElection.Listener listener =
+        new LeaderElection.Listener() {
+          @Override
+          public void elected(Ownership leadership) {
+            System.out.println("leading with token " + leadership.token());
+          }
+
+          @Override
+          public void revoked(String reason) {
+            System.out.println("stepping down: " + reason);
+          }
+        };
+    LeaderElection election =
+        LeaderElection.builder(client, "primary").value("10.0.0.1:5432").listener(listener).start();
+    election.awaitLeadership();
+    election.close();
+  }
+
+  private static void register(SynodClient client) {
+    EphemeralKey registration = EphemeralKey.register(client, "workers/7", "10.0.0.7");
+    ConnectionMonitor monitor = ConnectionMonitor.start(client, System.out::println);
+    registration.registered().await();
+    registration.close();
+    monitor.close();
+  }
+
+  private static void typed(SynodClient client) {
+    TypedKeys<Instant> runs =
+        new TypedKeys<>(client, "runs/", ValueCodec.ofText(Instant::toString, Instant::parse));
+    runs.put("backup", Instant.now()).await();
+    Optional<Instant> last = runs.get("backup").await();
+    System.out.println("last backup: " + last.orElseThrow());
   }
 
   private static void cache(SynodClient client) {
-    try (Cache config =
-        Cache.of(
+    try (PrefixCache config =
+        PrefixCache.of(
                 client,
                 "config/",
                 (cache, changes) -> System.out.println("config at " + cache.revision()))
@@ -143,8 +168,8 @@ public final class Tour {
   private static CompletionStage<String> later(SynodClient client) {
     return client
         .get("greeting")
-        .thenCompose(read -> client.put("copy", read.found().text()))
-        .thenApplyAsync(written -> client.get("copy").await().found().text());
+        .thenCompose(read -> client.put("copy", read.text().orElseThrow()))
+        .thenApply(written -> client.get("copy").await().text().orElseThrow());
   }
 
   static ClientSettings secured(SSLContext trust, String token) {

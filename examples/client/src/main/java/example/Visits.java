@@ -1,8 +1,8 @@
 package example;
 
+import synod.client.GetResult;
 import synod.client.SynodClient;
 import synod.client.config.ClientSettings;
-import synod.model.KeyValue;
 
 /** Counts its own runs in the store, correctly even when several run concurrently. */
 public final class Visits {
@@ -19,9 +19,9 @@ public final class Visits {
 
   private static int count(SynodClient store) {
     while (true) {
-      KeyValue before = store.get("visits").await().found();
-      int visits = before == null ? 1 : 1 + Integer.parseInt(before.text());
-      long revision = before == null ? 0 : before.modRevision();
+      GetResult before = store.get("visits").await();
+      int visits = before.text().map(Integer::parseInt).orElse(0) + 1;
+      long revision = before.modRevision();
       if (store.compareAndSet("visits", revision, Integer.toString(visits)).await().isApplied()) {
         return visits;
       }

@@ -8,17 +8,17 @@ import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import synod.client.SynodClient;
 import synod.client.config.ClientSettings;
-import synod.client.recipe.Cache;
+import synod.client.recipe.PrefixCache;
 import synod.model.KeyValue;
 
 /** A web service that picks up configuration changes from the store without a restart. */
 public final class Greeter implements AutoCloseable {
-  private final Cache config;
+  private final PrefixCache config;
   private final HttpServer server;
 
   /** Loads the configuration and then listens on the port; 0 picks a free port. */
   public Greeter(SynodClient store, int port) throws IOException {
-    config = Cache.of(store, "greeter/", (cache, changes) -> announce(cache)).await();
+    config = PrefixCache.of(store, "greeter/", (cache, changes) -> announce(cache)).await();
     server = HttpServer.create(new InetSocketAddress("127.0.0.1", port), 0);
     server.createContext("/", this::greet);
     server.start();
@@ -36,7 +36,7 @@ public final class Greeter implements AutoCloseable {
     return URI.create("http://127.0.0.1:" + server.getAddress().getPort() + "/");
   }
 
-  private static void announce(Cache config) {
+  private static void announce(PrefixCache config) {
     System.out.println("configuration of revision " + config.revision());
   }
 

@@ -9,6 +9,7 @@ import akka.actor.typed.javadsl.Behaviors;
 import akka.actor.typed.javadsl.Receive;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
+import synod.client.InternalClient;
 import synod.client.SynodClient;
 import synod.client.config.ClientSettings;
 import synod.model.request.Operation;
@@ -58,7 +59,8 @@ public final class ClientActor extends AbstractBehavior<ClientActor.Command> {
   }
 
   private Behavior<Command> onExecute(Execute execute) {
-    client.execute(execute.operation(), execute.timeout(), execute.replyTo()::tell);
+    InternalClient.operations(client)
+        .execute(execute.operation(), execute.timeout(), execute.replyTo()::tell);
     return this;
   }
 

@@ -14,10 +14,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import synod.client.GetResult;
+import synod.client.InternalClient;
 import synod.client.SynodClient;
 import synod.concurrent.Causes;
 import synod.model.Command;
-import synod.model.Query.KeyAnswer;
+import synod.model.KeyValue;
 import synod.model.request.Operation;
 
 /**
@@ -121,16 +123,15 @@ public final class SynodLease extends Lease {
                         .thenCompose(lease -> take(answer, lease, outcome)));
   }
 
-  private boolean hasOtherOwner(KeyAnswer answer) {
-    return answer.found() != null && !answer.found().text().equals(settings.ownerName());
+  private boolean hasOtherOwner(GetResult answer) {
+    return answer.text().filter(owner -> !owner.equals(settings.ownerName())).isPresent();
   }
 
   private CompletionStage<Boolean> take(
-      KeyAnswer seen, synod.client.Lease lease, CompletableFuture<Boolean> outcome) {
-    long revision = seen.found() == null ? 0 : seen.found().modRevision();
+      GetResult seen, synod.client.Lease lease, CompletableFuture<Boolean> outcome) {
     return client
         .transaction()
-        .ifRevision(key, revision)
+        .ifRevision(key, seen.modRevision())
         .put(key, settings.ownerName(), lease)
         .commit()
         .handle(
@@ -151,10 +152,11 @@ public final class SynodLease extends Lease {
    * Revokes the lease of an earlier process with the same owner name. If that process is still
    * running, its next renewal fails.
    */
-  private void revokePreviousLease(KeyAnswer seen) {
-    if (seen.found() != null && seen.found().lease() != 0) {
-      Operation revocation = new Operation.Write(new Command.RevokeLease(seen.found().lease()));
-      client.execute(revocation, null, done -> {});
+  private void revokePreviousLease(GetResult seen) {
+    long previous = seen.entry().map(KeyValue::lease).orElse(0L);
+    if (previous != 0) {
+      Operation revocation = new Operation.Write(new Command.RevokeLease(previous));
+      InternalClient.operations(client).execute(revocation, null, done -> {});
     }
   }
 

@@ -26,6 +26,7 @@ import synod.cli.io.ExitCodes;
 import synod.cli.io.Streams;
 import synod.cli.io.UsageException;
 import synod.cli.remote.ClusterAccess;
+import synod.client.InternalClient;
 import synod.client.SynodClient;
 import synod.client.config.ClientSettings;
 import synod.client.config.ClientSettings.Failover;
@@ -148,7 +149,7 @@ public final class ConsoleCommand implements Callable<Integer> {
     access.nodes();
     ClientSettings settings =
         access.settings().failoverListener(to -> notices.accept(text(to))).build();
-    SynodClient client = new SynodClient(new ActorWorker(settings));
+    SynodClient client = InternalClient.create(new ActorWorker(settings));
     access.use(client);
     return client;
   }

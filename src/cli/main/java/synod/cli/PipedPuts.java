@@ -12,7 +12,7 @@ import synod.cli.io.Streams;
 import synod.cli.io.Text;
 import synod.cli.io.Waiting;
 import synod.cli.kv.WriteCommand;
-import synod.client.Range;
+import synod.client.RangeQuery;
 import synod.client.SynodClient;
 import synod.client.Txn;
 import synod.client.TxnResult;
@@ -99,7 +99,7 @@ final class PipedPuts {
     Txn all = client.transaction();
     for (List<String> put : puts) {
       KeyRange key = KeyRange.of(Text.utf8(put.get(1)));
-      all.put(put.get(1), put.get(2)).get(Range.of(key).keysOnly());
+      all.put(put.get(1), put.get(2)).get(RangeQuery.of(key).keysOnly());
     }
     try {
       TxnResult done = Waiting.result(all.commit());

@@ -9,6 +9,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import synod.client.exception.RefusedException;
 import synod.client.exception.UnknownOutcomeException;
+import synod.client.internal.Refusals;
+import synod.client.thread.Scheduler;
 import synod.model.Command;
 import synod.model.Result;
 import synod.model.request.Operation;
@@ -46,6 +48,7 @@ public final class Lease implements AutoCloseable {
   private volatile long renewedAt;
 
   private volatile boolean isReleased;
+  private volatile boolean isLost;
 
   /** When {@link #giveBack} was called; null while the lease is in use. */
   private volatile @Nullable Long spareSince;
@@ -80,7 +83,7 @@ public final class Lease implements AutoCloseable {
    * is correct even just after the process was suspended.
    */
   public boolean isAlive() {
-    return !isReleased && !lost.isDone() && left() > 0;
+    return !isReleased && !isLost && left() > 0;
   }
 
   /**
@@ -111,7 +114,7 @@ public final class Lease implements AutoCloseable {
   }
 
   private void renew() {
-    if (isReleased || lost.isDone()) {
+    if (isReleased || isLost) {
       return;
     }
     Long spare = spareSince;
@@ -122,30 +125,32 @@ public final class Lease implements AutoCloseable {
       return;
     }
     long now = scheduler.nanoTime();
-    client.execute(
-        new Operation.Write(new Command.RenewLeases(List.of(id))),
-        Duration.ofNanos(Math.max(PAUSE.toNanos(), left())),
-        outcome -> {
-          if (outcome instanceof Outcome.Written written
-              && written.result() instanceof Result.LeasesRenewed renewed) {
-            if (renewed.ttlsMillis().get(0) == 0) {
-              lose("the lease " + name() + " has ended");
-            } else {
-              renewedAt = now;
-              renewLater();
-            }
-          } else if (client.isClosed()) {
-            lose("the client is closed and no longer renews the lease " + name());
-          } else {
-            scheduler.later(PAUSE, this::renew);
-          }
-        });
+    client
+        .operations()
+        .execute(
+            new Operation.Write(new Command.RenewLeases(List.of(id))),
+            Duration.ofNanos(Math.max(PAUSE.toNanos(), left())),
+            outcome -> {
+              if (outcome instanceof Outcome.Written written
+                  && written.result() instanceof Result.LeasesRenewed renewed) {
+                if (renewed.ttlsMillis().get(0) == 0) {
+                  lose("the lease " + name() + " has ended");
+                } else {
+                  renewedAt = now;
+                  renewLater();
+                }
+              } else if (client.isClosed()) {
+                lose("the client is closed and no longer renews the lease " + name());
+              } else {
+                scheduler.later(PAUSE, this::renew);
+              }
+            });
   }
 
   /** Marks the lease as lost when its time runs out, even if no node responds. */
   private void watchEnd() {
     long left = left();
-    if (isReleased || lost.isDone()) {
+    if (isReleased || isLost) {
       return;
     }
     if (left <= 0) {
@@ -157,8 +162,10 @@ public final class Lease implements AutoCloseable {
 
   synchronized void lose(String why) {
     client.leases().remove(this);
-    if (!isReleased) {
-      if (spareSince == null) {
+    if (!isReleased && !isLost) {
+      isLost = true;
+      if (spareSince == null && !client.isClosed()) {
+        client.leases().countLoss();
         LOG.info("Lost a lease: {}", why);
       }
       lost.completeAsync(() -> why, scheduler.callbacks());
@@ -170,7 +177,7 @@ public final class Lease implements AutoCloseable {
    * lease that has already ended is not an error; the result is then 0.
    */
   public Pending<Long> revoke() {
-    letGo();
+    stopRenewing();
     return client.write(
         new Command.RevokeLease(id),
         null,
@@ -184,16 +191,13 @@ public final class Lease implements AutoCloseable {
    * Stops renewing the lease without revoking it. The lease's keys remain until the TTL expires,
    * even if the client is closed.
    */
-  public void letGo() {
+  public void stopRenewing() {
     isReleased = true;
     client.leases().remove(this);
   }
 
-  /**
-   * Returns this lease to the pool used by {@link SynodClient#borrowLease}. The lease must no
-   * longer have keys. It is revoked if it stays unused for a minute.
-   */
-  public void giveBack() {
+  /** See {@link InternalClient#giveBack}. */
+  void giveBack() {
     spareSince = scheduler.nanoTime();
     client.leases().addSpare(this);
   }

@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
 
 /** The leases that a client keeps alive, including a pool of spare leases without keys. */
 final class LeaseKeeper {
@@ -16,6 +17,23 @@ final class LeaseKeeper {
 
   private final Set<Lease> open = ConcurrentHashMap.newKeySet();
   private final Deque<Lease> spare = new ArrayDeque<>();
+  private final AtomicLong losses = new AtomicLong();
+
+  int size() {
+    return open.size();
+  }
+
+  long losses() {
+    return losses.get();
+  }
+
+  void countLoss() {
+    losses.incrementAndGet();
+  }
+
+  void loseAll(String why) {
+    open.forEach(lease -> lease.lose(why));
+  }
 
   void add(Lease lease) {
     open.add(lease);

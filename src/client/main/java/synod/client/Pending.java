@@ -7,76 +7,84 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
-import java.util.concurrent.SynchronousQueue;
-import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
 import synod.client.exception.CompactedException;
 import synod.client.exception.LeaseEndedException;
 import synod.client.exception.RefusedException;
 import synod.client.exception.UnknownOutcomeException;
+import synod.client.thread.SystemScheduler;
 import synod.concurrent.Causes;
 
 /**
  * The future result of an operation. Block on it with {@link #await}, or chain callbacks with the
  * methods of {@link CompletionStage}.
  *
- * <p><b>Threads.</b> Callbacks of {@code thenApply}, {@code thenCompose} and similar methods run on
- * the client's single thread. That thread also receives all results, so these callbacks must not
- * block on another result. Blocking throws an {@link IllegalStateException}, except in cases that
- * cannot be detected, such as {@code CompletableFuture.allOf(...).join()}. Callbacks of the {@code
- * Async} methods, such as {@code thenApplyAsync}, run on separate threads and may block.
+ * <p><b>Threads.</b> Callbacks run on the client's callback threads, or on a thread that registers
+ * them or waits for this result. They never run on an I/O thread or on a thread of an embedded
+ * replica, so they may block. A callback that blocks delays the callbacks of other operations by
+ * several milliseconds, until the client has added a thread. The {@code Async} methods, such as
+ * {@code thenApplyAsync}, avoid this delay.
  */
 public final class Pending<T> extends CompletableFuture<T> {
-  private static final ThreadLocal<Boolean> ON_CLIENTS_THREAD = new ThreadLocal<>();
-  private static final AtomicInteger THREADS = new AtomicInteger();
-
   /**
-   * Runs application callbacks that may block. The pool is unbounded, so callbacks never queue. Its
-   * threads are daemons and exit when idle.
+   * Completes when the store's response has arrived, or when this result was completed otherwise.
+   * Null unless this result was created by {@link #delivered}.
    */
-  static final Executor CALLBACKS =
-      new ThreadPoolExecutor(
-          0,
-          Integer.MAX_VALUE,
-          10,
-          TimeUnit.SECONDS,
-          new SynchronousQueue<>(),
-          task -> {
-            Thread thread = new Thread(task, "synod-callbacks-" + THREADS.incrementAndGet());
-            thread.setDaemon(true);
-            return thread;
-          });
+  private final @Nullable CompletableFuture<Void> arrived;
 
-  /**
-   * Creates an incomplete result that the caller completes. Recipes such as locks use this
-   * constructor.
-   */
-  public Pending() {}
+  /** Completes this result with the response; null until the response has arrived. */
+  private volatile @Nullable Runnable completion;
+
+  /** Whether a blocked thread will run {@link #completion}, which saves a thread switch. */
+  private final AtomicBoolean hasWaiter = new AtomicBoolean();
+
+  /** Creates an incomplete result that the caller completes. */
+  public Pending() {
+    arrived = null;
+  }
+
+  private Pending(CompletableFuture<Void> arrived) {
+    this.arrived = arrived;
+  }
 
   /** Returns a result that completes like the given stage, but with the unwrapped exception. */
   public static <T> Pending<T> of(CompletionStage<T> stage) {
     Pending<T> pending = new Pending<>();
-    stage.whenComplete(
+    stage.whenComplete(pending::settle);
+    return pending;
+  }
+
+  static <T> Pending<T> completed(T result) {
+    Pending<T> pending = new Pending<>();
+    pending.complete(result);
+    return pending;
+  }
+
+  /** Like {@link #of}, but the thread that completes {@code response} runs no callbacks. */
+  static <T> Pending<T> delivered(CompletionStage<T> response, Executor completions) {
+    CompletableFuture<Void> arrived = new CompletableFuture<>();
+    Pending<T> pending = new Pending<>(arrived);
+    response.whenComplete(
         (result, failure) -> {
-          if (failure == null) {
-            pending.complete(result);
-          } else {
-            pending.completeExceptionally(Causes.unwrap(failure));
+          Runnable completion = () -> pending.settle(result, failure);
+          pending.completion = completion;
+          // A waiter clears its flag before it reads the completion, so one of the two runs it.
+          if (!pending.hasWaiter.get()) {
+            completions.execute(completion);
           }
+          arrived.complete(null);
         });
     return pending;
   }
 
-  /** Runs callbacks with the current thread marked as the client's thread. */
-  static void onClientsThread(Runnable callbacks) {
-    Boolean before = ON_CLIENTS_THREAD.get();
-    ON_CLIENTS_THREAD.set(true);
-    try {
-      callbacks.run();
-    } finally {
-      ON_CLIENTS_THREAD.set(before);
+  private void settle(T result, @Nullable Throwable failure) {
+    if (failure == null) {
+      complete(result);
+    } else {
+      completeExceptionally(Causes.unwrap(failure));
     }
   }
 
@@ -87,7 +95,6 @@ public final class Pending<T> extends CompletableFuture<T> {
    * @throws UnknownOutcomeException if the operation may or may not be applied, or if this thread
    *     is interrupted. An interrupt also {@link #cancel cancels} this result, and the thread's
    *     interrupt status stays set
-   * @throws IllegalStateException if called from a callback on the client's thread
    */
   public T await() {
     try {
@@ -118,33 +125,68 @@ public final class Pending<T> extends CompletableFuture<T> {
 
   @Override
   public T get() throws InterruptedException, ExecutionException {
-    checkThread();
+    CompletableFuture<Void> response = beginWaiting();
+    if (response != null) {
+      try {
+        response.get();
+      } finally {
+        endWaiting();
+      }
+    }
     return super.get();
   }
 
   @Override
   public T get(long timeout, TimeUnit unit)
       throws InterruptedException, ExecutionException, TimeoutException {
-    checkThread();
+    CompletableFuture<Void> response = beginWaiting();
+    if (response != null) {
+      try {
+        response.get(timeout, unit);
+      } finally {
+        endWaiting();
+      }
+    }
     return super.get(timeout, unit);
   }
 
   @Override
   public T join() {
-    checkThread();
+    CompletableFuture<Void> response = beginWaiting();
+    if (response != null) {
+      response.join();
+      endWaiting();
+    }
     return super.join();
   }
 
-  private void checkThread() {
-    if (!isDone() && ON_CLIENTS_THREAD.get() != null) {
-      throw new IllegalStateException(
-          "this callback runs on the client's thread, so it cannot wait for another result: chain"
-              + " the operation with thenCompose, or use thenApplyAsync, thenAcceptAsync or"
-              + " thenRunAsync for callbacks that wait");
+  /**
+   * Makes the current thread responsible for completing this result, unless the result has
+   * callbacks, which might block the thread.
+   *
+   * @return the event to wait for before calling {@link #endWaiting}; null to wait normally
+   */
+  private @Nullable CompletableFuture<Void> beginWaiting() {
+    CompletableFuture<Void> response = arrived;
+    if (response == null
+        || isDone()
+        || getNumberOfDependents() > 0
+        || !hasWaiter.compareAndSet(false, true)) {
+      return null;
+    }
+    whenComplete((result, failure) -> response.complete(null));
+    return response;
+  }
+
+  private void endWaiting() {
+    hasWaiter.set(false);
+    Runnable arrivedCompletion = completion;
+    if (arrivedCompletion != null) {
+      arrivedCompletion.run();
     }
   }
 
-  /** Ensures that dependent stages also detect attempts to block the client's thread. */
+  /** Ensures that dependent stages have the same {@link #defaultExecutor}. */
   @Override
   public <U> CompletableFuture<U> newIncompleteFuture() {
     return new Pending<>();
@@ -152,6 +194,6 @@ public final class Pending<T> extends CompletableFuture<T> {
 
   @Override
   public Executor defaultExecutor() {
-    return CALLBACKS;
+    return SystemScheduler.CALLBACKS;
   }
 }

@@ -50,7 +50,7 @@ final class RangeReading {
 
   /** Reads this page and all following pages. */
   private CompletionStage<RangeReading> run(Operation part) {
-    return client.answer(part, timeout, this::take).thenCompose(next -> next);
+    return client.operations().read(part, timeout, this::take).thenCompose(next -> next);
   }
 
   private CompletionStage<RangeReading> take(Query.Answer answer) {

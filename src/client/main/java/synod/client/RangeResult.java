@@ -4,7 +4,7 @@ import java.util.List;
 import synod.model.KeyValue;
 
 /**
- * The keys of a {@link Range}, all read at one revision.
+ * The keys of a {@link RangeQuery}, all read at one revision.
  *
  * @param entries the keys and values in the requested order
  * @param more whether the limit truncated the result

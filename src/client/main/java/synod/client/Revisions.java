@@ -95,14 +95,16 @@ final class Revisions {
       first = waiters.get(0);
       next = known + 1;
     }
-    client.await(
-        new Operation.StaleRead(first.scope(), next),
-        POLL_TIMEOUT,
-        outcome -> {
-          if (!take(first, outcome)) {
-            askLeader(first);
-          }
-        });
+    client
+        .operations()
+        .await(
+            new Operation.StaleRead(first.scope(), next),
+            POLL_TIMEOUT,
+            outcome -> {
+              if (!take(first, outcome)) {
+                askLeader(first);
+              }
+            });
   }
 
   /**
@@ -110,14 +112,16 @@ final class Revisions {
    * progress.
    */
   private void askLeader(Waiter first) {
-    client.execute(
-        new Operation.LinearizableRead(first.scope()),
-        null,
-        outcome -> {
-          if (!take(first, outcome)) {
-            client.scheduler().later(PAUSE, this::again);
-          }
-        });
+    client
+        .operations()
+        .execute(
+            new Operation.LinearizableRead(first.scope()),
+            null,
+            outcome -> {
+              if (!take(first, outcome)) {
+                client.scheduler().later(PAUSE, this::again);
+              }
+            });
   }
 
   private void again() {

@@ -4,15 +4,12 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Flow;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.function.Consumer;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 import synod.client.config.ClientSettings;
@@ -20,17 +17,18 @@ import synod.client.exception.LeaseEndedException;
 import synod.client.exception.RefusedException;
 import synod.client.exception.UnknownOutcomeException;
 import synod.client.internal.HttpWorker;
+import synod.client.internal.Operations;
+import synod.client.internal.Refusals;
 import synod.client.internal.Worker;
+import synod.client.thread.Scheduler;
+import synod.client.thread.SystemScheduler;
 import synod.model.Command;
+import synod.model.KeyChange;
 import synod.model.KeyRange;
 import synod.model.Query;
 import synod.model.Query.KeyAnswer;
-import synod.model.Query.PageAnswer;
 import synod.model.Result;
-import synod.model.Selection;
 import synod.model.Transaction;
-import synod.model.request.Operation;
-import synod.model.request.Outcome;
 
 /**
  * The Java client. It handles sessions, retries and failover. Create one instance per process. It
@@ -53,29 +51,31 @@ public final class SynodClient implements AutoCloseable {
 
   private final Worker worker;
   private final Scheduler scheduler;
-  private final Set<Waiting> waiting = ConcurrentHashMap.newKeySet();
+  private final Operations operations;
   private final Revisions revisions;
   private final LeaseKeeper leases = new LeaseKeeper();
+  private volatile boolean isClosed;
 
-  /** Creates a client whose operations are executed by the given worker, such as an actor. */
-  public SynodClient(Worker worker) {
-    this(worker, Scheduler.SYSTEM);
-  }
-
-  /** Creates a client with a custom clock and threads, as in a simulation. */
-  public SynodClient(Worker worker, Scheduler scheduler) {
+  SynodClient(Worker worker, Scheduler scheduler) {
     this.worker = worker;
     this.scheduler = scheduler;
+    this.operations = new Operations(worker);
     this.revisions = new Revisions(this);
-    worker.stopped().whenComplete((done, failure) -> refuseWaiting());
+    worker
+        .stopped()
+        .whenComplete(
+            (done, failure) -> {
+              isClosed = true;
+              leases.loseAll("the client has stopped");
+            });
   }
 
   /**
-   * Creates a client that connects to the nodes over HTTP, using one daemon thread. Does not wait
-   * for a connection: if no node is reachable, the first operation fails.
+   * Creates a client that connects to the nodes over HTTP, using daemon threads. Does not wait for
+   * a connection: if no node is reachable, the first operation fails.
    */
   public static SynodClient connect(ClientSettings settings) {
-    return new SynodClient(new HttpWorker(settings));
+    return new SynodClient(new HttpWorker(settings), new SystemScheduler());
   }
 
   /** Sets a key unconditionally. */
@@ -83,6 +83,7 @@ public final class SynodClient implements AutoCloseable {
     return put(key, value, WriteOptions.DEFAULT);
   }
 
+  /** Sets a key with a condition, a lease or a timeout. */
   public Pending<WriteResult> put(byte[] key, byte[] value, WriteOptions options) {
     return write(
         new Command.Put(key, value, options.condition(), options.previous(), options.lease()),
@@ -90,6 +91,7 @@ public final class SynodClient implements AutoCloseable {
         SynodClient::writeResult);
   }
 
+  /** Sets a key with a condition, a lease or a timeout. */
   public Pending<WriteResult> put(String key, String value, WriteOptions options) {
     return put(utf8(key), utf8(value), options);
   }
@@ -122,6 +124,7 @@ public final class SynodClient implements AutoCloseable {
     return delete(key, WriteOptions.DEFAULT);
   }
 
+  /** Deletes a key with a condition or a timeout. */
   public Pending<WriteResult> delete(byte[] key, WriteOptions options) {
     if (options.lease() != 0) {
       throw new IllegalArgumentException("a delete cannot have a lease");
@@ -137,35 +140,46 @@ public final class SynodClient implements AutoCloseable {
     return delete(utf8(key));
   }
 
+  /** Deletes a key with a condition or a timeout. */
+  public Pending<WriteResult> delete(String key, WriteOptions options) {
+    return delete(utf8(key), options);
+  }
+
   /** Reads a key, linearizably. */
-  public Pending<KeyAnswer> get(byte[] key) {
+  public Pending<GetResult> get(byte[] key) {
     return get(key, ReadOptions.LINEARIZABLE);
   }
 
-  public Pending<KeyAnswer> get(byte[] key, ReadOptions options) {
-    if (!options.isOfPast()) {
-      return answer(
-          options.operation(new Query.Get(key)), options.timeout(), KeyAnswer.class::cast);
+  /** Reads a key with the given consistency, or at a past revision. */
+  public Pending<GetResult> get(byte[] key, ReadOptions options) {
+    if (options.isOfPast()) {
+      return deliver(
+          reading(RangeQuery.of(KeyRange.of(key)), options)
+              .thenApply(RangeReading::result)
+              .thenApply(
+                  read -> new GetResult(read.entries().stream().findFirst(), read.revision())));
     }
-    return Pending.of(
-        range(Range.of(KeyRange.of(key)), options)
-            .thenApply(
-                read ->
-                    new KeyAnswer(
-                        read.entries().isEmpty() ? null : read.entries().get(0), read.revision())));
+    return deliver(
+        operations.read(
+            options.operation(new Query.Get(key)),
+            options.timeout(),
+            answer ->
+                new GetResult(
+                    Optional.ofNullable(((KeyAnswer) answer).found()), answer.revision())));
   }
 
   /** Reads a key, linearizably. */
-  public Pending<KeyAnswer> get(String key) {
+  public Pending<GetResult> get(String key) {
     return get(utf8(key));
   }
 
-  public Pending<KeyAnswer> get(String key, ReadOptions options) {
+  /** Reads a key with the given consistency, or at a past revision. */
+  public Pending<GetResult> get(String key, ReadOptions options) {
     return get(utf8(key), options);
   }
 
   /** Reads all keys of a range at one revision, linearizably. The result must fit in memory. */
-  public Pending<RangeResult> range(Range range) {
+  public Pending<RangeResult> range(RangeQuery range) {
     return range(range, ReadOptions.LINEARIZABLE);
   }
 
@@ -173,38 +187,18 @@ public final class SynodClient implements AutoCloseable {
    * Reads all keys of a range at one revision. A large range is read in several pages, and the
    * timeout in {@code options} applies to each page.
    */
-  public Pending<RangeResult> range(Range range, ReadOptions options) {
-    return Pending.of(reading(range.selection(), options).thenApply(RangeReading::result));
+  public Pending<RangeResult> range(RangeQuery range, ReadOptions options) {
+    return deliver(reading(range, options).thenApply(RangeReading::result));
   }
 
   /** Counts the keys in a range, ignoring its limit. */
-  public Pending<Long> count(Range range, ReadOptions options) {
-    return Pending.of(
-        reading(range.countOnly().selection(), options).thenApply(RangeReading::count));
+  public Pending<Long> count(RangeQuery range, ReadOptions options) {
+    return deliver(reading(range.countOnly(), options).thenApply(RangeReading::count));
   }
 
-  private CompletionStage<RangeReading> reading(Selection selection, ReadOptions options) {
-    Query.Range query = new Query.Range(selection, options.revision());
+  private CompletionStage<RangeReading> reading(RangeQuery range, ReadOptions options) {
+    Query.Range query = new Query.Range(range.selection(), options.revision());
     return new RangeReading(this, query, options.timeout()).run(options);
-  }
-
-  /**
-   * Reads a page of the keys that start with a prefix, in byte order. Use {@link #range} to read
-   * all keys or a past revision.
-   *
-   * @param prefix empty for all keys
-   * @param after the last key of the previous page; empty for the first page
-   * @param limit the maximum number of keys, 1 to {@link synod.model.KvLimits#MAX_LIST_LIMIT}
-   * @throws IllegalArgumentException if {@code options} selects a past revision
-   */
-  public Pending<PageAnswer> list(byte[] prefix, byte[] after, int limit, ReadOptions options) {
-    if (options.isOfPast()) {
-      throw new IllegalArgumentException("list reads only the current revision; use range");
-    }
-    return answer(
-        options.operation(new Query.ListKeys(prefix, after, limit)),
-        options.timeout(),
-        PageAnswer.class::cast);
   }
 
   /** Starts building a transaction, which {@link Txn#commit} executes. */
@@ -212,19 +206,19 @@ public final class SynodClient implements AutoCloseable {
     return new Txn(this);
   }
 
-  /**
-   * Executes a low-level transaction. {@link #transaction} offers a builder.
-   *
-   * @param timeout the timeout, or null for the client's default
-   */
-  public Pending<TxnResult> transact(Transaction transaction, @Nullable Duration timeout) {
-    Pending<CompletionStage<TxnResult>> committed =
-        submit(
-            new Operation.Write(new Command.Transact(transaction)),
-            timeout,
-            outcome ->
-                new TxnReading(this, transaction, (Outcome.Written) outcome, timeout).result());
-    return Pending.of(committed.thenCompose(read -> read));
+  /** Executes a transaction that was built without {@link #transaction}. */
+  public Pending<TxnResult> transact(Transaction transaction) {
+    return transact(transaction, null);
+  }
+
+  Pending<TxnResult> transact(Transaction transaction, @Nullable Duration timeout) {
+    return deliver(
+        operations
+            .write(
+                new Command.Transact(transaction),
+                timeout,
+                written -> new TxnReading(this, transaction, written, timeout).result())
+            .thenCompose(read -> read));
   }
 
   /**
@@ -235,7 +229,7 @@ public final class SynodClient implements AutoCloseable {
    *     only new changes
    */
   public Watch watch(byte[] prefix, long from, Watch.Listener listener) {
-    Watch watch = new Watch(this, prefix, listener);
+    Watch watch = new Watch(this, prefix, listener, Runnable::run);
     watch.begin(from);
     return watch;
   }
@@ -243,6 +237,18 @@ public final class SynodClient implements AutoCloseable {
   /** Like {@link #watch(byte[], long, Watch.Listener)}, for a string prefix. */
   public Watch watch(String prefix, long from, Watch.Listener listener) {
     return watch(utf8(prefix), from, listener);
+  }
+
+  /**
+   * Returns a publisher of the changes to the keys that start with a prefix. Each subscriber gets
+   * its own {@link Watch}, which reads further changes only as the subscriber requests them. A
+   * subscription completes when the client is closed, and fails as {@link Watch#ended} describes.
+   *
+   * @param prefix empty for all keys
+   * @param from the first revision to report; 0 to report only new changes
+   */
+  public Flow.Publisher<KeyChange> changes(String prefix, long from) {
+    return subscriber -> new WatchSubscription(this, utf8(prefix), subscriber).begin(from);
   }
 
   /**
@@ -280,17 +286,6 @@ public final class SynodClient implements AutoCloseable {
   }
 
   /**
-   * Returns an unused lease without keys. Reuses a lease that was {@link Lease#giveBack given
-   * back}, which needs no request, or else grants a new lease.
-   */
-  public Pending<Lease> borrowLease(Duration ttl) {
-    return leases
-        .takeSpare(ttl)
-        .map(lease -> Pending.of(CompletableFuture.completedStage(lease)))
-        .orElseGet(() -> grantLease(ttl));
-  }
-
-  /**
    * Compacts the store's history up to and including a revision. No client can watch or read the
    * discarded changes afterwards. The result is the last compacted revision.
    */
@@ -301,38 +296,17 @@ public final class SynodClient implements AutoCloseable {
         (result, slot) -> Refusals.expect(Result.Compacted.class, result).compacted());
   }
 
-  /**
-   * Executes a low-level operation, for actors and other layers that forward operations.
-   *
-   * @param timeout the timeout, or null for the client's default
-   * @param whenDone called once, on the client's thread
-   */
-  public void execute(Operation operation, @Nullable Duration timeout, Consumer<Outcome> whenDone) {
-    submit(whenDone, caller -> worker.submit(operation, timeout, caller));
-  }
-
-  /** Long-polls until a node reaches the read's revision; see {@link Worker#await}. */
-  void await(Operation.StaleRead read, Duration timeout, Consumer<Outcome> whenDone) {
-    submit(whenDone, caller -> worker.await(read, timeout, caller));
-  }
-
-  private void submit(Consumer<Outcome> whenDone, Consumer<Waiting> send) {
-    Waiting caller = new Waiting(whenDone);
-    waiting.add(caller);
-    send.accept(caller);
-    if (isClosed()) {
-      refuseWaiting();
-    }
-  }
-
-  /** Returns the clock and timers for recipes that are built on this client. */
-  public Scheduler scheduler() {
-    return scheduler;
-  }
-
-  /** Returns whether this client is closed. A closed client refuses all operations. */
+  /** Returns whether this client is closed or closing, or its embedded replica has stopped. */
   public boolean isClosed() {
-    return worker.stopped().toCompletableFuture().isDone();
+    return isClosed;
+  }
+
+  Operations operations() {
+    return operations;
+  }
+
+  Scheduler scheduler() {
+    return scheduler;
   }
 
   Revisions revisions() {
@@ -343,29 +317,13 @@ public final class SynodClient implements AutoCloseable {
     return leases;
   }
 
-  /** Forwards the first outcome reported for an operation and ignores later outcomes. */
-  private final class Waiting implements Consumer<Outcome> {
-    private final Consumer<Outcome> whenDone;
-
-    Waiting(Consumer<Outcome> whenDone) {
-      this.whenDone = whenDone;
-    }
-
-    @Override
-    public void accept(Outcome outcome) {
-      if (waiting.remove(this)) {
-        Pending.onClientsThread(() -> whenDone.accept(outcome));
-      }
-    }
-  }
-
   /** Like {@link #close}, but doesn't wait. */
-  public CompletionStage<?> closeAsync() {
-    leases
-        .revokeAll()
-        .completeOnTimeout(null, REVOKING.toMillis(), TimeUnit.MILLISECONDS)
-        .whenComplete((revoked, failure) -> worker.close());
-    return worker.stopped();
+  public Pending<Void> closeAsync() {
+    isClosed = true;
+    CompletableFuture<Void> revoked = leases.revokeAll();
+    scheduler.later(REVOKING, () -> revoked.complete(null));
+    revoked.whenComplete((done, failure) -> worker.close());
+    return deliver(worker.stopped().thenAccept(stopped -> {}));
   }
 
   /**
@@ -376,7 +334,7 @@ public final class SynodClient implements AutoCloseable {
   @Override
   public void close() {
     try {
-      closeAsync().toCompletableFuture().get(CLOSING.toMillis(), TimeUnit.MILLISECONDS);
+      closeAsync().get(CLOSING.toMillis(), TimeUnit.MILLISECONDS);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     } catch (TimeoutException | ExecutionException e) {
@@ -394,49 +352,14 @@ public final class SynodClient implements AutoCloseable {
    * @param timeout the timeout, or null for the client's default
    */
   <T> Pending<T> write(Command command, @Nullable Duration timeout, ResultReader<T> reader) {
-    return submit(
-        new Operation.Write(command),
-        timeout,
-        outcome -> {
-          Outcome.Written written = (Outcome.Written) outcome;
-          return reader.read(written.result(), written.slot());
-        });
+    return deliver(
+        operations.write(
+            command, timeout, written -> reader.read(written.result(), written.slot())));
   }
 
-  /**
-   * @param timeout the timeout, or null for the client's default
-   * @param reader converts the answer, or throws if it is an error
-   */
-  <T> Pending<T> answer(
-      Operation read, @Nullable Duration timeout, Function<Query.Answer, T> reader) {
-    return submit(read, timeout, outcome -> reader.apply(((Outcome.Answered) outcome).answer()));
-  }
-
-  /**
-   * @param answer converts any outcome other than a refusal or an unknown outcome
-   */
-  private <T> Pending<T> submit(
-      Operation operation, @Nullable Duration timeout, Function<Outcome, T> answer) {
-    Pending<T> stage = new Pending<>();
-    execute(operation, timeout, outcome -> complete(stage, outcome, answer));
-    return stage;
-  }
-
-  private static <T> void complete(Pending<T> stage, Outcome outcome, Function<Outcome, T> answer) {
-    if (outcome instanceof Outcome.Refused refused) {
-      stage.completeExceptionally(new RefusedException(refused.reason(), refused.detail()));
-    } else if (outcome instanceof Outcome.Unknown unknown) {
-      stage.completeExceptionally(new UnknownOutcomeException(unknown.detail()));
-    } else {
-      T result;
-      try {
-        result = answer.apply(outcome);
-      } catch (RuntimeException e) {
-        stage.completeExceptionally(e);
-        return;
-      }
-      stage.complete(result);
-    }
+  /** Returns the result that application code sees, whose callbacks may block. */
+  private <T> Pending<T> deliver(CompletionStage<T> response) {
+    return Pending.delivered(response, scheduler.completions());
   }
 
   private static WriteResult writeResult(Result result, long slot) {
@@ -451,12 +374,6 @@ public final class SynodClient implements AutoCloseable {
       return new WriteResult.NotFound(slot);
     }
     throw Refusals.of(result);
-  }
-
-  /** Refuses the operations that were never sent because the worker stopped first. */
-  private void refuseWaiting() {
-    Outcome refused = new Outcome.Refused(Outcome.Reason.UNAVAILABLE, "the client is closed");
-    waiting.forEach(caller -> caller.accept(refused));
   }
 
   private static byte[] utf8(String text) {

@@ -107,11 +107,11 @@ public final class Txn {
 
   /** Reads a key, including the effects of earlier steps. */
   public Txn get(String key) {
-    return get(Range.of(KeyRange.of(key.getBytes(UTF_8))));
+    return get(RangeQuery.of(KeyRange.of(key.getBytes(UTF_8))));
   }
 
   /** Reads a range, including the effects of earlier steps. */
-  public Txn get(Range range) {
+  public Txn get(RangeQuery range) {
     return step(new Transaction.Read(range.selection(), 0));
   }
 

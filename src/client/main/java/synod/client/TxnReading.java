@@ -12,6 +12,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 import synod.client.TxnResult.StepResult;
+import synod.client.internal.Refusals;
 import synod.model.KeyValue;
 import synod.model.Query;
 import synod.model.ReadPart;

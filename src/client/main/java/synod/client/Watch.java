@@ -46,6 +46,7 @@ public final class Watch implements AutoCloseable {
   private final Executor callbacks;
   private final byte[] prefix;
   private final Listener listener;
+  private final Executor backpressure;
   private final CompletableFuture<Void> ended = new Pending<>();
 
   // Reads and deliveries never run concurrently; each step happens-before the next step.
@@ -62,7 +63,12 @@ public final class Watch implements AutoCloseable {
    */
   private final List<KeyChange> begun = new ArrayList<>();
 
-  Watch(SynodClient client, byte[] prefix, Listener listener) {
+  /**
+   * @param backpressure receives the next read after each call of the listener, and runs it when
+   *     the listener is ready for more changes
+   */
+  Watch(SynodClient client, byte[] prefix, Listener listener, Executor backpressure) {
+    this.backpressure = backpressure;
     this.client = client;
     this.callbacks = client.scheduler().callbacks();
     this.prefix = prefix;
@@ -78,18 +84,20 @@ public final class Watch implements AutoCloseable {
       client.revisions().await(from, 0, prefix, ended, this::read);
       return;
     }
-    client.execute(
-        new Operation.LinearizableRead(new Query.Revisions(prefix)),
-        null,
-        outcome -> {
-          if (outcome instanceof Outcome.Answered answered) {
-            long revision = answered.answer().revision();
-            next = revision + 1;
-            deliver(List.of(), next, revision);
-          } else {
-            retry(outcome, () -> begin(0));
-          }
-        });
+    client
+        .operations()
+        .execute(
+            new Operation.LinearizableRead(new Query.Revisions(prefix)),
+            null,
+            outcome -> {
+              if (outcome instanceof Outcome.Answered answered) {
+                long revision = answered.answer().revision();
+                next = revision + 1;
+                deliver(List.of(), next, revision);
+              } else {
+                retry(outcome, () -> begin(0));
+              }
+            });
   }
 
   private void read() {
@@ -98,21 +106,23 @@ public final class Watch implements AutoCloseable {
     }
     long from = next;
     Query query = new Query.ListChanges(prefix, from, position, KvLimits.MAX_LIST_LIMIT);
-    client.execute(
-        new Operation.StaleRead(query, from),
-        null,
-        outcome -> {
-          if (!(outcome instanceof Outcome.Answered answered)) {
-            retry(outcome, this::read);
-            return;
-          }
-          Query.ChangesAnswer page = (Query.ChangesAnswer) answered.answer();
-          if (from <= page.compacted()) {
-            end(new CompactedException(from, page.compacted()));
-          } else {
-            take(page);
-          }
-        });
+    client
+        .operations()
+        .execute(
+            new Operation.StaleRead(query, from),
+            null,
+            outcome -> {
+              if (!(outcome instanceof Outcome.Answered answered)) {
+                retry(outcome, this::read);
+                return;
+              }
+              Query.ChangesAnswer page = (Query.ChangesAnswer) answered.answer();
+              if (from <= page.compacted()) {
+                end(new CompactedException(from, page.compacted()));
+              } else {
+                take(page);
+              }
+            });
   }
 
   private void take(Query.ChangesAnswer page) {
@@ -149,14 +159,15 @@ public final class Watch implements AutoCloseable {
             return;
           }
           next = then;
-          client.revisions().await(then, seen, prefix, ended, this::read);
+          backpressure.execute(
+              () -> client.revisions().await(then, seen, prefix, ended, this::read));
         });
   }
 
   /** Retries later, unless the client is closed or the error is permanent. */
   private void retry(Outcome outcome, Runnable again) {
     if (client.isClosed()) {
-      ended.complete(null);
+      callbacks.execute(this::close);
     } else if (outcome instanceof Outcome.Refused refused && refused.reason() == Reason.INVALID) {
       end(new RefusedException(refused.reason(), refused.detail()));
     } else {

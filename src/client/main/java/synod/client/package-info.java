@@ -5,7 +5,7 @@
  * <pre>{@code
  * try (SynodClient client = SynodClient.connect(ClientSettings.of("127.0.0.1:8081"))) {
  *   client.put("greeting", "hello").await();
- *   System.out.println(client.get("greeting").await().found().text());
+ *   System.out.println(client.get("greeting").await().text().orElseThrow());
  * }
  * }</pre>
  */

@@ -60,7 +60,7 @@ public final class FakeCluster implements ClientCore.Shell {
       received.put(node, new ArrayDeque<>());
       builder.node(node, "127.0.0.1", 8081);
     }
-    ClientSettings settings = change.apply(builder.failoverListener(failovers::add)).build();
+    ClientSettings settings = change.apply(builder).build();
     core =
         new ClientCore(
             settings, 0, () -> nanos, new AtomicLong(), this, LoggerFactory.getLogger(getClass()));
@@ -118,6 +118,11 @@ public final class FakeCluster implements ClientCore.Shell {
   @Override
   public void tickSoon() {
     ticking = true;
+  }
+
+  @Override
+  public void failedOver(ClientSettings.Failover failover) {
+    failovers.add(failover);
   }
 
   /** Returns the next message that the client sent to a node. */

@@ -11,13 +11,18 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
+import java.util.Set;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import synod.client.config.ClientSettings;
@@ -25,15 +30,13 @@ import synod.client.config.ClientSettings.Failover;
 import synod.client.exception.RefusedException;
 import synod.client.exception.UnknownOutcomeException;
 import synod.model.KeyValue;
-import synod.model.Query.KeyAnswer;
-import synod.model.Query.PageAnswer;
 import synod.model.RequestLimits;
 import synod.model.request.Outcome.Reason;
 
 /** Tests the client against simulated nodes over real connections. */
 class SynodClientTest {
   private final List<AutoCloseable> opened = new ArrayList<>();
-  private final List<Failover> failovers = new CopyOnWriteArrayList<>();
+  private final BlockingQueue<Failover> failovers = new LinkedBlockingQueue<>();
 
   @AfterEach
   void close() throws Exception {
@@ -71,8 +74,8 @@ class SynodClientTest {
     assertThat(get(client.put("a", "1")))
         .isEqualTo(new WriteResult.Applied(1, 1, Optional.empty(), 17));
     KeyValue first = new KeyValue(bytes("a"), bytes("1"), 1, 1, 1);
-    assertThat(get(client.get("a"))).isEqualTo(new KeyAnswer(first, 1));
-    assertThat(get(client.get("b")).found()).isNull();
+    assertThat(get(client.get("a"))).isEqualTo(new GetResult(Optional.of(first), 1));
+    assertThat(get(client.get("b")).entry()).isEmpty();
 
     assertThat(get(client.put(bytes("a"), bytes("2"), WriteOptions.DEFAULT.withPrevious())))
         .isEqualTo(new WriteResult.Applied(2, 2, Optional.of(first), 17));
@@ -82,17 +85,6 @@ class SynodClientTest {
     assertThat(get(client.compareAndSet("a", 0, "4")))
         .isEqualTo(new WriteResult.ConditionFailed(3, 17));
     assertThat(get(client.compareAndSet("b", 0, "5")).isApplied()).isTrue();
-
-    PageAnswer page = get(client.list(bytes(""), bytes(""), 1, ReadOptions.STALE));
-    assertThat(page.entries())
-        .extracting(entry -> new String(entry.key(), UTF_8))
-        .containsExactly("a");
-    assertThat(page.more()).isTrue();
-    PageAnswer rest = get(client.list(bytes(""), bytes("a"), 9, ReadOptions.LINEARIZABLE));
-    assertThat(rest.entries())
-        .extracting(entry -> new String(entry.key(), UTF_8))
-        .containsExactly("b");
-    assertThat(rest.more()).isFalse();
 
     assertThat(get(client.delete("b")).isApplied()).isTrue();
     assertThat(get(client.delete("b"))).isEqualTo(new WriteResult.NotFound(17));
@@ -121,9 +113,11 @@ class SynodClientTest {
       puts.add(client.put(bytes("large-" + i), value).toCompletableFuture());
     }
     get(CompletableFuture.allOf(puts.toArray(CompletableFuture[]::new)));
-    assertThat(get(client.get("large-7")).found().value()).isEqualTo(value);
-    PageAnswer page = get(client.list(bytes("large"), bytes(""), 8, ReadOptions.LINEARIZABLE));
-    assertThat(page.entries()).hasSize(8).allSatisfy(e -> assertThat(e.value()).isEqualTo(value));
+    List<Pending<GetResult>> reads =
+        IntStream.range(0, 8).mapToObj(i -> client.get("large-" + i)).toList();
+    for (Pending<GetResult> read : reads) {
+      assertThat(get(read).entry().orElseThrow().value()).isEqualTo(value);
+    }
   }
 
   @Test
@@ -170,10 +164,10 @@ class SynodClientTest {
     String from = "n" + used.port();
     used.close();
     assertThat(get(client.put("a", "2")).isApplied()).isTrue();
-    assertThat(failovers)
-        .singleElement()
+    assertThat(failovers.poll(20, TimeUnit.SECONDS))
         .satisfies(failover -> assertThat(failover.from()).isEqualTo(from))
         .satisfies(failover -> assertThat(failover.to()).isEqualTo("n" + other.port()));
+    assertThat(failovers).isEmpty();
   }
 
   @Test
@@ -201,7 +195,7 @@ class SynodClientTest {
   @Test
   void aClosedClientCompletesEveryOperation() {
     SynodClient client = SynodClient.connect(settings(open(RemoteGateway.silent()).port()));
-    CompletableFuture<KeyAnswer> pending = client.get("a").toCompletableFuture();
+    CompletableFuture<GetResult> pending = client.get("a").toCompletableFuture();
     client.close();
     assertThatThrownBy(pending::join)
         .isInstanceOf(CompletionException.class)
@@ -226,7 +220,69 @@ class SynodClientTest {
     SynodClient client = open(SynodClient.connect(settings));
     get(client.get("a"));
     (first.requests.get() > 0 ? first : second).close();
-    assertThatThrownBy(() -> get(client.get("a"))).hasMessageContaining("the client failed");
+    assertThat(get(client.get("a")).entry()).isEmpty();
     assertThat(get(client.put("a", "1")).isApplied()).isTrue();
+  }
+
+  @Test
+  void blockedCallbacksStopNeitherTheClientNorOtherCallbacks() throws Exception {
+    SynodClient client = open(SynodClient.connect(settings(open(RemoteGateway.store()).port())));
+    CountDownLatch blocked = new CountDownLatch(50);
+    CompletableFuture<Void> proceed = new CompletableFuture<>();
+    Set<String> threads = ConcurrentHashMap.newKeySet();
+    Thread caller = Thread.currentThread();
+    Runnable blocking =
+        () -> {
+          blocked.countDown();
+          // A callback that is added to a completed result runs on the caller's thread.
+          if (!Thread.currentThread().equals(caller)) {
+            threads.add(Thread.currentThread().getName());
+            proceed.join();
+          }
+        };
+    try {
+      for (int i = 0; i < 50; i++) {
+        client.get("a").thenRun(blocking);
+      }
+      assertThat(blocked.await(20, TimeUnit.SECONDS)).isTrue();
+      assertThat(get(client.put("a", "1").thenApply(put -> client.get("a").await())).text())
+          .hasValue("1");
+      assertThat(threads).isNotEmpty().allMatch(name -> name.startsWith("synod-callbacks-"));
+    } finally {
+      proceed.complete(null);
+    }
+  }
+
+  @Test
+  void aResultCompletesAfterItsWaiterHasTimedOut() throws Exception {
+    CompletableFuture<String> response = new CompletableFuture<>();
+    Pending<String> pending = Pending.delivered(response, Runnable::run);
+    assertThatThrownBy(() -> pending.get(1, TimeUnit.MILLISECONDS))
+        .isInstanceOf(TimeoutException.class);
+    response.complete("late");
+    assertThat(pending).isCompletedWithValue("late");
+  }
+
+  @Test
+  void aTokenSupplierThatBlocksDoesNotStopTheClient() throws Exception {
+    CompletableFuture<Void> refreshing = new CompletableFuture<>();
+    CompletableFuture<String> next = new CompletableFuture<>();
+    Thread caller = Thread.currentThread();
+    ClientSettings settings =
+        ClientSettings.builder()
+            .node("n1", "127.0.0.1", open(RemoteGateway.store()).port())
+            .token(
+                () -> {
+                  if (Thread.currentThread().equals(caller)) {
+                    return "first";
+                  }
+                  refreshing.complete(null);
+                  return next.join();
+                })
+            .build();
+    SynodClient client = open(SynodClient.connect(settings));
+    get(refreshing);
+    assertThat(get(client.put("a", "1")).isApplied()).isTrue();
+    next.complete("second");
   }
 }

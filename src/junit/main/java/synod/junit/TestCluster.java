@@ -16,6 +16,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
+import synod.client.InternalClient;
 import synod.client.SynodClient;
 import synod.client.config.ClientSettings;
 import synod.model.AccessControl;
@@ -186,7 +187,7 @@ final class TestCluster implements AutoCloseable {
 
   private static CompletableFuture<Outcome> submit(SynodClient store, Operation operation) {
     CompletableFuture<Outcome> outcome = new CompletableFuture<>();
-    store.execute(operation, null, outcome::complete);
+    InternalClient.operations(store).execute(operation, null, outcome::complete);
     return outcome;
   }
 

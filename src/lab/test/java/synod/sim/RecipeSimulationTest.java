@@ -63,6 +63,8 @@ class RecipeSimulationTest {
     assertCaught(RecipeMistake.PAUSES_NOT_COUNTED, RecipeRules.ONE_HOLDER);
     assertCaught(RecipeMistake.DELETIONS_MISSED, RecipeRules.CACHE_IS_STORE);
     assertCaught(RecipeMistake.CONDITION_DROPPED, RecipeRules.COUNTED_ONCE);
+    assertCaught(RecipeMistake.REQUEST_ABANDONED, RecipeRules.NOTHING_ABANDONED);
+    assertCaught(RecipeMistake.CANDIDATE_LEAVES, RecipeRules.SOMEONE_LEADS);
   }
 
   private static void assertCaught(RecipeMistake mistake, String rule) {
@@ -104,15 +106,34 @@ class RecipeSimulationTest {
     users.forEach(RecipeUser::start);
     try {
       sim.run();
-      long deadline = sim.queue().now() + TO_FINISH;
-      while (!users.stream().allMatch(RecipeUser::isFinished)) {
-        boolean goesOn = sim.queue().step() && sim.queue().now() < deadline;
-        rules.require(goesOn, "recipes work again after the faults", "%s", users);
-        sim.watch().check();
-      }
+      awaitRecovery(sim, rules, users);
     } catch (SimulationFailure failure) {
       throw failure.in(sim.trace());
     }
     return new Report(sim.trace().hash(), rules.grants(), rules.losses());
+  }
+
+  /** Runs the simulation until all liveness conditions hold at the same time. */
+  private static void awaitRecovery(Simulation sim, RecipeRules rules, List<RecipeUser> users) {
+    long deadline = sim.queue().now() + TO_FINISH;
+    while (!users.stream().allMatch(RecipeUser::isFinished) || unmetRule(rules, users) != null) {
+      if (!sim.queue().step() || sim.queue().now() >= deadline) {
+        String unmet = unmetRule(rules, users);
+        rules.require(
+            false, unmet != null ? unmet : "recipes work again after the faults", "%s", users);
+      }
+      sim.watch().check();
+    }
+  }
+
+  /** Returns the first liveness rule that does not hold now, or null. */
+  private static String unmetRule(RecipeRules rules, List<RecipeUser> users) {
+    if (!rules.stored(RecipeUser.LOCK + "/", rules.revision()).isEmpty()) {
+      return RecipeRules.NOTHING_ABANDONED;
+    }
+    if (users.stream().noneMatch(RecipeUser::isLeader)) {
+      return RecipeRules.SOMEONE_LEADS;
+    }
+    return users.stream().allMatch(RecipeUser::isRegistered) ? null : "ephemeral keys return";
   }
 }

@@ -2,6 +2,7 @@ package synod.model;
 
 import java.util.Arrays;
 import java.util.Objects;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,6 +29,13 @@ public record KeyChange(
   public KeyChange(
       long revision, byte[] key, byte @Nullable [] value, long createRevision, long version) {
     this(revision, key, value, createRevision, version, 0);
+  }
+
+  /** Returns the key's value and metadata after this change; empty if the key was deleted. */
+  public Optional<KeyValue> entry() {
+    return value == null
+        ? Optional.empty()
+        : Optional.of(new KeyValue(key, value, createRevision, revision, version, lease));
   }
 
   public boolean isDelete() {

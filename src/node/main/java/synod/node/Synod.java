@@ -4,6 +4,7 @@ import com.typesafe.config.Config;
 import java.time.Duration;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.locks.LockSupport;
+import synod.client.InternalClient;
 import synod.client.SynodClient;
 import synod.node.config.Addresses;
 import synod.node.config.ConfigFiles;
@@ -97,7 +98,7 @@ public final class Synod implements AutoCloseable {
    * is closed by its {@code close} method or when the replica stops.
    */
   public SynodClient client() {
-    return new SynodClient(new LocalWorker(services()));
+    return InternalClient.create(new LocalWorker(services()));
   }
 
   /**

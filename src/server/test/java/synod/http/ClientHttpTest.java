@@ -13,13 +13,12 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Flow;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import javax.tools.ToolProvider;
@@ -27,9 +26,10 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import synod.client.InternalClient;
 import synod.client.Lease;
 import synod.client.Pending;
-import synod.client.Range;
+import synod.client.RangeQuery;
 import synod.client.ReadOptions;
 import synod.client.SynodClient;
 import synod.client.TxnResult;
@@ -40,17 +40,14 @@ import synod.client.config.ClientSettings;
 import synod.client.exception.CompactedException;
 import synod.client.exception.LeaseEndedException;
 import synod.client.exception.RefusedException;
-import synod.client.internal.Worker;
-import synod.client.recipe.Cache;
-import synod.client.recipe.Counter;
-import synod.client.recipe.LeaderElection;
-import synod.client.recipe.Lock;
-import synod.client.recipe.Ownership;
+import synod.client.recipe.PrefixCache;
+import synod.client.recipe.SharedCounter;
+import synod.client.recipe.TypedKeys;
+import synod.client.recipe.ValueCodec;
 import synod.model.KeyChange;
 import synod.model.KeyValue;
 import synod.model.Selection.Order;
-import synod.model.request.Operation;
-import synod.model.request.Outcome;
+import synod.node.service.LocalWorker;
 
 /** Tests the Java client against a real node. Each test uses its own keys. */
 class ClientHttpTest {
@@ -84,24 +81,27 @@ class ClientHttpTest {
     client.put("fruit/pear", "2").await();
     client.put("fruit/apple", "3").await();
 
-    assertThat(client.range(Range.prefix("fruit/")).await().entries())
+    assertThat(client.range(RangeQuery.prefix("fruit/")).await().entries())
         .extracting(ClientHttpTest::text)
         .containsExactly("fruit/apple=3", "fruit/pear=2");
     assertThat(
             client
-                .range(Range.prefix("fruit/").orderBy(Order.MOD_REVISION).descending().limit(1))
+                .range(
+                    RangeQuery.prefix("fruit/").orderBy(Order.MOD_REVISION).descending().limit(1))
                 .await())
         .satisfies(read -> assertThat(read.more()).isTrue())
         .satisfies(read -> assertThat(text(read.entries().get(0))).isEqualTo("fruit/apple=3"));
-    assertThat(client.range(Range.between("fruit/b", "fruit/q").keysOnly()).await().entries())
+    assertThat(client.range(RangeQuery.between("fruit/b", "fruit/q").keysOnly()).await().entries())
         .extracting(ClientHttpTest::text)
         .containsExactly("fruit/pear=");
     ReadOptions past = ReadOptions.LINEARIZABLE.at(first);
-    assertThat(client.range(Range.prefix("fruit/"), past).await().entries())
+    assertThat(client.range(RangeQuery.prefix("fruit/"), past).await().entries())
         .extracting(ClientHttpTest::text)
         .containsExactly("fruit/apple=1");
-    assertThat(text(client.get("fruit/apple", past).await().found())).isEqualTo("fruit/apple=1");
-    assertThat(client.count(Range.prefix("fruit/"), ReadOptions.LINEARIZABLE).await()).isEqualTo(2);
+    assertThat(text(client.get("fruit/apple", past).await().entry().orElseThrow()))
+        .isEqualTo("fruit/apple=1");
+    assertThat(client.count(RangeQuery.prefix("fruit/"), ReadOptions.LINEARIZABLE).await())
+        .isEqualTo(2);
     assertThatThrownBy(() -> client.get("a", ReadOptions.LINEARIZABLE.at(1L << 40)).await())
         .isInstanceOf(RefusedException.class)
         .hasMessageContaining("in the future");
@@ -113,10 +113,10 @@ class ClientHttpTest {
     for (int i = 0; i < 8; i++) {
       client.put("large/" + i, value).await();
     }
-    assertThat(client.range(Range.prefix("large/")).await().entries()).hasSize(8);
+    assertThat(client.range(RangeQuery.prefix("large/")).await().entries()).hasSize(8);
     TxnResult one = client.transaction().get("large/0").commit().await();
     assertThat(one.steps().get(0).entry().orElseThrow().value()).hasSize(value.length());
-    assertThat(client.range(Range.prefix("large/").descending().limit(5)).await().entries())
+    assertThat(client.range(RangeQuery.prefix("large/").descending().limit(5)).await().entries())
         .extracting(entry -> new String(entry.key(), UTF_8))
         .containsExactly("large/7", "large/6", "large/5", "large/4", "large/3");
   }
@@ -163,7 +163,7 @@ class ClientHttpTest {
 
     lease.revoke().await();
     assertThat(lease.isAlive()).isFalse();
-    assertThat(client.get("lease/a").await().found()).isNull();
+    assertThat(client.get("lease/a").await().entry()).isEmpty();
     assertThatThrownBy(() -> client.put("lease/a", "3", leased).await())
         .isInstanceOf(LeaseEndedException.class);
   }
@@ -238,120 +238,94 @@ class ClientHttpTest {
   }
 
   @Test
-  void aCallbackThatWaitsOnTheClientsThreadFailsAtOnceAndSaysWhatToDo() {
-    long next = client.get("a").await().revision() + 1;
-    CompletableFuture<Long> waiting =
-        client
-            .get("a", ReadOptions.staleFrom(next))
-            .thenApply(read -> client.get("b").await().revision());
-    client.put("a", "1").await();
-    assertThatThrownBy(waiting::join).hasMessageContaining("thenApplyAsync");
-    assertThat(client.get("a").thenApplyAsync(read -> client.get("b").await().revision()).join())
-        .isPositive();
+  void aBlockedCallbackOfAnEmbeddedClientDoesNotStopItsReplica() throws Exception {
+    CompletableFuture<String> thread = new CompletableFuture<>();
+    CompletableFuture<Void> proceed = new CompletableFuture<>();
+    try (SynodClient embedded = InternalClient.create(new LocalWorker(node.services()))) {
+      long next = client.get("a").await().revision() + 1;
+      embedded
+          .get("a", ReadOptions.staleFrom(next))
+          .thenRun(
+              () -> {
+                thread.complete(Thread.currentThread().getName());
+                proceed.join();
+              });
+      client.put("a", "1").await();
+      assertThat(thread.get(10, TimeUnit.SECONDS)).startsWith("synod-callbacks-");
+      assertThat(client.put("a", "2").await().isApplied()).isTrue();
+      assertThat(embedded.get("a").await().text()).hasValue("2");
+    } finally {
+      proceed.complete(null);
+    }
   }
 
-  @Test
-  void aLockGoesFromHolderToHolderInTheOrderOfTheirRequests() throws Exception {
-    Lock lock = new Lock(client, "locks/order");
-    Ownership first = lock.acquire().await();
-    Pending<Ownership> second = lock.acquire();
-    awaitLine("locks/order/", 2);
-    Pending<Ownership> givesUp = lock.acquire();
-    awaitLine("locks/order/", 3);
-    Pending<Ownership> third = lock.acquire();
-    awaitLine("locks/order/", 4);
-    assertThat(lock.tryAcquire(Duration.ZERO).await()).isEmpty();
-    assertThat(lock.tryAcquire(Duration.ofMillis(20)).await()).isEmpty();
-    assertThat(second).isNotDone();
+  /** Records the signals of a subscription as text. */
+  private static final class Signals implements Flow.Subscriber<KeyChange> {
+    final BlockingQueue<String> received = new LinkedBlockingQueue<>();
+    Flow.Subscription subscription;
 
-    givesUp.cancel(false);
-    first.close();
-    assertThat(first.isHeld()).isFalse();
-    Ownership next = second.get(10, TimeUnit.SECONDS);
-    assertThat(next.token()).isGreaterThan(first.token());
-    assertThat(third).isNotDone();
-    next.close();
-    third.get(10, TimeUnit.SECONDS).close();
-    awaitLine("locks/order/", 0);
-  }
-
-  private static void awaitLine(String prefix, int length) {
-    ServerFixture.await(
-        () -> client.count(Range.prefix(prefix), ReadOptions.LINEARIZABLE).await() == length);
-  }
-
-  @Test
-  void anUncontendedLockTakesTwoRequests() {
-    AtomicInteger requests = new AtomicInteger();
-    SynodClient counted = new SynodClient(new CountingWorker(client, requests));
-    Lock lock = new Lock(counted, "locks/quick");
-    lock.acquire().await().close();
-    requests.set(0);
-    lock.acquire().await().close();
-    assertThat(requests).hasValue(2);
-  }
-
-  /** Delegates to another client and counts the operations. */
-  private record CountingWorker(SynodClient delegate, AtomicInteger requests) implements Worker {
     @Override
-    public void submit(Operation operation, Duration timeout, Consumer<Outcome> whenDone) {
-      requests.incrementAndGet();
-      delegate.execute(operation, timeout, whenDone);
+    public void onSubscribe(Flow.Subscription given) {
+      subscription = given;
     }
 
     @Override
-    public void close() {}
+    public void onNext(KeyChange change) {
+      received.add(change.entry().map(KeyValue::text).orElse("deleted"));
+    }
 
     @Override
-    public CompletionStage<?> stopped() {
-      return new CompletableFuture<>();
+    public void onError(Throwable failure) {
+      received.add(failure.getClass().getSimpleName());
+    }
+
+    @Override
+    public void onComplete() {
+      received.add("complete");
     }
   }
 
   @Test
-  void aPartitionedHolderNoticesItsLostLockBeforeTheNextHolderGetsIt() throws Exception {
-    try (Cable cable = new Cable(node.uri("/").getPort());
-        SynodClient cutOff =
-            SynodClient.connect(
-                ClientSettings.builder().node("n1", "127.0.0.1", cable.port()).build())) {
-      Ownership first = new Lock(cutOff, "locks/cut", Duration.ofSeconds(1)).acquire().await();
-      Pending<Ownership> second = new Lock(client, "locks/cut").acquire();
-      Pending<Boolean> atTheChange = new Pending<>();
-      second.thenAccept(owned -> atTheChange.complete(first.isHeld()));
-      cable.cut();
-      assertThat(atTheChange.get(20, TimeUnit.SECONDS)).isFalse();
-      assertThat(first.lost().toCompletableFuture().get(10, TimeUnit.SECONDS)).isNotEmpty();
-      second.await().close();
+  void aPublisherDeliversOnlyWhatWasRequestedAndReportsItsEnd() throws Exception {
+    long first = revision(client.put("flow/a", "1").await());
+    client.put("flow/a", "2").await();
+    Signals signals = new Signals();
+    try (SynodClient closing = InternalClient.create(new LocalWorker(node.services()))) {
+      closing.changes("flow/", first).subscribe(signals);
+      signals.subscription.request(1);
+      assertThat(take(signals.received)).isEqualTo("1");
+      client.delete("flow/a").await();
+      assertThat(signals.received).isEmpty();
+      signals.subscription.request(Long.MAX_VALUE);
+      signals.subscription.request(Long.MAX_VALUE);
+      assertThat(List.of(take(signals.received), take(signals.received)))
+          .containsExactly("2", "deleted");
     }
+    assertThat(take(signals.received)).isEqualTo("complete");
+
+    client.changes("flow/", first).subscribe(signals);
+    signals.subscription.request(0);
+    assertThat(take(signals.received)).isEqualTo("IllegalArgumentException");
+
+    client.compact(first).await();
+    client.changes("flow/", first).subscribe(signals);
+    assertThat(take(signals.received)).isEqualTo("CompactedException");
   }
 
   @Test
-  void aDeletedKeyMeansThatTheLockIsLost() throws Exception {
-    Ownership held = new Lock(client, "locks/deleted", Duration.ofSeconds(3)).acquire().await();
-    client.delete(held.key()).await();
-    assertThat(held.lost().toCompletableFuture().get(10, TimeUnit.SECONDS)).contains("deleted");
-    assertThat(held.isHeld()).isFalse();
-    held.close();
-  }
+  void typedValuesAreStoredThroughTheirCodec() {
+    TypedKeys<Duration> keys =
+        new TypedKeys<>(client, "typed/", ValueCodec.ofText(Duration::toString, Duration::parse));
+    assertThat(keys.get("a").await()).isEmpty();
+    keys.put("a", Duration.ofSeconds(1)).await();
+    keys.update("a", value -> value.orElseThrow().multipliedBy(2)).await();
+    assertThat(client.get("typed/a").await().text()).hasValue("PT2S");
+    assertThat(keys.getAll().await()).isEqualTo(Map.of("a", Duration.ofSeconds(2)));
 
-  @Test
-  void anElectionReportsItsLeader() throws Exception {
-    LeaderElection election = new LeaderElection(client, "office");
-    BlockingQueue<String> seen = new LinkedBlockingQueue<>();
-    try (Cache observer =
-        election.observe(leader -> seen.add(leader.map(KeyValue::text).orElse("nobody"))).await()) {
-      assertThat(take(seen)).isEqualTo("nobody");
-      Ownership ann = election.campaign("ann").await();
-      assertThat(take(seen)).isEqualTo("ann");
-      Pending<Ownership> bob = election.campaign("bob");
-      assertThat(election.leader().await().orElseThrow().text()).isEqualTo("ann");
-      awaitLine("office/", 2);
-      ann.close();
-      assertThat(take(seen)).isEqualTo("bob");
-      bob.get(10, TimeUnit.SECONDS).close();
-      assertThat(take(seen)).isEqualTo("nobody");
-      assertThat(observer.entries()).isEmpty();
-    }
+    client.put("typed/b", "soon").await();
+    assertThatThrownBy(() -> keys.getAll().await()).hasMessageContaining("typed/b");
+    keys.delete("b").await();
+    assertThat(keys.get("b").await()).isEmpty();
   }
 
   private static <T> T take(BlockingQueue<T> queue) throws InterruptedException {
@@ -364,8 +338,8 @@ class ClientHttpTest {
   void aCacheShowsOneRevisionAfterTheOther() throws Exception {
     client.put("cache/a", "1").await();
     BlockingQueue<KeyChange> changes = new LinkedBlockingQueue<>();
-    try (Cache cache =
-        Cache.of(client, "cache/", (now, reported) -> changes.addAll(reported)).await()) {
+    try (PrefixCache cache =
+        PrefixCache.of(client, "cache/", (now, reported) -> changes.addAll(reported)).await()) {
       assertThat(cache.get("cache/a").orElseThrow().text()).isEqualTo("1");
       long put = revision(client.put("cache/b", "2").await());
       cache.await(put).get(10, TimeUnit.SECONDS);
@@ -382,7 +356,7 @@ class ClientHttpTest {
 
   @Test
   void concurrentIncrementsAreEachCountedOnce() {
-    Counter counter = new Counter(client, "counter");
+    SharedCounter counter = new SharedCounter(client, "counter");
     List<Pending<Long>> sums = new ArrayList<>();
     for (int i = 0; i < 10; i++) {
       sums.add(counter.add(1));
@@ -422,7 +396,7 @@ class ClientHttpTest {
         SynodClient cutOff =
             SynodClient.connect(
                 ClientSettings.builder().node("n1", "127.0.0.1", cable.port()).build());
-        Cache cache = Cache.of(cutOff, "missed/").await()) {
+        PrefixCache cache = PrefixCache.of(cutOff, "missed/").await()) {
       cable.unplug();
       client.delete("missed/a").await();
       long last = revision(client.put("missed/c", "2").await());
@@ -480,7 +454,12 @@ class ClientHttpTest {
       System.setOut(out);
     }
     assertThat(printed.toString(UTF_8).lines().map(line -> line.replaceAll("\\d+$", "N")))
-        .contains("sold", "the door changed at revision N", "backup with token N", "blue")
+        .contains(
+            "sold",
+            "the door changed at revision N",
+            "backup with token N",
+            "leading with token N",
+            "blue")
         .endsWith("hello");
   }
 

@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.concurrent.CompletionStage;
 import synod.bench.load.Driver;
 import synod.bench.load.KeyAccess;
-import synod.client.Range;
+import synod.client.RangeQuery;
 import synod.client.ReadOptions;
 import synod.client.SynodClient;
 import synod.client.config.ClientSettings;
@@ -50,7 +50,7 @@ public final class SynodDriver implements Driver {
                   .ifExists(new String(operation.key(), StandardCharsets.UTF_8))
                   .step(new Transaction.Put(operation.key(), operation.value(), false))
                   .step(new Transaction.Put(operation.other(), operation.value(), false))
-                  .get(Range.of(KeyRange.of(operation.key())))
+                  .get(RangeQuery.of(KeyRange.of(operation.key())))
                   .commit();
         };
     done.whenComplete(

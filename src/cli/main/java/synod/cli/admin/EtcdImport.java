@@ -15,13 +15,13 @@ import java.util.stream.Collectors;
 import synod.cli.io.Text;
 import synod.cli.io.Waiting;
 import synod.cli.remote.KeptLeases;
-import synod.client.ReadOptions;
+import synod.client.RangeQuery;
+import synod.client.RangeResult;
 import synod.client.SynodClient;
 import synod.client.exception.RefusedException;
 import synod.model.KeyRange;
 import synod.model.KeyValue;
 import synod.model.KvLimits;
-import synod.model.Query.PageAnswer;
 import synod.model.RequestLimits;
 import synod.model.Transaction;
 import synod.model.Transaction.Comparison;
@@ -180,9 +180,11 @@ final class EtcdImport {
    */
   private KeyValue nextOurs() {
     while (!page.hasNext() && after != null) {
-      PageAnswer answer =
-          Waiting.result(
-              client.list(prefix, after, KvLimits.MAX_LIST_LIMIT, ReadOptions.LINEARIZABLE));
+      KeyRange all = KeyRange.withPrefix(prefix);
+      KeyRange rest =
+          after.length == 0 ? all : new KeyRange(Arrays.copyOf(after, after.length + 1), all.end());
+      RangeResult answer =
+          Waiting.result(client.range(RangeQuery.of(rest).limit(KvLimits.MAX_LIST_LIMIT)));
       List<KeyValue> entries = answer.entries();
       after = answer.more() ? entries.get(entries.size() - 1).key() : null;
       page = entries.iterator();
@@ -241,7 +243,7 @@ final class EtcdImport {
       return;
     }
     Transaction batch = new Transaction(List.copyOf(conditions), List.copyOf(steps), List.of());
-    if (!Waiting.result(client.transact(batch, null)).succeeded()) {
+    if (!Waiting.result(client.transact(batch)).succeeded()) {
       throw new RefusedException(
           Reason.INVALID, "another client is writing the same keys; the keys copied so far remain");
     }

@@ -19,13 +19,13 @@ import synod.cli.io.ExitCodes;
 import synod.cli.io.JsonOutput;
 import synod.cli.io.Text;
 import synod.cli.remote.StoreCommand;
+import synod.client.GetResult;
 import synod.client.Pending;
 import synod.client.SynodClient;
 import synod.client.WriteOptions;
 import synod.client.WriteResult;
 import synod.model.KeyValue;
 import synod.model.KvLimits;
-import synod.model.Query.KeyAnswer;
 
 /** {@code import}: writes the keys from an export file to the store, in batches. */
 @Command(
@@ -122,7 +122,7 @@ public final class ImportCommand extends StoreCommand {
     WriteOptions options = overwrite ? WriteOptions.DEFAULT : WriteOptions.DEFAULT.ifAbsent();
     Map<KeyLine, Pending<WriteResult>> puts = new LinkedHashMap<>();
     batch.values().forEach(line -> puts.put(line, client.put(line.key(), line.value(), options)));
-    Map<KeyLine, Pending<KeyAnswer>> existing = new LinkedHashMap<>();
+    Map<KeyLine, Pending<GetResult>> existing = new LinkedHashMap<>();
     puts.forEach(
         (line, put) -> {
           if (put.await() instanceof WriteResult.Applied) {
@@ -131,7 +131,7 @@ public final class ImportCommand extends StoreCommand {
             existing.put(line, client.get(line.key()));
           }
         });
-    existing.forEach((line, get) -> compare(line, get.await().found()));
+    existing.forEach((line, get) -> compare(line, get.await().entry().orElse(null)));
     batch.clear();
     batchBytes = 0;
   }

@@ -1,14 +1,18 @@
 package synod.cli.kv;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.Parameters;
 import synod.cli.io.ExitCodes;
 import synod.cli.io.JsonOutput;
 import synod.cli.io.Waiting;
+import synod.client.SynodClient;
 import synod.client.recipe.LeaderElection;
+import synod.client.recipe.Ownership;
 import synod.model.KeyValue;
 
 /** {@code elect}: campaigns for leadership, or prints the current leader. */
@@ -48,9 +52,9 @@ public final class ElectCommand extends OwnerCommand {
   @Override
   public int run() {
     if (value != null) {
-      return own((client, ttl) -> new LeaderElection(client, name, ttl).campaign(value), command);
+      return own(name, this::campaign, command);
     }
-    Optional<KeyValue> leader = Waiting.result(new LeaderElection(client(), name).leader());
+    Optional<KeyValue> leader = Waiting.result(LeaderElection.leader(client(), name));
     if (leader.isEmpty()) {
       return fail(ExitCodes.NOT_FOUND, "the election " + name + " has no leader");
     }
@@ -60,5 +64,24 @@ public final class ElectCommand extends OwnerCommand {
       streams().value(leader.get().value());
     }
     return ExitCode.OK;
+  }
+
+  /** Waits to be elected. The candidate leaves the election when its first term ends. */
+  private Ownership campaign(SynodClient client, Duration ttl) throws InterruptedException {
+    CompletableFuture<Void> ended = new CompletableFuture<>();
+    LeaderElection.Listener listener =
+        new LeaderElection.Listener() {
+          @Override
+          public void elected(Ownership leadership) {}
+
+          @Override
+          public void revoked(String reason) {
+            ended.complete(null);
+          }
+        };
+    LeaderElection election =
+        LeaderElection.builder(client, name).value(value).ttl(ttl).listener(listener).start();
+    ended.thenRun(election::closeAsync);
+    return election.awaitLeadership();
   }
 }

@@ -10,9 +10,9 @@ import synod.cli.io.JsonOutput;
 import synod.cli.io.Text;
 import synod.cli.io.Waiting;
 import synod.cli.remote.StoreCommand;
+import synod.client.GetResult;
 import synod.client.ReadOptions;
 import synod.model.KeyValue;
-import synod.model.Query.KeyAnswer;
 
 /** {@code get}: prints a key's value, unchanged. */
 @Command(
@@ -34,9 +34,9 @@ public final class GetCommand extends StoreCommand {
   @Override
   public int run() {
     ReadOptions options = read.with(timeout());
-    KeyAnswer answer =
+    GetResult answer =
         Waiting.result(client().get(key, revision == null ? options : options.at(revision)));
-    KeyValue found = answer.found();
+    KeyValue found = answer.entry().orElse(null);
     if (found == null) {
       access().knownKeys().forget(key);
       return fail(ExitCodes.NOT_FOUND, "there is no key " + Text.printable(Text.utf8(key)));

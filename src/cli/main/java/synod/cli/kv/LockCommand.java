@@ -3,7 +3,7 @@ package synod.cli.kv;
 import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
-import synod.client.recipe.Lock;
+import synod.client.recipe.SynodLock;
 
 /** {@code lock}: runs a command while holding a lock. */
 @Command(
@@ -33,6 +33,6 @@ public final class LockCommand extends OwnerCommand {
 
   @Override
   public int run() {
-    return own((client, ttl) -> new Lock(client, name, ttl).acquire(), command);
+    return own(name, (client, ttl) -> new SynodLock(client, name, ttl).acquire(), command);
   }
 }

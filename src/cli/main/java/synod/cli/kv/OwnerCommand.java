@@ -13,8 +13,8 @@ import synod.cli.io.Durations;
 import synod.cli.io.JsonOutput;
 import synod.cli.io.Text;
 import synod.cli.io.UsageException;
+import synod.cli.io.Waiting;
 import synod.cli.remote.StoreCommand;
-import synod.client.Pending;
 import synod.client.SynodClient;
 import synod.client.exception.RefusedException;
 import synod.client.exception.UnknownOutcomeException;
@@ -38,9 +38,9 @@ abstract class OwnerCommand extends StoreCommand {
           "How long waiters are blocked if this machine dies or is cut off, at least 3s (${DEFAULT-VALUE}).")
   private Duration ttl;
 
-  /** Requests a lock or leadership. */
+  /** Waits for a lock or leadership. */
   interface Competition {
-    Pending<Ownership> enter(SynodClient client, Duration ttl);
+    Ownership enter(SynodClient client, Duration ttl) throws InterruptedException;
   }
 
   /**
@@ -49,7 +49,7 @@ abstract class OwnerCommand extends StoreCommand {
    *
    * @return the command's exit code
    */
-  final int own(Competition competition, List<String> command) {
+  final int own(String name, Competition competition, List<String> command) {
     if (ttl.toSeconds() < 3) {
       throw new UsageException("--ttl is at least 3s, so that there is time to renew it");
     }
@@ -67,7 +67,7 @@ abstract class OwnerCommand extends StoreCommand {
             });
     Runtime.getRuntime().addShutdownHook(shutdownHook);
     try {
-      return compete(competition, command);
+      return compete(name, competition, command);
     } finally {
       released.countDown();
       if (!shutdownHook.isAlive()) {
@@ -85,9 +85,11 @@ abstract class OwnerCommand extends StoreCommand {
     }
   }
 
-  private int compete(Competition competition, List<String> command) {
+  private int compete(String name, Competition competition, List<String> command) {
     try (SynodClient client = access().connect(timeout())) {
-      Ownership owned = waitFor(competition.enter(client, ttl));
+      // Waiting continues through outages, so check first that the store can be reached at all.
+      Waiting.result(client.get(name + "/"));
+      Ownership owned = waitFor(competition, client);
       try {
         if (!command.isEmpty()) {
           return GuardedProcess.run(command, streams().in() != null, owned);
@@ -103,15 +105,12 @@ abstract class OwnerCommand extends StoreCommand {
     }
   }
 
-  private static Ownership waitFor(Pending<Ownership> turn) {
+  private Ownership waitFor(Competition competition, SynodClient client) {
     try {
-      return turn.get();
+      return competition.enter(client, ttl);
     } catch (InterruptedException e) {
-      // Closing the client removes the request from the queue.
-      turn.cancel(false);
+      // Closing the client removes a candidate from the queue.
       throw new CancelledException(e);
-    } catch (ExecutionException e) {
-      throw e.getCause() instanceof RuntimeException cause ? cause : new CompletionException(e);
     }
   }
 

@@ -16,7 +16,7 @@ import synod.cli.io.Text;
 import synod.cli.io.UsageException;
 import synod.cli.io.Waiting;
 import synod.cli.remote.StoreCommand;
-import synod.client.Range;
+import synod.client.RangeQuery;
 import synod.client.ReadOptions;
 import synod.client.SynodClient;
 import synod.client.Watch;
@@ -97,7 +97,8 @@ public final class WatchCommand extends StoreCommand {
    */
   private void requireReachable(SynodClient client) {
     try {
-      Waiting.result(client.range(Range.prefix(prefix).keysOnly().limit(1), ReadOptions.STALE));
+      Waiting.result(
+          client.range(RangeQuery.prefix(prefix).keysOnly().limit(1), ReadOptions.STALE));
     } catch (RefusedException e) {
       if (!done.isDone()) {
         throw new RefusedException(e.reason(), "no node can be watched: " + e.getMessage(), e);

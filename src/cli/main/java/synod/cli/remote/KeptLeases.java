@@ -28,6 +28,6 @@ public final class KeptLeases implements AutoCloseable {
 
   @Override
   public void close() {
-    kept.forEach(lease -> lease.thenAccept(Lease::letGo));
+    kept.forEach(lease -> lease.thenAccept(Lease::stopRenewing));
   }
 }

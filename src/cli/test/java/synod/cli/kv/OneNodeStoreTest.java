@@ -316,7 +316,7 @@ class OneNodeStoreTest {
     run("delete", "--prefix", "lock/lost/");
     Ended ended = holding.get(20, TimeUnit.SECONDS);
     assertThat(ended.exitCode()).isEqualTo(1);
-    assertThat(ended.err()).contains("somebody has deleted the key");
+    assertThat(ended.err()).containsPattern("the key lock/lost/\\w+ was deleted");
     assertThat(command.isAlive()).isFalse();
   }
 

@@ -264,7 +264,7 @@ class SecureClusterTest {
             .build();
     try (SynodClient client = SynodClient.connect(settings)) {
       assertThat(client.put("from", "client").toCompletableFuture().join().isApplied()).isTrue();
-      assertThat(client.get("from").toCompletableFuture().join().found().value())
+      assertThat(client.get("from").toCompletableFuture().join().entry().orElseThrow().value())
           .isEqualTo("client".getBytes(UTF_8));
     }
   }

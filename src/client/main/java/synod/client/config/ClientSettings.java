@@ -24,8 +24,8 @@ import javax.net.ssl.SSLContext;
  *     changes. It must be able to reach each node at its {@code host} and {@code http-port} from
  *     {@code cluster.conf}
  * @param tls a context that trusts the CA of the nodes' certificates; empty for no TLS
- * @param token supplies the bearer token, if the nodes require one. Called for each message on the
- *     client's thread, so it must not block
+ * @param token supplies the bearer token, if the nodes require one. Called when the client is
+ *     created, and then once a second on a callback thread
  * @param user the user to log in as, instead of {@code token}. The client logs in again when the
  *     user's token expires
  * @param requestTimeout the default timeout of an operation
@@ -39,7 +39,7 @@ import javax.net.ssl.SSLContext;
  *     node refuses operations above its limit, and the client then tries the next node
  * @param batchesInFlightMax the maximum number of messages in flight that no node has started to
  *     answer; operations submitted meanwhile are batched into the next message
- * @param failoverListener called after each failover on the client's thread, so it must not block
+ * @param failoverListener called after each failover on a callback thread; calls are sequential
  */
 public record ClientSettings(
     List<Node> nodes,

@@ -45,6 +45,9 @@ public final class ClientCore {
 
     /** Calls {@link ClientCore#tick} after {@link ClientCore#TICK}. */
     void tickSoon();
+
+    /** Reports that the client now uses another node. */
+    void failedOver(ClientSettings.Failover failover);
   }
 
   /** Resolution of timeouts. */
@@ -100,7 +103,7 @@ public final class ClientCore {
 
     this.shell = shell;
     this.log = log;
-    this.targets = new NodeSelector(settings, first, log);
+    this.targets = new NodeSelector(settings, first, shell::failedOver, log);
     this.outbox = new Outbox(settings.batchesInFlightMax());
     this.attempts = new Attempts(settings.attemptTimeout(), lastAttempt, outbox, shell);
     this.sessions = new SessionKeeper(settings.sessionTtl(), clock, this::begin, this::onNoSession);

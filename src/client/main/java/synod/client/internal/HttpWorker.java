@@ -26,6 +26,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import synod.client.config.ClientSettings;
 import synod.client.config.ClientSettings.Node;
+import synod.client.thread.SerialListener;
+import synod.client.thread.SystemScheduler;
 import synod.model.request.Operation;
 import synod.model.request.Outcome;
 
@@ -35,9 +37,11 @@ public final class HttpWorker implements Worker, ClientCore.Shell {
   private static final int CONNECT_MILLIS = 2_000;
 
   private final ClientSettings settings;
+  private final Consumer<ClientSettings.Failover> failovers;
   private final EventLoopGroup thread =
       new MultiThreadIoEventLoopGroup(
           1, new DefaultThreadFactory("synod-client", true), NioIoHandler.newFactory());
+  private final Optional<BearerToken> token;
   private final AtomicLong lastAttempt = new AtomicLong();
   private final CompletableFuture<Void> stopped = new CompletableFuture<>();
 
@@ -49,11 +53,19 @@ public final class HttpWorker implements Worker, ClientCore.Shell {
 
   public HttpWorker(ClientSettings settings) {
     this.settings = settings;
+    this.failovers = new SerialListener<>(settings.failoverListener(), SystemScheduler.CALLBACKS);
     this.login = settings.user().map(Login::new);
+    this.token = settings.token().map(BearerToken::new);
+    token.ifPresent(
+        bearer -> thread.scheduleWithFixedDelay(bearer::refresh, 1, 1, TimeUnit.SECONDS));
     this.core = newCore();
     long interval = ClientCore.keepAliveInterval(settings).toNanos();
     thread.scheduleWithFixedDelay(
         () -> run(() -> core.keepAlive()), interval, interval, TimeUnit.NANOSECONDS);
+  }
+
+  Optional<String> token() {
+    return token.map(BearerToken::value);
   }
 
   private ClientCore newCore() {
@@ -118,6 +130,11 @@ public final class HttpWorker implements Worker, ClientCore.Shell {
   }
 
   // Callbacks from ClientCore
+
+  @Override
+  public void failedOver(ClientSettings.Failover failover) {
+    failovers.accept(failover);
+  }
 
   @Override
   public void flushSoon() {

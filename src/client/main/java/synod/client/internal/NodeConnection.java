@@ -188,7 +188,7 @@ final class NodeConnection extends SimpleChannelInboundHandler<HttpObject> {
       return login.map(Login::credentials);
     }
     if (login.isEmpty()) {
-      return settings.token().map(token -> "Bearer " + token.get());
+      return worker.token().map(token -> "Bearer " + token);
     }
     shown = login.get().token();
     return shown.isEmpty() ? Optional.empty() : Optional.of("Bearer " + shown);

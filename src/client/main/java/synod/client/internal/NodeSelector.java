@@ -47,10 +47,10 @@ final class NodeSelector {
   /** Description of the most recent node failure. */
   private String trouble = "no node has answered yet";
 
-  NodeSelector(ClientSettings settings, int first, Logger log) {
+  NodeSelector(ClientSettings settings, int first, Consumer<Failover> listener, Logger log) {
     this.nodes = settings.nodes();
     this.given = nodes;
-    this.listener = settings.failoverListener();
+    this.listener = listener;
     this.current = first;
     this.log = log;
   }

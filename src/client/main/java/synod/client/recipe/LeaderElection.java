@@ -1,61 +1,155 @@
 package synod.client.recipe;
 
-import java.nio.charset.StandardCharsets;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import synod.client.InternalClient;
 import synod.client.Pending;
 import synod.client.SynodClient;
+import synod.client.exception.RefusedException;
+import synod.client.thread.Scheduler;
+import synod.concurrent.Causes;
 import synod.model.KeyValue;
+import synod.model.request.Outcome.Reason;
 
 /**
- * Elects one leader among several processes. The leader publishes a value, such as its address.
+ * A candidate in the election of one leader among several processes. The leader publishes a value,
+ * such as its address.
  *
  * <pre>{@code
- * LeaderElection election = new LeaderElection(client, "primary");
- * Ownership leadership = election.campaign("10.0.0.1:5432").await();
- * leadership.lost().thenAccept(why -> stepDown());
+ * LeaderElection election =
+ *     LeaderElection.builder(client, "primary").value("10.0.0.1:5432").listener(listener).start();
  * }</pre>
  *
- * <p>Candidates are elected in the order in which they campaign. Thread-safe.
+ * <p>Candidates are elected in the order in which they join. A candidate joins again whenever it
+ * loses its leadership or its place in the queue, as in an outage of the store, until it or its
+ * client is closed. Names follow the same rule as those of a {@link SynodLock}. Thread-safe.
  */
-public final class LeaderElection {
+public final class LeaderElection implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(LeaderElection.class);
+
+  /**
+   * Is notified when this candidate gains and loses leadership. The two methods are called
+   * alternately, one at a time, on callback threads, and may block.
+   */
+  @FunctionalInterface
+  public interface Listener {
+    /**
+     * Called when this candidate has become the leader. Leadership continues after this method
+     * returns. If the method is still running when leadership ends, its thread is interrupted.
+     *
+     * @throws Exception to make the candidate resign; the exception is logged
+     */
+    void elected(Ownership leadership) throws Exception;
+
+    /**
+     * Called when leadership has ended. After {@link LeaderElection#resign} or {@link
+     * LeaderElection#close}, the successor waits until this method has returned, but no longer than
+     * the TTL. After a loss, a successor may be elected a quarter of the TTL later.
+     */
+    default void revoked(String reason) {}
+  }
+
+  /** Configures a candidate. Not thread-safe. */
+  public static final class Builder {
+    private final SynodClient client;
+    private final String name;
+    private final List<Listener> listeners = new ArrayList<>();
+    private byte[] value = {};
+    private Duration ttl = SynodLock.DEFAULT_TTL;
+
+    private Builder(SynodClient client, String name) {
+      this.client = client;
+      this.name = name;
+    }
+
+    /** Sets the value to publish as leader, such as this process's address. Empty by default. */
+    public Builder value(String text) {
+      value = text.getBytes(UTF_8);
+      return this;
+    }
+
+    /**
+     * Sets how long the election may be without a leader after the leader dies. At least one
+     * second; {@link SynodLock#DEFAULT_TTL} by default.
+     */
+    public Builder ttl(Duration duration) {
+      ttl = duration;
+      return this;
+    }
+
+    /** Adds a listener. Listeners are called in the order in which they were added. */
+    public Builder listener(Listener listener) {
+      listeners.add(Objects.requireNonNull(listener, "listener"));
+      return this;
+    }
+
+    /** Joins the election. Does not block, and does not need the store to be available. */
+    public LeaderElection start() {
+      LeaderElection election = new LeaderElection(this);
+      election.campaign();
+      return election;
+    }
+  }
+
   private final SynodClient client;
-  private final String name;
+  private final Scheduler scheduler;
   private final LockQueue queue;
+  private final byte[] value;
+  private final List<Listener> listeners;
+  private final CompletableFuture<String> finished = new CompletableFuture<>();
 
-  /** Creates an election with the default TTL, {@link Lock#TTL}. */
-  public LeaderElection(SynodClient client, String name) {
-    this(client, name, Lock.TTL);
+  // The following fields are guarded by this object's monitor.
+
+  /** The request while this candidate waits to be elected. */
+  private @Nullable LockRequest request;
+
+  /** The ownership from the election until the listeners have been notified of its end. */
+  private @Nullable Ownership term;
+
+  /** The thread that is calling the listeners. */
+  private @Nullable Thread notifier;
+
+  private boolean isInterruptible;
+
+  /** The store's rejection of the latest request, until the next request is made. */
+  private @Nullable Throwable rejection;
+
+  private @Nullable String lastWarning;
+  private boolean isClosed;
+
+  private LeaderElection(Builder builder) {
+    client = builder.client;
+    queue = new LockQueue(client, builder.name, builder.ttl);
+    scheduler = InternalClient.scheduler(client);
+    value = builder.value;
+    listeners = List.copyOf(builder.listeners);
   }
 
-  /**
-   * Creates an election.
-   *
-   * @param ttl how long the election may be without a leader after the leader dies; at least one
-   *     second
-   */
-  public LeaderElection(SynodClient client, String name, Duration ttl) {
-    this.client = client;
-    this.name = name;
-    queue = new LockQueue(client, name, ttl);
-  }
-
-  /**
-   * Completes when this process is elected. Cancellation and errors are as for {@link
-   * Lock#acquire}.
-   *
-   * @param value the value to publish as leader, such as this process's address
-   */
-  public Pending<Ownership> campaign(String value) {
-    return queue.enter(value.getBytes(StandardCharsets.UTF_8));
+  /** Starts configuring a candidate for the election with the given name. */
+  public static Builder builder(SynodClient client, String name) {
+    return new Builder(client, name);
   }
 
   /** Reads the current leader's entry. Its {@link KeyValue#createRevision} is the fencing token. */
-  public Pending<Optional<KeyValue>> leader() {
-    return queue.owner();
+  public static Pending<Optional<KeyValue>> leader(SynodClient client, String name) {
+    return Pending.of(
+        client
+            .range(LockQueue.keys(name).limit(1))
+            .thenApply(read -> read.entries().stream().findFirst()));
   }
 
   /**
@@ -66,9 +160,10 @@ public final class LeaderElection {
    *     sequential and run on callback threads, so the listener may block
    * @return the underlying cache; close it to stop observing
    */
-  public Pending<Cache> observe(Consumer<Optional<KeyValue>> listener) {
+  public static Pending<PrefixCache> observe(
+      SynodClient client, String name, Consumer<Optional<KeyValue>> listener) {
     AtomicReference<Optional<KeyValue>> last = new AtomicReference<>();
-    return Cache.of(
+    return PrefixCache.of(
         client,
         name + "/",
         (cache, changes) -> {
@@ -79,5 +174,204 @@ public final class LeaderElection {
             listener.accept(leader);
           }
         });
+  }
+
+  /** Returns the name of the election. */
+  public String name() {
+    return queue.name();
+  }
+
+  /** Returns whether this candidate is the leader now. Checks only the local clock. */
+  public boolean isLeader() {
+    return leadership().isPresent();
+  }
+
+  /** Returns the current leadership with its fencing token; empty if this is not the leader. */
+  public synchronized Optional<Ownership> leadership() {
+    return Optional.ofNullable(term).filter(Ownership::isHeld);
+  }
+
+  /**
+   * Waits until this candidate is the leader. The candidate stays in the election if this method
+   * throws.
+   *
+   * @throws RefusedException if the candidate or its client is closed, or if the store rejects the
+   *     candidate, for example for lack of permission
+   */
+  public Ownership awaitLeadership() throws InterruptedException {
+    return awaitLeadership(Duration.ofNanos(Long.MAX_VALUE)).orElseThrow();
+  }
+
+  /** Like {@link #awaitLeadership()}, but returns an empty result when the timeout expires. */
+  public synchronized Optional<Ownership> awaitLeadership(Duration timeout)
+      throws InterruptedException {
+    long start = System.nanoTime();
+    while (true) {
+      Optional<Ownership> leadership = leadership();
+      long left = TimeUnit.NANOSECONDS.convert(timeout) - (System.nanoTime() - start);
+      if (isClosed) {
+        throw new RefusedException(Reason.UNAVAILABLE, "the election " + name() + " is closed");
+      } else if (rejection != null) {
+        throw LockRequest.refusal(name(), rejection);
+      } else if (leadership.isPresent() || left <= 0) {
+        return leadership;
+      }
+      TimeUnit.NANOSECONDS.timedWait(this, left);
+    }
+  }
+
+  /**
+   * Ends this candidate's leadership, if it has any, and joins the end of the queue. Does not
+   * block.
+   */
+  public void resign() {
+    leadership().ifPresent(current -> current.stepDown("the leader resigned"));
+  }
+
+  /** Like {@link #close}, but doesn't wait. */
+  public synchronized Pending<Void> closeAsync() {
+    if (!isClosed) {
+      isClosed = true;
+      notifyAll();
+      Ownership current = term;
+      if (current != null) {
+        current.stepDown("the election was closed");
+        scheduler.later(queue.ttl(), () -> finishAfter(current.release()));
+      } else if (request != null) {
+        finishAfter(request.withdraw());
+      } else {
+        finished.complete("closed");
+      }
+    }
+    return Pending.of(finished.thenRunAsync(() -> {}, scheduler.callbacks()));
+  }
+
+  /**
+   * Leaves the election. A leader notifies its listeners and then hands over to the next candidate.
+   * Waits for these steps, unless it is called from a listener.
+   */
+  @Override
+  public void close() {
+    boolean isInListener;
+    synchronized (this) {
+      isInListener = Thread.currentThread().equals(notifier);
+    }
+    Pending<Void> closed = closeAsync();
+    if (!isInListener) {
+      closed.join();
+    }
+  }
+
+  private void finishAfter(CompletionStage<?> release) {
+    release.whenComplete((released, failure) -> finished.complete("closed"));
+  }
+
+  private synchronized void campaign() {
+    term = null;
+    rejection = null;
+    if (isClosed || client.isClosed()) {
+      isClosed = true;
+      notifyAll();
+      finished.complete("closed");
+      return;
+    }
+    request = LockRequest.start(queue, value, true);
+    request
+        .granted()
+        .whenCompleteAsync(
+            (won, failure) -> {
+              if (failure == null) {
+                lead(won.orElseThrow());
+              } else {
+                rejected(Causes.unwrap(failure));
+              }
+            },
+            scheduler.callbacks());
+  }
+
+  private synchronized void rejected(Throwable failure) {
+    if (isClosed) {
+      return;
+    }
+    request = null;
+    rejection = failure;
+    notifyAll();
+    if (!client.isClosed() && !Objects.equals(lastWarning, failure.getMessage())) {
+      lastWarning = failure.getMessage();
+      LOG.warn("Cannot join the election {}, and will keep trying: {}", name(), lastWarning);
+    }
+    Retries.later(client, this::campaign);
+  }
+
+  private void lead(Ownership won) {
+    synchronized (this) {
+      if (isClosed) {
+        // Closing has withdrawn the request, which releases the ownership.
+        return;
+      }
+      request = null;
+      term = won;
+      if (!won.isHeld()) {
+        won.release().whenComplete((released, failure) -> campaign());
+        return;
+      }
+      setNotifier(Thread.currentThread(), true);
+      notifyAll();
+    }
+    LOG.info("Became the leader of {} with token {}", name(), won.token());
+    won.ended().thenRunAsync(() -> interruptListener(won), scheduler.callbacks());
+    boolean hasFailed = !notifyElected(won);
+    setNotifier(null, false);
+    won.ended().thenAcceptAsync(why -> stepDown(won, why, hasFailed), scheduler.callbacks());
+  }
+
+  /** Returns false if a listener failed. */
+  private boolean notifyElected(Ownership won) {
+    boolean isSuccess = true;
+    for (Listener listener : listeners) {
+      try {
+        listener.elected(won);
+      } catch (Throwable e) {
+        if (won.isHeld() || !(e instanceof InterruptedException)) {
+          LOG.error("Resigning from {} because a listener failed", name(), e);
+          won.stepDown("a listener failed: " + e);
+          isSuccess = false;
+        }
+      }
+    }
+    return isSuccess;
+  }
+
+  @SuppressWarnings("ReferenceEquality")
+  private synchronized void interruptListener(Ownership ended) {
+    if (term == ended && notifier != null && isInterruptible) {
+      notifier.interrupt();
+    }
+    // A listener that never returns must not block the other candidates.
+    scheduler.later(queue.ttl(), ended::release);
+  }
+
+  private synchronized void setNotifier(@Nullable Thread thread, boolean mayBeInterrupted) {
+    if (isInterruptible) {
+      // The interrupt was meant for the listener, which has returned.
+      Thread.interrupted();
+    }
+    notifier = thread;
+    isInterruptible = mayBeInterrupted;
+  }
+
+  private void stepDown(Ownership ended, String why, boolean pauses) {
+    LOG.info("No longer the leader of {}: {}", name(), why);
+    setNotifier(Thread.currentThread(), false);
+    for (Listener listener : listeners) {
+      try {
+        listener.revoked(why);
+      } catch (Throwable e) {
+        LOG.error("A listener of the election {} failed", name(), e);
+      }
+    }
+    setNotifier(null, false);
+    Runnable next = pauses ? () -> Retries.later(client, this::campaign) : this::campaign;
+    ended.release().whenComplete((released, failure) -> next.run());
   }
 }

@@ -3,18 +3,20 @@ package synod.client.recipe;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import synod.client.GetResult;
+import synod.client.InternalClient;
 import synod.client.Lease;
 import synod.client.Pending;
 import synod.client.SynodClient;
-import synod.client.exception.RefusedException;
-import synod.client.exception.UnknownOutcomeException;
+import synod.concurrent.Causes;
 
 /**
- * Represents this process's ownership of a {@link Lock}, or its leadership in an election.
+ * Represents this process's ownership of a {@link SynodLock}, or its leadership in an election.
  * Thread-safe.
  *
  * <p>Ownership ends when it is {@link #release released} or {@link #lost}. The holder uses its
@@ -32,6 +34,10 @@ public final class Ownership implements AutoCloseable {
   private final long token;
   private final CompletableFuture<String> lost = new Pending<>();
   private final AtomicBoolean isReleased = new AtomicBoolean();
+  private final Pending<Void> released = new Pending<>();
+
+  /** Completes with the reason when {@link #isHeld} becomes false. Not exposed to applications. */
+  private final CompletableFuture<String> ended = new CompletableFuture<>();
 
   Ownership(SynodClient client, Lease lease, byte[] key, long token) {
     this.client = client;
@@ -41,28 +47,19 @@ public final class Ownership implements AutoCloseable {
     lease.lost().thenAccept(this::lose);
   }
 
-  /**
-   * Completes {@code turn} with this ownership, or releases the ownership if the caller has given
-   * up.
-   *
-   * @return false, without completing {@code turn}, if the ownership is already lost because the
-   *     store's response was late or this process was paused
-   */
-  boolean begin(Pending<Ownership> turn) {
-    if (!isHeld()) {
-      return false;
-    }
-    checkKeyLater();
-    if (!turn.complete(this)) {
-      release();
-    }
-    return true;
+  CompletableFuture<String> ended() {
+    return ended;
+  }
+
+  /** Makes {@link #isHeld} false, but keeps successors waiting until {@link #release}. */
+  void stepDown(String why) {
+    ended.complete(why);
   }
 
   private void lose(String why) {
     if (!isReleased.get()) {
-      // Complete the future on a callback thread, so that the application's callbacks may block.
-      lost.completeAsync(() -> why, client.scheduler().callbacks());
+      ended.complete(why);
+      lost.completeAsync(() -> why, InternalClient.scheduler(client).callbacks());
     }
   }
 
@@ -82,7 +79,7 @@ public final class Ownership implements AutoCloseable {
 
   /** Returns whether this process is still the exclusive owner, according to its own clock. */
   public boolean isHeld() {
-    return !isReleased.get() && !lost.isDone() && lease.isAlive();
+    return !ended.isDone() && lease.isAlive();
   }
 
   /**
@@ -106,8 +103,8 @@ public final class Ownership implements AutoCloseable {
    * Schedules a check that the owner's key still exists, because the key can be deleted while its
    * lease is alive.
    */
-  private void checkKeyLater() {
-    client.scheduler().later(lease.ttl().dividedBy(3), this::checkKey);
+  void checkKeyLater() {
+    InternalClient.scheduler(client).later(lease.ttl().dividedBy(3), this::checkKey);
   }
 
   private void checkKey() {
@@ -116,9 +113,8 @@ public final class Ownership implements AutoCloseable {
           .get(key)
           .whenComplete(
               (read, failure) -> {
-                if (failure == null
-                    && (read.found() == null || read.found().createRevision() != token)) {
-                  lose("somebody has deleted the key " + name());
+                if (failure == null && !isOwnKey(read)) {
+                  lose("the key " + name() + " was deleted");
                 } else {
                   checkKeyLater();
                 }
@@ -126,41 +122,62 @@ public final class Ownership implements AutoCloseable {
     }
   }
 
-  /**
-   * Releases ownership. Once the result completes, the next waiter can take over. If no node
-   * responds, the next waiter takes over when the TTL expires.
-   */
-  public Pending<Void> release() {
-    if (!isReleased.compareAndSet(false, true)) {
-      return Pending.of(CompletableFuture.completedStage(null));
-    }
-    return Pending.of(
-        client
-            .delete(key)
-            .whenComplete(
-                (deleted, failure) -> {
-                  if (failure == null) {
-                    lease.giveBack();
-                  } else {
-                    // Even if the revocation fails, renewals stop and the key expires with the
-                    // lease.
-                    lease.revoke();
-                  }
-                })
-            .thenAccept(deleted -> {}));
+  /** Returns whether a read of {@link #key} found the key that this process created. */
+  boolean isOwnKey(GetResult read) {
+    return read.entry().filter(entry -> entry.createRevision() == token).isPresent();
   }
 
-  /** {@link #release Releases} ownership and waits for the result. */
+  /**
+   * Releases ownership. Once the result completes, the next waiter can take over. If the result
+   * fails because no node responds, the client keeps trying in the background, and the next waiter
+   * takes over when the TTL expires at the latest. Further calls have no effect.
+   */
+  public Pending<Void> release() {
+    if (isReleased.compareAndSet(false, true)) {
+      ended.complete("it was released");
+      deleteKey()
+          .whenComplete(
+              (deleted, failure) -> {
+                if (failure == null) {
+                  released.complete(null);
+                } else {
+                  released.completeExceptionally(failure);
+                }
+              });
+    }
+    return Pending.of(released);
+  }
+
+  private CompletionStage<?> deleteKey() {
+    if (!lease.isAlive()) {
+      return Retries.revoke(client, lease);
+    }
+    return client
+        .delete(key)
+        .whenComplete(
+            (deleted, failure) -> {
+              if (failure == null) {
+                InternalClient.giveBack(lease);
+              } else {
+                Retries.revoke(client, lease);
+              }
+            });
+  }
+
+  /**
+   * {@link #release Releases} ownership and waits for the result, even if the thread is
+   * interrupted. A failure is logged.
+   */
   @Override
   public void close() {
     try {
-      release().await();
-    } catch (RefusedException | UnknownOutcomeException e) {
+      release().join();
+    } catch (CompletionException e) {
       LOG.warn(
           "Could not release {}; it will expire within {} s: {}",
           name(),
           lease.ttl().toSeconds(),
-          e.getMessage());
+          Causes.unwrap(e).getMessage());
     }
   }
 }

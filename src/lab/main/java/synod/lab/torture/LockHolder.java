@@ -1,7 +1,6 @@
 package synod.lab.torture;
 
 import java.time.Duration;
-import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
@@ -9,9 +8,8 @@ import java.util.function.BooleanSupplier;
 import synod.client.SynodClient;
 import synod.client.config.ClientSettings;
 import synod.client.exception.RefusedException;
-import synod.client.exception.UnknownOutcomeException;
-import synod.client.recipe.Lock;
 import synod.client.recipe.Ownership;
+import synod.client.recipe.SynodLock;
 
 /**
  * A client that repeatedly competes with other clients for one lock and holds the lock briefly. It
@@ -32,15 +30,16 @@ record LockHolder(
   @Override
   public void run() {
     try (SynodClient client = SynodClient.connect(settings)) {
-      Lock lock = new Lock(client, "lock", TTL);
+      SynodLock lock = new SynodLock(client, "lock", TTL);
       while (working.getAsBoolean()) {
         try {
-          Optional<Ownership> owned = lock.tryAcquire(TIMEOUT).await();
-          owned.ifPresent(this::keep);
-        } catch (RefusedException | UnknownOutcomeException e) {
+          lock.tryAcquire(TIMEOUT).ifPresent(this::keep);
+        } catch (RefusedException e) {
           tally.failed();
         }
       }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
     }
   }
 

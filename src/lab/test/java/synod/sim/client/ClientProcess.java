@@ -10,11 +10,11 @@ import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.slf4j.helpers.NOPLogger;
-import synod.client.Scheduler;
 import synod.client.config.ClientSettings;
 import synod.client.internal.Batch;
 import synod.client.internal.ClientCore;
 import synod.client.internal.Worker;
+import synod.client.thread.Scheduler;
 import synod.model.Command;
 import synod.model.request.ClientCodec;
 import synod.model.request.Operation;
@@ -73,6 +73,10 @@ public final class ClientProcess implements Worker, ClientCore.Shell, Scheduler 
         new ClientCore(
             settings.build(), first, this::nanoTime, new AtomicLong(), this, NOPLogger.NOP_LOGGER);
     planFault();
+  }
+
+  RecipeMistake mistake() {
+    return mistake;
   }
 
   private void planFault() {
@@ -169,6 +173,9 @@ public final class ClientProcess implements Worker, ClientCore.Shell, Scheduler 
   public CompletionStage<?> stopped() {
     return stopped;
   }
+
+  @Override
+  public void failedOver(ClientSettings.Failover failover) {}
 
   @Override
   public void flushSoon() {

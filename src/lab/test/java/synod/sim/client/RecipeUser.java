@@ -6,27 +6,32 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import synod.client.InternalClient;
 import synod.client.SynodClient;
 import synod.client.exception.RefusedException;
 import synod.client.exception.UnknownOutcomeException;
-import synod.client.recipe.Cache;
-import synod.client.recipe.Counter;
+import synod.client.recipe.EphemeralKey;
 import synod.client.recipe.LeaderElection;
-import synod.client.recipe.Lock;
 import synod.client.recipe.Ownership;
+import synod.client.recipe.PrefixCache;
+import synod.client.recipe.SharedCounter;
+import synod.client.recipe.SimulatedWaiter;
 import synod.model.KeyValue;
 import synod.sim.Simulation;
+import synod.sim.mutant.RecipeMistake;
 import synod.sim.rule.RecipeRules;
 
 /**
  * A simulated application that uses all production recipes at once, and reports their results to
- * {@link RecipeRules}. The application's lock and election have the same name, so they are mutually
- * exclusive. After the fault phase, each recipe must succeed once more.
+ * {@link RecipeRules}. It requests a lock repeatedly and often gives up. It joins an election and
+ * registers an ephemeral key only once, so these two must recover from faults by themselves.
  */
 public final class RecipeUser {
-  private static final String NAME = "office";
+  public static final String LOCK = "lock";
+  private static final String ELECTION = "primary";
 
   /** The common prefix of the keys that the {@link Workload} uses. */
   private static final String CACHED = "k";
@@ -35,69 +40,137 @@ public final class RecipeUser {
   private final ClientProcess process;
   private final RecipeRules rules;
   private final SynodClient client;
-  private final Lock lock;
-  private final LeaderElection election;
-  private final Set<String> pending = new TreeSet<>(Set.of("lock", "counter", CACHED, NAME));
+  private final Duration ttl;
+  private final Set<String> pending = new TreeSet<>(Set.of(LOCK, "counter", CACHED, ELECTION));
+  private LeaderElection election;
+  private EphemeralKey registration;
   private long observedToken;
 
   public RecipeUser(Simulation sim, ClientProcess process, RecipeRules rules) {
     this.sim = sim;
     this.process = process;
     this.rules = rules;
-    client = new SynodClient(process, process);
-    Duration ttl = Duration.ofSeconds(sim.random().nextInt(1, 3));
-    lock = new Lock(client, NAME, ttl);
-    election = new LeaderElection(client, NAME, ttl);
+    client = InternalClient.create(process, process);
+    ttl = Duration.ofSeconds(sim.random().nextInt(1, 3));
   }
 
   public void start() {
-    retry(this::acquire, this::hold);
+    acquire();
+    election = LeaderElection.builder(client, ELECTION).ttl(ttl).listener(new Leader()).start();
+    registration = EphemeralKey.register(client, "apps/" + process, "", ttl);
     count();
     retry(
-        () -> Cache.of(client, CACHED, (cache, changes) -> rules.shows(process, CACHED, cache)),
+        () ->
+            PrefixCache.of(client, CACHED, (cache, changes) -> rules.shows(process, CACHED, cache)),
         cache -> follow(CACHED, cache));
     retry(
-        () -> election.observe(leader -> leader.ifPresent(this::observed)),
-        cache -> follow(NAME, cache));
+        () -> LeaderElection.observe(client, ELECTION, leader -> leader.ifPresent(this::observed)),
+        cache -> follow(ELECTION, cache));
     within(8_000, () -> client.compact(rules.revision()));
   }
 
-  private CompletionStage<Optional<Ownership>> acquire() {
-    return switch (sim.random().nextInt(4)) {
-      case 0 -> lock.tryAcquire(Duration.ZERO);
-      case 1 -> lock.tryAcquire(Duration.ofMillis(sim.random().nextInt(1, 500)));
-      case 2 -> lock.acquire().thenApply(Optional::of);
-      default -> election.campaign(process.toString()).thenApply(Optional::of);
-    };
+  /** Does what a thread does in the lock's blocking methods, with events instead of waiting. */
+  private void acquire() {
+    int kind = sim.random().nextInt(4);
+    SimulatedWaiter waiter = new SimulatedWaiter(client, LOCK, ttl, kind != 0);
+    AtomicBoolean hasReturned = new AtomicBoolean();
+    if (kind == 1 || kind == 2) {
+      within(
+          kind == 1 ? 50 : 2_000,
+          () -> {
+            if (!hasReturned.getAndSet(true)) {
+              giveUp(waiter);
+            }
+          });
+    }
+    // The thread wakes up after a delay, so it may give up although the lock has been granted.
+    waiter
+        .granted()
+        .thenAccept(acquired -> acquired.ifPresent(held -> rules.isHeld(process, held)));
+    waiter
+        .granted()
+        .whenCompleteAsync(
+            (acquired, failure) -> {
+              if (!hasReturned.getAndSet(true)) {
+                rules.require(
+                    failure == null || kind == 0, "a waiter outlasts faults", "%s", failure);
+                hold(failure == null ? acquired : Optional.empty());
+              }
+            },
+            process.callbacks());
+  }
+
+  private void giveUp(SimulatedWaiter waiter) {
+    sim.trace().say("%s gives up", process);
+    if (process.mistake() != RecipeMistake.REQUEST_ABANDONED) {
+      waiter.withdraw();
+    }
+    within(200, this::acquire);
   }
 
   private void hold(Optional<Ownership> acquired) {
-    if (acquired.isEmpty()) {
-      acquireAgain();
+    // A pause may have cost the thread its lock before the thread woke up.
+    if (acquired.isEmpty() || !acquired.get().isHeld()) {
+      acquired.ifPresent(Ownership::release);
+      within(200, this::acquire);
       return;
     }
     Ownership held = acquired.get();
-    sim.trace().say("%s holds with token %d", process, held.token());
-    held.lost().thenAccept(why -> sim.trace().say("%s has lost: %s", process, why));
-    rules.granted(process, held);
-    if (sim.isHealed()) {
-      pending.remove("lock");
-    }
-    boolean isLong = !sim.isHealed() && sim.random().nextInt(4) == 0;
-    within(isLong ? 3_000 : 50, () -> release(held));
+    granted(LOCK, held);
+    boolean isLast = sim.isHealed();
+    boolean isLong = !isLast && sim.random().nextInt(4) == 0;
+    within(
+        isLong ? 3_000 : 50,
+        () -> {
+          sim.trace().say("%s releases", process);
+          rules.released(LOCK, process, held);
+          held.release();
+          if (isLast) {
+            pending.remove(LOCK);
+          } else {
+            within(200, this::acquire);
+          }
+        });
   }
 
-  private void release(Ownership held) {
-    sim.trace().say("%s releases", process);
-    rules.released(process, held);
-    held.release();
-    if (pending.contains("lock")) {
-      acquireAgain();
+  private void granted(String name, Ownership held) {
+    sim.trace().say("%s holds %s with token %d", process, name, held.token());
+    held.lost().thenAccept(why -> sim.trace().say("%s has lost %s: %s", process, name, why));
+    rules.granted(name, process, held);
+  }
+
+  /** Checks each term of leadership, and resigns from some. */
+  private final class Leader implements LeaderElection.Listener {
+    private Ownership term;
+
+    @Override
+    public void elected(Ownership leadership) {
+      rules.require(term == null, "listener calls alternate", "%s was elected twice", process);
+      term = leadership;
+      granted(ELECTION, leadership);
+      if (!sim.isHealed() && sim.random().nextBoolean()) {
+        within(2_000, election::resign);
+      }
+    }
+
+    @Override
+    public void revoked(String reason) {
+      rules.require(term != null, "listener calls alternate", "%s was not elected", process);
+      rules.released(ELECTION, process, term);
+      term = null;
+      if (process.mistake() == RecipeMistake.CANDIDATE_LEAVES) {
+        election.closeAsync();
+      }
     }
   }
 
-  private void acquireAgain() {
-    within(200, () -> retry(this::acquire, this::hold));
+  public boolean isLeader() {
+    return election.isLeader();
+  }
+
+  public boolean isRegistered() {
+    return registration.isRegistered()
+        && rules.stored("apps/", rules.revision()).containsKey("apps/" + process);
   }
 
   private void observed(KeyValue leader) {
@@ -127,7 +200,7 @@ public final class RecipeUser {
 
   private CompletionStage<Long> add() {
     rules.adding();
-    return new Counter(client, "counter")
+    return new SharedCounter(client, "counter")
         .add(1)
         .whenComplete(
             (sum, failure) -> {
@@ -137,7 +210,7 @@ public final class RecipeUser {
             });
   }
 
-  private void follow(String prefix, Cache cache) {
+  private void follow(String prefix, PrefixCache cache) {
     rules.shows(process, prefix, cache);
     if (sim.isHealed()) {
       cache.await(rules.revision()).thenRun(() -> pending.remove(prefix));

@@ -19,7 +19,11 @@ public enum RecipeMistake {
   /** Watches miss deletions. */
   DELETIONS_MISSED,
   /** A compare-and-set is executed without its condition. */
-  CONDITION_DROPPED;
+  CONDITION_DROPPED,
+  /** A waiter that gives up does not withdraw its request. */
+  REQUEST_ABANDONED,
+  /** A candidate leaves the election when it loses its leadership. */
+  CANDIDATE_LEAVES;
 
   public Operation sent(Operation operation) {
     if (this == CONDITION_DROPPED

@@ -3,13 +3,14 @@ package synod.sim.rule;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import synod.client.recipe.Cache;
 import synod.client.recipe.Ownership;
+import synod.client.recipe.PrefixCache;
 import synod.model.KeyChange;
 import synod.model.KeyValue;
 import synod.model.KvLimits;
@@ -32,6 +33,8 @@ public final class RecipeRules implements Watcher {
   public static final String ONE_HOLDER = "one holder at a time";
   public static final String CACHE_IS_STORE = "a cache equals the store at its revision";
   public static final String COUNTED_ONCE = "each addition counts once";
+  public static final String SOMEONE_LEADS = "someone leads after the faults";
+  public static final String NOTHING_ABANDONED = "no abandoned lock or request remains";
 
   private final Watchers watchers;
   private final MemoryStore store = new MemoryStore();
@@ -39,14 +42,14 @@ public final class RecipeRules implements Watcher {
   private final List<KeyChange> changes = new ArrayList<>();
   private final List<Holder> holders = new ArrayList<>();
   private final Set<Long> sums = new HashSet<>();
-  private long lastToken;
+  private final Map<String, Long> lastTokens = new HashMap<>();
   private int grants;
   private int losses;
 
   /** The number of counter increments that were started and not refused. */
   private int additions;
 
-  private record Holder(ClientProcess process, Ownership held) {}
+  private record Holder(String name, ClientProcess process, Ownership held) {}
 
   public RecipeRules(Watchers watchers) {
     this.watchers = watchers;
@@ -69,8 +72,11 @@ public final class RecipeRules implements Watcher {
   }
 
   /** Records that a process has acquired the lock or won the election. */
-  public void granted(ClientProcess process, Ownership held) {
+  public void granted(String name, ClientProcess process, Ownership held) {
     for (Holder other : holders) {
+      if (!other.name().equals(name)) {
+        continue;
+      }
       require(!other.held().isHeld(), ONE_HOLDER, "%s and %s", other.process(), process);
       require(
           other.held().lost().toCompletableFuture().isDone() || !other.process().isAwake(),
@@ -79,38 +85,44 @@ public final class RecipeRules implements Watcher {
           process,
           other.process());
     }
+    long lastToken = lastTokens.getOrDefault(name, 0L);
     require(held.token() > lastToken, "tokens grow", "%d follows %d", held.token(), lastToken);
-    require(held.isHeld(), "a lock is held when it is granted", "%s has lost it", process);
-    lastToken = held.token();
-    holders.add(new Holder(process, held));
+    isHeld(process, held);
+    lastTokens.put(name, held.token());
+    holders.add(new Holder(name, process, held));
     grants++;
     held.lost().thenRun(() -> losses++);
   }
 
-  public void released(ClientProcess process, Ownership held) {
-    holders.remove(new Holder(process, held));
+  /** Checks an ownership at the moment when it is granted. */
+  public void isHeld(ClientProcess process, Ownership held) {
+    require(held.isHeld(), "a lock is held when it is granted", "%s has lost it", process);
   }
 
-  public void shows(ClientProcess process, String prefix, Cache cache) {
+  public void released(String name, ClientProcess process, Ownership held) {
+    holders.remove(new Holder(name, process, held));
+  }
+
+  /** Returns the keys with a prefix that the store had at a revision. */
+  public Map<String, KeyValue> stored(String prefix, long revision) {
     Map<String, KeyValue> stored = new TreeMap<>();
     for (KeyChange change : changes) {
       String key = new String(change.key(), UTF_8);
-      if (change.revision() <= cache.revision() && key.startsWith(prefix)) {
-        stored.compute(key, (any, old) -> change.isDelete() ? null : entry(change));
+      if (change.revision() <= revision && key.startsWith(prefix)) {
+        stored.compute(key, (any, old) -> change.entry().orElse(null));
       }
     }
+    return stored;
+  }
+
+  public void shows(ClientProcess process, String prefix, PrefixCache cache) {
     require(
-        stored.equals(cache.entries()),
+        stored(prefix, cache.revision()).equals(cache.entries()),
         CACHE_IS_STORE,
         "%s* of %s differs at revision %d",
         prefix,
         process,
         cache.revision());
-  }
-
-  private static KeyValue entry(KeyChange put) {
-    return new KeyValue(
-        put.key(), put.value(), put.createRevision(), put.revision(), put.version(), put.lease());
   }
 
   public void adding() {

@@ -22,6 +22,8 @@ import java.util.concurrent.TimeoutException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import synod.client.GetResult;
+import synod.client.RangeQuery;
 import synod.client.ReadOptions;
 import synod.client.SynodClient;
 import synod.client.WriteOptions;
@@ -32,7 +34,6 @@ import synod.model.Command;
 import synod.model.KeyRange;
 import synod.model.Principal;
 import synod.model.Query;
-import synod.model.Query.KeyAnswer;
 import synod.model.RequestLimits;
 import synod.model.Result;
 import synod.model.Selection;
@@ -82,14 +83,16 @@ class BatchHttpTest {
       assertThat(get(client.put(("large" + i).getBytes(UTF_8), large(i))).isApplied()).isTrue();
       get(client.put("small" + i, "value " + i));
     }
-    List<CompletableFuture<KeyAnswer>> answers = new ArrayList<>();
+    List<CompletableFuture<GetResult>> answers = new ArrayList<>();
     for (int i = 0; i < 20; i++) {
       answers.add(client.get("large" + i).toCompletableFuture());
       answers.add(client.get("small" + i).toCompletableFuture());
     }
     for (int i = 0; i < 20; i++) {
-      assertThat(get(answers.get(2 * i)).found().value()).isEqualTo(large(i));
-      assertThat(get(answers.get(2 * i + 1)).found().value()).asString().isEqualTo("value " + i);
+      assertThat(get(answers.get(2 * i)).entry().orElseThrow().value()).isEqualTo(large(i));
+      assertThat(get(answers.get(2 * i + 1)).entry().orElseThrow().value())
+          .asString()
+          .isEqualTo("value " + i);
     }
   }
 
@@ -101,8 +104,7 @@ class BatchHttpTest {
     assertThat(((WriteResult.Applied) written).previous().orElseThrow().value())
         .asString()
         .isEqualTo("1");
-    assertThat(get(client.list(new byte[0], new byte[0], 10, ReadOptions.LINEARIZABLE)).entries())
-        .hasSize(1);
+    assertThat(get(client.range(RangeQuery.prefix(""))).entries()).hasSize(1);
   }
 
   @Test
@@ -163,9 +165,9 @@ class BatchHttpTest {
   @Test
   void aReadThatWaitsForItsRevisionDelaysNoOther() throws Exception {
     byte[] key = "a".getBytes(UTF_8);
-    CompletableFuture<KeyAnswer> waiting =
+    CompletableFuture<GetResult> waiting =
         client.get(key, ReadOptions.staleFrom(1_000_000)).toCompletableFuture();
-    assertThat(get(client.get(key)).found()).isNull();
+    assertThat(get(client.get(key)).entry()).isEmpty();
     assertThat(waiting).isNotDone();
   }
 

@@ -10,8 +10,9 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import synod.client.InternalClient;
 import synod.client.Pending;
-import synod.client.Range;
+import synod.client.RangeQuery;
 import synod.client.SynodClient;
 import synod.client.TxnResult;
 import synod.client.config.ClientSettings;
@@ -50,7 +51,7 @@ class TransactionRepliesTest {
       boolean isEmbedded, int valueBytes, int transactions) {
     try (SynodClient client =
         isEmbedded
-            ? new SynodClient(new LocalWorker(node.services()))
+            ? InternalClient.create(new LocalWorker(node.services()))
             : SynodClient.connect(ClientSettings.of("127.0.0.1:" + node.uri("/").getPort()))) {
       String value = "v".repeat(valueBytes);
       long revision = 0;
@@ -58,7 +59,7 @@ class TransactionRepliesTest {
         revision = client.transaction().put("k/" + i, value).commit().await().revision();
       }
 
-      Range all = Range.prefix("k/");
+      RangeQuery all = RangeQuery.prefix("k/");
       List<Pending<TxnResult>> replies = new ArrayList<>();
       for (int i = 0; i < transactions; i++) {
         replies.add(

@@ -1,4 +1,4 @@
-package synod.client;
+package synod.client.internal;
 
 import synod.client.exception.LeaseEndedException;
 import synod.client.exception.RefusedException;
@@ -9,21 +9,21 @@ import synod.model.request.Outcome.Reason;
  * Converts the error results of writes to exceptions. A write with an error result has changed
  * nothing.
  */
-final class Refusals {
+public final class Refusals {
   private Refusals() {}
 
   /**
    * Returns the result if it has the expected type. Otherwise, throws the exception that
    * corresponds to the result.
    */
-  static <R extends Result> R expect(Class<R> type, Result result) {
+  public static <R extends Result> R expect(Class<R> type, Result result) {
     if (!type.isInstance(result)) {
       throw of(result);
     }
     return type.cast(result);
   }
 
-  static RuntimeException of(Result result) {
+  public static RuntimeException of(Result result) {
     if (result instanceof Result.LeaseNotFound) {
       return new LeaseEndedException("there is no such lease, or it has ended", null);
     }

@@ -11,48 +11,48 @@ import synod.model.Selection.Order;
  * A range of keys to read, with sort order, limit and filters:
  *
  * <pre>{@code
- * client.range(Range.prefix("orders/").orderBy(Order.MOD_REVISION).descending().limit(10))
+ * client.range(RangeQuery.prefix("orders/").orderBy(Order.MOD_REVISION).descending().limit(10))
  * }</pre>
  *
  * <p>Immutable: each method returns a modified copy. Strings are encoded as UTF-8.
  */
-public record Range(Selection selection) {
+public record RangeQuery(Selection selection) {
   /** Selects the keys that start with a prefix. The empty prefix selects all keys. */
-  public static Range prefix(String prefix) {
+  public static RangeQuery prefix(String prefix) {
     return of(KeyRange.withPrefix(utf8(prefix)));
   }
 
   /** Selects the keys between {@code from} (inclusive) and {@code to} (exclusive). */
-  public static Range between(String from, String to) {
+  public static RangeQuery between(String from, String to) {
     return of(new KeyRange(utf8(from), utf8(to)));
   }
 
-  public static Range of(KeyRange keys) {
-    return new Range(Selection.all(keys));
+  public static RangeQuery of(KeyRange keys) {
+    return new RangeQuery(Selection.all(keys));
   }
 
   /** Limits the result to the first {@code keys} keys in sort order; 0 means no limit. */
-  public Range limit(int keys) {
+  public RangeQuery limit(int keys) {
     return with(keys, selection.order(), selection.descending(), selection.content());
   }
 
   /** Sets the sort order. By default, keys are sorted by their bytes. */
-  public Range orderBy(Order order) {
+  public RangeQuery orderBy(Order order) {
     return with(selection.limit(), order, selection.descending(), selection.content());
   }
 
-  public Range descending() {
+  public RangeQuery descending() {
     return with(selection.limit(), selection.order(), true, selection.content());
   }
 
   /** Omits the values: the returned entries have empty values. */
-  public Range keysOnly() {
+  public RangeQuery keysOnly() {
     return with(selection.limit(), selection.order(), selection.descending(), Content.KEYS);
   }
 
   /** Selects only keys that were created at or before this revision. */
-  public Range createdUpTo(long revision) {
-    return new Range(
+  public RangeQuery createdUpTo(long revision) {
+    return new RangeQuery(
         new Selection(
             selection.range(),
             selection.limit(),
@@ -63,12 +63,12 @@ public record Range(Selection selection) {
             selection.content()));
   }
 
-  Range countOnly() {
+  RangeQuery countOnly() {
     return with(0, Order.KEY, false, Content.COUNT);
   }
 
-  private Range with(int limit, Order order, boolean descending, Content content) {
-    return new Range(
+  private RangeQuery with(int limit, Order order, boolean descending, Content content) {
+    return new RangeQuery(
         new Selection(
             selection.range(),
             limit,

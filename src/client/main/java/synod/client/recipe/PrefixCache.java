@@ -15,8 +15,9 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import synod.client.InternalClient;
 import synod.client.Pending;
-import synod.client.Range;
+import synod.client.RangeQuery;
 import synod.client.RangeResult;
 import synod.client.SynodClient;
 import synod.client.Watch;
@@ -30,15 +31,15 @@ import synod.model.KeyValue;
  * known revision of the store. Reads are local and keep working while the cluster is unreachable.
  *
  * <pre>{@code
- * Cache config = Cache.of(client, "config/").await();
+ * PrefixCache config = PrefixCache.of(client, "config/").await();
  * config.get("config/colour")
  * }</pre>
  *
  * <p>To read your own write, first {@link #await} its revision. Keys that are not valid UTF-8 are
  * ignored. Thread-safe.
  */
-public final class Cache implements AutoCloseable {
-  private static final Logger LOG = LoggerFactory.getLogger(Cache.class);
+public final class PrefixCache implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(PrefixCache.class);
   private static final Duration PAUSE = Duration.ofSeconds(1);
 
   /** Receives the changes to a cache. */
@@ -51,13 +52,13 @@ public final class Cache implements AutoCloseable {
      * @param cache the cache, with the changes applied
      * @param changes the changes in revision order; the first call has a put for every existing key
      */
-    void changed(Cache cache, List<KeyChange> changes);
+    void changed(PrefixCache cache, List<KeyChange> changes);
   }
 
   private final SynodClient client;
   private final String prefix;
   private final Listener listener;
-  private final Pending<Cache> ready = new Pending<>();
+  private final Pending<PrefixCache> ready = new Pending<>();
   private final CompletableFuture<Void> ended = new Pending<>();
 
   // The following fields are guarded by this object's monitor.
@@ -69,19 +70,19 @@ public final class Cache implements AutoCloseable {
 
   private record Awaited(long revision, Pending<Void> reached) {}
 
-  private Cache(SynodClient client, String prefix, Listener listener) {
+  private PrefixCache(SynodClient client, String prefix, Listener listener) {
     this.client = client;
     this.prefix = prefix;
     this.listener = listener;
   }
 
   /** Creates a cache of all keys with a prefix. Completes when the keys are loaded. */
-  public static Pending<Cache> of(SynodClient client, String prefix) {
+  public static Pending<PrefixCache> of(SynodClient client, String prefix) {
     return of(client, prefix, (cache, changes) -> {});
   }
 
-  public static Pending<Cache> of(SynodClient client, String prefix, Listener listener) {
-    Cache cache = new Cache(client, prefix, listener);
+  public static Pending<PrefixCache> of(SynodClient client, String prefix, Listener listener) {
+    PrefixCache cache = new PrefixCache(client, prefix, listener);
     cache.load();
     return cache.ready;
   }
@@ -125,7 +126,7 @@ public final class Cache implements AutoCloseable {
   /** Loads all keys, initially and whenever the watch misses changes because of compaction. */
   private void load() {
     client
-        .range(Range.prefix(prefix))
+        .range(RangeQuery.prefix(prefix))
         .whenCompleteAsync(
             (read, failure) -> {
               if (failure == null) {
@@ -135,10 +136,10 @@ public final class Cache implements AutoCloseable {
               } else if (client.isClosed()) {
                 close();
               } else if (!ended.isDone()) {
-                client.scheduler().later(PAUSE, this::load);
+                InternalClient.scheduler(client).later(PAUSE, this::load);
               }
             },
-            client.scheduler().callbacks());
+            InternalClient.scheduler(client).callbacks());
   }
 
   private void begin(RangeResult read) {
@@ -195,19 +196,7 @@ public final class Cache implements AutoCloseable {
     synchronized (this) {
       for (KeyChange change : changes) {
         String key = new String(change.key(), UTF_8);
-        if (change.value() == null) {
-          entries.remove(key);
-        } else {
-          entries.put(
-              key,
-              new KeyValue(
-                  change.key(),
-                  change.value(),
-                  change.createRevision(),
-                  change.revision(),
-                  change.version(),
-                  change.lease()));
-        }
+        change.entry().ifPresentOrElse(entry -> entries.put(key, entry), () -> entries.remove(key));
       }
       revision = upTo;
       reached = awaited.stream().filter(each -> each.revision() <= upTo).toList();

@@ -1,0 +1,154 @@
+package synod.client.internal;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import synod.client.exception.RefusedException;
+import synod.client.exception.UnknownOutcomeException;
+import synod.model.Command;
+import synod.model.Query;
+import synod.model.request.Operation;
+import synod.model.request.Outcome;
+
+/**
+ * Submits operations to a {@link Worker}, and guarantees that each gets exactly one outcome, even
+ * if the worker stops. Outcomes arrive on an I/O thread or on a replica's thread, so the callbacks
+ * and futures of this class must never be exposed to application code. Thread-safe.
+ */
+public final class Operations {
+  /** Receives the outcome and duration of each operation. Must not block. */
+  public interface Observer {
+    void completed(Operation operation, Outcome outcome, long nanos);
+  }
+
+  private final Worker worker;
+  private final Set<Waiting> waiting = ConcurrentHashMap.newKeySet();
+  private final List<Observer> observers = new CopyOnWriteArrayList<>();
+  private volatile boolean isStopped;
+
+  public Operations(Worker worker) {
+    this.worker = worker;
+    worker.stopped().whenComplete((done, failure) -> refuseWaiting());
+  }
+
+  public void observe(Observer observer) {
+    observers.add(observer);
+  }
+
+  /** Returns the number of unfinished operations, including the long poll of the watches. */
+  public int active() {
+    return waiting.size();
+  }
+
+  /**
+   * Executes an operation.
+   *
+   * @param timeout the timeout, or null for the client's default
+   * @param whenDone called once; must not block
+   */
+  public void execute(Operation operation, @Nullable Duration timeout, Consumer<Outcome> whenDone) {
+    submit(
+        observers.isEmpty() ? whenDone : observed(operation, whenDone),
+        caller -> worker.submit(operation, timeout, caller));
+  }
+
+  private Consumer<Outcome> observed(Operation operation, Consumer<Outcome> whenDone) {
+    long start = System.nanoTime();
+    return outcome -> {
+      long nanos = System.nanoTime() - start;
+      try {
+        observers.forEach(observer -> observer.completed(operation, outcome, nanos));
+      } finally {
+        whenDone.accept(outcome);
+      }
+    };
+  }
+
+  /** Long-polls until a node reaches the read's revision; see {@link Worker#await}. */
+  public void await(Operation.StaleRead read, Duration timeout, Consumer<Outcome> whenDone) {
+    submit(whenDone, caller -> worker.await(read, timeout, caller));
+  }
+
+  /**
+   * Executes a command.
+   *
+   * @param timeout the timeout, or null for the client's default
+   * @param reader converts the outcome, or throws if its result is an error
+   */
+  public <T> CompletableFuture<T> write(
+      Command command, @Nullable Duration timeout, Function<Outcome.Written, T> reader) {
+    return result(
+        new Operation.Write(command), timeout, outcome -> reader.apply((Outcome.Written) outcome));
+  }
+
+  /**
+   * Executes a read.
+   *
+   * @param timeout the timeout, or null for the client's default
+   * @param reader converts the answer, or throws if it is an error
+   */
+  public <T> CompletableFuture<T> read(
+      Operation read, @Nullable Duration timeout, Function<Query.Answer, T> reader) {
+    return result(read, timeout, outcome -> reader.apply(((Outcome.Answered) outcome).answer()));
+  }
+
+  private <T> CompletableFuture<T> result(
+      Operation operation, @Nullable Duration timeout, Function<Outcome, T> reader) {
+    CompletableFuture<T> result = new CompletableFuture<>();
+    execute(operation, timeout, outcome -> complete(result, outcome, reader));
+    return result;
+  }
+
+  private static <T> void complete(
+      CompletableFuture<T> result, Outcome outcome, Function<Outcome, T> reader) {
+    if (outcome instanceof Outcome.Refused refused) {
+      result.completeExceptionally(new RefusedException(refused.reason(), refused.detail()));
+    } else if (outcome instanceof Outcome.Unknown unknown) {
+      result.completeExceptionally(new UnknownOutcomeException(unknown.detail()));
+    } else {
+      try {
+        result.complete(reader.apply(outcome));
+      } catch (RuntimeException e) {
+        result.completeExceptionally(e);
+      }
+    }
+  }
+
+  private void submit(Consumer<Outcome> whenDone, Consumer<Waiting> send) {
+    Waiting caller = new Waiting(whenDone);
+    waiting.add(caller);
+    send.accept(caller);
+    if (isStopped) {
+      refuseWaiting();
+    }
+  }
+
+  /** Refuses the operations that were never sent because the worker stopped first. */
+  private void refuseWaiting() {
+    isStopped = true;
+    Outcome refused = new Outcome.Refused(Outcome.Reason.UNAVAILABLE, "the client is closed");
+    waiting.forEach(caller -> caller.accept(refused));
+  }
+
+  /** Forwards the first outcome reported for an operation and ignores later outcomes. */
+  private final class Waiting implements Consumer<Outcome> {
+    private final Consumer<Outcome> whenDone;
+
+    Waiting(Consumer<Outcome> whenDone) {
+      this.whenDone = whenDone;
+    }
+
+    @Override
+    public void accept(Outcome outcome) {
+      if (waiting.remove(this)) {
+        whenDone.accept(outcome);
+      }
+    }
+  }
+}

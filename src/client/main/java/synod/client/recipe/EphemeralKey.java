@@ -1,0 +1,207 @@
+package synod.client.recipe;
+
+import java.time.Duration;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import synod.client.InternalClient;
+import synod.client.Lease;
+import synod.client.Pending;
+import synod.client.SynodClient;
+import synod.client.WriteOptions;
+import synod.concurrent.Causes;
+
+/**
+ * A key that exists as long as this process is alive and can reach the store, as for the
+ * registration of a service instance.
+ *
+ * <pre>{@code
+ * EphemeralKey registration = EphemeralKey.register(client, "workers/7", "10.0.0.7");
+ * }</pre>
+ *
+ * <p>The key is attached to a lease. If the lease is lost, as in an outage, the key is written
+ * again as soon as the store is available. If the key is deleted, it is recreated within a third of
+ * the TTL. If another process overwrites the key, its value is left alone. Thread-safe.
+ */
+public final class EphemeralKey implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(EphemeralKey.class);
+
+  private final SynodClient client;
+  private final String key;
+  private final String value;
+  private final Duration ttl;
+  private final CompletableFuture<Void> registered = new CompletableFuture<>();
+
+  // The following fields are guarded by this object's monitor.
+
+  private @Nullable Lease lease;
+
+  /** Whether the key was attached to {@link #lease} at the last check. */
+  private boolean isAttached;
+
+  private @Nullable String lastWarning;
+  private boolean isClosed;
+
+  private EphemeralKey(SynodClient client, String key, String value, Duration ttl) {
+    this.client = client;
+    this.key = Objects.requireNonNull(key, "key");
+    this.value = Objects.requireNonNull(value, "value");
+    this.ttl = Retries.checkTtl(ttl);
+  }
+
+  /** Registers a key with a TTL of {@link SynodLock#DEFAULT_TTL}. */
+  public static EphemeralKey register(SynodClient client, String key, String value) {
+    return register(client, key, value, SynodLock.DEFAULT_TTL);
+  }
+
+  /**
+   * Registers a key, replacing any existing value. Does not block, and does not need the store to
+   * be available.
+   *
+   * @param ttl how long the key remains after this process dies; at least one second
+   */
+  public static EphemeralKey register(SynodClient client, String key, String value, Duration ttl) {
+    EphemeralKey registration = new EphemeralKey(client, key, value, ttl);
+    registration.grant();
+    return registration;
+  }
+
+  /**
+   * Completes when the key has been written for the first time. Fails if the store rejects the key
+   * first, for example for lack of permission; registration is then still retried. Is cancelled if
+   * the registration or its client is closed first.
+   */
+  public Pending<Void> registered() {
+    return Pending.of(
+        registered.whenCompleteAsync(
+            (done, failure) -> {}, InternalClient.scheduler(client).callbacks()));
+  }
+
+  /** Returns whether the key had this process's live lease at the last check. Sends no request. */
+  public synchronized boolean isRegistered() {
+    return isAttached && lease != null && lease.isAlive();
+  }
+
+  private synchronized void grant() {
+    if (isClosed || client.isClosed()) {
+      registered.cancel(false);
+      return;
+    }
+    client
+        .grantLease(ttl)
+        .whenComplete(
+            (granted, failure) -> {
+              if (failure == null) {
+                use(granted);
+              } else {
+                report(failure);
+                Retries.later(client, this::grant);
+              }
+            });
+  }
+
+  private synchronized void use(Lease granted) {
+    if (isClosed) {
+      Retries.revoke(client, granted);
+      return;
+    }
+    lease = granted;
+    isAttached = false;
+    granted.lost().thenRun(() -> replace(granted));
+    put(granted, WriteOptions.DEFAULT);
+  }
+
+  private synchronized boolean isCurrent(Lease candidate) {
+    return candidate.equals(lease);
+  }
+
+  private synchronized void replace(Lease lost) {
+    if (isCurrent(lost)) {
+      // The lost lease is not revoked, so that the key may be rewritten before it disappears.
+      lease = null;
+      grant();
+    }
+  }
+
+  private void put(Lease owner, WriteOptions options) {
+    if (!isCurrent(owner)) {
+      return;
+    }
+    client
+        .put(key, value, options.withLease(owner))
+        .whenComplete(
+            (written, failure) -> {
+              if (failure == null) {
+                checked(owner, written.isApplied());
+              } else {
+                report(failure);
+                Retries.later(client, () -> put(owner, options));
+              }
+            });
+  }
+
+  private synchronized void checked(Lease owner, boolean isOwn) {
+    if (isCurrent(owner)) {
+      isAttached = isOwn;
+      lastWarning = null;
+      registered.complete(null);
+      InternalClient.scheduler(client).later(ttl.dividedBy(3), () -> check(owner));
+    }
+  }
+
+  private void check(Lease owner) {
+    if (!isCurrent(owner)) {
+      return;
+    }
+    client
+        .get(key)
+        .whenComplete(
+            (read, failure) -> {
+              if (failure != null) {
+                Retries.later(client, () -> check(owner));
+              } else if (read.entry().isEmpty()) {
+                put(owner, WriteOptions.DEFAULT.ifAbsent());
+              } else {
+                checked(owner, read.entry().get().lease() == owner.id());
+              }
+            });
+  }
+
+  private synchronized void report(Throwable failure) {
+    if (isClosed || client.isClosed()) {
+      return;
+    }
+    if (!Retries.isTransient(client, failure)) {
+      registered.completeExceptionally(failure);
+    }
+    if (lastWarning == null) {
+      lastWarning = String.valueOf(failure.getMessage());
+      LOG.warn("Cannot register {}, and will keep trying: {}", key, lastWarning);
+    }
+  }
+
+  /**
+   * Deletes the key, unless another process has overwritten it, and waits for the result. If no
+   * node responds, the key expires after its TTL at the latest.
+   */
+  @Override
+  public void close() {
+    Lease last;
+    synchronized (this) {
+      isClosed = true;
+      last = lease;
+      lease = null;
+    }
+    registered.cancel(false);
+    try {
+      if (last != null) {
+        Retries.revoke(client, last).toCompletableFuture().join();
+      }
+    } catch (CompletionException e) {
+      LOG.warn("Could not delete {}; it will expire: {}", key, Causes.unwrap(e).getMessage());
+    }
+  }
+}

@@ -1,0 +1,128 @@
+package synod.client.recipe;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Function;
+import synod.client.Pending;
+import synod.client.RangeQuery;
+import synod.client.RangeResult;
+import synod.client.SynodClient;
+import synod.client.WriteOptions;
+import synod.client.WriteResult;
+import synod.concurrent.Causes;
+import synod.model.KeyValue;
+
+/**
+ * The keys with one prefix, whose values have one type.
+ *
+ * <pre>{@code
+ * TypedKeys<Instant> runs =
+ *     new TypedKeys<>(client, "runs/", ValueCodec.ofText(Instant::toString, Instant::parse));
+ * runs.put("backup", Instant.now()).await();
+ * }</pre>
+ *
+ * <p>All keys in arguments and results are relative to the prefix. Reads are linearizable. If a
+ * stored value cannot be decoded, the result fails with an {@link IllegalStateException} that names
+ * the key. Thread-safe.
+ *
+ * @param <T> the type of the values
+ */
+public final class TypedKeys<T> {
+  private final SynodClient client;
+  private final String prefix;
+  private final ValueCodec<T> codec;
+
+  public TypedKeys(SynodClient client, String prefix, ValueCodec<T> codec) {
+    this.client = Objects.requireNonNull(client, "client");
+    this.prefix = Objects.requireNonNull(prefix, "prefix");
+    this.codec = Objects.requireNonNull(codec, "codec");
+  }
+
+  /** Reads a value; empty if the key does not exist. */
+  public Pending<Optional<T>> get(String key) {
+    return Pending.of(client.get(bytes(key)).thenApply(read -> read.entry().map(this::decode)));
+  }
+
+  /** Reads all values at one revision, sorted by key. The result must fit in memory. */
+  public Pending<NavigableMap<String, T>> getAll() {
+    return Pending.of(client.range(RangeQuery.prefix(prefix)).thenApply(this::decodeAll));
+  }
+
+  /** Sets a value unconditionally. */
+  public Pending<WriteResult> put(String key, T value) {
+    return put(key, value, WriteOptions.DEFAULT);
+  }
+
+  /** Sets a value with a condition, a lease or a timeout. */
+  public Pending<WriteResult> put(String key, T value, WriteOptions options) {
+    return client.put(bytes(key), codec.encode(value), options);
+  }
+
+  /** Deletes a key unconditionally. */
+  public Pending<WriteResult> delete(String key) {
+    return client.delete(bytes(key));
+  }
+
+  /**
+   * Atomically replaces a value with one that is computed from it. The key is detached from its
+   * lease, if it has one.
+   *
+   * @param change receives the current value, or empty if the key does not exist. It is called
+   *     again whenever another writer was faster, so it must have no side effects
+   * @return the new value; fails with an {@link synod.client.exception.UnknownOutcomeException} if
+   *     the change may or may not have been applied
+   */
+  public Pending<T> update(String key, Function<Optional<T>, T> change) {
+    Pending<T> result = new Pending<>();
+    tryUpdate(bytes(key), change, result);
+    return result;
+  }
+
+  private void tryUpdate(byte[] key, Function<Optional<T>, T> change, Pending<T> result) {
+    client
+        .get(key)
+        .thenCompose(
+            read -> {
+              T next = change.apply(read.entry().map(this::decode));
+              return client
+                  .compareAndSet(key, read.modRevision(), codec.encode(next))
+                  .thenApply(
+                      written -> written.isApplied() ? Optional.of(next) : Optional.<T>empty());
+            })
+        .whenComplete(
+            (applied, failure) -> {
+              if (failure != null) {
+                result.completeExceptionally(Causes.unwrap(failure));
+              } else if (applied.isPresent()) {
+                result.complete(applied.get());
+              } else if (!result.isDone()) {
+                tryUpdate(key, change, result);
+              }
+            });
+  }
+
+  private NavigableMap<String, T> decodeAll(RangeResult read) {
+    NavigableMap<String, T> values = new TreeMap<>();
+    for (KeyValue entry : read.entries()) {
+      values.put(new String(entry.key(), UTF_8).substring(prefix.length()), decode(entry));
+    }
+    return values;
+  }
+
+  private T decode(KeyValue entry) {
+    try {
+      return codec.decode(entry.value());
+    } catch (RuntimeException e) {
+      String key = new String(entry.key(), UTF_8);
+      throw new IllegalStateException("the value of " + key + " cannot be decoded: " + e, e);
+    }
+  }
+
+  private byte[] bytes(String key) {
+    return (prefix + Objects.requireNonNull(key, "key")).getBytes(UTF_8);
+  }
+}
