@@ -66,6 +66,7 @@
     <picocli.version>4.7.7</picocli.version>
     <!-- The runtime and the compiler of etcd's messages, which go together. -->
     <protobuf.version>4.36.2</protobuf.version>
+    <snakeyaml.version>2.5</snakeyaml.version>
     <rocksdb.version>10.10.1</rocksdb.version>
     <!-- The version that Jackson's Scala module requires. -->
     <scala.version>2.13.18</scala.version>
@@ -387,6 +388,11 @@
         <groupId>info.picocli</groupId>
         <artifactId>picocli</artifactId>
         <version>${picocli.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.yaml</groupId>
+        <artifactId>snakeyaml</artifactId>
+        <version>${snakeyaml.version}</version>
       </dependency>
       <dependency>
         <groupId>org.jline</groupId>

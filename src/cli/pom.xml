@@ -41,6 +41,10 @@
       <groupId>org.jline</groupId>
       <artifactId>jline</artifactId>
     </dependency>
+    <dependency>
+      <groupId>org.yaml</groupId>
+      <artifactId>snakeyaml</artifactId>
+    </dependency>
     <!-- Annotations of Vert.x's classes, which javac wants to see. -->
     <dependency>
       <groupId>io.vertx</groupId>

@@ -6,14 +6,19 @@ import ch.qos.logback.classic.LoggerContext;
 import ch.qos.logback.classic.spi.Configurator;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.classic.spi.ThrowableProxyUtil;
+import ch.qos.logback.core.Appender;
 import ch.qos.logback.core.ConsoleAppender;
+import ch.qos.logback.core.FileAppender;
 import ch.qos.logback.core.LayoutBase;
+import ch.qos.logback.core.OutputStreamAppender;
 import ch.qos.logback.core.encoder.LayoutWrappingEncoder;
 import ch.qos.logback.core.spi.ContextAwareBase;
 import ch.qos.logback.core.status.NopStatusListener;
+import com.fasterxml.jackson.core.io.JsonStringEncoder;
 import java.nio.charset.StandardCharsets;
 import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
+import java.util.Locale;
 
 /**
  * Configures Logback for the command line and its nodes. The configuration is written in Java,
@@ -21,8 +26,9 @@ import java.time.format.DateTimeFormatter;
  * as a service.
  *
  * <p>System properties: {@code synod.log.level} (INFO), {@code synod.log.akka} for Akka's loggers
- * (WARN), and {@code synod.log.target} (System.out or System.err). {@code
- * logback.configurationFile} replaces this configuration.
+ * (WARN), {@code synod.log.format} (console or json), and {@code synod.log.target} (a
+ * comma-separated list of System.out, System.err and files). {@code logback.configurationFile}
+ * replaces this configuration.
  */
 public final class Logging extends ContextAwareBase implements Configurator {
   private static volatile boolean enabled;
@@ -44,7 +50,9 @@ public final class Logging extends ContextAwareBase implements Configurator {
     Level level = Level.toLevel(System.getProperty("synod.log.level"), Level.INFO);
     Logger root = logs.getLogger(Logger.ROOT_LOGGER_NAME);
     root.setLevel(level);
-    root.addAppender(console(logs));
+    for (String target : System.getProperty("synod.log.target", "System.out").split(",", -1)) {
+      root.addAppender(appender(logs, target));
+    }
     // From Akka, log only membership changes and problems.
     logs.getLogger("akka")
         .setLevel(Level.toLevel(System.getProperty("synod.log.akka"), Level.WARN));
@@ -61,25 +69,61 @@ public final class Logging extends ContextAwareBase implements Configurator {
     return ExecutionStatus.DO_NOT_INVOKE_NEXT_IF_ANY;
   }
 
-  private static ConsoleAppender<ILoggingEvent> console(LoggerContext logs) {
+  private static Appender<ILoggingEvent> appender(LoggerContext logs, String target) {
     LayoutWrappingEncoder<ILoggingEvent> encoder = new LayoutWrappingEncoder<>();
     encoder.setContext(logs);
     encoder.setCharset(StandardCharsets.UTF_8);
-    encoder.setLayout(new Line());
+    encoder.setLayout(
+        "json".equals(System.getProperty("synod.log.format")) ? new JsonLine() : new Line());
     encoder.start();
-    ConsoleAppender<ILoggingEvent> console = new ConsoleAppender<>();
-    console.setContext(logs);
-    console.setName("console");
-    console.setTarget(System.getProperty("synod.log.target", "System.out"));
-    console.setEncoder(encoder);
-    console.start();
-    return console;
+    OutputStreamAppender<ILoggingEvent> appender;
+    if (target.equals("System.out") || target.equals("System.err")) {
+      ConsoleAppender<ILoggingEvent> console = new ConsoleAppender<>();
+      console.setTarget(target);
+      appender = console;
+    } else {
+      FileAppender<ILoggingEvent> file = new FileAppender<>();
+      file.setFile(target);
+      appender = file;
+    }
+    appender.setContext(logs);
+    appender.setName(target);
+    appender.setEncoder(encoder);
+    appender.start();
+    return appender;
+  }
+
+  /** One JSON object per line. The field names are those of etcd's log, plus {@code node}. */
+  static final class JsonLine extends LayoutBase<ILoggingEvent> {
+    private final DateTimeFormatter time =
+        DateTimeFormatter.ofPattern("yyyy-MM-dd'T'HH:mm:ss.SSSXXX")
+            .withZone(ZoneId.systemDefault());
+
+    @Override
+    public String doLayout(ILoggingEvent event) {
+      StringBuilder line = new StringBuilder();
+      field(line, "level", event.getLevel().toString().toLowerCase(Locale.ROOT));
+      field(line, "ts", time.format(event.getInstant()));
+      field(line, "logger", event.getLoggerName());
+      field(line, "node", System.getProperty("synod.node", ""));
+      field(line, "msg", String.valueOf(event.getFormattedMessage()));
+      field(line, "stacktrace", ThrowableProxyUtil.asString(event.getThrowableProxy()));
+      return line.append("}\n").toString();
+    }
+
+    private static void field(StringBuilder line, String name, String value) {
+      if (!value.isEmpty()) {
+        line.append(line.isEmpty() ? "{\"" : ",\"").append(name).append("\":\"");
+        JsonStringEncoder.getInstance().quoteAsString(value, line);
+        line.append('"');
+      }
+    }
   }
 
   /** One line per event: time, level, node, logger and message, followed by any stack trace. */
   static final class Line extends LayoutBase<ILoggingEvent> {
     private final DateTimeFormatter time =
-        DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm:ss.SSS").withZone(ZoneId.systemDefault());
+        DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm:ss.SSSXXX").withZone(ZoneId.systemDefault());
 
     @Override
     public String doLayout(ILoggingEvent event) {

@@ -6,6 +6,11 @@ import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.LoggerContext;
 import ch.qos.logback.classic.spi.LoggingEvent;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import java.io.IOException;
+import java.time.OffsetDateTime;
+import java.time.ZoneOffset;
 import org.junit.jupiter.api.Test;
 
 class LoggingTest {
@@ -18,7 +23,23 @@ class LoggingTest {
   @Test
   void aLineHasTimeLevelNodeLoggerAndMessage() {
     assertThat(line(Level.INFO, null))
-        .matches("[-0-9]{10} [:0-9]{8}\\.\\d{3} INFO  \\S+ events - n1 is up\\R");
+        .matches("[-0-9]{10} [:0-9]{8}\\.\\d{3}(Z|[-+][:0-9]{5}) INFO  \\S+ events - n1 is up\\R");
+  }
+
+  @Test
+  void aJsonLineHasTheFieldsOfEtcdsLogAndEscapesItsText() throws IOException {
+    Logger logger = new LoggerContext().getLogger("synod.events");
+    String message = "\"a\"\n\\b";
+    String line =
+        new Logging.JsonLine()
+            .doLayout(new LoggingEvent("", logger, Level.WARN, message, new Error("why"), null));
+    assertThat(line).hasLineCount(1);
+    JsonNode json = new ObjectMapper().readTree(line);
+    assertThat(json.path("level").asText()).isEqualTo("warn");
+    assertThat(json.path("msg").asText()).isEqualTo(message);
+    assertThat(json.path("stacktrace").asText()).startsWith("java.lang.Error: why");
+    assertThat(OffsetDateTime.parse(json.path("ts").asText()))
+        .isBeforeOrEqualTo(OffsetDateTime.now(ZoneOffset.UTC));
   }
 
   @Test

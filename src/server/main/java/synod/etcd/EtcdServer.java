@@ -72,7 +72,7 @@ public final class EtcdServer {
   /** Matches the version prefix of a JSON path. Patroni and other clients still use /v3beta. */
   private static final Pattern JSON_PATH = Pattern.compile("/v3(?:beta)?/(.*)");
 
-  private final Format grpcFormat;
+  private final GrpcFormat grpcFormat;
   private final Format jsonFormat;
 
   private final SharedResources resources;
@@ -107,7 +107,10 @@ public final class EtcdServer {
     calls =
         new OpenCalls(
             resources,
-            new CallAuthorization(resources.authenticator(), options.certificatesNameUsers()));
+            new CallAuthorization(
+                resources.authenticator(),
+                options.certificatesNameUsers(),
+                services.config().security()::allowsOrigin));
   }
 
   /**
@@ -248,18 +251,23 @@ public final class EtcdServer {
             && type.startsWith(GrpcFormat.CONTENT_TYPE);
     String path = Objects.requireNonNullElse(request.path(), "");
     boolean hasJson = served.contains(Service.JSON);
+    boolean isProbe = Probes.serves(path) && (hasJson || served.contains(Service.MONITORING));
+    boolean isJson = hasJson && (path.equals("/version") || path.startsWith("/v3"));
+    if ((isProbe || isJson) && calls.access().handleCors(request)) {
+      return;
+    }
     if (isGrpc) {
       grpc(request, path, stream, served.contains(Service.GRPC));
-    } else if (Probes.serves(path) && (hasJson || served.contains(Service.MONITORING))) {
+    } else if (isProbe) {
       probes.handle(request);
-    } else if (path.equals("/version") && hasJson) {
+    } else if (isJson && path.equals("/version")) {
       JsonFormat.answer(
           request.response(),
           200,
           JsonFormat.object()
               .put("etcdserver", VERSION)
               .put("etcdcluster", MaintenanceService.CLUSTER_VERSION));
-    } else if (path.startsWith("/v3") && hasJson) {
+    } else if (isJson) {
       json(request, stream);
     } else if (served.contains(Service.SYNOD_HTTP)) {
       resources.http().accept(request);
@@ -275,7 +283,8 @@ public final class EtcdServer {
     String name = path.startsWith("/") ? path.substring(1) : path;
     Optional<Method<?, ?>> method = isServed ? methods.named(name) : Optional.empty();
     if (method.isPresent()) {
-      calls.open(request, stream, grpcFormat, method.get(), timeout(request));
+      calls.open(
+          request, stream, grpcFormat.forCall(request, stream), method.get(), timeout(request));
     } else {
       String why = isServed ? "unknown method " + name : "this port does not serve gRPC";
       grpcFormat.fail(request.response(), false, new EtcdError(EtcdError.Code.UNIMPLEMENTED, why));

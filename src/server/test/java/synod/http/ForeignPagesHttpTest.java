@@ -30,6 +30,7 @@ class ForeignPagesHttpTest {
                     Optional.empty(),
                     true,
                     Set.of("Store.example.com"),
+                    Set.of(),
                     NodeConfig.Security.NONE.userTokenTtl())));
   }
 

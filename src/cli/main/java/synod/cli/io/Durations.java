@@ -24,7 +24,7 @@ public final class Durations implements ITypeConverter<Duration> {
   }
 
   /** Parses a duration, which may be zero. Returns empty if the text has another form. */
-  public static Optional<Duration> parse(String text) {
+  private static Optional<Duration> parse(String text) {
     Matcher matcher = FORM.matcher(text);
     if (!matcher.matches()) {
       return Optional.empty();

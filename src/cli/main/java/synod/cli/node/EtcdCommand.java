@@ -7,10 +7,15 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
 import picocli.CommandLine.Unmatched;
+import synod.cli.etcd.EtcdFlags;
+import synod.cli.etcd.FlagTable;
+import synod.cli.etcd.LogFlags;
 import synod.cli.io.Failures;
 import synod.cli.io.Version;
 import synod.etcd.EtcdServer;
@@ -33,34 +38,8 @@ public final class EtcdCommand implements Runnable {
       Runs a node of Synod that serves etcd's v3 interface, until Ctrl-C or SIGTERM. Takes etcd's
       flags, its environment variables (ETCD_NAME for --name), and its --config-file.
 
-        --name NAME                         this member's name (default)
-        --data-dir DIR                      directory for its data (NAME.etcd)
-        --listen-client-urls URL,...        where it listens for clients (http://localhost:2379)
-        --advertise-client-urls URL,...     where clients reach it (the same)
-        --listen-client-http-urls URL,...   where it serves HTTP; the client URLs then serve only gRPC
-        --listen-metrics-urls URL,...       where it serves only /metrics and /health, to anyone
-        --listen-peer-urls URL              where it listens for other members (http://localhost:2380)
-        --initial-advertise-peer-urls URL   where other members reach it (the same)
-        --initial-cluster NAME=URL,...      all members with their peer URLs (this one)
-        --initial-cluster-token TOKEN       the cluster's name (etcd-cluster)
-        --initial-cluster-state existing    for a member that "etcdctl member add" has added
-        --quota-backend-bytes BYTES         limit on its data, 1 MiB at least (none)
-        --max-request-bytes BYTES           maximum size of a request, 32 MiB at most (1572864)
-        --max-txn-ops N                     maximum operations in a transaction (128)
-        --auto-compaction-mode MODE         periodic or revision (periodic)
-        --auto-compaction-retention N       history to keep: hours, a duration, or revisions (all)
-        --auth-token-ttl SECONDS            idle time until a token expires, 3600 at most (300)
-        --max-concurrent-streams N          maximum concurrent calls per connection (by heap)
-        --watch-progress-notify-interval D  interval of progress notifications to idle watches (10m)
-        --heartbeat-interval MS, --election-timeout MS, --log-level LEVEL
-
-      For client URLs with https:
-        --cert-file, --key-file, --trusted-ca-file, --client-cert-auth, --client-crl-file,
-        --cipher-suites, --tls-min-version, --tls-max-version
-      For peer URLs with https, all three:
-        --peer-cert-file, --peer-key-file, --peer-trusted-ca-file
-
-      Other flags of etcd are listed on stderr and have no effect. docs/etcd.md says what differs.
+      %s
+      etcd's other flags are ignored with a warning, or refused. docs/etcd-flags.md lists them all.
       """;
 
   @Spec private CommandSpec spec;
@@ -69,14 +48,14 @@ public final class EtcdCommand implements Runnable {
 
   @Override
   public void run() {
-    run(flags, spec.commandLine().getOut(), spec.commandLine().getErr());
+    run(flags, spec.commandLine().getOut());
   }
 
   /** Runs the command without picocli, and returns the exit code. */
   public static int execute(List<String> flags) {
     PrintWriter err = new PrintWriter(System.err, true, StandardCharsets.UTF_8);
     try {
-      run(flags, new PrintWriter(System.out, true, StandardCharsets.UTF_8), err);
+      run(flags, new PrintWriter(System.out, true, StandardCharsets.UTF_8));
       return 0;
     } catch (RuntimeException e) {
       try {
@@ -100,9 +79,9 @@ public final class EtcdCommand implements Runnable {
     settings.options();
   }
 
-  private static void run(List<String> flags, PrintWriter out, PrintWriter err) {
+  private static void run(List<String> flags, PrintWriter out) {
     if (flags.contains("--help") || flags.contains("-help") || flags.contains("-h")) {
-      out.print(HELP);
+      out.print(HELP.replace("%s", FlagTable.help()));
       out.flush();
       return;
     }
@@ -112,15 +91,13 @@ public final class EtcdCommand implements Runnable {
       out.flush();
       return;
     }
-    CompletableFuture<Metrics> metrics = NodeProcess.prepare();
     EtcdFlags given = EtcdFlags.read(flags, System.getenv());
-    if (!given.ignored().isEmpty()) {
-      err.println("synod: these flags have no effect:  " + String.join(", ", given.ignored()));
-      err.flush();
-    }
+    LogFlags.apply(given);
+    CompletableFuture<Metrics> metrics = NodeProcess.prepare();
+    // Logging is configured on first use, so the logger must not be a static field.
+    Logger log = LoggerFactory.getLogger(EtcdCommand.class);
     EtcdSettings settings = new EtcdSettings(given);
-    settings.warnings().forEach(warning -> err.println("synod: " + warning));
-    err.flush();
+    settings.warnings().forEach(log::warn);
     Config config = settings.config();
     NodeConfig node = ConfigReader.read(config, settings.cluster().node());
     EtcdOptions options = settings.options();
@@ -130,9 +107,8 @@ public final class EtcdCommand implements Runnable {
         new HttpEndpoint(metrics.join(), resources -> EtcdServer.start(resources, options)),
         () -> {
           settings.cluster().keep(config);
-          out.println(
-              options.name() + " serves clients at " + String.join(", ", options.clientUrls()));
-          out.flush();
+          log.info(
+              "{} serves clients at {}", options.name(), String.join(", ", options.clientUrls()));
         });
   }
 }

@@ -3,11 +3,9 @@ package synod.cli.node;
 import static com.typesafe.config.ConfigUtil.quoteString;
 
 import com.typesafe.config.Config;
-import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -17,14 +15,16 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
+import synod.cli.etcd.EtcdFlags;
+import synod.cli.etcd.RetentionFlags;
+import synod.cli.etcd.TlsFlags;
 import synod.cli.io.CommandFailedException;
-import synod.cli.io.Durations;
 import synod.etcd.admin.EtcdOptions;
 import synod.etcd.rpc.Listener;
 import synod.etcd.rpc.Listener.Service;
 import synod.model.RequestLimits;
+import synod.node.config.FreePorts;
 import synod.node.config.Hosts;
-import synod.node.security.SecretFile;
 
 /** Translates etcd's flags into the settings of a node. */
 final class EtcdSettings {
@@ -53,6 +53,10 @@ final class EtcdSettings {
   /** Peer URLs by member. */
   private final Map<String, URI> members = new LinkedHashMap<>();
 
+  /** The ports that replace port 0, so that a listener and its advertised URL get the same port. */
+  private final Map<String, Integer> freePorts = new HashMap<>();
+
+  private final TlsFlags tls;
   private final EtcdCluster cluster;
 
   /**
@@ -62,19 +66,24 @@ final class EtcdSettings {
     this.flags = flags;
     name = flags.text("name").orElse("default");
     clientUrls = urls("listen-client-urls", CLIENT_URL);
-    peerUrl = urls("listen-peer-urls", PEER_URL).get(0);
+    peerUrl = choosePeerUrl();
     readMembers();
     boolean httpIsSeparate = flags.text("listen-client-http-urls").isPresent();
     listen("listen-client-urls", clientUrls, httpIsSeparate ? Set.of(Service.GRPC) : Listener.ALL);
     listen("listen-client-http-urls", Set.of(Service.JSON, Service.SYNOD_HTTP));
     listen("listen-metrics-urls", Set.of(Service.MONITORING));
+    tls =
+        new TlsFlags(
+            flags,
+            listeners,
+            Stream.concat(Stream.of(peerUrl), members.values().stream()).toList());
     cluster =
         new EtcdCluster(
             dataDirectory(),
             name,
             clusterName(),
             members,
-            flags.text("initial-cluster-state").filter("existing"::equals).isPresent(),
+            flags.choice("initial-cluster-state", "new", "existing").equals("existing"),
             flags.list(ADVERTISED).stream().findFirst().map(url -> url(ADVERTISED, url)),
             clientUrls.get(0).getPort());
   }
@@ -93,20 +102,46 @@ final class EtcdSettings {
         .stream().map(url -> url(flag, url)).toList();
   }
 
-  private static URI url(String flag, String text) {
+  private URI url(String flag, String text) {
     try {
       URI url = URI.create(text);
       if (List.of("http", "https").contains(url.getScheme())
           && url.getHost() != null
-          && url.getPort() > 0
+          && url.getPort() >= 0
           && url.getPath().length() < 2) {
-        return url;
+        return url.getPort() > 0 ? url : withFreePort(flag, url);
       }
     } catch (IllegalArgumentException e) {
       // Fall through to the error below, which is more helpful than the parser's message.
     }
     throw new CommandFailedException(
         "--" + flag + ": " + text + " must be like http://HOST:PORT or https://HOST:PORT");
+  }
+
+  private URI withFreePort(String flag, URI url) {
+    String key =
+        switch (flag) {
+          case "listen-peer-urls", ADVERTISED, "initial-cluster" -> "peer";
+          case "listen-client-urls", "advertise-client-urls" -> url.toString();
+          default -> flag + url;
+        };
+    int port = freePorts.computeIfAbsent(key, unused -> FreePorts.find(1).get(0));
+    return URI.create(url.getScheme() + "://" + url.getHost() + ":" + port);
+  }
+
+  /**
+   * Chooses the one URL on which the node listens for peers: the advertised URL if it is listed,
+   * otherwise preferably a URL that other machines can reach.
+   */
+  private URI choosePeerUrl() {
+    List<URI> listed = urls("listen-peer-urls", PEER_URL);
+    URI advertised = urls(ADVERTISED, listed.get(0).toString()).get(0);
+    return listed.contains(advertised)
+        ? advertised
+        : listed.stream()
+            .filter(url -> !url.getHost().matches("localhost|127\\..*|\\[::1]"))
+            .findFirst()
+            .orElse(listed.get(0));
   }
 
   private void readMembers() {
@@ -147,46 +182,20 @@ final class EtcdSettings {
     }
   }
 
-  /**
-   * Returns configuration warnings. They cover URLs that don't use TLS although certificates are
-   * configured, world-readable key files, and a request size limit that exceeds the supported
-   * maximum.
-   */
+  /** Returns warnings about flags that have no effect, or not the expected one. */
   List<String> warnings() {
-    boolean wantsTls = flags.text("cert-file").isPresent() || needsClientCertificates();
-    Stream<String> plainUrls =
-        listeners.stream()
-            .filter(each -> wantsTls && !each.hasTls())
-            .filter(each -> !each.services().contains(Service.MONITORING))
-            .map(
-                each -> each.url() + " serves clients without TLS and without client certificates");
-    Stream<String> openKeys =
-        Stream.of("key-file", "peer-key-file")
-            .flatMap(flag -> flags.text(flag).stream())
-            .distinct()
-            .flatMap(file -> exposure(file).stream());
-    Stream<String> lowered =
-        flags
-            .number("max-request-bytes")
-            .filter(bytes -> bytes > RequestLimits.HIGHEST.maxBytes())
-            .map(bytes -> "--max-request-bytes is lowered to its maximum, 32 MiB")
-            .stream();
-    return Stream.of(plainUrls, openKeys, lowered).flatMap(each -> each).toList();
-  }
-
-  private static Optional<String> exposure(String file) {
-    try {
-      return SecretFile.exposure(Path.of(file));
-    } catch (IOException e) {
-      // Ignore the error here. If the file is needed, the error is reported when the configuration
-      // is loaded.
-      return Optional.empty();
+    List<String> warnings = new ArrayList<>(flags.ignored());
+    warnings.addAll(tls.warnings());
+    if (flags.list("listen-peer-urls").size() > 1) {
+      warnings.add("Of --listen-peer-urls, only " + peerUrl + " is used.");
     }
-  }
-
-  /** As in etcd, configuring a client CA is enough to make client certificates mandatory. */
-  private boolean needsClientCertificates() {
-    return flags.isOn("client-cert-auth") || flags.file("trusted-ca-file").isPresent();
+    if (flags.number("max-request-bytes").orElse(0L) > RequestLimits.HIGHEST.maxBytes()) {
+      warnings.add("--max-request-bytes is lowered to its maximum, 32 MiB.");
+    }
+    if (flags.number("auth-token-ttl").orElse(0L) > MAX_TOKEN_SECONDS) {
+      warnings.add("--auth-token-ttl is lowered to its maximum, " + MAX_TOKEN_SECONDS + ".");
+    }
+    return warnings;
   }
 
   /**
@@ -211,10 +220,10 @@ final class EtcdSettings {
     // etcd accepts world-readable key files, and Kubernetes mounts Secrets with mode 644 by
     // default.
     settings.put("synod.security.allow-open-key-files", "on");
-    addPeerTls(settings);
-    addClientTls(settings);
+    settings.putAll(tls.settings(dataDirectory()));
+    addBrowserRules(settings);
     addLimits(settings);
-    settings.putAll(EtcdRetention.settings(flags));
+    settings.putAll(RetentionFlags.settings(flags));
     return cluster.config(settings);
   }
 
@@ -256,40 +265,16 @@ final class EtcdSettings {
     return token.replaceAll("[^a-zA-Z0-9_-]", "-").replaceFirst("^[_-]", "c");
   }
 
-  private void addPeerTls(Map<String, String> settings) {
-    if (Stream.concat(Stream.of(peerUrl), members.values().stream())
-        .anyMatch(url -> url.getScheme().equals("https"))) {
-      String tls = "synod.security.tls.";
-      settings.put(tls + "peers", "ca");
-      settings.put(tls + "certificate", required("peer-cert-file", "peer URLs with https need"));
-      settings.put(tls + "key", required("peer-key-file", "peer URLs with https need"));
-      settings.put(tls + "ca", required("peer-trusted-ca-file", "peer URLs with https need"));
-    }
+  private void addBrowserRules(Map<String, String> settings) {
+    Set<String> hosts = new LinkedHashSet<>(flags.list("host-whitelist"));
+    advertisedClientUrls().forEach(url -> hosts.add(url.getHost()));
+    settings.put("synod.security.host-names", quoteString(String.join(",", hosts)));
+    Set<String> origins = new LinkedHashSet<>(flags.list("cors"));
+    settings.put("synod.security.cors-origins", quoteString(String.join(",", origins)));
   }
 
-  private void addClientTls(Map<String, String> settings) {
-    String tls = "synod.security.client-tls.";
-    for (String flag : List.of("tls-min-version", "tls-max-version", "cipher-suites")) {
-      flags
-          .text(flag)
-          .ifPresent(value -> settings.put(tls + flag.replace("tls-", ""), quoteString(value)));
-    }
-    if (listeners.stream().noneMatch(Listener::hasTls)) {
-      return;
-    }
-    settings.put(tls + "certificate", required("cert-file", "client URLs with https need"));
-    settings.put(tls + "key", required("key-file", "client URLs with https need"));
-    if (needsClientCertificates() || flags.text("client-crl-file").isPresent()) {
-      settings.put(
-          tls + "ca", required("trusted-ca-file", "--client-cert-auth and --client-crl-file need"));
-      settings.put(tls + "require-certificate", "on");
-      flags.text("client-crl-file").ifPresent(file -> settings.put(tls + "crl", quoteString(file)));
-    }
-  }
-
-  private String required(String flag, String reason) {
-    return quoteString(
-        flags.text(flag).orElseThrow(() -> new CommandFailedException(reason + " --" + flag)));
+  private List<URI> advertisedClientUrls() {
+    return urls("advertise-client-urls", clientUrls.get(0).toString());
   }
 
   /** Returns the options of the node's etcd server. */
@@ -297,22 +282,12 @@ final class EtcdSettings {
     return new EtcdOptions(
         name,
         List.copyOf(listeners),
-        urls("advertise-client-urls", clientUrls.get(0).toString()).stream()
-            .map(URI::toString)
-            .toList(),
+        advertisedClientUrls().stream().map(URI::toString).toList(),
         flags.isOn("client-cert-auth"),
         flags.number("max-concurrent-streams").orElse(EtcdOptions.MAX_STREAMS),
-        Stream.of("watch-progress-notify-interval", "experimental-watch-progress-notify-interval")
-            .flatMap(flag -> flags.text(flag).map(value -> duration(flag, value)).stream())
-            .findFirst()
+        flags
+            .duration("watch-progress-notify-interval")
+            .filter(interval -> !interval.isZero())
             .orElse(EtcdOptions.PROGRESS_INTERVAL));
-  }
-
-  private static Duration duration(String flag, String text) {
-    return Durations.parse(text)
-        .orElseThrow(
-            () ->
-                new CommandFailedException(
-                    "--" + flag + ": " + text + " must be like 10m or 500ms"));
   }
 }

@@ -17,6 +17,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import synod.cli.etcd.EtcdFlags;
 import synod.cli.io.CommandFailedException;
 import synod.etcd.EtcdServer;
 import synod.http.HttpEndpoint;

@@ -20,6 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import synod.cli.etcd.EtcdFlags;
 import synod.cli.io.CommandFailedException;
 import synod.etcd.rpc.Listener;
 import synod.model.RequestLimits;
@@ -27,6 +28,8 @@ import synod.node.config.ConfigReader;
 import synod.node.config.ConfigurationException;
 import synod.node.config.NodeConfig;
 import synod.node.security.ClientTls;
+import synod.node.security.OwnCertificate;
+import synod.node.security.Tls;
 import synod.testkit.Certificates;
 
 /** Checks that etcd's flags are translated into equivalent Synod settings. */
@@ -166,38 +169,48 @@ class EtcdSettingsTest {
   }
 
   @Test
-  void aConfigurationFileReplacesAllFlags() throws IOException {
-    Path file =
-        Files.writeString(
-            directory.resolve("etcd.yml"),
-            """
-            # etcd's sample has such lines.
-            name: 'from-file'
-            data-dir:
-            snapshot-count: 10000
-            client-transport-security:
-              cert-file: client.crt
-              client-cert-auth: false
-            peer-transport-security:
-              cert-file: peer.crt
-            """);
-    EtcdFlags flags = flags(Map.of("ETCD_NAME", "x"), "--config-file", file.toString());
-    assertThat(flags.text("name")).contains("from-file");
-    assertThat(flags.text("data-dir")).isEmpty();
-    assertThat(flags.text("cert-file")).contains("client.crt");
-    assertThat(flags.text("peer-cert-file")).contains("peer.crt");
-    assertThat(flags.isOn("client-cert-auth")).isFalse();
-    assertThat(flags.ignored()).containsExactly("--snapshot-count");
+  void thePeerFlagsBecomeSettingsOfTheNode() throws Exception {
+    Certificates lab = Certificates.make(directory, "a=127.0.0.1", "b=127.0.0.1");
+    EtcdSettings settings =
+        new EtcdSettings(
+            flags(
+                Map.of(),
+                "--listen-peer-urls=https://127.0.0.1:2380,https://10.0.0.1:2380",
+                "--initial-advertise-peer-urls=https://a.lab:2380",
+                "--peer-cert-file=" + lab.certificate("a"),
+                "--peer-key-file=" + lab.key("a"),
+                "--peer-client-cert-file=" + lab.certificate("b"),
+                "--peer-client-key-file=" + lab.key("b"),
+                "--peer-cert-allowed-cn=a,b",
+                "--peer-trusted-ca-file=" + lab.ca()));
+    NodeConfig node = ConfigReader.read(settings.config(), "default");
+    Tls tls = node.security().tls().orElseThrow();
+    assertThat(tls.certificates().map(OwnCertificate::file))
+        .containsExactly(lab.certificate("a"), lab.certificate("b"));
+    assertThat(tls.akkaSettings()).containsValues("CA", List.of("a", "b"));
+    assertThat(node.listening().host()).isEqualTo("10.0.0.1");
+    assertThat(settings.warnings())
+        .containsExactly("Of --listen-peer-urls, only https://10.0.0.1:2380 is used.");
+  }
+
+  @Test
+  void aSelfSignedCertificateIsGeneratedOnce() {
+    EtcdFlags flags =
+        flags(
+            Map.of(),
+            "--data-dir=" + directory,
+            "--auto-tls",
+            "--listen-client-urls=https://[::1]:1");
+    OwnCertificate first = node(flags).security().clientTls().orElseThrow().own();
+    assertThat(node(flags).security().clientTls().orElseThrow().own()).isEqualTo(first);
   }
 
   @ParameterizedTest(name = "{0}")
   @CsvSource(
       delimiter = '|',
       value = {
-        "--nmae x | etcd has no flag --nmae",
-        "--name | --name needs a value",
-        "start | \"start\" is not an etcd flag",
-        "--auto-tls | --auto-tls isn't supported here",
+        "--initial-cluster-state old | must be one of new, existing",
+        "--watch-progress-notify-interval 5 | 5 must be like 500ms",
         "--listen-client-urls localhost:2379 | --listen-client-urls: localhost:2379 must be like",
         "--listen-client-urls http://a:1,https://a:1 | a:1 is used twice",
         "--listen-metrics-urls http://localhost:2379 | --listen-metrics-urls: localhost:2379 is used",

@@ -20,6 +20,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import synod.cli.etcd.EtcdFlags;
 import synod.etcd.GrpcProbe;
 import synod.etcd.messages.AuthenticateRequest;
 import synod.node.Synod;

@@ -188,6 +188,7 @@ public record NodeConfig(
    * @param chaosOverHttp whether the chaos scheduler can be controlled over HTTP
    * @param hostNames host names by which clients may address a node that has no tokens, in addition
    *     to the hosts in the cluster's configuration
+   * @param corsOrigins the origins of other web pages that may call the node, or "*"
    * @param userTokenTtl how long after its last use a user's token expires
    */
   public record Security(
@@ -196,11 +197,24 @@ public record NodeConfig(
       Optional<AccessTokens> tokens,
       boolean chaosOverHttp,
       Set<String> hostNames,
+      Set<String> corsOrigins,
       Duration userTokenTtl) {
     /** Creates security settings without peer TLS. */
     public Security(
         Optional<ClientTls> clientTls, Optional<AccessTokens> tokens, boolean chaosOverHttp) {
-      this(Optional.empty(), clientTls, tokens, chaosOverHttp, Set.of(), Duration.ofMinutes(5));
+      this(
+          Optional.empty(),
+          clientTls,
+          tokens,
+          chaosOverHttp,
+          Set.of(),
+          Set.of(),
+          Duration.ofMinutes(5));
+    }
+
+    /** Whether web pages from this origin may call the node, although they are not its own. */
+    public boolean allowsOrigin(String origin) {
+      return corsOrigins.contains("*") || corsOrigins.contains(origin);
     }
 
     /** The earliest expiry time of the node's certificates; empty without TLS. */

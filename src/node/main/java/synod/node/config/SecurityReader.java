@@ -63,6 +63,7 @@ final class SecurityReader {
     String tokensFile = text(TOKENS);
     String operatorFile = text(OPERATOR_TOKENS);
     List<String> hostNames = settings.words(SECURITY + ".host-names");
+    List<String> origins = settings.words(SECURITY + ".cors-origins");
     Duration userTokenTtl = settings.duration(SECURITY + ".user-token-ttl");
     boolean keyMayBeOpen = settings.flag(SECURITY + ".allow-open-key-files");
     Peers peers = peers();
@@ -82,7 +83,13 @@ final class SecurityReader {
             ? tokens(OPERATOR_TOKENS, operatorFile).map(AccessTokens::optional)
             : tokens(TOKENS, tokensFile);
     return new NodeConfig.Security(
-        tls, clientTls, tokens, chaosOverHttp, Set.copyOf(hostNames), userTokenTtl);
+        tls,
+        clientTls,
+        tokens,
+        chaosOverHttp,
+        Set.copyOf(hostNames),
+        Set.copyOf(origins),
+        userTokenTtl);
   }
 
   /** Locates the files for HTTP access to the node, without reading them. */

@@ -41,6 +41,10 @@ public record EtcdOptions(
   Optional<PublishedMembers.Attributes> attributes() {
     return name.isEmpty()
         ? Optional.empty()
-        : Optional.of(new PublishedMembers.Attributes(name, clientUrls));
+        : Optional.of(
+            new PublishedMembers.Attributes(
+                name,
+                clientUrls,
+                listeners.stream().anyMatch(each -> each.services().equals(Listener.ALL))));
   }
 }

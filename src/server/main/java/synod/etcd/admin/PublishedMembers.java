@@ -1,5 +1,6 @@
 package synod.etcd.admin;
 
+import java.net.URI;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -10,6 +11,7 @@ import synod.bytes.ByteWriter;
 import synod.model.Command;
 import synod.model.Principal;
 import synod.model.request.Operation;
+import synod.node.config.Hosts;
 import synod.node.config.NodeConfig;
 import synod.node.service.NodeServices;
 import synod.server.SharedResources;
@@ -25,7 +27,10 @@ public final class PublishedMembers {
   private static final Duration INTERVAL = Duration.ofMillis(50);
   private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
-  record Attributes(String name, List<String> clientUrls) {}
+  /**
+   * @param servesHttp whether the client URLs serve Synod's HTTP API too
+   */
+  record Attributes(String name, List<String> clientUrls, boolean servesHttp) {}
 
   private final long revision;
   private final String clusterId;
@@ -38,13 +43,15 @@ public final class PublishedMembers {
     ByteReader from = new ByteReader(stored.encoded());
     if (revision > 0 && from.string().equals(clusterId)) {
       for (int left = from.intVarint(); left > 0; left--) {
-        byNode.put(from.string(), new Attributes(from.string(), from.list(ByteReader::string)));
+        byNode.put(
+            from.string(),
+            new Attributes(from.string(), from.list(ByteReader::string), from.varint() != 0));
       }
     }
   }
 
   /** Reads this node's replica. Does not block. */
-  static PublishedMembers read(NodeServices services) {
+  public static PublishedMembers read(NodeServices services) {
     try (ReadView view = services.views().pin()) {
       return new PublishedMembers(
           view == null ? MemberAttributes.NONE : view.attributes(),
@@ -57,6 +64,24 @@ public final class PublishedMembers {
   }
 
   /**
+   * Returns the host and port at which a member serves Synod's HTTP API with the given scheme, if
+   * they are known. The configuration has no client port for other members that were started with
+   * etcd's flags.
+   */
+  public Optional<String> httpAddress(NodeConfig.Node node, String scheme) {
+    Attributes published = byNode.get(node.name());
+    if (published == null) {
+      return Optional.of(Hosts.withPort(node.host(), node.httpPort()))
+          .filter(address -> node.httpPort() != 0);
+    }
+    return published.clientUrls().stream()
+        .map(URI::create)
+        .filter(url -> published.servesHttp() && url.getScheme().equals(scheme))
+        .map(URI::getAuthority)
+        .findFirst();
+  }
+
+  /**
    * Returns the command that sets a node's attributes and deletes the attributes of removed nodes.
    */
   Command.Publish with(String node, Attributes attributes, List<String> removed) {
@@ -66,7 +91,10 @@ public final class PublishedMembers {
     ByteWriter to = new ByteWriter().string(clusterId).varint(next.size());
     next.forEach(
         (name, each) ->
-            to.string(name).string(each.name()).list(each.clientUrls(), ByteWriter::string));
+            to.string(name)
+                .string(each.name())
+                .list(each.clientUrls(), ByteWriter::string)
+                .varint(each.servesHttp() ? 1 : 0));
     return new Command.Publish(revision, to.toBytes());
   }
 

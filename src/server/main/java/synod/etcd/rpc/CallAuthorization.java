@@ -3,6 +3,7 @@ package synod.etcd.rpc;
 import io.vertx.core.http.HttpServerRequest;
 import java.security.cert.X509Certificate;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import javax.naming.InvalidNameException;
 import javax.naming.ldap.LdapName;
@@ -15,8 +16,8 @@ import synod.server.Requirement;
 
 /**
  * Enforces the {@link Requirement} of each call and reports the same errors as etcd 3.5. If the
- * node requires no token, calls from web pages are refused, because any website could make a
- * browser send such calls.
+ * node requires no token, calls from web pages are refused unless their origin is allowed, because
+ * any website could make a browser send such calls.
  */
 public final class CallAuthorization {
   private static final String SCHEME = "Bearer ";
@@ -40,8 +41,11 @@ public final class CallAuthorization {
 
   private final Authenticator authenticator;
   private final boolean certificatesNameUsers;
+  private final Predicate<String> allowsOrigin;
 
-  public CallAuthorization(Authenticator authenticator, boolean certificatesNameUsers) {
+  public CallAuthorization(
+      Authenticator authenticator, boolean certificatesNameUsers, Predicate<String> allowsOrigin) {
+    this.allowsOrigin = allowsOrigin;
     this.authenticator = authenticator;
     this.certificatesNameUsers = certificatesNameUsers;
   }
@@ -66,8 +70,33 @@ public final class CallAuthorization {
         && !isWebPage(caller, call);
   }
 
-  private static boolean isWebPage(Caller caller, HttpServerRequest call) {
-    return call.getHeader("Origin") != null && caller.isAnonymous();
+  private boolean isWebPage(Caller caller, HttpServerRequest call) {
+    String origin = call.getHeader("Origin");
+    return origin != null && caller.isAnonymous() && !allowsOrigin.test(origin);
+  }
+
+  /**
+   * Adds the CORS headers to the response if the request comes from a web page with an allowed
+   * origin, and answers such a page's preflight request.
+   *
+   * @return whether the request has been answered
+   */
+  public boolean handleCors(HttpServerRequest request) {
+    String origin = request.getHeader("Origin");
+    if (origin == null || !allowsOrigin.test(origin)) {
+      return false;
+    }
+    request
+        .response()
+        .putHeader("Access-Control-Allow-Origin", origin)
+        .putHeader("Access-Control-Allow-Methods", "POST, GET, OPTIONS, PUT, DELETE")
+        .putHeader("Access-Control-Allow-Headers", "accept, content-type, authorization")
+        .putHeader("Vary", "Origin");
+    boolean isPreflight = request.method().name().equals("OPTIONS");
+    if (isPreflight) {
+      request.response().end();
+    }
+    return isPreflight;
   }
 
   /**

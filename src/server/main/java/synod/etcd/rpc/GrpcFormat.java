@@ -7,27 +7,31 @@ import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.DiscardUnknownFieldsParser;
 import com.google.protobuf.Message;
 import com.google.protobuf.WireFormat;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufInputStream;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.http.HttpServerResponse;
 import io.vertx.core.internal.buffer.BufferInternal;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.zip.GZIPInputStream;
 import synod.model.RequestLimits;
 
 /**
  * gRPC over HTTP/2. Each message is prefixed with a compression flag and its length, and the status
- * follows in the trailers. Compression is not supported: a compressed request fails with the error
- * that gRPC specifies.
+ * follows in the trailers. Requests may be compressed with gzip. Responses are never compressed.
  */
 public final class GrpcFormat implements Format {
   public static final String CONTENT_TYPE = "application/grpc";
 
+  private static final String GZIP = "gzip";
   private static final int PREFIX_BYTES = 5;
 
   /**
@@ -38,8 +42,29 @@ public final class GrpcFormat implements Format {
 
   private final RequestLimits limits;
 
+  /** Maximum size of a decompressed request in bytes; 0 if the call has not declared gzip. */
+  private final int maxInflated;
+
   public GrpcFormat(RequestLimits limits) {
+    this(limits, 0);
+  }
+
+  private GrpcFormat(RequestLimits limits, int maxInflated) {
     this.limits = limits;
+    this.maxInflated = maxInflated;
+  }
+
+  /**
+   * Returns the format for the compression that a call declares. The size limits apply to the
+   * decompressed requests too, including the limit for callers without credentials.
+   */
+  public GrpcFormat forCall(HttpServerRequest call, Clients.OpenStream stream) {
+    if (!GZIP.equals(call.getHeader("grpc-encoding"))) {
+      return this;
+    }
+    return new GrpcFormat(
+        limits,
+        stream.isKnown() ? limits.maxBytes() + OVERHEAD_BYTES : RpcCall.MAX_UNAUTHENTICATED_BYTES);
   }
 
   @Override
@@ -52,9 +77,8 @@ public final class GrpcFormat implements Format {
     if (arrived.length() < PREFIX_BYTES) {
       return NONE;
     }
-    if (arrived.getByte(0) != 0) {
-      throw new EtcdError(
-          EtcdError.Code.UNIMPLEMENTED, "grpc: compressed requests are not supported");
+    if (arrived.getByte(0) != 0 && maxInflated == 0) {
+      throw new EtcdError(EtcdError.Code.UNIMPLEMENTED, "grpc: only gzip compression is supported");
     }
     long length = arrived.getUnsignedInt(1);
     int max = limits.maxBytes() + OVERHEAD_BYTES;
@@ -71,9 +95,10 @@ public final class GrpcFormat implements Format {
   @SuppressWarnings("unchecked") // a message's parser creates messages of the same class
   public <Q extends Message> Q read(Buffer arrived, int length, Q example) {
     // Avoid a copy. The parser copies the fields, so the request does not retain the buffer.
-    ByteBuffer bytes =
-        ((BufferInternal) arrived).getByteBuf().nioBuffer(PREFIX_BYTES, length - PREFIX_BYTES);
+    ByteBuf message =
+        ((BufferInternal) arrived).getByteBuf().slice(PREFIX_BYTES, length - PREFIX_BYTES);
     try {
+      ByteBuffer bytes = arrived.getByte(0) == 0 ? message.nioBuffer() : inflate(message);
       measure(
           CodedInputStream.newInstance(bytes),
           example.getDescriptorForType(),
@@ -83,6 +108,18 @@ public final class GrpcFormat implements Format {
     } catch (IOException e) {
       throw new EtcdError(
           EtcdError.Code.INTERNAL, "grpc: the request is malformed: " + e.getMessage());
+    }
+  }
+
+  private ByteBuffer inflate(ByteBuf message) throws IOException {
+    try (InputStream plain = new GZIPInputStream(new ByteBufInputStream(message))) {
+      byte[] bytes = plain.readNBytes(maxInflated);
+      if (plain.read() >= 0) {
+        throw new EtcdError(
+            EtcdError.Code.RESOURCE_EXHAUSTED,
+            "grpc: received message after decompression larger than max (" + maxInflated + ")");
+      }
+      return ByteBuffer.wrap(bytes);
     }
   }
 
@@ -178,6 +215,7 @@ public final class GrpcFormat implements Format {
     } else {
       response
           .putHeader("content-type", CONTENT_TYPE)
+          .putHeader("grpc-accept-encoding", GZIP)
           .putHeader("grpc-status", status)
           .putHeader("grpc-message", text);
     }

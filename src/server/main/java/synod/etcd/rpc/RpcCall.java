@@ -27,7 +27,7 @@ final class RpcCall<Q extends Message, A extends Message> implements Answers<A> 
   private static final int MAX_DISCARDED_BYTES = 8 << 20;
 
   /** Maximum number of unparsed bytes for an unauthenticated caller; enough for a login. */
-  private static final int MAX_UNAUTHENTICATED_BYTES = 4 << 10;
+  static final int MAX_UNAUTHENTICATED_BYTES = 4 << 10;
 
   /** A stream stops reading requests while its unsent responses exceed this size. */
   private static final int MAX_BACKLOG_BYTES = 16 << 10;

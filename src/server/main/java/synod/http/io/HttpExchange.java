@@ -90,6 +90,7 @@ public final class HttpExchange {
     request =
         new HttpRequest(
             wire.method().name(), target, wire.headers(), body, wire.remoteAddress().hostAddress());
+    request.setTls(wire.isSSL());
     response.exceptionHandler(failure -> abandoned());
   }
 

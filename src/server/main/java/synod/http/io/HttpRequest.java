@@ -61,6 +61,7 @@ public final class HttpRequest {
   private Runnable whenDisconnected = () -> {};
 
   private boolean isDisconnected;
+  private boolean hasTls;
 
   /** Repeats the last check of the caller's permissions. */
   private Runnable accessCheck = () -> {};
@@ -75,6 +76,15 @@ public final class HttpRequest {
     this.headers = headers;
     this.body = body;
     this.client = client;
+  }
+
+  void setTls(boolean hasTls) {
+    this.hasTls = hasTls;
+  }
+
+  /** Returns {@code https} if the connection uses TLS, and {@code http} otherwise. */
+  public String scheme() {
+    return hasTls ? "https" : "http";
   }
 
   public String method() {

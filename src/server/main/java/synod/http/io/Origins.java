@@ -13,9 +13,9 @@ import synod.node.config.NodeConfig;
 
 /**
  * Cross-origin rules (CORS). The live page of one node may call the other nodes, so that the page
- * keeps working when its own node fails. Pages of other websites cannot read responses or send
- * requests that need a preflight. If the node requires no tokens, all requests from such pages are
- * refused.
+ * keeps working when its own node fails. Unless their origin is configured, pages of other websites
+ * cannot read responses or send requests that need a preflight. If the node requires no tokens, all
+ * requests from such pages are refused.
  */
 public final class Origins {
   private static final String LOOPBACK = "127.0.0.1";
@@ -130,7 +130,8 @@ public final class Origins {
         !host.contains(".")
             || ADDRESS.matcher(host).matches()
             || host.endsWith(".localhost")
-            || known().names.contains(host);
+            || known().names.contains(host)
+            || known().names.contains("*");
     if (!isOurs) {
       throw new Problem(
           Problem.Type.FORBIDDEN,
@@ -138,22 +139,24 @@ public final class Origins {
               + host
               + "; if it should be, add the name to "
               + NAMES
-              + " in its configuration, or give it tokens (docs/security.md)");
+              + " (or to --host-whitelist), or give it tokens (docs/security.md)");
     }
     Optional<String> origin = request.getHeader("Origin");
     if (origin.isPresent()
-        && !all().contains(origin.get())
+        && allowed(request).isEmpty()
         && !origin.get().replaceFirst("^https?://", "").equalsIgnoreCase(authority)) {
       throw new Problem(
           Problem.Type.FORBIDDEN,
           "pages from "
               + origin.get()
               + " may not use this node: without tokens (docs/security.md) only the cluster's own"
-              + " pages may");
+              + " pages and those in synod.security.cors-origins (or --cors) may");
     }
   }
 
   private Optional<String> allowed(HttpRequest request) {
-    return request.getHeader("Origin").filter(all()::contains);
+    return request
+        .getHeader("Origin")
+        .filter(origin -> all().contains(origin) || config.security().allowsOrigin(origin));
   }
 }

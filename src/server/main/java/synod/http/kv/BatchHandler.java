@@ -14,6 +14,7 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import synod.bytes.CodecException;
 import synod.concurrent.Causes;
+import synod.etcd.admin.PublishedMembers;
 import synod.http.io.Authorization;
 import synod.http.io.Bodies;
 import synod.http.io.HttpRequest;
@@ -32,7 +33,6 @@ import synod.model.request.Outcome;
 import synod.model.request.Outcome.Reason;
 import synod.model.request.Reply;
 import synod.model.request.Request;
-import synod.node.config.Hosts;
 import synod.node.service.NodeServices;
 import synod.node.service.NotPermittedException;
 import synod.paxos.Role;
@@ -175,9 +175,11 @@ public final class BatchHandler {
               HttpResponse response =
                   HttpResponse.create()
                       .addHeader("Synod-Leader", services.status().view().leader().proposer());
-              if (request.getHeader(NODES).isPresent()) {
-                response.addHeader(NODES, nodes());
-              }
+              request
+                  .getHeader(NODES)
+                  .map(asked -> nodes(request))
+                  .filter(nodes -> !nodes.isEmpty())
+                  .ifPresent(nodes -> response.addHeader(NODES, nodes));
               return later.isEmpty() && !transactions.hasNext()
                   ? response.withEntity(HttpResponse.BYTES, encode(replies))
                   : response.withStream(
@@ -210,11 +212,17 @@ public final class BatchHandler {
         : null;
   }
 
-  /** The nodes that serve clients. */
-  private String nodes() {
+  /** The nodes that serve clients at a known address. */
+  private String nodes(HttpRequest request) {
+    PublishedMembers published = PublishedMembers.read(services);
     return services.members().get().nodes().stream()
         .filter(node -> node.roles().contains(Role.GATEWAY))
-        .map(node -> node.name() + "=" + Hosts.withPort(node.host(), node.httpPort()))
+        .flatMap(
+            node ->
+                published
+                    .httpAddress(node, request.scheme())
+                    .map(address -> node.name() + "=" + address)
+                    .stream())
         .collect(Collectors.joining(","));
   }
 

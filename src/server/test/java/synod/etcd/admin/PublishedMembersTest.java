@@ -3,15 +3,18 @@ package synod.etcd.admin;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 import synod.model.Command;
+import synod.node.config.NodeConfig;
+import synod.paxos.Role;
 import synod.store.MemberAttributes;
 
 class PublishedMembersTest {
   private static final PublishedMembers.Attributes A =
-      new PublishedMembers.Attributes("a", List.of("http://a:2379"));
+      new PublishedMembers.Attributes("a", List.of("http://a:2379"), true);
   private static final PublishedMembers.Attributes B =
-      new PublishedMembers.Attributes("b", List.of());
+      new PublishedMembers.Attributes("b", List.of("http://b:2379"), false);
 
   private final Command.Publish first =
       new PublishedMembers(MemberAttributes.NONE, "cluster").with("n1", A, List.of());
@@ -28,6 +31,26 @@ class PublishedMembersTest {
     assertThat(both.of("n2")).contains(B);
 
     assertThat(after(both.with("n2", B, List.of("n1")), "cluster").of("n1")).isEmpty();
+  }
+
+  @Test
+  void synodsClientsLearnOnlyAddressesThatServeThem() {
+    PublishedMembers both = after(after(first, "cluster").with("n2", B, List.of()), "cluster");
+    assertThat(both.httpAddress(node("n1", 0), "http")).contains("a:2379");
+    assertThat(both.httpAddress(node("n1", 0), "https")).isEmpty();
+    assertThat(both.httpAddress(node("n2", 2379), "http")).isEmpty();
+    assertThat(both.httpAddress(node("n3", 0), "http")).isEmpty();
+    assertThat(both.httpAddress(node("n3", 8081), "http")).contains("peer:8081");
+  }
+
+  private static NodeConfig.Node node(String name, int httpPort) {
+    return new NodeConfig.Node(
+        name,
+        "peer",
+        2380,
+        httpPort,
+        new NodeConfig.EtcdPort(httpPort, true),
+        Set.of(Role.GATEWAY));
   }
 
   @Test
