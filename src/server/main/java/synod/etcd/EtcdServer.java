@@ -250,9 +250,9 @@ public final class EtcdServer {
             && type != null
             && type.startsWith(GrpcFormat.CONTENT_TYPE);
     String path = Objects.requireNonNullElse(request.path(), "");
-    boolean hasJson = served.contains(Service.JSON);
-    boolean isProbe = Probes.serves(path) && (hasJson || served.contains(Service.MONITORING));
-    boolean isJson = hasJson && (path.equals("/version") || path.startsWith("/v3"));
+    boolean isProbe = Probes.serves(path);
+    boolean isJson =
+        served.contains(Service.JSON) && (path.equals("/version") || path.startsWith("/v3"));
     if ((isProbe || isJson) && calls.access().handleCors(request)) {
       return;
     }

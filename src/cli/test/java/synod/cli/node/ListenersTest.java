@@ -120,10 +120,12 @@ class ListenersTest {
   }
 
   @Test
-  void separateHttpUrlsLeaveOnlyGrpcAtTheClientUrls() throws IOException {
+  void separateHttpUrlsLeaveOnlyGrpcAndProbesAtTheClientUrls() throws IOException {
     assertThat(grpc(GRPC)).as("wrong password").isEqualTo(Status.Code.INVALID_ARGUMENT);
     assertThat(grpc(HTTP)).isEqualTo(Status.Code.UNIMPLEMENTED);
-    for (String request : List.of("GET /version", "GET /health", "GET /health/live", "GET /")) {
+    assertThat(status(GRPC, "GET /health", "", "")).isEqualTo(200);
+    assertThat(status(HTTP, "GET /health", "", "")).isEqualTo(200);
+    for (String request : List.of("GET /version", "GET /health/live", "GET /")) {
       assertThat(status(HTTP, request, "", "")).as(request).isEqualTo(200);
       assertThat(status(GRPC, request, "", "")).as(request).isEqualTo(404);
     }

@@ -4,8 +4,8 @@ import java.net.URI;
 import java.util.Set;
 
 /**
- * An address at which a node accepts clients, and the services that it offers there. A request for
- * any other service gets 404.
+ * An address at which a node accepts clients, and the services that it offers there. Every listener
+ * answers etcd's probes. A request for any other service gets 404.
  *
  * @param url {@code http} or {@code https}, with host and port
  */
@@ -17,7 +17,7 @@ public record Listener(URI url, Set<Service> services) {
   public enum Service {
     /** etcd's API over gRPC. */
     GRPC,
-    /** etcd's JSON API under {@code /v3}, plus {@code /version} and etcd's probes. */
+    /** etcd's JSON API under {@code /v3}, plus {@code /version}. */
     JSON,
     /** Synod's own HTTP API: {@code /v1}, the live page, health probes and metrics. */
     SYNOD_HTTP,
