@@ -16,10 +16,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import synod.sim.mutant.Mistake;
 
-/**
- * Checks that docs/verification.md names a test for every known bug, and that all named tests
- * exist.
- */
+/** Checks that docs/bug-catalog.md names a test for every known bug, and that these tests exist. */
 class VerificationDocTest {
   /** The known bugs are numbered consecutively up to this number; later numbers may have gaps. */
   private static final int CLASSIC_MISTAKES = 29;
@@ -73,8 +70,8 @@ class VerificationDocTest {
 
   private static Map<Integer, String> rows() throws IOException {
     Map<Integer, String> rows = new TreeMap<>();
-    String document = Files.readString(Path.of("docs", "verification.md"));
-    String table = document.substring(document.indexOf("## What goes wrong in Paxos stores"));
+    String document = Files.readString(Path.of("docs", "bug-catalog.md"));
+    String table = document.substring(document.indexOf("## Bugs and tests"));
     table
         .lines()
         .takeWhile(line -> !line.startsWith("## ") || rows.isEmpty())

@@ -16,7 +16,7 @@ import synod.paxos.ValueInspector;
 /**
  * The classic Paxos bugs that the model checker must find.
  *
- * @param row the bug's number in the table in docs/verification.md
+ * @param row the bug's number in the table in docs/bug-catalog.md
  * @param world a small model that exposes the bug
  * @param steps the length of the shortest path that violates any rule
  * @param rule the rule that this path violates

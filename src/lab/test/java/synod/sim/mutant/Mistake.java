@@ -9,7 +9,7 @@ import synod.sim.SimulationFailure;
 /**
  * A known bug in Paxos-based stores, with the mutant that injects it.
  *
- * @param row the bug's number in the table in docs/verification.md
+ * @param row the bug's number in the table in docs/bug-catalog.md
  * @param budget the number of schedules, starting at seed 1, within which the simulation must
  *     detect the bug
  */
