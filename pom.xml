@@ -30,6 +30,7 @@
     <module>src/akka</module>
     <module>src/etcd-messages</module>
     <module>src/server</module>
+    <module>src/embedded</module>
     <module>src/junit</module>
     <module>src/cli</module>
     <module>src/lab</module>
@@ -190,6 +191,11 @@
       <dependency>
         <groupId>${project.groupId}</groupId>
         <artifactId>synod-server</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>${project.groupId}</groupId>
+        <artifactId>synod-embedded</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
@@ -839,16 +845,11 @@ has passed). 2.8.6 is under the BSL until 2027-06-27, and from 2.8.8 on an actor
                 <include>synod/client/config/*.java</include>
                 <include>synod/client/exception/*.java</include>
                 <include>synod/client/recipe/*.java</include>
-                <include>synod/etcd/EtcdServer.java</include>
-                <include>synod/http/HttpEndpoint.java</include>
+                <include>synod/embedded/*.java</include>
                 <include>synod/junit/*.java</include>
                 <include>synod/model/*.java</include>
                 <include>synod/model/request/Operation.java</include>
                 <include>synod/model/request/Outcome.java</include>
-                <include>synod/node/Synod.java</include>
-                <include>synod/node/config/ConfigurationException.java</include>
-                <include>synod/node/config/StartException.java</include>
-                <include>synod/storage/file/StorageRefusedException.java</include>
               </sourceFileIncludes>
               <!-- The listed classes refer to internal classes of their own module. A source path would crash the Javadoc of JDK 17. -->
               <additionalDependencies>

@@ -30,7 +30,13 @@
     <!-- The replica, which includes the client. -->
     <dependency>
       <groupId>synod</groupId>
-      <artifactId>synod-node</artifactId>
+      <artifactId>synod-embedded</artifactId>
+    </dependency>
+    <!-- The application's own Akka. The replica does not use it. -->
+    <dependency>
+      <groupId>com.typesafe.akka</groupId>
+      <artifactId>akka-cluster-typed_2.13</artifactId>
+      <version>2.8.5</version>
     </dependency>
     <dependency>
       <groupId>ch.qos.logback</groupId>

@@ -24,14 +24,17 @@
       <groupId>${project.groupId}</groupId>
       <artifactId>synod-client</artifactId>
     </dependency>
+    <!-- The version is the application's choice, from 2.6 to 2.8. -->
     <dependency>
       <groupId>com.typesafe.akka</groupId>
       <artifactId>akka-actor-typed_${scala.binary.version}</artifactId>
+      <scope>provided</scope>
     </dependency>
     <!-- The interface of Akka's leases. -->
     <dependency>
       <groupId>com.typesafe.akka</groupId>
       <artifactId>akka-coordination_${scala.binary.version}</artifactId>
+      <scope>provided</scope>
     </dependency>
     <dependency>
       <groupId>com.typesafe.akka</groupId>

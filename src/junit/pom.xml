@@ -22,8 +22,13 @@
   <dependencies>
     <dependency>
       <groupId>${project.groupId}</groupId>
+      <artifactId>synod-embedded</artifactId>
+    </dependency>
+    <!-- The tests run before synod-embedded is packaged with the node in it. -->
+    <dependency>
+      <groupId>${project.groupId}</groupId>
       <artifactId>synod-server</artifactId>
-      <!-- The application chooses its own logging library. -->
+      <scope>test</scope>
       <exclusions>
         <exclusion>
           <groupId>ch.qos.logback</groupId>
@@ -31,26 +36,11 @@
         </exclusion>
       </exclusions>
     </dependency>
-    <!-- Named here, so that Maven takes them instead of the older ones that an application's jetcd asks for: nodes fail with those. -->
-    <dependency>
-      <groupId>io.vertx</groupId>
-      <artifactId>vertx-core</artifactId>
-      <scope>runtime</scope>
-    </dependency>
+    <!-- jetcd shares Vert.x with the nodes in these tests, and its own vertx-grpc is too old for that. -->
     <dependency>
       <groupId>io.vertx</groupId>
       <artifactId>vertx-grpc</artifactId>
-      <scope>runtime</scope>
-    </dependency>
-    <dependency>
-      <groupId>io.netty</groupId>
-      <artifactId>netty-codec-http2</artifactId>
-      <scope>runtime</scope>
-    </dependency>
-    <dependency>
-      <groupId>com.google.protobuf</groupId>
-      <artifactId>protobuf-java</artifactId>
-      <scope>runtime</scope>
+      <scope>test</scope>
     </dependency>
     <!-- The version is the application's choice. -->
     <dependency>

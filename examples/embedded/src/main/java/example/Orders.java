@@ -7,23 +7,22 @@ import akka.actor.typed.javadsl.AskPattern;
 import akka.actor.typed.javadsl.Behaviors;
 import akka.actor.typed.receptionist.Receptionist;
 import akka.actor.typed.receptionist.ServiceKey;
-import com.typesafe.config.Config;
-import com.typesafe.config.ConfigFactory;
+import java.nio.file.Path;
 import java.time.Duration;
 import synod.client.SynodClient;
 import synod.client.WriteResult;
-import synod.node.Synod;
+import synod.embedded.SynodReplica;
 
 /** An application that numbers orders in the store, so that a restart never repeats a number. */
 public final class Orders {
   private static final ServiceKey<String> DESK = ServiceKey.create(String.class, "desk");
 
-  public static void main(String[] arguments) {
-    Config config = ConfigFactory.load();
-    ActorSystem<String> application = ActorSystem.create(desk(), "application", config);
-    try (Synod replica = Synod.start("n1", config)) {
-      if (!replica.awaitReady()) {
-        throw new IllegalStateException("the replica has ended; the log says why");
+  public static void main(String[] arguments) throws InterruptedException {
+    ActorSystem<String> application = ActorSystem.create(desk(), "application");
+    try (SynodReplica replica =
+        SynodReplica.builder("n1").dataDirectory(Path.of("target/data")).start()) {
+      if (!replica.awaitReady(Duration.ofMinutes(1))) {
+        throw new IllegalStateException("the replica is not ready; the log says why");
       }
       System.out.println("order number " + takeOrder(replica, "two chairs"));
       System.out.println("at the desk: " + atTheDesk(application));
@@ -33,7 +32,7 @@ public final class Orders {
   }
 
   /** Uses the key's version, which counts its writes, as the order number. */
-  private static long takeOrder(Synod replica, String order) {
+  private static long takeOrder(SynodReplica replica, String order) {
     try (SynodClient store = replica.client()) {
       WriteResult written = store.put("orders/last", order).toCompletableFuture().join();
       return ((WriteResult.Applied) written).version();

@@ -2,7 +2,6 @@ package synod.junit;
 
 import static java.util.Objects.requireNonNull;
 
-import com.typesafe.config.Config;
 import java.net.URI;
 import java.time.Duration;
 import java.util.Map;
@@ -10,38 +9,35 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
-import synod.etcd.EtcdServer;
-import synod.http.HttpEndpoint;
-import synod.node.Synod;
-import synod.node.status.NodeStatus;
+import synod.embedded.internal.Launchers;
+import synod.embedded.internal.NodeHandle;
+import synod.embedded.internal.NodeSpec;
 
 /**
- * A node in the cluster of a {@link SynodExtension}, with fault injection for its peer connections.
+ * A node in the cluster of a {@link SynodCluster}, with fault injection for its peer connections.
  * Clients can still reach a node that is partitioned from its peers. Thread-safe.
  */
 public final class SynodNode {
-  private final String name;
+  private final NodeSpec spec;
   private final URI endpoint;
-  private final Config config;
   private final Map<String, SynodNode> all;
   private volatile boolean isCutOff;
   private volatile Duration delay = Duration.ZERO;
 
   /** The running node; null while the node is stopped. */
-  private volatile @Nullable Synod replica;
+  private volatile @Nullable NodeHandle replica;
 
   /**
    * @param all all nodes of the cluster, by name
    */
-  SynodNode(String name, int port, Config config, Map<String, SynodNode> all) {
-    this.name = name;
+  SynodNode(NodeSpec spec, int port, Map<String, SynodNode> all) {
+    this.spec = spec;
     this.endpoint = URI.create("http://127.0.0.1:" + port);
-    this.config = config;
     this.all = all;
   }
 
   public String name() {
-    return name;
+    return spec.name();
   }
 
   /** Returns the node's address, which serves both etcd's API and Synod's HTTP API. */
@@ -55,7 +51,7 @@ public final class SynodNode {
    */
   public synchronized void start() {
     if (replica == null) {
-      replica = Synod.start(name, config, new HttpEndpoint(EtcdServer::start));
+      replica = Launchers.get().start(spec);
       // A test may have added members that are not in this map.
       replica.disturb((to, transmission) -> carry(all.getOrDefault(to, this), transmission));
     }
@@ -64,7 +60,8 @@ public final class SynodNode {
   /** Stops the node and waits for it to terminate; does nothing if it is already stopped. */
   public synchronized void stop() {
     if (replica != null) {
-      replica.close();
+      replica.stop();
+      replica.whenStopped().toCompletableFuture().join();
       replica = null;
     }
   }
@@ -103,21 +100,18 @@ public final class SynodNode {
    * @throws IllegalStateException if the node is not ready after a minute
    */
   public void awaitReady() {
-    TestCluster.await(
-        () ->
-            Optional.ofNullable(replica)
-                .map(running -> running.services().status())
-                .filter(status -> status.view().ready() && status.knowsAccess()),
-        name + " is not ready: it and a majority of the nodes must be running and connected");
+    SynodCluster.await(
+        () -> state().filter(NodeHandle.State::ready),
+        name() + " is not ready: it and a majority of the nodes must be running and connected");
   }
 
   /** Returns the node's status; empty while the node is stopped. */
-  Optional<NodeStatus.View> view() {
-    return Optional.ofNullable(replica).map(running -> running.services().status().view());
+  Optional<NodeHandle.State> state() {
+    return Optional.ofNullable(replica).map(NodeHandle::state);
   }
 
-  /** Returns the running node; null while the node is stopped. */
-  Synod replica() {
+  /** Returns the node, which must be running. */
+  NodeHandle replica() {
     return requireNonNull(replica, "the node is stopped");
   }
 
@@ -136,6 +130,6 @@ public final class SynodNode {
 
   @Override
   public String toString() {
-    return name;
+    return spec.name();
   }
 }

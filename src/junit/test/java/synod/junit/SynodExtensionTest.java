@@ -19,10 +19,10 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import synod.client.SynodClient;
-import synod.store.ReadView;
 
 class SynodExtensionTest {
   private static final ByteSequence KEY = bytes("door");
@@ -105,7 +105,7 @@ class SynodExtensionTest {
   }
 
   @Test
-  void aNodeThatWasCutOffHasCaughtUpBeforeTheNextTest() {
+  void aNodeThatWasCutOffHasCaughtUpBeforeTheNextTest() throws Exception {
     SynodNode behind =
         synod.nodes().stream().filter(node -> node != synod.leader()).findFirst().orElseThrow();
     behind.cutOff();
@@ -121,9 +121,10 @@ class SynodExtensionTest {
     assertThat(revision(behind)).isEqualTo(before + 2);
   }
 
-  private static long revision(SynodNode node) {
-    try (ReadView view = node.replica().services().views().pin()) {
-      return view.revision();
+  private static long revision(SynodNode node) throws Exception {
+    try (Client etcd = etcd(List.of(node.endpoint()))) {
+      GetOption local = GetOption.builder().withSerializable(true).build();
+      return done(etcd.getKVClient().get(KEY, local)).getHeader().getRevision();
     }
   }
 
@@ -163,6 +164,37 @@ class SynodExtensionTest {
       // A round trip incurs the delay twice.
       assertThat(Duration.ofNanos(System.nanoTime() - begun)).isGreaterThan(Duration.ofMillis(120));
     }
+  }
+
+  @Test
+  void aSharedClusterKeepsItsLeasesAndOutlivesTheClass() throws Exception {
+    try (SynodCluster cluster = SynodCluster.start(1);
+        Client etcd = etcd(cluster.clientEndpoints())) {
+      long lease = done(etcd.getLeaseClient().grant(60)).getID();
+      done(etcd.getKVClient().put(KEY, KEY, PutOption.builder().withLeaseId(lease).build()));
+      // More keys than one page holds.
+      IntStream.range(0, 2500)
+          .mapToObj(i -> cluster.client().put("order/" + i, "chair").toCompletableFuture())
+          .toList()
+          .forEach(CompletableFuture::join);
+      GetOption all = GetOption.builder().withRange(bytes("z")).build();
+
+      runClass(SynodExtension.of(cluster).wiping(Wipe.NOTHING));
+      assertThat(done(etcd.getKVClient().get(bytes("a"), all)).getCount()).isEqualTo(2501);
+
+      runClass(SynodExtension.of(cluster));
+      assertThat(done(etcd.getKVClient().get(bytes("a"), all)).getKvs())
+          .extracting(KeyValue::getKey)
+          .containsExactly(KEY);
+
+      runClass(SynodExtension.of(cluster).wiping(Wipe.EVERYTHING));
+      assertThat(done(etcd.getKVClient().get(bytes("a"), all)).getCount()).isZero();
+    }
+  }
+
+  private static void runClass(SynodExtension extension) {
+    extension.beforeAll(null);
+    extension.afterAll(null);
   }
 
   @Test

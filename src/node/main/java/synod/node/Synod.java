@@ -3,6 +3,7 @@ package synod.node;
 import com.typesafe.config.Config;
 import java.time.Duration;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.locks.LockSupport;
 import synod.client.InternalClient;
 import synod.client.SynodClient;
@@ -21,16 +22,8 @@ import synod.paxos.Role;
 import synod.storage.DataDirectory;
 
 /**
- * A replica of the store in this JVM, standalone or embedded in an application. It has its own
- * actor system, independent of the application's configuration. Several replicas may run in one
- * JVM.
- *
- * <pre>{@code
- * try (Synod replica = Synod.start("n1", ConfigFactory.load())) {
- *   replica.awaitReady();
- *   ...
- * }
- * }</pre>
+ * A replica of the store in this JVM, with its own actor system and its endpoints. Several replicas
+ * may run in one JVM. Applications use it through the artifact {@code synod-embedded}.
  *
  * <p>Thread-safe.
  */
@@ -107,15 +100,26 @@ public final class Synod implements AutoCloseable {
    * @return false if the replica stopped first or the thread was interrupted
    */
   public boolean awaitReady() {
-    boolean servesClients = services().config().has(Role.GATEWAY);
     while (!hasEnded() && !Thread.currentThread().isInterrupted()) {
-      NodeStatus status = services().status();
-      if (!servesClients || (status.view().ready() && status.knowsAccess())) {
+      if (isReady()) {
         return true;
       }
       LockSupport.parkNanos(POLL.toNanos());
     }
     return false;
+  }
+
+  /** Returns whether the replica serves requests; a replica without a gateway only has to run. */
+  public boolean isReady() {
+    NodeStatus status = services().status();
+    return !hasEnded()
+        && (!services().config().has(Role.GATEWAY)
+            || (status.view().ready() && status.knowsAccess()));
+  }
+
+  /** Completes when the replica has stopped and its data directory is closed. */
+  public CompletionStage<Void> whenEnded() {
+    return node.whenTerminated().thenAccept(done -> {});
   }
 
   /**

@@ -3,6 +3,6 @@
  * package accesses the store in the same way as {@link synod.http}, and the two packages share the
  * event loop and memory budgets.
  *
- * <p>Internal API: may change in any release, except for {@link synod.etcd.EtcdServer}.
+ * <p>Internal API: may change in any release.
  */
 package synod.etcd;

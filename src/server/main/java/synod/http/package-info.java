@@ -1,6 +1,6 @@
 /**
  * The HTTP server and its routes.
  *
- * <p>Internal API: may change in any release, except for {@link synod.http.HttpEndpoint}.
+ * <p>Internal API: may change in any release.
  */
 package synod.http;

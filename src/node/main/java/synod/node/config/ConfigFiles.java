@@ -29,6 +29,8 @@ public record ConfigFiles(Path configFile, Path clusterFile, Map<String, String>
 
   private static final String COMMAND_LINE = "command line";
   private static final String CLUSTER = "synod.cluster";
+  private static final String APPLICATION_OWNS_THE_JVM =
+      "akka { jvm-exit-on-fatal-error = off, jvm-shutdown-hooks = off }";
 
   public ConfigFiles {
     settings = Map.copyOf(settings);
@@ -62,7 +64,7 @@ public record ConfigFiles(Path configFile, Path clusterFile, Map<String, String>
     try {
       Config own = settings.withOnlyPath("synod");
       return (own.hasPath(CLUSTER) ? alone(own) : own)
-          .withFallback(ConfigFactory.parseString("akka.jvm-exit-on-fatal-error = off"))
+          .withFallback(ConfigFactory.parseString(APPLICATION_OWNS_THE_JVM))
           .withFallback(defaults())
           .resolve();
     } catch (ConfigException e) {

@@ -1,7 +1,6 @@
 /**
  * Reads and validates a node's configuration.
  *
- * <p>Internal API: may change in any release, except for {@link
- * synod.node.config.ConfigurationException} and {@link synod.node.config.StartException}.
+ * <p>Internal API: may change in any release.
  */
 package synod.node.config;

@@ -1,7 +1,6 @@
 /**
  * Durable files, directory locks, disk space and storage errors.
  *
- * <p>Internal API: may change in any release, except for {@link
- * synod.storage.file.StorageRefusedException}.
+ * <p>Internal API: may change in any release.
  */
 package synod.storage.file;

@@ -1,0 +1,193 @@
+package synod.embedded;
+
+import static java.util.Objects.requireNonNull;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
+import synod.client.SynodClient;
+import synod.embedded.internal.Launchers;
+import synod.embedded.internal.NodeHandle;
+import synod.embedded.internal.NodeSpec;
+
+/**
+ * A replica of the store that runs in the application's JVM:
+ *
+ * <pre>{@code
+ * try (SynodReplica replica = SynodReplica.builder("n1").dataDirectory(Path.of("data")).start();
+ *     SynodClient client = replica.client()) {
+ *   replica.awaitReady(Duration.ofSeconds(30));
+ *   ...
+ * }
+ * }</pre>
+ *
+ * <p>The replica loads its own Akka, Netty, Vert.x, Jackson and other libraries in a private class
+ * loader, so the application may use any version of them. Several replicas may run in one JVM.
+ *
+ * <p>A replica keeps the JVM alive until it is closed. It registers no shutdown hook, so that the
+ * application can still use the store while it shuts down. If the JVM exits without {@link #close},
+ * no acknowledged write is lost, but the other members have to detect the failure.
+ *
+ * <p>Thread-safe.
+ */
+public final class SynodReplica implements AutoCloseable {
+  private static final long POLL_MILLIS = 5;
+
+  private final NodeHandle node;
+
+  private SynodReplica(NodeHandle node) {
+    this.node = node;
+  }
+
+  /**
+   * Returns a builder for a replica.
+   *
+   * @param name the replica's name among the members of its cluster
+   */
+  public static Builder builder(String name) {
+    return new Builder(name);
+  }
+
+  /**
+   * Returns a new client that calls this replica directly, without the network. The client is
+   * closed by its {@code close} method or when the replica stops.
+   */
+  public SynodClient client() {
+    return node.client();
+  }
+
+  /** Returns the current state without blocking. */
+  public ReplicaStatus status() {
+    NodeHandle.State state = node.state();
+    return new ReplicaStatus(state.ready(), state.leader(), state.revision());
+  }
+
+  /**
+   * Waits until the replica serves requests, which requires a majority of the members to run.
+   *
+   * @return false if the timeout elapsed or the replica stopped first
+   * @throws InterruptedException if the thread is interrupted while it waits
+   */
+  public boolean awaitReady(Duration timeout) throws InterruptedException {
+    long start = System.nanoTime();
+    CompletableFuture<Void> stopped = node.whenStopped().toCompletableFuture();
+    while (!node.state().ready()) {
+      if (stopped.isDone() || Duration.ofNanos(System.nanoTime() - start).compareTo(timeout) >= 0) {
+        return false;
+      }
+      Thread.sleep(POLL_MILLIS);
+    }
+    return true;
+  }
+
+  /**
+   * Returns a stage that completes when the replica has stopped and its data directory is closed,
+   * either after {@link #close} or after a fatal failure, which the replica logs.
+   */
+  public CompletionStage<Void> whenStopped() {
+    return node.whenStopped();
+  }
+
+  /**
+   * Transfers leadership, finishes the requests in flight, and waits until the data directory is
+   * closed. Does nothing if the replica has already stopped.
+   */
+  @Override
+  public void close() {
+    node.stop();
+    node.whenStopped().toCompletableFuture().join();
+  }
+
+  /** Collects the settings of a replica, which {@link #start} validates. Not thread-safe. */
+  public static final class Builder {
+    private final String name;
+    private final List<NodeSpec.Member> members = new ArrayList<>();
+    private final Map<String, Object> settings = new LinkedHashMap<>();
+    private @Nullable Path file;
+    private boolean servesClients;
+
+    private Builder(String name) {
+      this.name = requireNonNull(name, "name");
+    }
+
+    /**
+     * Sets the directory for the data, which is required. The replica creates and uses a
+     * subdirectory with its own name.
+     */
+    public Builder dataDirectory(Path directory) {
+      return setting("synod.data-directory", directory.toString());
+    }
+
+    /** Sets the cluster's name, which must be the same for all members. The default is "synod". */
+    public Builder clusterName(String clusterName) {
+      return setting("synod.cluster.name", clusterName);
+    }
+
+    /**
+     * Adds a voting member of the cluster. All members, including this replica, must be listed in
+     * the same order everywhere. If no members are given here or in the settings, the replica forms
+     * a cluster of its own on free loopback ports.
+     *
+     * @param host the address at which the other members reach it. Any address other than loopback
+     *     requires the settings under {@code synod.security}
+     * @param peerPort the port for the other members
+     * @param clientPort the port for clients in other processes; see {@link #serveClients}
+     */
+    public Builder member(String name, String host, int peerPort, int clientPort) {
+      members.add(new NodeSpec.Member(name, host, peerPort, clientPort));
+      return this;
+    }
+
+    /**
+     * Overrides a setting of Synod's {@code application.conf}.
+     *
+     * @param path the full path, such as {@code synod.limits.heap}
+     * @param value a string, number, boolean or {@link Duration}, or a list or map of these
+     * @throws IllegalArgumentException if the path does not start with {@code synod.}
+     */
+    public Builder setting(String path, Object value) {
+      if (!path.startsWith("synod.")) {
+        throw new IllegalArgumentException(
+            "the path of a setting starts with \"synod.\", but this one is \"" + path + "\"");
+      }
+      settings.put(path, requireNonNull(value, path));
+      return this;
+    }
+
+    /**
+     * Reads the settings under {@code synod} from a file in the format of Synod's {@code
+     * application.conf}. The other methods of this builder take precedence over the file.
+     */
+    public Builder settingsFile(Path file) {
+      this.file = requireNonNull(file, "file");
+      return this;
+    }
+
+    /**
+     * Sets whether the replica serves the HTTP API, the live page and etcd's API on its client
+     * port. The default is false: only {@link SynodReplica#client} reaches the replica.
+     */
+    public Builder serveClients(boolean serve) {
+      servesClients = serve;
+      return this;
+    }
+
+    /**
+     * Starts the replica. Blocks while the data directory is read, but does not wait for the other
+     * members; see {@link SynodReplica#awaitReady}.
+     *
+     * @throws IllegalArgumentException if the settings are invalid; the message lists every problem
+     * @throws ReplicaStartException if an address or the data directory can't be used
+     */
+    public SynodReplica start() {
+      return new SynodReplica(
+          Launchers.get().start(new NodeSpec(name, members, settings, file, servesClients)));
+    }
+  }
+}

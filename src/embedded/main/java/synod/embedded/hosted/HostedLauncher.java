@@ -1,0 +1,104 @@
+package synod.embedded.hosted;
+
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigException;
+import com.typesafe.config.ConfigFactory;
+import com.typesafe.config.ConfigParseOptions;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import synod.embedded.ReplicaStartException;
+import synod.embedded.internal.NodeHandle;
+import synod.embedded.internal.NodeSpec;
+import synod.embedded.internal.ReplicaLauncher;
+import synod.etcd.EtcdServer;
+import synod.http.HttpEndpoint;
+import synod.node.Synod;
+import synod.node.config.ConfigurationException;
+import synod.node.config.FreePorts;
+import synod.node.config.StartException;
+import synod.storage.file.StorageRefusedException;
+
+/** Translates a {@link NodeSpec} into a node's configuration, and starts the node. */
+public final class HostedLauncher implements ReplicaLauncher {
+  private static final String ORIGIN = "SynodReplica.Builder";
+
+  @Override
+  public NodeHandle start(NodeSpec spec) {
+    // The libraries find their resources through the context class loader, and new threads inherit
+    // it.
+    Thread thread = Thread.currentThread();
+    ClassLoader application = thread.getContextClassLoader();
+    thread.setContextClassLoader(HostedLauncher.class.getClassLoader());
+    try {
+      Config config = config(spec);
+      return new HostedNode(
+          spec.servesClients()
+              ? Synod.start(spec.name(), config, new HttpEndpoint(EtcdServer::start))
+              : Synod.start(spec.name(), config));
+    } catch (ConfigurationException | ConfigException e) {
+      throw new IllegalArgumentException(e.getMessage(), e);
+    } catch (StartException | StorageRefusedException e) {
+      throw new ReplicaStartException(String.valueOf(e.getMessage()), e);
+    } finally {
+      thread.setContextClassLoader(application);
+    }
+  }
+
+  @Override
+  public NodeSpec.Member localMember(String name) {
+    List<Integer> ports = FreePorts.find(2);
+    return new NodeSpec.Member(name, "127.0.0.1", ports.get(0), ports.get(1));
+  }
+
+  private Config config(NodeSpec spec) {
+    Config config = ConfigFactory.empty();
+    Path file = spec.file();
+    if (file != null) {
+      ConfigParseOptions required = ConfigParseOptions.defaults().setAllowMissing(false);
+      config = ConfigFactory.parseFile(file.toFile(), required).resolve();
+    }
+    if (!spec.members().isEmpty()) {
+      config = cluster(spec.members()).withFallback(config);
+    }
+    for (Map.Entry<String, Object> setting : spec.settings().entrySet()) {
+      config = parse(Map.of(setting.getKey(), setting.getValue())).withFallback(config);
+    }
+    if (!config.hasPath("synod.data-directory")) {
+      throw new IllegalArgumentException(
+          "a replica needs a directory for its data: call dataDirectory, or set synod.data-directory");
+    }
+    if (!config.hasPath("synod.cluster.nodes")) {
+      config = config.withFallback(cluster(List.of(localMember(spec.name()))));
+    }
+    return config.withFallback(
+        parse(
+            Map.of(
+                "synod.cluster.name", "synod",
+                "synod.cluster.quorum.phase1", "majority",
+                "synod.cluster.quorum.phase2", "majority")));
+  }
+
+  private static Config cluster(List<NodeSpec.Member> members) {
+    List<String> names = members.stream().map(NodeSpec.Member::name).toList();
+    return parse(
+        Map.of(
+            "synod.cluster.nodes", members.stream().map(HostedLauncher::node).toList(),
+            "synod.cluster.acceptors", names,
+            "synod.cluster.seed-nodes", names));
+  }
+
+  private static Map<String, Object> node(NodeSpec.Member member) {
+    return Map.of(
+        "name", member.name(),
+        "host", member.host(),
+        "akka-port", member.peerPort(),
+        "http-port", member.clientPort(),
+        "etcd-port", member.clientPort(),
+        "roles", List.of("acceptor", "proposer", "learner", "gateway"));
+  }
+
+  private static Config parse(Map<String, Object> values) {
+    return ConfigFactory.parseMap(values, ORIGIN);
+  }
+}

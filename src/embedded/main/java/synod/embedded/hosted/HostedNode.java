@@ -1,0 +1,61 @@
+package synod.embedded.hosted;
+
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.function.BiConsumer;
+import synod.client.SynodClient;
+import synod.embedded.internal.NodeHandle;
+import synod.model.AccessControl;
+import synod.node.Synod;
+import synod.node.status.NodeStatus;
+import synod.paxos.Ballot;
+
+/** Presents a node to the classes outside the private class loader. */
+final class HostedNode implements NodeHandle {
+  private final Synod node;
+
+  HostedNode(Synod node) {
+    this.node = node;
+  }
+
+  @Override
+  public State state() {
+    NodeStatus.View view = node.services().status().view();
+    Ballot ballot = view.leader();
+    return new State(
+        node.isReady(),
+        view.revision(),
+        Optional.of(ballot.proposer()).filter(name -> !name.isEmpty()),
+        ballot.epoch(),
+        ballot.round(),
+        view.leading());
+  }
+
+  @Override
+  public boolean isReconfigured() {
+    AccessControl access = node.services().status().access();
+    return node.services().members().get().epoch() > 0
+        || !access.users().isEmpty()
+        || !access.roles().isEmpty();
+  }
+
+  @Override
+  public SynodClient client() {
+    return node.client();
+  }
+
+  @Override
+  public void disturb(BiConsumer<String, Runnable> faults) {
+    node.disturb(faults::accept);
+  }
+
+  @Override
+  public void stop() {
+    node.stop();
+  }
+
+  @Override
+  public CompletionStage<Void> whenStopped() {
+    return node.whenEnded();
+  }
+}

@@ -1,0 +1,175 @@
+package synod.embedded.internal;
+
+import java.io.FileNotFoundException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.net.MalformedURLException;
+import java.net.URL;
+import java.net.URLConnection;
+import java.net.URLStreamHandler;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Enumeration;
+import java.util.List;
+import java.util.jar.JarEntry;
+import java.util.jar.JarFile;
+import java.util.zip.ZipFile;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Loads classes and resources from jars that are resources of the application's class loader. The
+ * loaded classes see only each other, the JDK and the shared packages, so no library of the
+ * application can conflict with them.
+ *
+ * <p>Unlike relocation, this runs the same bytecode as a standalone node, and keeps the libraries'
+ * configuration and service files apart when an application merges its jars. Thread-safe.
+ */
+final class NestedJarLoader extends ClassLoader {
+  static {
+    registerAsParallelCapable();
+  }
+
+  private record Library(String name, JarFile jar) {}
+
+  private final ClassLoader application;
+  private final List<Library> libraries;
+  private final String hosted;
+  private final List<String> shared;
+
+  private NestedJarLoader(
+      ClassLoader application, List<Library> libraries, String hosted, List<String> shared) {
+    super("synod-embedded", getPlatformClassLoader());
+    this.application = application;
+    this.libraries = libraries;
+    this.hosted = hosted;
+    this.shared = shared;
+  }
+
+  /**
+   * @param jars the resource names of the nested jars
+   * @param hosted the name prefix of the application's classes that this loader defines itself, so
+   *     that they can use the nested jars
+   * @param shared the name prefixes of the classes that come from the application, unless a nested
+   *     jar has them
+   */
+  static NestedJarLoader open(
+      ClassLoader application, List<String> jars, String hosted, List<String> shared)
+      throws IOException {
+    List<Library> libraries = new ArrayList<>();
+    for (String name : jars) {
+      libraries.add(new Library(name, unpack(application, name)));
+    }
+    return new NestedJarLoader(application, libraries, hosted, shared);
+  }
+
+  /** The copy is deleted as soon as it is open, so even a killed process leaves no file behind. */
+  private static JarFile unpack(ClassLoader application, String name) throws IOException {
+    Path copy = Files.createTempFile("synod-embedded", ".jar");
+    try {
+      try (InputStream in = application.getResourceAsStream(name);
+          OutputStream out = Files.newOutputStream(copy)) {
+        if (in == null) {
+          throw new FileNotFoundException(name + " is missing from the application");
+        }
+        in.transferTo(out);
+      }
+      int mode = ZipFile.OPEN_READ | ZipFile.OPEN_DELETE;
+      return new JarFile(copy.toFile(), false, mode, Runtime.version());
+    } catch (IOException e) {
+      Files.deleteIfExists(copy);
+      throw e;
+    }
+  }
+
+  @Override
+  protected Class<?> loadClass(String name, boolean resolve) throws ClassNotFoundException {
+    synchronized (getClassLoadingLock(name)) {
+      Class<?> found = findLoadedClass(name);
+      if (found == null && !name.startsWith("java.")) {
+        found = defineOwn(name);
+      }
+      return found != null ? found : loadForeign(name);
+    }
+  }
+
+  private @Nullable Class<?> defineOwn(String name) throws ClassNotFoundException {
+    String file = name.replace('.', '/') + ".class";
+    try (InputStream in =
+        name.startsWith(hosted) ? application.getResourceAsStream(file) : openNested(file)) {
+      if (in == null) {
+        return null;
+      }
+      byte[] bytes = in.readAllBytes();
+      return defineClass(name, bytes, 0, bytes.length);
+    } catch (IOException e) {
+      throw new ClassNotFoundException(name, e);
+    }
+  }
+
+  private @Nullable InputStream openNested(String file) throws IOException {
+    for (Library library : libraries) {
+      JarEntry entry = library.jar().getJarEntry(file);
+      if (entry != null) {
+        return library.jar().getInputStream(entry);
+      }
+    }
+    return null;
+  }
+
+  private Class<?> loadForeign(String name) throws ClassNotFoundException {
+    if (shared.stream().anyMatch(name::startsWith)) {
+      return application.loadClass(name);
+    }
+    Class<?> found = getParent().loadClass(name);
+    // The platform class loader also finds the application's libraries on the module path.
+    if (found.getClassLoader() != null && found.getClassLoader() != getParent()) {
+      throw new ClassNotFoundException(name);
+    }
+    return found;
+  }
+
+  @Override
+  protected @Nullable URL findResource(String name) {
+    Enumeration<URL> all = findResources(name);
+    return all.hasMoreElements() ? all.nextElement() : null;
+  }
+
+  @Override
+  protected Enumeration<URL> findResources(String name) {
+    List<URL> found = new ArrayList<>();
+    for (Library library : libraries) {
+      JarEntry entry = library.jar().getJarEntry(name);
+      if (entry != null) {
+        found.add(url(library, entry));
+      }
+    }
+    return Collections.enumeration(found);
+  }
+
+  @SuppressWarnings("deprecation") // The replacement for this constructor requires JDK 20.
+  private static URL url(Library library, JarEntry entry) {
+    URLStreamHandler handler =
+        new URLStreamHandler() {
+          @Override
+          protected URLConnection openConnection(URL url) {
+            return new URLConnection(url) {
+              @Override
+              public void connect() {}
+
+              @Override
+              public InputStream getInputStream() throws IOException {
+                return library.jar().getInputStream(entry);
+              }
+            };
+          }
+        };
+    try {
+      return new URL("synod", null, -1, "/" + library.name() + "!/" + entry.getName(), handler);
+    } catch (MalformedURLException e) {
+      throw new IllegalStateException(e);
+    }
+  }
+}

@@ -1,0 +1,47 @@
+package synod.embedded.internal;
+
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.function.BiConsumer;
+import synod.client.SynodClient;
+
+/** A running node, in terms of types that the application's class loader knows. Thread-safe. */
+public interface NodeHandle {
+  /**
+   * The node's state at one moment.
+   *
+   * @param leader the owner of the highest known ballot
+   * @param epoch the epoch of that ballot
+   * @param round the round of that ballot
+   * @param leading whether this node leads with that ballot
+   */
+  record State(
+      boolean ready,
+      long revision,
+      Optional<String> leader,
+      long epoch,
+      long round,
+      boolean leading) {}
+
+  State state();
+
+  /** Returns whether the cluster has users or roles, or its members have ever changed. */
+  boolean isReconfigured();
+
+  /** Returns a new client that calls the node directly. */
+  SynodClient client();
+
+  /**
+   * Intercepts the node's protocol messages to other nodes.
+   *
+   * @param faults receives the destination's name and an action that sends the message. It must not
+   *     block, and may run the action later or never
+   */
+  void disturb(BiConsumer<String, Runnable> faults);
+
+  /** Starts a graceful shutdown and returns immediately. */
+  void stop();
+
+  /** Completes when the node has stopped and its data directory is closed. */
+  CompletionStage<Void> whenStopped();
+}

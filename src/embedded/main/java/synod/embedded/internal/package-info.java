@@ -1,0 +1,9 @@
+/**
+ * The private class loader of embedded replicas, and the types that cross its boundary.
+ *
+ * <p>Internal API: may change in any release.
+ */
+@NullMarked
+package synod.embedded.internal;
+
+import org.jspecify.annotations.NullMarked;

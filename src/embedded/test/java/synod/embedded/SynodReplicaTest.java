@@ -1,0 +1,74 @@
+package synod.embedded;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import synod.client.RangeQuery;
+import synod.client.SynodClient;
+import synod.node.config.FreePorts;
+
+class SynodReplicaTest {
+  private static final Duration TIMEOUT = Duration.ofMinutes(1);
+
+  @TempDir Path directory;
+
+  @Test
+  void aReplicaWithoutMembersKeepsItsDataAcrossRestarts() throws Exception {
+    for (int start = 1; start <= 2; start++) {
+      SynodReplica replica = builder().start();
+      try (replica;
+          SynodClient client = replica.client()) {
+        assertThat(replica.awaitReady(TIMEOUT)).isTrue();
+        assertThat(replica.status().leader()).contains("n1");
+        assertThat(client.range(RangeQuery.prefix("start/")).await().entries()).hasSize(start - 1);
+        client.put("start/" + start, "done").await();
+        assertThatThrownBy(builder()::start).isInstanceOf(ReplicaStartException.class);
+      }
+      assertThat(replica.whenStopped()).isCompleted();
+      assertThat(replica.awaitReady(Duration.ofDays(1))).isFalse();
+    }
+  }
+
+  @Test
+  void aReplicaIsNotReadyWithoutAMajority() throws Exception {
+    List<Integer> ports = FreePorts.find(4);
+    try (SynodReplica replica =
+        builder()
+            .member("n1", "127.0.0.1", ports.get(0), ports.get(1))
+            .member("n2", "127.0.0.1", ports.get(2), ports.get(3))
+            .start()) {
+      assertThat(replica.awaitReady(Duration.ofMillis(100))).isFalse();
+      assertThat(replica.status().leader()).isEmpty();
+    }
+  }
+
+  @Test
+  void invalidSettingsAreNamed() throws Exception {
+    Path file = Files.writeString(directory.resolve("synod.conf"), "synod.limits.haep = 1 GiB");
+
+    assertInvalid(builder().settingsFile(file), "synod.conf", "synod.limits.haep");
+    assertInvalid(builder().settingsFile(directory.resolve("none.conf")), "none.conf");
+    assertInvalid(builder().setting("synod.timing.drain-time", "soon"), "synod.timing.drain-time");
+    assertInvalid(SynodReplica.builder("n1"), "dataDirectory");
+    assertThatThrownBy(() -> builder().setting("akka.loglevel", "OFF"))
+        .hasMessageContaining("akka.loglevel");
+  }
+
+  private static void assertInvalid(SynodReplica.Builder builder, String... words) {
+    assertThatThrownBy(builder::start)
+        .isInstanceOf(IllegalArgumentException.class)
+        .hasMessageContainingAll(words);
+  }
+
+  private SynodReplica.Builder builder() {
+    return SynodReplica.builder("n1")
+        .dataDirectory(directory)
+        .setting("synod.timing.drain-time", Duration.ofMillis(1));
+  }
+}

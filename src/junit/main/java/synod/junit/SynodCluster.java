@@ -1,0 +1,266 @@
+package synod.junit;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import synod.client.SynodClient;
+import synod.client.config.ClientSettings;
+import synod.embedded.internal.Launchers;
+import synod.embedded.internal.NodeHandle;
+import synod.embedded.internal.NodeSpec;
+import synod.model.Query;
+import synod.model.request.Operation;
+import synod.model.request.Outcome;
+
+/**
+ * A cluster in the test JVM, with temporary data and free loopback ports. It does not depend on
+ * JUnit. Start it by hand to share it between test classes, as a cached Spring context requires:
+ *
+ * <pre>{@code
+ * static final SynodCluster cluster = SynodCluster.start(1);
+ *
+ * @RegisterExtension
+ * static final SynodExtension synod = SynodExtension.of(cluster);
+ * }</pre>
+ *
+ * <p>The cluster runs until {@link #close} is called or the JVM exits. Thread-safe.
+ */
+public final class SynodCluster implements AutoCloseable {
+  private static final int MAX_NODES = 9;
+  private static final Duration TIMEOUT = Duration.ofMinutes(1);
+
+  private final Map<String, SynodNode> nodes = new LinkedHashMap<>();
+  private final Path directory;
+  private final SynodClient client;
+  private final Thread closeAtExit = new Thread(this::shutDown, "synod-junit-shutdown");
+  private boolean isClosed;
+
+  private SynodCluster(int count) {
+    List<NodeSpec.Member> members =
+        IntStream.rangeClosed(1, count)
+            .mapToObj(i -> Launchers.get().localMember("n" + i))
+            .toList();
+    try {
+      directory = Files.createTempDirectory("synod-junit");
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    for (NodeSpec.Member member : members) {
+      NodeSpec spec = new NodeSpec(member.name(), members, settings(directory), null, true);
+      nodes.put(member.name(), new SynodNode(spec, member.clientPort(), nodes));
+    }
+    client = SynodClient.connect(clientSettings());
+    Runtime.getRuntime().addShutdownHook(closeAtExit);
+  }
+
+  /**
+   * Starts nodes named {@code n1}, {@code n2} and so on, and waits until all of them are ready.
+   *
+   * @param count 1 to 9. Three nodes tolerate one failure; a single node starts faster
+   * @throws IllegalArgumentException if {@code count} is out of range
+   */
+  public static SynodCluster start(int count) {
+    SynodCluster cluster = new SynodCluster(checkCount(count));
+    try {
+      cluster.startAll();
+      return cluster;
+    } catch (RuntimeException | Error e) {
+      cluster.close();
+      throw e;
+    }
+  }
+
+  static int checkCount(int count) {
+    if (count < 1 || count > MAX_NODES) {
+      throw new IllegalArgumentException(
+          "a cluster for tests has 1 to " + MAX_NODES + " nodes, not " + count);
+    }
+    return count;
+  }
+
+  private static Map<String, Object> settings(Path directory) {
+    return Map.of(
+        "synod.cluster.name",
+        "test",
+        // A single seed node forms the Akka cluster without waiting for the others.
+        "synod.cluster.seed-nodes",
+        List.of("n1"),
+        "synod.data-directory",
+        directory.toString(),
+        "synod.limits.low-space-bytes",
+        0,
+        // Skip the shutdown delay that lets clients move to another node. Tests do not need it.
+        "synod.timing.drain-time",
+        "1 ms");
+  }
+
+  /** Returns the nodes' addresses as {@code HOST:PORT}, the form that Synod's client takes. */
+  public List<String> addresses() {
+    return clientEndpoints().stream().map(URI::getAuthority).toList();
+  }
+
+  /** Returns the nodes' URIs, which serve both etcd's API and Synod's HTTP API. */
+  public List<URI> clientEndpoints() {
+    return nodes().stream().map(SynodNode::endpoint).toList();
+  }
+
+  /** Returns the settings for another client of all nodes. */
+  public ClientSettings clientSettings() {
+    ClientSettings.Builder settings = ClientSettings.builder();
+    nodes.forEach((name, node) -> settings.node(name, "127.0.0.1", node.endpoint().getPort()));
+    return settings.build();
+  }
+
+  /** Returns a client that uses all nodes. It is closed with the cluster. */
+  public SynodClient client() {
+    return client;
+  }
+
+  /** Returns all nodes, including stopped nodes. */
+  public List<SynodNode> nodes() {
+    return List.copyOf(nodes.values());
+  }
+
+  /**
+   * Returns the leader. Waits up to a minute for a leader that a majority of the nodes follows.
+   *
+   * @throws IllegalStateException if there is no leader after a minute
+   */
+  public SynodNode leader() {
+    return await(
+        () ->
+            nodes.values().stream()
+                .flatMap(node -> node.state().stream())
+                .filter(NodeHandle.State::leading)
+                // Choose the leader with the highest ballot, because a partitioned leader may not
+                // have noticed yet that it was replaced.
+                .max(
+                    Comparator.comparingLong(NodeHandle.State::epoch)
+                        .thenComparingLong(NodeHandle.State::round)
+                        .thenComparing(state -> state.leader().orElse("")))
+                .flatMap(NodeHandle.State::leader)
+                .map(nodes::get),
+        "there is no leader: a majority of the nodes must be running and connected");
+  }
+
+  /**
+   * Reconnects all nodes, starts the stopped ones, and deletes data. When this method returns, all
+   * nodes have applied the deletion.
+   *
+   * @throws IllegalStateException if the cluster is closed, or the data can't be deleted
+   */
+  public synchronized void wipe(Wipe wipe) {
+    if (isClosed) {
+      throw new IllegalStateException("the cluster is closed");
+    }
+    nodes.values().forEach(SynodNode::reconnect);
+    startAll();
+    if (wipe == Wipe.NOTHING) {
+      return;
+    }
+    if (tryWipe(leader().replica(), wipe)) {
+      // Watches and serializable reads use a node's own replica, which may still lag.
+      nodes.values().forEach(SynodCluster::catchUp);
+    } else if (wipe == Wipe.EVERYTHING) {
+      stopAll();
+      deleteFiles();
+      startAll();
+    } else {
+      throw new IllegalStateException(
+          "the store refused to delete its keys; if the test enables authentication, use Wipe.EVERYTHING");
+    }
+  }
+
+  /** Undoing changes to users, roles or members requires a new cluster. */
+  private static boolean tryWipe(NodeHandle leader, Wipe wipe) {
+    try (SynodClient store = leader.client()) {
+      return wipe == Wipe.EVERYTHING
+          ? !leader.isReconfigured() && Wiper.deleteEverything(store)
+          : Wiper.deleteUnleasedKeys(store);
+    }
+  }
+
+  /** Waits until the node has applied every write that was acknowledged before this call. */
+  private static void catchUp(SynodNode node) {
+    Operation read = new Operation.LinearizableRead(new Query.Revisions());
+    try (SynodClient store = node.replica().client()) {
+      await(
+          () ->
+              Optional.of(Wiper.submit(store, read).join())
+                  .filter(Outcome.Answered.class::isInstance),
+          "a node did not catch up with the leader");
+    }
+  }
+
+  /**
+   * Polls for a result for up to a minute.
+   *
+   * @param failure the exception's message if there is still no result
+   */
+  static <T> T await(Supplier<Optional<T>> result, String failure) {
+    long deadline = System.nanoTime() + TIMEOUT.toNanos();
+    while (true) {
+      Optional<T> found = result.get();
+      if (found.isPresent()) {
+        return found.get();
+      }
+      if (System.nanoTime() - deadline > 0) {
+        throw new IllegalStateException(failure);
+      }
+      LockSupport.parkNanos(1_000_000);
+    }
+  }
+
+  private void startAll() {
+    nodes.values().forEach(SynodNode::start);
+    nodes.values().forEach(SynodNode::awaitReady);
+  }
+
+  private void stopAll() {
+    // Stop all nodes at once, so that no node waits to transfer leadership to another node.
+    nodes.values().forEach(SynodNode::beginStop);
+    nodes.values().forEach(SynodNode::stop);
+  }
+
+  /** Stops the nodes and deletes their data. Does nothing if the cluster is already closed. */
+  @Override
+  public void close() {
+    shutDown();
+    try {
+      Runtime.getRuntime().removeShutdownHook(closeAtExit);
+    } catch (IllegalStateException exiting) {
+      // The JVM is already exiting, and the hook finds the cluster closed.
+    }
+  }
+
+  private synchronized void shutDown() {
+    if (!isClosed) {
+      isClosed = true;
+      client.close();
+      stopAll();
+      deleteFiles();
+    }
+  }
+
+  private void deleteFiles() {
+    try (Stream<Path> files = Files.walk(directory)) {
+      for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
+        Files.delete(file);
+      }
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+}
