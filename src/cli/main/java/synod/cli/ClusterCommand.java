@@ -22,7 +22,7 @@ import synod.cli.local.LocalNode;
 import synod.cli.local.NewClusterOptions;
 import synod.cli.local.NodeLauncher;
 import synod.cli.local.RollingRestart;
-import synod.storage.snapshot.SnapshotFile;
+import synod.storage.backup.BackupFile;
 
 /**
  * {@code synod cluster}: runs a cluster of real processes on this machine. Prints progress to
@@ -85,12 +85,12 @@ final class ClusterCommand {
         "Creates the cluster, as start does, if the directory has none."
       })
   void restore(
-      @Parameters(paramLabel = "FILE", description = "A backup made by synod backup.") Path file,
+      @Parameters(paramLabel = "FILE", description = "A backup, or a snapshot of etcd.") Path file,
       @Mixin NewClusterOptions options) {
-    SnapshotFile backup = SnapshotFile.open(file);
+    BackupFile backup = BackupFile.verify(file);
     LocalCluster cluster = existingOrNew(options);
     cluster.exclusively(() -> cluster.restore(backup, this::say));
-    out().println(backup);
+    out().println("restored " + backup);
   }
 
   private LocalCluster existingOrNew(NewClusterOptions options) {

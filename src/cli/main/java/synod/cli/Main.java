@@ -28,6 +28,7 @@ import synod.cli.node.EtcdCommand;
 import synod.cli.node.InitCommand;
 import synod.cli.node.NodeCommand;
 import synod.cli.node.RestoreCommand;
+import synod.cli.node.VerifyCommand;
 import synod.cli.remote.StoreCommand;
 
 /**
@@ -92,6 +93,7 @@ public final class Main {
             new ClusterCommand(NodeLauncher.BESIDE_OTHERS),
             new InitCommand(),
             new RestoreCommand(),
+            new VerifyCommand(),
             new ConfigCommand())
         .filter(command -> wanted.test(command.getClass()))
         .forEach(synod::addSubcommand);

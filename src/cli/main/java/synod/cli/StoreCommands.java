@@ -15,7 +15,6 @@ import synod.cli.admin.ChaosCommand;
 import synod.cli.admin.CompactCommand;
 import synod.cli.admin.ExportCommand;
 import synod.cli.admin.ImportCommand;
-import synod.cli.admin.ImportEtcdCommand;
 import synod.cli.admin.LogLevelCommand;
 import synod.cli.admin.MoveLeaderCommand;
 import synod.cli.admin.SessionsCommand;
@@ -56,7 +55,6 @@ final class StoreCommands {
           BackupCommand.class,
           ExportCommand.class,
           ImportCommand.class,
-          ImportEtcdCommand.class,
           StatusCommand.class,
           LeaseCommand.class,
           ChaosCommand.class,

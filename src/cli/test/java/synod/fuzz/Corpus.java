@@ -13,7 +13,8 @@ import synod.cli.admin.ExportFuzzTargets;
 import synod.etcd.rpc.EtcdFuzzTargets;
 import synod.http.io.HttpFuzzTargets;
 import synod.node.cluster.AkkaFuzzTargets;
-import synod.storage.snapshot.BackupFuzzTargets;
+import synod.storage.backup.BackupFuzzTargets;
+import synod.storage.snapshot.SnapshotFuzzTargets;
 import synod.store.expiry.StoreFuzzTargets;
 import synod.testkit.FuzzTarget;
 import synod.wire.ChannelFuzzTargets;
@@ -35,6 +36,7 @@ final class Corpus {
             ChannelFuzzTargets.ALL,
             akka.all(),
             BackupFuzzTargets.ALL,
+            SnapshotFuzzTargets.ALL,
             ExportFuzzTargets.ALL,
             HttpFuzzTargets.ALL,
             EtcdFuzzTargets.ALL)

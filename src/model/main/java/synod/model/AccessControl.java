@@ -9,6 +9,7 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import synod.bytes.ByteReader;
 import synod.bytes.ByteWriter;
@@ -25,7 +26,7 @@ import synod.bytes.ByteWriter;
  * @param revision the number of changes so far
  * @param isEnabled if false, everything is permitted
  * @param tokenKey the key that signs users' login tokens; empty until access control is first
- *     enabled
+ *     enabled, and after a restore from a backup until the first login
  */
 public record AccessControl(
     long revision,
@@ -56,6 +57,10 @@ public record AccessControl(
   public static final int MAX_HELD_BY_READER = 100;
 
   private static final int VERSION = 1;
+
+  /** Matches bcrypt hashes that take at most 16 times as much work as the default cost of 10. */
+  private static final Pattern PASSWORD_HASH =
+      Pattern.compile("\\$2[aby]\\$(0[4-9]|1[0-4])\\$[./A-Za-z0-9]{53}");
 
   /**
    * @throws IllegalArgumentException if access control is enabled but no user is permitted to
@@ -124,6 +129,11 @@ public record AccessControl(
     NO_USER,
     /** The user has been deleted or the password has changed since the user logged in. */
     OUTDATED
+  }
+
+  /** Whether the text is a bcrypt hash whose cost is low enough to accept. */
+  public static boolean isPasswordHash(String text) {
+    return PASSWORD_HASH.matcher(text).matches();
   }
 
   /** Checks whether a principal may perform operations that are open to all users. */

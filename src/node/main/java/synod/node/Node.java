@@ -210,7 +210,6 @@ public final class Node {
             ReconfigurationActor.create(node, participation, roles.gateway()),
             ReconfigurationActor.NAME),
         spawn(LeaderTransferActor.create(node, peers), LeaderTransferActor.NAME),
-        storage.snapshots()::read,
         spawn(RelayActor.create(node.config(), participation::members), RelayActor.NAME));
   }
 

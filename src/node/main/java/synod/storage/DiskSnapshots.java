@@ -136,8 +136,7 @@ final class DiskSnapshots implements SnapshotStore, AutoCloseable {
     try {
       return checkpoints.read(snapshot, offset, length);
     } catch (SnapshotException e) {
-      LOG.warn(
-          "{}; the node or backup that fetches this snapshot needs another one", e.getMessage());
+      LOG.warn("{}; the node that fetches this snapshot needs another one", e.getMessage());
       return Optional.empty();
     }
   }

@@ -4,14 +4,13 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import synod.node.config.NodeConfig;
 import synod.paxos.DurableRecord;
-import synod.paxos.Snapshot;
+import synod.storage.backup.BackupFile;
 import synod.storage.file.DirectoryLock;
 import synod.storage.file.DurableFiles;
 import synod.storage.file.Identity;
@@ -19,9 +18,7 @@ import synod.storage.file.StorageRefusedException;
 import synod.storage.log.AcceptorStorage;
 import synod.storage.rocksdb.NativeLibrary;
 import synod.storage.rocksdb.StateStorage;
-import synod.storage.snapshot.IncomingSnapshot;
 import synod.storage.snapshot.SnapshotException;
-import synod.storage.snapshot.SnapshotFile;
 import synod.store.Renumbering;
 
 /**
@@ -35,6 +32,25 @@ public final class Restore {
   /** Files whose presence does not imply that a node has run in the directory. */
   private static final Set<String> HARMLESS =
       Set.of("LOCK", MARKER + ".tmp", "native", "lost+found");
+
+  /** Names the backup in a restored directory that has not been assigned to a node yet. */
+  private static final String ORIGIN = "ORIGIN";
+
+  /** How the revisions of a restored store continue. */
+  public enum Revisions {
+    /** They continue above any that the old cluster can have used: see {@link Renumbering}. */
+    RAISE,
+    /**
+     * They continue from the backup, and watches can be resumed. This is safe only if the old
+     * cluster accepted no write after the backup.
+     */
+    KEEP
+  }
+
+  /** The step that makes restored data usable. */
+  interface Identification {
+    void write(String origin) throws IOException;
+  }
 
   private Restore() {}
 
@@ -51,63 +67,86 @@ public final class Restore {
   }
 
   /**
-   * Restores a backup into a data directory that is missing or empty, or in which a restore was
-   * interrupted. The data is durable on return. Blocks, and needs free space equal to the size of
-   * the backup.
+   * Restores a backup into the configured node's data directory, which must be missing or empty, or
+   * contain an interrupted restore. The data is durable on return. Blocks, and needs free space of
+   * about the size of the backup.
    *
-   * @param fingerprint the hash of the configuration that all nodes share; one line of text
-   * @throws SnapshotException if the backup can't be used
+   * @throws SnapshotException if the backup has changed since it was verified
    * @throws StorageRefusedException if the directory contains data, is in use, or can't be written
    */
-  public static void into(
-      Path data, String cluster, String node, String fingerprint, SnapshotFile backup) {
-    into(data, cluster, node, fingerprint, backup, step -> {});
+  public static void into(NodeConfig config, BackupFile backup, Revisions revisions) {
+    config.libraryDirectory().ifPresent(NativeLibrary::loadFrom);
+    Path data = config.dataDirectory();
+    restore(data, backup, revisions, origin -> identify(data, config, origin), step -> {});
   }
 
-  /** Restores into the data directory of the configured node. Blocks until the data is durable. */
-  public static void into(NodeConfig config, SnapshotFile backup) {
-    config.libraryDirectory().ifPresent(NativeLibrary::loadFrom);
-    into(
-        config.dataDirectory(),
-        config.clusterName(),
-        config.self().name(),
-        config.fingerprint(),
-        backup);
+  /** Like {@link #into}, for a node whose configuration is not known yet: see {@link #assign}. */
+  public static void unassigned(Path data, BackupFile backup, Revisions revisions) {
+    restore(
+        data,
+        backup,
+        revisions,
+        origin -> DurableFiles.replace(data.resolve(ORIGIN), origin),
+        step -> {});
+  }
+
+  /**
+   * Atomically turns the result of {@link #unassigned} into the configured node's data directory,
+   * which must not exist and must have the same parent.
+   *
+   * @throws StorageRefusedException if the restore is incomplete, or the directory can't be written
+   */
+  public static void assign(Path restored, NodeConfig config) {
+    requireNoneUnfinished(restored);
+    Path data = config.dataDirectory();
+    try {
+      identify(restored, config, Files.readString(restored.resolve(ORIGIN)));
+      Files.move(restored, data);
+      DurableFiles.syncDirectory(data.toAbsolutePath().getParent());
+      Files.delete(data.resolve(ORIGIN));
+    } catch (IOException e) {
+      throw new StorageRefusedException("restored data in " + restored + " can't be used: " + e, e);
+    }
+  }
+
+  private static void identify(Path data, NodeConfig config, String origin) {
+    Identity.create(data, config.clusterName(), config.self().name(), config.fingerprint(), origin);
   }
 
   /**
    * @param step called with each step's name before it runs, so that tests can inject failures
    */
-  static void into(
+  static void restore(
       Path data,
-      String cluster,
-      String node,
-      String fingerprint,
-      SnapshotFile backup,
+      BackupFile backup,
+      Revisions revisions,
+      Identification identification,
       Consumer<String> step) {
     DataDirectory.makeDirectory(data);
     DirectoryLock lock = DirectoryLock.acquire(data);
     try {
       NativeLibrary.load(data);
       begin(data, step);
-      Snapshot snapshot = backup.snapshot();
-      try (IncomingSnapshot incoming = new IncomingSnapshot(data, Optional::empty, step)) {
-        step.accept("copy");
-        backup.copyTo(incoming);
-        step.accept("verify");
-        incoming.verify(snapshot);
-        incoming.install(snapshot);
-      }
-      step.accept("mark");
-      try (StateStorage state = StateStorage.openBriefly(data.resolve(StateStorage.DIRECTORY))) {
-        Renumbering.require(state);
+      long slot;
+      try (StateStorage state = StateStorage.open(data.resolve(StateStorage.DIRECTORY))) {
+        step.accept("load");
+        slot = backup.loadInto(state);
+        step.accept("mark");
+        if (revisions == Revisions.KEEP) {
+          Renumbering.requireForSessions(state);
+        } else {
+          Renumbering.require(state);
+        }
       }
       step.accept("trim the acceptor's log");
       try (AcceptorStorage acceptor = AcceptorStorage.open(data.resolve(DataDirectory.ACCEPTOR))) {
-        acceptor.write(List.of(new DurableRecord.Trimmed(snapshot.slot() + 1)));
+        acceptor.write(List.of(new DurableRecord.Trimmed(slot + 1)));
       }
       step.accept("identify");
-      Identity.create(data, cluster, node, fingerprint, snapshot.name());
+      // Nodes form a cluster only if their origins are equal, and so are their states.
+      identification.write(
+          backup.summary().fingerprint()
+              + (revisions == Revisions.KEEP ? " with its revisions" : ""));
       step.accept("end");
       Files.delete(data.resolve(MARKER));
       DurableFiles.syncDirectory(data);

@@ -163,7 +163,7 @@ class MembersClusterTest {
       nodes.add(asLearner(TestCluster.newNode("n2")));
       assertDone(cluster.change("n1", nodes));
       put(cluster, "n1", "before");
-      services.learner().tell(new LearnerMessage.TakeSnapshot(services.system().ignoreRef()));
+      services.learner().tell(new LearnerMessage.ReclaimSpace(false));
       TestCluster.await(() -> !taken.isEmpty(), "the log is trimmed");
       assertDone(cluster.change("n1", nodes));
 

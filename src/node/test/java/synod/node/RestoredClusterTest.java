@@ -2,11 +2,8 @@ package synod.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import akka.actor.typed.javadsl.AskPattern;
-import java.io.ByteArrayOutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -20,9 +17,10 @@ import synod.model.request.Request;
 import synod.node.config.NodeConfig;
 import synod.node.message.LearnerMessage;
 import synod.node.service.NodeServices;
-import synod.paxos.Snapshot;
 import synod.storage.Restore;
-import synod.storage.snapshot.SnapshotFile;
+import synod.storage.backup.BackupFile;
+import synod.storage.backup.TestBackups;
+import synod.store.ReadView;
 
 /**
  * Tests how a cluster restored from a backup handles the session ids and revisions of the original
@@ -51,12 +49,7 @@ class RestoredClusterTest {
         new TestCluster(Files.createDirectory(directory.resolve("new")), 3, "")) {
       for (String name : NAMES) {
         NodeConfig node = restored.config(name);
-        Restore.into(
-            node.dataDirectory(),
-            node.clusterName(),
-            name,
-            node.fingerprint(),
-            SnapshotFile.open(file));
+        Restore.into(node, BackupFile.verify(file), Restore.Revisions.RAISE);
       }
       restored.startAll();
 
@@ -108,19 +101,8 @@ class RestoredClusterTest {
   }
 
   private static byte[] backup(NodeServices node) {
-    Snapshot snapshot =
-        AskPattern.<LearnerMessage, LearnerMessage.SnapshotReply>ask(
-                node.learner(),
-                LearnerMessage.TakeSnapshot::new,
-                Duration.ofSeconds(20),
-                node.system().scheduler())
-            .toCompletableFuture()
-            .join()
-            .snapshot();
-    ByteArrayOutputStream stream = new ByteArrayOutputStream();
-    while (stream.size() < snapshot.bytes()) {
-      stream.writeBytes(node.snapshots().read(snapshot, stream.size(), 1 << 16).orElseThrow());
+    try (ReadView view = node.views().pin()) {
+      return TestBackups.of(view);
     }
-    return stream.toByteArray();
   }
 }

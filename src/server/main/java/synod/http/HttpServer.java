@@ -62,12 +62,13 @@ public final class HttpServer {
     view = new ClusterView(services, new LocalChaos(services)::receive);
     gateway = new LocalGateway(services, loop, loop::next);
     MemoryBudget answers = new MemoryBudget(loop, config.budget(HeapBudget.RESPONSES));
+    ClientGateway clients = new ClientGateway(gateway, services.status());
     shared =
         new SharedResources(
             services,
             loop,
-            new ClientGateway(gateway, services.status()),
-            new Authenticator(services, loop::next, metrics.audit(loop)),
+            clients,
+            new Authenticator(services, clients, loop::next, metrics.audit(loop)),
             new RequestMemory(config.budget(HeapBudget.REQUESTS)),
             answers,
             new ViewReader(

@@ -1,13 +1,19 @@
 package synod.server;
 
+import java.security.SecureRandom;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 import synod.model.AccessControl;
+import synod.model.Command;
 import synod.model.Principal;
+import synod.model.request.Operation;
+import synod.model.request.Outcome;
 import synod.node.security.AccessTokens;
+import synod.node.service.ClientGateway;
 import synod.node.service.NodeServices;
 import synod.node.status.NodeStatus;
 
@@ -19,6 +25,12 @@ import synod.node.status.NodeStatus;
  * do.
  */
 public final class Authenticator {
+  private static final int TOKEN_KEY_BYTES = 32;
+  private static final Duration TOKEN_KEY_TIMEOUT = Duration.ofSeconds(5);
+  private static final SecureRandom RANDOM = new SecureRandom();
+
+  private final ClientGateway gateway;
+  private final Executor loop;
   private final Optional<AccessTokens> tokens;
   private final NodeStatus status;
   private final UserTokens userTokens;
@@ -28,7 +40,10 @@ public final class Authenticator {
   /**
    * @param loop queues a task on the event loop
    */
-  public Authenticator(NodeServices services, Executor loop, AuditLog audit) {
+  public Authenticator(
+      NodeServices services, ClientGateway gateway, Executor loop, AuditLog audit) {
+    this.gateway = gateway;
+    this.loop = loop;
     this.audit = audit;
     passwords = new Passwords(loop);
     tokens = services.config().security().tokens();
@@ -68,7 +83,7 @@ public final class Authenticator {
       WELCOME,
       /** There is no such user, or the password is wrong. */
       WRONG,
-      /** Too many password checks are already queued. */
+      /** Too many password checks are already queued, or the token key can't be stored yet. */
       BUSY,
       /** Authentication is not enabled. */
       NO_USERS
@@ -77,6 +92,26 @@ public final class Authenticator {
     private static Login failed(Result result) {
       return new Login(result, null);
     }
+  }
+
+  /** Returns a new random key for signing users' tokens. */
+  public static byte[] newTokenKey() {
+    byte[] key = new byte[TOKEN_KEY_BYTES];
+    RANDOM.nextBytes(key);
+    return key;
+  }
+
+  /**
+   * Stores a token key in a cluster that was restored from a backup, which contains none. If
+   * several logins do this at once, only the first change is applied.
+   */
+  private CompletionStage<Outcome> createTokenKey() {
+    AccessControl old = status.access();
+    byte[] key = old.tokenKey().length == 0 ? newTokenKey() : old.tokenKey();
+    AccessControl next =
+        new AccessControl(old.revision() + 1, old.isEnabled(), key, old.users(), old.roles());
+    Operation write = new Operation.Write(new Command.SetAccess(next));
+    return gateway.submit(Principal.NODE, write, null, TOKEN_KEY_TIMEOUT);
   }
 
   /**
@@ -94,11 +129,18 @@ public final class Authenticator {
     Principal claimed = new Principal(name, user == null ? -1 : user.since());
     return passwords
         .matches(password, claimed, user == null ? "" : user.passwordHash(), client)
+        .thenCompose(
+            matches ->
+                matches.orElse(false) && status.access().tokenKey().length == 0
+                    ? createTokenKey().thenApplyAsync(outcome -> matches, loop)
+                    : CompletableFuture.completedFuture(matches))
         .thenApply(
             matches -> {
               AccessControl access = status.access();
               if (matches.orElse(false) && access.judge(claimed) == AccessControl.Verdict.ALLOWED) {
-                return new Login(Login.Result.WELCOME, userTokens.issue(claimed, access));
+                return access.tokenKey().length == 0
+                    ? Login.failed(Login.Result.BUSY)
+                    : new Login(Login.Result.WELCOME, userTokens.issue(claimed, access));
               }
               // An unknown name is not logged: it may be a password in the wrong field.
               audit.loginFailed(

@@ -19,7 +19,6 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
-import java.util.regex.Pattern;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 import org.springframework.security.crypto.bcrypt.BCrypt;
@@ -62,10 +61,6 @@ public final class Passwords {
 
   /** The bcrypt cost, the same as etcd's default. */
   private static final int COST = 10;
-
-  /** Matches bcrypt hashes that take at most 16 times as much work as {@link #COST}. */
-  private static final Pattern HASH =
-      Pattern.compile("\\$2[aby]\\$(0[4-9]|1[0-4])\\$[./A-Za-z0-9]{53}");
 
   /** Dummy hash for unknown users, so that response time does not reveal which users exist. */
   private static final String DUMMY_HASH = "$2a$10$" + ".".repeat(53);
@@ -115,11 +110,6 @@ public final class Passwords {
     byte[] key = new byte[32];
     new SecureRandom().nextBytes(key);
     quickKey = new SecretKeySpec(key, "HmacSHA256");
-  }
-
-  /** Whether the text is a bcrypt hash whose cost is low enough to accept. */
-  public static boolean isHash(String text) {
-    return HASH.matcher(text).matches();
   }
 
   /**

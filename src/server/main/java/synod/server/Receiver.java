@@ -1,5 +1,6 @@
 package synod.server;
 
+import java.time.Duration;
 import java.util.concurrent.CompletionStage;
 import synod.server.read.Slices;
 
@@ -27,5 +28,10 @@ public interface Receiver<T> {
   /** The {@link System#nanoTime} at which the client last read a part of the response. */
   default long progressAt() {
     return System.nanoTime();
+  }
+
+  /** The time after which the response is aborted, even if the client is still reading. */
+  default Duration maxAge() {
+    return Duration.ofMinutes(10);
   }
 }

@@ -55,9 +55,6 @@ public final class ViewReader {
    */
   private static final Duration STALLED_AFTER = Duration.ofSeconds(30);
 
-  /** Time after which a response is aborted, even if its client is still reading. */
-  private static final Duration MAX_AGE = Duration.ofMinutes(10);
-
   private static final Duration TICK = Duration.ofMillis(200);
 
   private final EventLoop loop;
@@ -368,7 +365,7 @@ public final class ViewReader {
       pinned.limitHeap(latest);
     }
     for (Transfer<?> transfer : pinned.holders()) {
-      transfer.isTooOld |= isOlder(transfer.startedAt, MAX_AGE);
+      transfer.isTooOld |= isOlder(transfer.startedAt, transfer.receiver.maxAge());
       if (transfer.state == State.READER || transfer.state == State.ENDED) {
         continue;
       }

@@ -88,7 +88,7 @@ import synod.node.config.ConfigFiles;
 import synod.node.config.Ports;
 import synod.server.MemoryBudget;
 import synod.server.SharedResources;
-import synod.storage.snapshot.SnapshotFile;
+import synod.storage.backup.BackupFile;
 
 /** A node serves etcd clients over both gRPC, which most clients use, and JSON. */
 @Tag("slow")
@@ -476,7 +476,7 @@ class EtcdServerTest {
     Path file = directory.resolve("snapshot");
     Files.write(file, data);
     Files.write(file, digest, StandardOpenOption.APPEND);
-    SnapshotFile.open(file).verify();
+    BackupFile.verify(file);
   }
 
   private static Member moved(Member member, String peerUrl) {

@@ -177,7 +177,6 @@ class NodeHttpTest {
             null,
             server.services.membership(),
             server.services.leadership(),
-            server.services.snapshots(),
             server.services.relay());
     ServerBinding binding = HttpServer.start(bare, new Metrics()).toCompletableFuture().get();
     HttpClient client = HttpClient.newHttpClient();
@@ -320,7 +319,6 @@ class NodeHttpTest {
             server.services.learner(),
             server.services.membership(),
             server.services.leadership(),
-            server.services.snapshots(),
             server.services.relay());
     CompletionStage<ServerBinding> second = HttpServer.start(taken, new Metrics());
 

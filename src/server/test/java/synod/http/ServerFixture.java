@@ -66,17 +66,6 @@ public final class ServerFixture implements AutoCloseable {
 
   volatile ChaosMessage.Answer chaosAnswer = new ChaosMessage.Answer(true, "as you wish");
 
-  /** The learner's answer to a request for a snapshot, and the snapshot's content. */
-  public volatile LearnerMessage.SnapshotReply snapshotAnswer =
-      new LearnerMessage.SnapshotReply(null, "none in this test");
-
-  public volatile SnapshotBytes snapshot = (offset, length) -> Optional.empty();
-
-  /** A snapshot's content. */
-  public interface SnapshotBytes {
-    Optional<byte[]> read(long offset, int length);
-  }
-
   public final ServerBinding binding;
   private final HttpClient client = HttpClient.newHttpClient();
 
@@ -113,7 +102,6 @@ public final class ServerFixture implements AutoCloseable {
             learner,
             null,
             leadership,
-            (of, offset, length) -> snapshot.read(offset, length),
             relay);
     NodeControls.update(status, view -> NodeControls.serving(view, new Ballot(3, "n2", -1)));
     NodeControls.access(status, AccessControl.NONE);
@@ -251,9 +239,6 @@ public final class ServerFixture implements AutoCloseable {
             query
                 .replyTo()
                 .tell(new LearnerMessage.StateDigest(10, 9, new byte[] {1, (byte) 0xfe}));
-          }
-          if (message instanceof LearnerMessage.TakeSnapshot query) {
-            query.replyTo().tell(snapshotAnswer);
           }
           return Behaviors.same();
         });

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -24,11 +23,9 @@ import synod.model.Principal;
 import synod.model.request.Operation;
 import synod.model.request.Outcome;
 import synod.node.NodeControls;
-import synod.node.message.LearnerMessage;
 import synod.node.service.ClientGateway;
 import synod.node.service.LocalGateway;
 import synod.node.status.NodeStatus;
-import synod.paxos.Snapshot;
 import synod.server.Requirement;
 import synod.server.SharedResources;
 import synod.server.UserTokens;
@@ -55,9 +52,6 @@ class UsersHttpTest {
 
   @Test
   void anAnonymousSnapshotRequestIsRefusedIfUsersAreEnabledMeanwhile() {
-    server.snapshotAnswer =
-        new LearnerMessage.SnapshotReply(new Snapshot(17, "ab".repeat(32), 1), null);
-    server.snapshot = (offset, length) -> Optional.of(new byte[1]);
     assertThat(server.get("/v1/snapshot").status()).isEqualTo(200);
     server.gateway.answer =
         request -> {

@@ -18,6 +18,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.security.crypto.bcrypt.BCrypt;
+import synod.model.AccessControl;
 import synod.model.Principal;
 
 class PasswordsTest {
@@ -64,7 +65,7 @@ class PasswordsTest {
 
   @Test
   void hashesFromEtcdAreAccepted() {
-    assertThat(Passwords.isHash(BY_ETCD)).isTrue();
+    assertThat(AccessControl.isPasswordHash(BY_ETCD)).isTrue();
     assertThat(matches("annpw", BY_ETCD)).hasValue(true);
     assertThat(matches("other", BY_ETCD)).hasValue(false);
     assertThat(matches("annpw", BY_ETCD)).hasValue(true);
@@ -74,7 +75,7 @@ class PasswordsTest {
   void aPasswordMatchesOnlyItsOwnHash() {
     String hash =
         get(onLoop(() -> passwords.hash("secret", "client")).toCompletableFuture()).orElseThrow();
-    assertThat(Passwords.isHash(hash)).isTrue();
+    assertThat(AccessControl.isPasswordHash(hash)).isTrue();
     assertThat(matches("secret", hash)).hasValue(true);
     assertThat(matches("", "")).as("a user without a password").hasValue(false);
   }
@@ -124,7 +125,7 @@ class PasswordsTest {
 
   @Test
   void hashesWithAnExcessiveCostAreRejected() {
-    assertThat(Passwords.isHash(BY_ETCD.replace("$10$", "$31$"))).isFalse();
-    assertThat(Passwords.isHash("secret")).isFalse();
+    assertThat(AccessControl.isPasswordHash(BY_ETCD.replace("$10$", "$31$"))).isFalse();
+    assertThat(AccessControl.isPasswordHash("secret")).isFalse();
   }
 }

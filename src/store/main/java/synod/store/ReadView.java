@@ -1,5 +1,6 @@
 package synod.store;
 
+import java.util.List;
 import java.util.Optional;
 import synod.model.AccessControl;
 import synod.model.KeyValue;
@@ -95,6 +96,11 @@ public final class ReadView implements AutoCloseable {
     return shared.restores().leftOut(aRevision);
   }
 
+  /** The restores that this store has gone through, oldest first. */
+  public List<Restores.Restore> restores() {
+    return shared.restores().all();
+  }
+
   /** Answers a query, which must be within {@link KvLimits}. */
   public Query.Answer read(Query query) {
     if (query instanceof Query.Revisions) {
@@ -123,7 +129,8 @@ public final class ReadView implements AutoCloseable {
         .readOnlyResult();
   }
 
-  private ExpiryQueries expiring() {
+  /** The leases and sessions. Valid until this view is closed. */
+  public ExpiryQueries expiring() {
     return new ExpiryQueries(shared.store(), shared.logTime(), revision());
   }
 

@@ -1,5 +1,6 @@
 package synod.store;
 
+import java.util.Arrays;
 import java.util.List;
 import synod.store.backend.Changes;
 import synod.store.backend.ChecksummedStore;
@@ -37,12 +38,21 @@ public final class Renumbering {
   static final long LEAST_GAP = 1_000_000_000;
 
   private static final byte[] REQUIRED = {1};
+  private static final byte[] ONLY_SESSIONS = {2};
 
   private Renumbering() {}
 
   /** Marks a state that was restored from a backup as needing new revisions and session IDs. */
   public static void require(OrderedStore store) {
     store.commit(List.of(new OrderedStore.Change(StoreKeys.renumbering(), REQUIRED)));
+  }
+
+  /**
+   * Marks a restored state as needing new session IDs only. Its revisions and history continue,
+   * which is safe only if the old cluster accepted no write after the backup.
+   */
+  public static void requireForSessions(OrderedStore store) {
+    store.commit(List.of(new OrderedStore.Change(StoreKeys.renumbering(), ONLY_SESSIONS)));
   }
 
   /**
@@ -53,7 +63,8 @@ public final class Renumbering {
    *     nodes
    */
   public static void carryOut(OrderedStore store, long formedAtMillis) {
-    if (store.get(StoreKeys.renumbering()) == null) {
+    byte[] mark = store.get(StoreKeys.renumbering());
+    if (mark == null) {
       return;
     }
     StateRecord state = StateRecord.load(store);
@@ -63,9 +74,16 @@ public final class Renumbering {
 
     Changes changes = new Changes(store);
     ChecksummedStore records = new ChecksummedStore(changes, new Scrub(store), state);
-    Restores.Restore restore = new Restores.Restore(base, state.revision(), state.applied());
+    boolean keepsRevisions = Arrays.equals(mark, ONLY_SESSIONS);
+    Restores.Restore restore =
+        new Restores.Restore(base, keepsRevisions ? base : state.revision(), state.applied());
     records.put(StoreKeys.restore(base), null, restore.encode());
-    changes.put(StoreKeys.state(), state.restored(base, records).encode());
+    changes.put(
+        StoreKeys.state(),
+        (keepsRevisions
+                ? state.with(state.revision(), state.compacted(), records)
+                : state.with(base, base, records))
+            .encode());
     changes.delete(StoreKeys.renumbering());
     changes.commit();
   }

@@ -19,8 +19,8 @@ public final class Restores {
   /**
    * One restore.
    *
-   * @param base the store's revision after the restore, from which session ids also continue
-   * @param revision the backup's revision
+   * @param base the number from which session ids continue, and revisions unless they were kept
+   * @param revision the backup's revision; equal to {@code base} if no revisions were skipped
    * @param slot the backup's last applied slot
    */
   public record Restore(long base, long revision, long slot) {
@@ -50,8 +50,17 @@ public final class Restores {
     return restores;
   }
 
+  List<Restore> all() {
+    return List.copyOf(all);
+  }
+
   /** Returns the first component of the ID of any session that is opened in the given slot. */
   long sessionNumber(long slot) {
+    return sessionNumber(all, slot);
+  }
+
+  /** Like {@link #sessionNumber(long)}, for a store with the given restores. */
+  public static long sessionNumber(List<Restore> all, long slot) {
     if (all.isEmpty()) {
       return slot;
     }

@@ -21,16 +21,16 @@ import synod.cli.remote.Address;
 import synod.cli.remote.StoreCommand;
 import synod.client.exception.RefusedException;
 import synod.model.request.Outcome.Reason;
+import synod.storage.backup.BackupFile;
 import synod.storage.file.DurableFiles;
 import synod.storage.snapshot.SnapshotException;
-import synod.storage.snapshot.SnapshotFile;
 
 /** {@code backup}: writes a point-in-time copy of the whole store to a file. */
 @Command(
     name = "backup",
     description = {
       "Write a backup of the whole store to a file, while it keeps serving.",
-      "Contains keys, their history and sessions; synod restore creates a new cluster from it.",
+      "The file is an etcd snapshot with keys, history, leases and users; synod restore or etcdutl creates a new cluster from it.",
       "--timeout limits how long each node that is tried may take to start sending."
     },
     defaultValueProvider = BackupCommand.DefaultTimeout.class,
@@ -41,7 +41,7 @@ import synod.storage.snapshot.SnapshotFile;
     })
 public final class BackupCommand extends StoreCommand {
   /**
-   * Provides a longer default timeout, because a node may have to read its entire state before it
+   * Provides a longer default timeout, because a node reads the metadata of all keys before it
    * starts sending the backup.
    */
   static final class DefaultTimeout implements IDefaultValueProvider {
@@ -77,12 +77,12 @@ public final class BackupCommand extends StoreCommand {
     for (Address node : access().nodes().gatewaysInTurn()) {
       try {
         fetch(node, part);
-        SnapshotFile backup = finish(part);
+        BackupFile backup = finish(part);
         report(backup, node, (System.nanoTime() - begin) / 1e9);
         if (stale) {
           say(
               "WRITES AFTER REVISION %d ARE NOT IN THIS BACKUP, EVEN IF THEY WERE ACKNOWLEDGED"
-                  .formatted(backup.revision()));
+                  .formatted(backup.summary().revision()));
         }
         return ExitCode.OK;
       } catch (ConnectException e) {
@@ -107,10 +107,10 @@ public final class BackupCommand extends StoreCommand {
     }
   }
 
-  private SnapshotFile finish(Path part) throws IOException {
-    SnapshotFile.open(part).verify();
+  private BackupFile finish(Path part) throws IOException {
+    BackupFile backup = BackupFile.verify(part);
     DurableFiles.commit(part, file);
-    return SnapshotFile.open(file);
+    return backup;
   }
 
   private void delete(Path part) {
@@ -121,15 +121,13 @@ public final class BackupCommand extends StoreCommand {
     }
   }
 
-  private void report(SnapshotFile backup, Address node, double seconds) {
-    long bytes = backup.snapshot().bytes();
+  private void report(BackupFile backup, Address node, double seconds) throws IOException {
+    long bytes = Files.size(file);
     print(
         JsonOutput.object()
             .put("file", file.toString())
             .put("bytes", bytes)
-            .put("slot", backup.snapshot().slot())
-            .put("revision", backup.revision())
-            .put("sha256", backup.snapshot().name())
+            .put("revision", backup.summary().revision())
             .put("node", node.name()),
         String.format(
             Locale.ROOT,

@@ -30,8 +30,8 @@ import synod.node.config.ConfigurationException;
 import synod.node.config.Ports;
 import synod.node.security.LocalAccess;
 import synod.storage.Restore;
+import synod.storage.backup.BackupFile;
 import synod.storage.file.DurableFiles;
-import synod.storage.snapshot.SnapshotFile;
 
 /**
  * A cluster of real processes on this machine, with all its files in one directory ({@link
@@ -154,7 +154,7 @@ public final class LocalCluster {
    * @throws synod.storage.snapshot.SnapshotException if the backup can't be used
    * @throws synod.storage.file.StorageRefusedException if a node has data
    */
-  public void restore(SnapshotFile backup, Consumer<String> say) {
+  public void restore(BackupFile backup, Consumer<String> say) {
     Config config =
         new ConfigFiles(
                 files.settings(),
@@ -162,7 +162,7 @@ public final class LocalCluster {
                 Map.of("synod.data-directory", files.data().toString()))
             .load();
     for (LocalNode node : nodes) {
-      Restore.into(ConfigReader.read(config, node.name()), backup);
+      Restore.into(ConfigReader.read(config, node.name()), backup, Restore.Revisions.RAISE);
       say.accept("restored " + node.name());
     }
   }

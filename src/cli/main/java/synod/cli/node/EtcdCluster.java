@@ -96,7 +96,7 @@ final class EtcdCluster {
         (founder, url) ->
             founders.add(new Member(founder, Hosts.bare(url.getHost()), url.getPort(), true)));
     Config formed = config(settings, Optional.empty(), founders);
-    if (!isRunning || Files.exists(data.resolve(name))) {
+    if (!isRunning || Files.exists(data.resolve(name)) || new EtcdData(data).isRestored()) {
       return formed;
     }
     RunningCluster running = find(formed);

@@ -101,6 +101,7 @@ public final class EtcdCommand implements Runnable {
     Config config = settings.config();
     NodeConfig node = ConfigReader.read(config, settings.cluster().node());
     EtcdOptions options = settings.options();
+    settings.data().assignTo(node);
     NodeProcess.run(
         node,
         ConfigReader.akkaConfig(config, node),

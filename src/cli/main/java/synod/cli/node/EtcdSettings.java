@@ -4,7 +4,6 @@ import static com.typesafe.config.ConfigUtil.quoteString;
 
 import com.typesafe.config.Config;
 import java.net.URI;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -40,9 +39,6 @@ final class EtcdSettings {
 
   /** The minimum storage quota. A single value could exceed a smaller quota. */
   private static final long MIN_QUOTA_BYTES = 1 << 20;
-
-  /** The subdirectory of --data-dir in which etcd stores its data. */
-  private static final String DATA_OF_ETCD = "member";
 
   private final EtcdFlags flags;
   private final String name;
@@ -90,6 +86,10 @@ final class EtcdSettings {
 
   private Path dataDirectory() {
     return flags.file("data-dir").orElse(Path.of(name + ".etcd"));
+  }
+
+  EtcdData data() {
+    return new EtcdData(dataDirectory());
   }
 
   EtcdCluster cluster() {
@@ -205,12 +205,7 @@ final class EtcdSettings {
    */
   Config config() {
     Path data = dataDirectory();
-    if (Files.isDirectory(data.resolve(DATA_OF_ETCD)) && !Files.exists(data.resolve(name))) {
-      throw new CommandFailedException(
-          "--data-dir "
-              + data
-              + " has data of etcd, which can't be read here; docs/etcd.md shows how to move it");
-    }
+    data().requireUsable(members.keySet());
     Map<String, String> settings = new HashMap<>();
     settings.put("synod.data-directory", quoteString(data.toString()));
     settings.put("synod.listen.host", quoteString(Hosts.bare(peerUrl.getHost())));

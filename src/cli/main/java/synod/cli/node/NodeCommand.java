@@ -45,7 +45,7 @@ public final class NodeCommand implements Runnable {
   public void run() {
     CompletableFuture<Metrics> metrics = NodeProcess.prepare();
     if (member != null) {
-      options.join(member);
+      options.join(options.name(), member);
     }
     String name = options.name();
     Config config = options.load();

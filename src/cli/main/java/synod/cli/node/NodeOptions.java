@@ -1,65 +1,13 @@
 package synod.cli.node;
 
-import com.typesafe.config.Config;
-import java.nio.file.Path;
-import java.util.HashMap;
-import java.util.List;
-import java.util.Map;
-import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import synod.node.config.ConfigFiles;
-import synod.node.config.ConfigurationException;
 
 /** Options that select a node and the sources of its configuration. */
-final class NodeOptions {
+final class NodeOptions extends ConfigOptions {
   @Parameters(paramLabel = "NAME", description = "The node's name in cluster.conf.")
   private String name;
 
-  @Option(
-      names = "--cluster",
-      paramLabel = "FILE",
-      description = "The members of the cluster, instead of the built-in cluster.conf.")
-  private Path clusterFile;
-
-  @Option(
-      names = "--config",
-      paramLabel = "FILE",
-      description = "Settings that override the built-in application.conf.")
-  private Path configFile;
-
-  @Option(
-      names = "--data",
-      paramLabel = "DIR",
-      description = "Keep the node's data in DIR/NAME; short for -D synod.data-directory=DIR.")
-  private Path data;
-
-  @Option(
-      names = "-D",
-      paramLabel = "KEY=VALUE",
-      description = "Override one setting, as in -D synod.limits.pipeline-depth=4.")
-  private final Map<String, String> settings = new HashMap<>();
-
   String name() {
     return name;
-  }
-
-  /**
-   * Fetches the cluster file from a running member, whose address is a URL or {@code HOST:PORT}.
-   */
-  void join(String member) {
-    if (clusterFile != null) {
-      throw new ConfigurationException(List.of("give --join or --cluster, and not both"));
-    }
-    clusterFile = Joining.clusterFile(name, member, load());
-  }
-
-  /**
-   * @throws synod.node.config.ConfigurationException if the configuration can't be read
-   */
-  Config load() {
-    if (data != null) {
-      settings.put("synod.data-directory", data.toString());
-    }
-    return new ConfigFiles(configFile, clusterFile, settings).load();
   }
 }

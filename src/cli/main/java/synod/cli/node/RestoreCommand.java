@@ -4,13 +4,15 @@ import java.nio.file.Path;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 import synod.node.config.ConfigReader;
 import synod.node.config.NodeConfig;
 import synod.storage.DataDirectory;
 import synod.storage.Restore;
-import synod.storage.snapshot.SnapshotFile;
+import synod.storage.backup.BackupFile;
 
 /**
  * {@code synod restore}: restores a backup on a node that has never run. Once the same backup has
@@ -23,22 +25,54 @@ import synod.storage.snapshot.SnapshotFile;
     description = {
       "Restore a backup on a node that has never run, before its first start.",
       "Restore every node of the new cluster from the same file; the cluster forms once all of them are running.",
+      "Give NAME for a node of scripts/node, or --data-dir for a member of scripts/etcd.",
       "After an interrupted restore the node refuses to start: run restore again."
     })
 public final class RestoreCommand implements Runnable {
+  static final String FILE =
+      "A file made by synod backup or etcdctl snapshot save (etcd 3.4 to 3.6).";
+
   @Spec private CommandSpec spec;
 
-  @Parameters(index = "0", paramLabel = "FILE", description = "A backup made by synod backup.")
+  @Parameters(index = "0", paramLabel = "FILE", description = FILE)
   private Path file;
 
-  @Mixin private NodeOptions node;
+  @Parameters(
+      index = "1",
+      arity = "0..1",
+      paramLabel = "NAME",
+      description = "The node's name in cluster.conf.")
+  private String name;
+
+  @Mixin private ConfigOptions options;
+
+  @Option(
+      names = "--data-dir",
+      paramLabel = "DIR",
+      description = "The --data-dir of scripts/etcd; must be missing or empty.")
+  private Path etcdData;
+
+  @Option(
+      names = "--keep-revisions",
+      description =
+          "Continue at the backup's revision, so that watches resume. Use this only if nothing was written after the backup.")
+  private boolean keepsRevisions;
 
   @Override
   public void run() {
-    NodeConfig config = ConfigReader.read(node.load(), node.name());
-    SnapshotFile backup = SnapshotFile.open(file);
-    DataDirectory.makeParent(config.dataDirectory());
-    Restore.into(config, backup);
-    spec.commandLine().getOut().println(backup);
+    if (etcdData == null ? name == null : name != null || !options.isEmpty()) {
+      throw new ParameterException(
+          spec.commandLine(), "give either NAME with the node's options, or --data-dir");
+    }
+    Restore.Revisions revisions = keepsRevisions ? Restore.Revisions.KEEP : Restore.Revisions.RAISE;
+    NodeConfig config = name == null ? null : ConfigReader.read(options.load(), name);
+    BackupFile backup = BackupFile.verify(file);
+    if (config == null) {
+      new EtcdData(etcdData).restore(backup, revisions);
+    } else {
+      DataDirectory.makeParent(config.dataDirectory());
+      Restore.into(config, backup, revisions);
+    }
+    spec.commandLine().getOut().println("restored " + backup);
   }
 }

@@ -11,9 +11,7 @@ import java.io.StringWriter;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.Arrays;
-import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CountDownLatch;
 import java.util.stream.Stream;
@@ -25,13 +23,8 @@ import synod.cli.Main;
 import synod.cli.io.Streams;
 import synod.cli.kv.FakeNode;
 import synod.cli.kv.FakeNode.Reply;
-import synod.paxos.Snapshot;
-import synod.paxos.acceptor.Formation.Standing;
-import synod.storage.DataDirectory;
-import synod.storage.rocksdb.StateStorage;
-import synod.storage.snapshot.Checkpoints;
-import synod.storage.snapshot.SnapshotFile;
-import synod.store.KvStateMachine;
+import synod.storage.backup.BackupFile;
+import synod.storage.backup.TestBackups;
 
 /** Tests the files that {@code synod backup} writes, using a fake node. */
 class BackupCommandTest {
@@ -45,7 +38,7 @@ class BackupCommandTest {
 
   @BeforeEach
   void start() {
-    snapshot = snapshot();
+    snapshot = TestBackups.empty();
     reply = new Reply(200, Map.of(), snapshot);
     node = new FakeNode(request -> reply);
     file = directory.resolve("store.backup");
@@ -54,19 +47,6 @@ class BackupCommandTest {
   @AfterEach
   void close() {
     node.close();
-  }
-
-  /** Returns the snapshot of a node that has applied two slots. */
-  private byte[] snapshot() {
-    try (DataDirectory data = DataDirectory.open(directory.resolve("n1"), "lab", "n1", "f")) {
-      data.identity().advance(Standing.MEMBER, "id");
-      Checkpoints checkpoints = data.openCheckpoints(Duration.ofMinutes(1));
-      try (StateStorage state = data.openState()) {
-        new KvStateMachine(state).apply(1, List.of(new byte[0], new byte[0]));
-        Snapshot taken = checkpoints.create(state.pin().get());
-        return checkpoints.read(taken, 0, (int) taken.bytes()).orElseThrow();
-      }
-    }
   }
 
   private int run(String... more) {
@@ -88,11 +68,11 @@ class BackupCommandTest {
     assertThat(run()).isZero();
 
     assertThat(Files.readAllBytes(file)).isEqualTo(snapshot);
-    SnapshotFile.open(file).verify();
+    BackupFile.verify(file);
     assertThat(Files.getPosixFilePermissions(file)).containsOnly(OWNER_READ, OWNER_WRITE);
     assertThat(out.toString(StandardCharsets.UTF_8))
-        .startsWith("snapshot of slot 2, ")
-        .contains("(revision 1) of cluster lab", " from 127.0.0.1:");
+        .startsWith("revision 1 (key versions: 0, ")
+        .contains(" from 127.0.0.1:");
     assertThat(node.received.get(0).target()).isEqualTo("/v1/snapshot?timeout=60000ms");
     assertNothingElse();
   }
@@ -154,7 +134,8 @@ class BackupCommandTest {
     assertThat(Files.readAllBytes(file)).isEqualTo(snapshot);
     assertThat(node.received.get(0).target()).contains("consistency=stale");
     assertThat(err.toString()).contains("EVEN IF THEY WERE ACKNOWLEDGED");
-    assertThat(out.toString(StandardCharsets.UTF_8)).contains("\"slot\":2", "\"sha256\":\"");
+    assertThat(out.toString(StandardCharsets.UTF_8))
+        .contains("\"revision\":1", "\"bytes\":" + snapshot.length);
   }
 
   @Test
@@ -162,7 +143,7 @@ class BackupCommandTest {
     Files.writeString(file, "the one of yesterday");
     reply = new Reply(200, Map.of(), Arrays.copyOf(snapshot, snapshot.length - 1));
     assertThat(run("--force")).isEqualTo(1);
-    assertThat(err.toString()).contains("no backup was made", "cut off");
+    assertThat(err.toString()).contains("no backup was made", "truncated");
 
     byte[] damaged = snapshot.clone();
     damaged[damaged.length - 1] ^= 1;
@@ -182,8 +163,7 @@ class BackupCommandTest {
 
   private void assertNothingElse() throws Exception {
     try (Stream<Path> files = Files.list(directory)) {
-      assertThat(files.map(path -> path.getFileName().toString()))
-          .containsExactlyInAnyOrder("n1", "store.backup");
+      assertThat(files.map(path -> path.getFileName().toString())).containsExactly("store.backup");
     }
   }
 }

@@ -23,13 +23,11 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Base64;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
-import java.util.function.Function;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
@@ -41,8 +39,6 @@ import org.junit.jupiter.api.io.TempDir;
 import synod.cli.Main;
 import synod.cli.io.JsonOutput;
 import synod.cli.io.Streams;
-import synod.cli.kv.FakeNode.Received;
-import synod.cli.kv.FakeNode.Reply;
 import synod.http.HttpEndpoint;
 import synod.node.Synod;
 import synod.node.config.ConfigFiles;
@@ -345,68 +341,6 @@ class OneNodeStoreTest {
     Files.createFile(end);
     assertThat(leading.get(20, TimeUnit.SECONDS).exitCode()).isZero();
     assertThat(run("elect", "office").exitCode()).isEqualTo(3);
-  }
-
-  // Tests of imports from etcd
-
-  private static String entry(String key, String value, long lease) {
-    return "{\"key\":\"%s\",\"value\":\"%s\",\"mod_revision\":\"5\",\"lease\":\"%d\"}"
-        .formatted(base64(key), base64(value), lease);
-  }
-
-  private static String base64(String text) {
-    return Base64.getEncoder().encodeToString(text.getBytes(StandardCharsets.ISO_8859_1));
-  }
-
-  /** A fake etcd with two pages of keys, a live lease 31 and an expired lease. */
-  private static Function<Received, Reply> etcd() {
-    return request -> {
-      if (request.target().equals("/v3/lease/timetolive")) {
-        boolean isOpen = request.text().contains("\"31\"");
-        return Reply.json(
-            200, isOpen ? "{\"TTL\":\"9\",\"grantedTTL\":\"60\"}" : "{\"TTL\":\"-1\"}");
-      }
-      boolean isFirst = request.text().contains("\"key\":\"" + base64("copy/") + "\"");
-      String keys =
-          isFirst
-              ? entry("copy/a", "1", 0) + "," + entry("copy/b", "2", 31)
-              : entry("copy/c", "3", 32) + "," + entry("copy/\u00ff\u0000", "4", 0);
-      return Reply.json(
-          200,
-          "{\"header\":{\"revision\":\"77\"},\"kvs\":[%s],\"more\":%s}".formatted(keys, isFirst));
-    };
-  }
-
-  @Test
-  void allKeysAreCopiedOnceWithTheirLeasesAndDifferingKeysAreKept() {
-    try (FakeNode source = new FakeNode(etcd())) {
-      String[] copy = {"import-etcd", source.address(), "--prefix", "copy/"};
-      Ended first = run(copy);
-      assertThat(first.err()).isEmpty();
-      assertThat(first.out())
-          .isEqualTo(
-              "copied 3 keys with 1 lease, as of revision 77; 0 already existed; skipped 1 key"
-                  + " whose lease has expired\n");
-      assertThat(run("list", "copy/").out())
-          .isEqualTo("copy/a\t1\ncopy/b\t2\ncopy/\\xff\\x00\t4\n");
-      assertThat(run("lease", "show", "1f").out()).isEqualTo("copy/b\n");
-      assertThat(source.received.get(2).text()).as("at one revision").contains("\"revision\":77");
-
-      assertThat(run(copy).out()).startsWith("copied 0 keys").contains("3 already existed");
-
-      run("put", "copy/a", "newer");
-      run("put", "copy/extra", "x");
-      Ended differing = run(copy);
-      assertThat(differing.exitCode()).isEqualTo(4);
-      assertThat(differing.err()).contains("were not changed: copy/a; use --mirror");
-      assertThat(run("get", "copy/a").out()).isEqualTo("newer\n");
-
-      Ended mirrored = run("import-etcd", source.address(), "--prefix", "copy/", "--mirror");
-      assertThat(mirrored.exitCode()).isZero();
-      assertThat(mirrored.out()).contains("copied 1 key ", "deleted 1");
-      assertThat(run("get", "copy/a").out()).isEqualTo("1\n");
-      assertThat(count("copy/")).isEqualTo(3);
-    }
   }
 
   // Tests of membership changes

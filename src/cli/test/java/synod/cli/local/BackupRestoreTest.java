@@ -26,7 +26,6 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import synod.cli.Main;
 import synod.cli.io.Streams;
-import synod.cli.io.Waiting;
 import synod.node.config.Ports;
 import synod.testkit.PackagedNodes;
 
@@ -68,8 +67,9 @@ class BackupRestoreTest {
     assertThat(once.statusCode()).isEqualTo(201);
     Path file = directory.resolve("backup");
 
-    // A backup is possible only once all nodes have announced snapshot support.
-    awaitBackup(file, old.node("n2"));
+    assertThat(run("backup", file.toString(), "--http", address(old.node("n2"))))
+        .as(err.toString())
+        .isZero();
     String tag = send("PUT", first, "/v1/kv/later", "x").headers().firstValue("ETag").orElseThrow();
     long seen = Long.parseLong(tag.replace("\"", ""));
     String lateSession = id(send("POST", first, "/v1/sessions", ""));
@@ -133,14 +133,6 @@ class BackupRestoreTest {
     assertThat(run("backup", second.toString(), "--http", address(third)))
         .as(err.toString())
         .isZero();
-  }
-
-  private void awaitBackup(Path file, LocalNode node) {
-    long deadline = System.nanoTime() + TIMEOUT.toNanos();
-    while (run("backup", file.toString(), "--http", address(node)) != 0) {
-      assertThat(System.nanoTime()).as(err.toString()).isLessThan(deadline);
-      Waiting.pause(Duration.ofMillis(20));
-    }
   }
 
   private int restoreOver(LocalCluster cluster, Path file) {

@@ -243,6 +243,6 @@ class EtcdSettingsTest {
   void dataOfEtcdIsLeftAlone() throws IOException {
     Files.createDirectory(directory.resolve("member"));
     assertThatThrownBy(() -> node(flags(Map.of(), "--data-dir", directory.toString())))
-        .hasMessageContaining("has data of etcd");
+        .hasMessageContaining("contains the data of etcd");
   }
 }

@@ -211,8 +211,6 @@ public final class LearnerActor implements RoleHandler<LearnerMessage> {
       query.replyTo().tell(new LearnerMessage.Report(machine.report(), machine.revision()));
     } else if (message instanceof LearnerMessage.Scrub scrub) {
       work.runOrDefer(BlockingWork.ALWAYS, () -> scrub(scrub.steps()));
-    } else if (message instanceof LearnerMessage.TakeSnapshot take) {
-      work.runOrDefer(BlockingWork.ALWAYS, () -> snapshotting.take(take.replyTo()::tell));
     } else if (message instanceof LearnerMessage.ReclaimSpace reclaim) {
       work.runOrDefer(BlockingWork.ALWAYS, () -> snapshotting.reclaimSpace(reclaim.merges()));
     } else if (message instanceof LearnerMessage.SnapshotTaken taken) {

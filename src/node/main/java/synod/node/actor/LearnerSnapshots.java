@@ -45,20 +45,9 @@ final class LearnerSnapshots {
 
   /** Takes a snapshot. Blocks until the state is durable. */
   void take() {
-    take(reply -> {});
-  }
-
-  /** Like {@link #take()}, but also reports the result. */
-  void take(Consumer<LearnerMessage.SnapshotReply> answer) {
     store.take(
-        snapshot -> {
-          learner.tell(new LearnerMessage.SnapshotTaken(snapshot));
-          answer.accept(new LearnerMessage.SnapshotReply(snapshot, null));
-        },
-        problem -> {
-          node.events().publish(new NodeEvent.SnapshotFailed(node.name(), problem));
-          answer.accept(new LearnerMessage.SnapshotReply(null, problem));
-        });
+        snapshot -> learner.tell(new LearnerMessage.SnapshotTaken(snapshot)),
+        problem -> node.events().publish(new NodeEvent.SnapshotFailed(node.name(), problem)));
   }
 
   /**

@@ -7,7 +7,6 @@ import synod.paxos.Snapshot;
 /** The protocol of the learner actor. Paxos messages arrive as a {@link RoleMessage}. */
 public sealed interface LearnerMessage
     permits RoleMessage,
-        LearnerMessage.TakeSnapshot,
         LearnerMessage.ReclaimSpace,
         LearnerMessage.SnapshotTaken,
         LearnerMessage.SnapshotKept,
@@ -16,12 +15,6 @@ public sealed interface LearnerMessage
         LearnerMessage.Scrub,
         LearnerMessage.ReportQuery,
         LearnerMessage.DigestQuery {
-  /** Makes the learner take a snapshot now. The reply may be sent from any thread. */
-  record TakeSnapshot(ActorRef<SnapshotReply> replyTo) implements LearnerMessage {}
-
-  /** Either the snapshot or the reason why none was taken; the other field is null. */
-  record SnapshotReply(Snapshot snapshot, String problem) {}
-
   /**
    * Asks the learner to take a snapshot so that the log can be trimmed, because a quota is
    * exhausted.

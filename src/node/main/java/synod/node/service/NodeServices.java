@@ -13,7 +13,6 @@ import synod.node.message.MembersMessage;
 import synod.node.message.RelayMessage;
 import synod.node.status.NodeEvents;
 import synod.node.status.NodeStatus;
-import synod.storage.snapshot.SnapshotReader;
 import synod.store.ReadViews;
 
 /**
@@ -21,11 +20,9 @@ import synod.store.ReadViews;
  *
  * @param members supplies the current members
  * @param gateway null on a node without that role
- * @param learner answers a {@link LearnerMessage.DigestQuery} and a {@link
- *     LearnerMessage.TakeSnapshot}; null on a node without that role
+ * @param learner answers a {@link LearnerMessage.DigestQuery}; null on a node without that role
  * @param membership changes the members
  * @param leadership transfers leadership to another node
- * @param snapshots reads the learner's snapshots
  * @param relay exchanges the live view of the cluster with the other nodes
  */
 public record NodeServices(
@@ -39,7 +36,6 @@ public record NodeServices(
     ActorRef<LearnerMessage> learner,
     ActorRef<MembersMessage> membership,
     ActorRef<LeaderMessage> leadership,
-    SnapshotReader snapshots,
     ActorRef<RelayMessage> relay) {
   /** The read views of this node's replica. */
   public ReadViews views() {

@@ -3,7 +3,6 @@ package synod.etcd.admin;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.protobuf.ByteString;
-import java.security.SecureRandom;
 import java.util.Base64;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -42,6 +41,7 @@ import synod.model.Result;
 import synod.model.request.Operation;
 import synod.model.request.Outcome;
 import synod.server.AuditLog;
+import synod.server.Authenticator;
 import synod.server.Passwords;
 import synod.server.SharedResources;
 
@@ -54,12 +54,9 @@ public final class AuthService {
       EtcdError.of(
           EtcdError.Code.INVALID_ARGUMENT, "authentication failed, invalid user ID or password");
 
-  private static final int TOKEN_KEY_BYTES = 32;
-
   private final SharedResources resources;
   private final MemberIds ids;
   private final Passwords passwords;
-  private final SecureRandom random = new SecureRandom();
 
   public AuthService(SharedResources resources, MemberIds ids) {
     this.resources = resources;
@@ -150,8 +147,7 @@ public final class AuthService {
   }
 
   CompletionStage<ResponseHeader> enable(AuthEnableRequest request, Answers<?> call) {
-    byte[] key = new byte[TOKEN_KEY_BYTES];
-    random.nextBytes(key);
+    byte[] key = Authenticator.newTokenKey();
     return change(call, draft -> draft.enable(key));
   }
 
@@ -206,8 +202,8 @@ public final class AuthService {
           .thenCompose(access -> passwords.hash(password, call.client()))
           .thenApply(hash -> hash.orElseThrow(() -> EtcdError.TOO_MANY_REQUESTS));
     }
-    String hash = Passwords.isHash(given) ? given : decoded(given);
-    if (!Passwords.isHash(hash)) {
+    String hash = AccessControl.isPasswordHash(given) ? given : decoded(given);
+    if (!AccessControl.isPasswordHash(hash)) {
       throw EtcdError.of(
           EtcdError.Code.INVALID_ARGUMENT,
           "hashedPassword is not a bcrypt hash with a cost of 4 to 14");

@@ -37,6 +37,7 @@ import synod.node.message.LeaderMessage;
 import synod.node.service.NodeServices;
 import synod.node.status.NodeStatus;
 import synod.server.SharedResources;
+import synod.server.backup.Backups;
 
 /** The Maintenance service, used by operators and monitoring tools. Confined to the event loop. */
 public final class MaintenanceService {
@@ -49,6 +50,7 @@ public final class MaintenanceService {
   public static final String CLUSTER_VERSION = "3.5.0";
 
   private final SharedResources resources;
+  private final Backups backups;
   private final NodeServices services;
 
   private final ViewResponses views;
@@ -57,6 +59,7 @@ public final class MaintenanceService {
   public MaintenanceService(SharedResources resources, ViewResponses views, MemberIds ids) {
     this.services = resources.services();
     this.resources = resources;
+    backups = new Backups(resources);
     this.views = views;
     this.ids = ids;
   }
@@ -108,7 +111,7 @@ public final class MaintenanceService {
   }
 
   public Requests<SnapshotRequest> snapshot(Answers<SnapshotResponse> call) {
-    return new SnapshotCall(resources, ids, call);
+    return new SnapshotCall(resources, backups, ids, call);
   }
 
   public CompletionStage<HashResponse> hash(HashRequest request, Answers<?> call) {

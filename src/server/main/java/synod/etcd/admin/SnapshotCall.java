@@ -1,133 +1,100 @@
 package synod.etcd.admin;
 
-import akka.actor.typed.DispatcherSelector;
-import akka.actor.typed.javadsl.AskPattern;
-import java.security.MessageDigest;
-import java.util.Arrays;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.Executor;
 import synod.etcd.kv.Conversion;
 import synod.etcd.kv.MemberIds;
 import synod.etcd.kv.Outcomes;
+import synod.etcd.messages.ResponseHeader;
 import synod.etcd.messages.SnapshotRequest;
 import synod.etcd.messages.SnapshotResponse;
 import synod.etcd.rpc.Answers;
-import synod.etcd.rpc.EtcdError;
 import synod.etcd.rpc.Requests;
+import synod.model.AccessControl;
+import synod.model.AccessControl.Verdict;
+import synod.model.Principal;
 import synod.model.Query;
 import synod.model.request.Operation;
-import synod.node.message.LearnerMessage;
-import synod.node.service.NodeServices;
-import synod.paxos.Snapshot;
+import synod.model.request.Outcome;
+import synod.server.MemoryBudget;
+import synod.server.Receiver;
 import synod.server.SharedResources;
-import synod.storage.snapshot.SnapshotFrame;
+import synod.server.backup.Backups;
+import synod.storage.backup.BackupWriter;
 
 /**
- * Streams a snapshot of the whole store, for backups: the same bytes as {@code GET /v1/snapshot},
- * in a {@link SnapshotFrame}. The snapshot contains every write that was acknowledged before the
- * call. It is read from disk only as fast as the client receives it.
+ * Streams a backup of the whole store: the same file as {@code GET /v1/snapshot}. It contains every
+ * write that was acknowledged before the call. Confined to the event loop.
  */
-final class SnapshotCall implements Requests<SnapshotRequest> {
-  private static final int PART_BYTES = 64 << 10;
-
+final class SnapshotCall implements Requests<SnapshotRequest>, Receiver<SnapshotResponse> {
   private final SharedResources resources;
-  private final NodeServices services;
-  private final Executor blocking;
-  private final MemberIds ids;
+  private final Backups backups;
+  private final ResponseHeader header;
   private final Answers<SnapshotResponse> call;
-  private final MessageDigest digest = SnapshotFrame.digest();
+  private long progressAt;
 
-  SnapshotCall(SharedResources resources, MemberIds ids, Answers<SnapshotResponse> call) {
+  SnapshotCall(
+      SharedResources resources, Backups backups, MemberIds ids, Answers<SnapshotResponse> call) {
     this.resources = resources;
-    this.services = resources.services();
-    this.blocking = services.system().dispatchers().lookup(DispatcherSelector.blocking());
-    this.ids = ids;
+    this.backups = backups;
+    this.header = ids.header(0);
     this.call = call;
   }
 
   @Override
   public CompletionStage<Void> take(SnapshotRequest request) {
+    Principal caller = call.principal();
     // A linearizable read ensures that this replica has applied all acknowledged writes.
     return resources
         .gateway()
-        .submit(
-            call.principal(),
-            new Operation.LinearizableRead(new Query.Revisions()),
-            null,
-            call.timeout())
-        .thenApply(Outcomes::answer)
-        .thenCompose(
-            ignored ->
-                AskPattern.<LearnerMessage, LearnerMessage.SnapshotReply>ask(
-                    services.learner(),
-                    LearnerMessage.TakeSnapshot::new,
-                    call.timeout(),
-                    services.system().scheduler()))
-        .thenComposeAsync(this::begin, resources.loop());
+        .submit(caller, new Operation.LinearizableRead(new Query.Revisions()), null, call.timeout())
+        .thenComposeAsync(
+            outcome -> {
+              Outcomes.answer(outcome);
+              long slot = ((Outcome.Answered) outcome).appliedSlot();
+              return backups.send(slot, access -> judge(access, caller), this::response, this);
+            },
+            resources.loop());
   }
 
-  private CompletionStage<Void> begin(LearnerMessage.SnapshotReply taken) {
-    // Check permissions only after the linearizable read. Until then, the replica may not know that
-    // authentication is enabled.
-    AuthService.requireAll(services.status().access(), call);
-    if (taken.snapshot() == null) {
-      throw EtcdError.of(EtcdError.Code.UNAVAILABLE, taken.problem());
-    }
-    return send(taken.snapshot(), 0);
+  private static Verdict judge(AccessControl access, Principal caller) {
+    Verdict verdict = access.judge(caller);
+    return verdict == Verdict.ALLOWED && !access.isUnrestricted(caller) ? Verdict.DENIED : verdict;
   }
 
-  private CompletionStage<Void> send(Snapshot snapshot, long offset) {
-    long left = SnapshotFrame.filled(snapshot.bytes()) - offset;
-    if (call.isOver()) {
-      return DONE;
-    }
-    if (left == 0) {
-      call.end(answer(digest.digest(), 0), null);
-      return DONE;
-    }
-    return resources
-        .answers()
-        .reserve(PART_BYTES)
-        .thenCompose(
-            memory ->
-                CompletableFuture.supplyAsync(() -> read(snapshot, offset), blocking)
-                    .whenComplete(
-                        (part, failure) -> {
-                          if (failure != null) {
-                            memory.release();
-                          }
-                        })
-                    .thenComposeAsync(
-                        part ->
-                            call.send(answer(part, left - part.length), memory)
-                                .thenCompose(sent -> send(snapshot, offset + part.length)),
-                        resources.loop()));
-  }
-
-  /** Reads the next part of the snapshot, and pads it if it is the last part. */
-  private byte[] read(Snapshot snapshot, long offset) {
-    byte[] part =
-        services
-            .snapshots()
-            .read(snapshot, offset, PART_BYTES)
-            .orElseThrow(
-                () ->
-                    EtcdError.of(
-                        EtcdError.Code.UNAVAILABLE,
-                        "newer snapshots have replaced the one that was being sent; try again"));
-    if (offset + part.length == snapshot.bytes()) {
-      part = Arrays.copyOf(part, (int) (SnapshotFrame.filled(snapshot.bytes()) - offset));
-    }
-    digest.update(part);
-    return part;
-  }
-
-  private SnapshotResponse answer(byte[] blob, long left) {
+  private SnapshotResponse response(Backups.Part part) {
     return SnapshotResponse.newBuilder()
-        .setHeader(ids.header(0))
-        .setRemainingBytes(left)
-        .setBlob(Conversion.shared(blob))
+        .setHeader(header)
+        .setRemainingBytes(part.remainingBytes())
+        .setBlob(Conversion.shared(part.bytes()))
         .build();
+  }
+
+  @Override
+  public CompletionStage<Void> take(
+      SnapshotResponse part, MemoryBudget.Reservation memory, boolean isLast) {
+    progressAt = System.nanoTime();
+    if (!isLast) {
+      return call.send(part, memory);
+    }
+    // Like etcd, send the checksum in a message of its own.
+    int end = part.getBlob().size() - BackupWriter.DIGEST_BYTES;
+    call.send(part.toBuilder().setBlob(part.getBlob().substring(0, end)).build(), memory);
+    call.end(part.toBuilder().setBlob(part.getBlob().substring(end)).build(), null);
+    return DONE;
+  }
+
+  @Override
+  public boolean isOver() {
+    return call.isOver();
+  }
+
+  @Override
+  public String client() {
+    return call.client();
+  }
+
+  @Override
+  public long progressAt() {
+    return progressAt;
   }
 }

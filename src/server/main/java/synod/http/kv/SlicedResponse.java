@@ -9,14 +9,15 @@ import synod.server.MemoryBudget;
 import synod.server.Receiver;
 
 /**
- * A JSON response that arrives in slices. A single slice becomes an ordinary body; several slices
- * are streamed, each after the client has read the previous one. Confined to the event loop.
+ * A response that arrives in slices. A single slice becomes an ordinary body; several slices are
+ * streamed, each after the client has read the previous one. Confined to the event loop.
  */
-final class SlicedResponse implements Receiver<byte[]>, ResponseStream {
+public final class SlicedResponse implements Receiver<byte[]>, ResponseStream {
   private static final CompletionStage<Void> DONE = CompletableFuture.completedFuture(null);
 
   private final String client;
   private final HttpResponse head;
+  private final String contentType;
   private final CompletableFuture<HttpResponse> response = new CompletableFuture<>();
 
   /** The next piece to hand to the HTTP exchange, which may already be waiting for it. */
@@ -30,10 +31,16 @@ final class SlicedResponse implements Receiver<byte[]>, ResponseStream {
   private boolean isOver;
   private long progressAt;
 
+  /** Creates a JSON response. */
+  SlicedResponse(HttpRequest request, HttpResponse head) {
+    this(request, head, HttpResponse.JSON);
+  }
+
   /**
    * @param head the status and headers, which must be complete before the first slice arrives
    */
-  SlicedResponse(HttpRequest request, HttpResponse head) {
+  public SlicedResponse(HttpRequest request, HttpResponse head, String contentType) {
+    this.contentType = contentType;
     client = request.client();
     this.head = head;
   }
@@ -43,7 +50,7 @@ final class SlicedResponse implements Receiver<byte[]>, ResponseStream {
    *
    * @param sending the transfer of the slices to this receiver
    */
-  CompletionStage<HttpResponse> of(CompletionStage<Void> sending) {
+  public CompletionStage<HttpResponse> of(CompletionStage<Void> sending) {
     sending.exceptionally(
         failure -> {
           if (!response.completeExceptionally(failure) && !coming.completeExceptionally(failure)) {
@@ -57,7 +64,7 @@ final class SlicedResponse implements Receiver<byte[]>, ResponseStream {
   @Override
   public CompletionStage<Void> take(byte[] slice, MemoryBudget.Reservation memory, boolean isLast) {
     if (isLast && !response.isDone()) {
-      response.complete(head.withEntity(HttpResponse.JSON, slice).holding(memory));
+      response.complete(head.withEntity(contentType, slice).holding(memory));
       return DONE;
     }
     hasAll = isLast;
@@ -66,7 +73,7 @@ final class SlicedResponse implements Receiver<byte[]>, ResponseStream {
     wanted = ready;
     coming.complete(new Piece(slice, memory));
     if (!response.isDone()) {
-      response.complete(head.withStream(HttpResponse.JSON, HttpResponse.UNKNOWN, this));
+      response.complete(head.withStream(contentType, HttpResponse.UNKNOWN, this));
     }
     return isLast ? DONE : ready;
   }

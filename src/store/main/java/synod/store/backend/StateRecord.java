@@ -61,19 +61,14 @@ public record StateRecord(
     return state;
   }
 
-  /**
-   * Returns the state record after a restore from a backup. Watches from before the restore cannot
-   * be resumed.
-   *
-   * @param base the revision from which the store continues
-   */
-  public StateRecord restored(long base, ChecksummedStore records) {
+  /** Returns the state record after a {@link synod.store.Renumbering} has changed the records. */
+  public StateRecord with(long newRevision, long newCompacted, ChecksummedStore records) {
     return new StateRecord(
         applied,
-        base,
+        newRevision,
         logTime,
         version,
-        base,
+        newCompacted,
         oldestRevision,
         oldestPosition,
         historyBytes,

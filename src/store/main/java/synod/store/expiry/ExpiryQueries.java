@@ -50,6 +50,24 @@ public record ExpiryQueries(StoreReader store, long logTime, long revision) {
     return new Query.LeaseAnswer(lease, keys, false, revision);
   }
 
+  /**
+   * Returns up to {@link KvLimits#MAX_LIST_LIMIT} leases with an ID above the given ID, in order.
+   * Includes expired leases whose keys are awaiting deletion.
+   */
+  public List<Query.OpenLease> storedLeases(long after) {
+    List<Query.OpenLease> page = new ArrayList<>();
+    fill(
+        page,
+        KvLimits.MAX_LIST_LIMIT,
+        after(StoreKeys.lease(after)),
+        record -> {
+          LeaseRecord lease = LeaseRecord.decode(StoreKeys.leaseId(record.key()), record.value());
+          return new Query.OpenLease(
+              lease.id(), lease.ttlMillis(), Math.max(0, lease.deadline() - logTime));
+        });
+    return page;
+  }
+
   /** Returns a page of the open leases, ordered by id. */
   public Query.LeasesAnswer leases(Query.ListLeases query) {
     List<Query.OpenLease> page = new ArrayList<>();

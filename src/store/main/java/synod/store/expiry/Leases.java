@@ -170,12 +170,21 @@ public final class Leases {
       return new Result.LeaseExists();
     }
 
-    long ttl =
-        Math.max(KvLimits.MIN_TTL_MILLIS, Math.min(ttlMillis, KvLimits.MAX_LEASE_TTL_MILLIS));
+    long ttl = clamped(ttlMillis);
     LeaseRecord lease = new LeaseRecord(id > 0 ? id : chooseId(), ttl, logTime, user.intern());
     add(lease);
     records.put(StoreKeys.lease(lease.id()), null, lease.encode());
     return new Result.LeaseGranted(lease.id(), ttl);
+  }
+
+  private static long clamped(long ttlMillis) {
+    return Math.max(KvLimits.MIN_TTL_MILLIS, Math.min(ttlMillis, KvLimits.MAX_LEASE_TTL_MILLIS));
+  }
+
+  /** Writes a lease into a store that is being restored from a backup. */
+  public static void store(ChecksummedStore records, long id, long ttlMillis, long logTime) {
+    records.putNew(
+        StoreKeys.lease(id), new LeaseRecord(id, clamped(ttlMillis), logTime, "").encode());
   }
 
   /**

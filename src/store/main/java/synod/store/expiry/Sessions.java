@@ -197,13 +197,22 @@ public final class Sessions {
 
   private Result stored(Session session, long sequence) {
     long last = session.lastOfRecord(sequence);
-    ByteReader from = new ByteReader(records.get(StoreKeys.result(session.id(), last)));
+    List<Result> results = decodeResults(records.get(StoreKeys.result(session.id(), last)));
+    return results.get(results.size() - 1 - (int) (last - sequence));
+  }
+
+  static List<Result> decodeResults(byte[] record) {
+    ByteReader from = new ByteReader(record);
+    int count = beginResults(from);
+    if (count > KvLimits.SESSION_WINDOW) {
+      throw from.malformed("too many results");
+    }
     List<Result> results = new ArrayList<>();
-    for (int left = beginResults(from); left > 0; left--) {
+    for (int left = count; left > 0; left--) {
       results.add(ResultCodec.readResult(from));
     }
     from.end();
-    return results.get(results.size() - 1 - (int) (last - sequence));
+    return results;
   }
 
   /** Reads the number of results in a record. */

@@ -101,6 +101,11 @@ public final class KeySpace {
     return latest == null || latest.isDeleted() ? null : latest;
   }
 
+  /** Returns an equal version that uses the index's copy of the key, to save memory. */
+  KeyVersion withSharedKey(KeyVersion version) {
+    return version.withKey(index.get(version.key()).key());
+  }
+
   /** Visits the existing keys in a range. Stops and returns false if the visitor returns false. */
   boolean visit(KeyRange range, Predicate<KeyVersion> visitor) {
     return index.visit(range.key(), KeyIndex.end(range), false, Long.MAX_VALUE, visitor);

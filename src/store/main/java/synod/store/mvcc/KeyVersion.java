@@ -48,6 +48,22 @@ public record KeyVersion(
     return new KeyValue(key, value, createRevision, modRevision, version, lease);
   }
 
+  /** Returns this version with the given array, which has the same contents, as its key. */
+  KeyVersion withKey(byte[] same) {
+    return new KeyVersion(
+        same,
+        createRevision,
+        modRevision,
+        position,
+        version,
+        lease,
+        valueBytes,
+        valueRevision,
+        valuePosition,
+        valueHash,
+        earlier);
+  }
+
   static KeyVersion tombstone(
       byte[] key, long createRevision, long modRevision, int position, byte[] earlier) {
     return new KeyVersion(key, createRevision, modRevision, position, 0, 0, 0, 0, 0, 0, earlier);

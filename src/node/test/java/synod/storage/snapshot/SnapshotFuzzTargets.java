@@ -6,14 +6,18 @@ import java.util.List;
 import synod.storage.file.Sha256;
 import synod.testkit.FuzzTarget;
 
-/** Fuzz target for the header of a snapshot or backup. */
-public final class BackupFuzzTargets {
+/** Fuzz target for the header of a snapshot that nodes exchange. */
+public final class SnapshotFuzzTargets {
   public static final List<FuzzTarget> ALL =
       List.of(
           new FuzzTarget(
-              "backup", SnapshotException.class, 128, FuzzTarget.SMALL, BackupFuzzTargets::header));
+              "snapshot",
+              SnapshotException.class,
+              128,
+              FuzzTarget.SMALL,
+              SnapshotFuzzTargets::header));
 
-  private BackupFuzzTargets() {}
+  private SnapshotFuzzTargets() {}
 
   /**
    * Adds the correct digest to an input that has none. An attacker can compute the digest, but a

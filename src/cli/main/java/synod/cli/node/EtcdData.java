@@ -1,0 +1,147 @@
+package synod.cli.node;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.slf4j.LoggerFactory;
+import synod.cli.io.CommandFailedException;
+import synod.node.config.NodeConfig;
+import synod.storage.DataDirectory;
+import synod.storage.Restore;
+import synod.storage.backup.BackupFile;
+import synod.storage.backup.EtcdDirectory;
+import synod.storage.file.DurableFiles;
+
+/**
+ * The directory that etcd's {@code --data-dir} names. A restore prepares the data without knowing
+ * the member's flags, and the member takes it over at its first start.
+ *
+ * <pre>
+ * NAME/            the node's data directory
+ * cluster.conf     the node's cluster: {@link EtcdCluster}
+ * _restored/       restored data that no node has taken over yet
+ * member/          the data of etcd, or the result of etcdutl snapshot restore
+ * member.imported/ the result of etcdutl snapshot restore, after it has been converted
+ * </pre>
+ */
+record EtcdData(Path directory) {
+  private static final String IN_USE_BY_ETCD =
+      """
+      --data-dir %1$s contains the data of etcd, and was not changed. To convert it, stop all clients,
+      run etcd on it, and take a snapshot (add --endpoints and your TLS options):
+
+        etcdctl snapshot save snapshot.db
+
+      Then stop etcd on all members, copy the snapshot to each of them, and run there:
+
+        mv %1$s %1$s.etcd
+        scripts/synod restore snapshot.db --data-dir %1$s --keep-revisions
+
+      Start all members again with the same --initial-cluster. docs/migration.md has the details.""";
+
+  private Path restored() {
+    return directory.resolve("_restored");
+  }
+
+  /** Whether the node will start from restored data that it has not taken over yet. */
+  boolean isRestored() {
+    return Files.exists(restored()) || EtcdDirectory.exists(directory);
+  }
+
+  /** Restores a backup into the directory, which must be missing or empty. Blocks. */
+  void restore(BackupFile backup, Restore.Revisions revisions) {
+    DataDirectory.makeParent(restored());
+    try (Stream<Path> files = Files.list(directory)) {
+      if (files.anyMatch(file -> !file.equals(restored()) && !file.endsWith("lost+found"))) {
+        throw new CommandFailedException(
+            "--data-dir " + directory + " is not empty; move it aside, or name a new directory");
+      }
+    } catch (IOException e) {
+      throw failure(e);
+    }
+    Restore.unassigned(restored(), backup, revisions);
+  }
+
+  /**
+   * Refuses a directory on which etcd has run, or which etcdutl has restored for other members.
+   * Writes nothing.
+   *
+   * @param members the names in {@code --initial-cluster}
+   */
+  void requireUsable(Set<String> members) {
+    if (!EtcdDirectory.exists(directory)) {
+      return;
+    }
+    Map<String, String> restoredFor = peerUrls(EtcdDirectory.restoredMembers(directory));
+    if (restoredFor.isEmpty()) {
+      Path absolute = directory.toAbsolutePath().normalize();
+      throw new CommandFailedException(IN_USE_BY_ETCD.formatted(absolute));
+    }
+    if (!restoredFor.keySet().equals(members)) {
+      throw new CommandFailedException(
+          "--data-dir "
+              + directory
+              + " was restored for other members; start with --initial-cluster "
+              + restoredFor.entrySet().stream()
+                  .map(member -> member.getKey() + "=" + member.getValue())
+                  .collect(Collectors.joining(",")));
+    }
+  }
+
+  private Map<String, String> peerUrls(List<byte[]> members) {
+    Map<String, String> urls = new TreeMap<>();
+    try {
+      for (byte[] json : members) {
+        JsonNode member = new ObjectMapper().readTree(json);
+        urls.put(member.path("name").asText(), member.path("peerURLs").path(0).asText());
+      }
+    } catch (IOException e) {
+      throw failure(e);
+    }
+    return urls;
+  }
+
+  /** Gives restored data, if there is any, to the node. Call {@link #requireUsable} first. */
+  void assignTo(NodeConfig node) {
+    boolean hasRun = Files.exists(node.dataDirectory());
+    if (EtcdDirectory.exists(directory)) {
+      if (hasRun) {
+        throw new CommandFailedException(
+            "--data-dir " + directory + " contains data of both etcd and Synod; move one aside");
+      }
+      convert();
+    }
+    if (Files.exists(restored()) && !hasRun) {
+      Restore.assign(restored(), node);
+    }
+  }
+
+  /** As in etcd, revisions continue, unless etcdutl was told to raise them. */
+  private void convert() {
+    BackupFile backup = EtcdDirectory.verifyDatabase(directory);
+    Path imported = directory.resolve(EtcdDirectory.MEMBER + ".imported");
+    try {
+      DurableFiles.deleteTree(restored());
+      Restore.unassigned(restored(), backup, Restore.Revisions.KEEP);
+      Files.move(directory.resolve(EtcdDirectory.MEMBER), imported);
+      DurableFiles.syncDirectory(directory);
+    } catch (IOException e) {
+      throw failure(e);
+    }
+    LoggerFactory.getLogger(EtcdData.class)
+        .info("imported {}; {} can be deleted", backup, imported);
+  }
+
+  private CommandFailedException failure(IOException cause) {
+    return new CommandFailedException(
+        "--data-dir " + directory + " can't be used: " + cause, cause);
+  }
+}

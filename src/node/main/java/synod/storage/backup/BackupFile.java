@@ -1,0 +1,153 @@
+package synod.storage.backup;
+
+import java.io.EOFException;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.security.MessageDigest;
+import synod.bytes.CodecException;
+import synod.storage.file.Sha256;
+import synod.storage.snapshot.SnapshotException;
+import synod.store.StateBuilder;
+import synod.store.backend.OrderedStore;
+
+/**
+ * A verified backup: a snapshot file of Synod or of etcd 3.4 to 3.6. An instance exists only after
+ * the checksum and every record have been checked, so nothing is ever written for a bad file. The
+ * file is read in bounded memory and is not kept open. Thread-safe; reading blocks on the disk.
+ */
+public final class BackupFile {
+  private static final int SECTOR_BYTES = 512;
+  private static final int PART_BYTES = 256 << 10;
+
+  /**
+   * What a backup contains.
+   *
+   * @param revision the store's revision
+   * @param compacted the last revision whose changes are not in the backup; 0 if there is none
+   * @param versions the number of stored versions and deletions of keys
+   * @param fingerprint a hash of the records that a restore uses, regardless of the file's layout
+   */
+  public record Summary(
+      long revision,
+      long compacted,
+      long versions,
+      long leases,
+      int users,
+      int roles,
+      String fingerprint) {}
+
+  private final Path file;
+  private final Summary summary;
+  private final long logTime;
+
+  private BackupFile(Path file, boolean hasChecksum) {
+    this.file = file;
+    BackupContents contents = read(hasChecksum, null);
+    summary = contents.summary();
+    logTime = contents.extras().logTime();
+  }
+
+  /**
+   * Reads and checks a whole snapshot file.
+   *
+   * @throws SnapshotException if the file is unreadable, truncated, damaged or not a snapshot, or
+   *     if its contents exceed a limit of the store
+   */
+  public static BackupFile verify(Path file) {
+    return new BackupFile(file, true);
+  }
+
+  /** Like {@link #verify}, for the database in etcd's data directory, which has no checksum. */
+  static BackupFile verifyDatabase(Path file) {
+    return new BackupFile(file, false);
+  }
+
+  public Summary summary() {
+    return summary;
+  }
+
+  /**
+   * Writes the contents into an empty store.
+   *
+   * @return the slot after which the store's log continues
+   * @throws SnapshotException if the file has changed since it was verified
+   */
+  public long loadInto(OrderedStore store) {
+    BackupContents contents = read(false, new StateBuilder(store, summary.compacted(), logTime));
+    if (!contents.summary().equals(summary)) {
+      throw unusable("it changed while it was being restored", null);
+    }
+    contents.finish();
+    return contents.extras().slot();
+  }
+
+  private BackupContents read(boolean checksSum, StateBuilder state) {
+    try (FileChannel channel = FileChannel.open(file)) {
+      BoltReader database = new BoltReader((at, into) -> fill(channel, at, into), channel.size());
+      if (checksSum) {
+        requireChecksum(channel);
+      }
+      return new BackupContents(database, state);
+    } catch (NoSuchFileException e) {
+      throw unusable("there is no such file", e);
+    } catch (IOException e) {
+      throw unusable(e.toString(), e);
+    } catch (SnapshotException | CodecException | UncheckedIOException e) {
+      throw unusable(e.getMessage(), e);
+    }
+  }
+
+  private static void requireChecksum(FileChannel channel) throws IOException {
+    long end = channel.size() - BackupWriter.DIGEST_BYTES;
+    if (end % SECTOR_BYTES != 0) {
+      throw new SnapshotException(
+          "it does not end with a checksum, so it is truncated or was copied from a data directory;"
+              + " create a snapshot with synod backup or etcdctl snapshot save");
+    }
+    MessageDigest digest = Sha256.digest();
+    ByteBuffer part = ByteBuffer.allocate(PART_BYTES);
+    for (long at = 0; at < end; at += PART_BYTES) {
+      fill(channel, at, part.clear().limit((int) Math.min(PART_BYTES, end - at)));
+      digest.update(part.flip());
+    }
+    ByteBuffer stored = ByteBuffer.allocate(BackupWriter.DIGEST_BYTES);
+    fill(channel, end, stored);
+    BoltReader.require(
+        MessageDigest.isEqual(digest.digest(), stored.array()), "its SHA-256 checksum is wrong");
+  }
+
+  private static void fill(FileChannel channel, long offset, ByteBuffer into) {
+    try {
+      while (into.hasRemaining()) {
+        if (channel.read(into, offset + into.position()) < 0) {
+          throw new EOFException("the file became shorter while it was being read");
+        }
+      }
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  private SnapshotException unusable(String reason, Exception cause) {
+    return new SnapshotException("backup " + file + " can't be used: " + reason, cause);
+  }
+
+  @Override
+  public String toString() {
+    return "revision "
+        + summary.revision()
+        + " (key versions: "
+        + summary.versions()
+        + ", leases: "
+        + summary.leases()
+        + ", users: "
+        + summary.users()
+        + ", roles: "
+        + summary.roles()
+        + ")";
+  }
+}

@@ -1,0 +1,182 @@
+package synod.storage.backup;
+
+import java.nio.ByteBuffer;
+import java.security.MessageDigest;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Deque;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import synod.model.Query;
+import synod.storage.backup.BoltWriter.Entry;
+import synod.storage.backup.BoltWriter.Extent;
+import synod.storage.file.Sha256;
+import synod.store.ReadView;
+import synod.store.expiry.SessionRecords;
+import synod.store.mvcc.KeySpace;
+import synod.store.mvcc.KeyVersion;
+import synod.store.mvcc.VersionCursor;
+
+/**
+ * Streams a view of the store as a snapshot file of etcd: a bbolt database followed by its SHA-256.
+ * It needs no disk space. The file starts with its own size, so the writer first {@linkplain
+ * #measure measures} the file from the metadata of the keys. After that, each part is {@linkplain
+ * #plan planned} and then {@linkplain #read read}.
+ *
+ * <p>The view must stay open until the last part has been read. Not thread-safe; calls block on
+ * disk I/O.
+ */
+public final class BackupWriter {
+  /** The length of the checksum at the end of the file. */
+  public static final int DIGEST_BYTES = 32;
+
+  private static final int EXTENTS_PER_STEP = 64;
+
+  /** The heap size per version that is sorted at once. A batch uses about 3 % of the heap. */
+  private static final int HEAP_PER_VERSION = 4096;
+
+  private final ReadView view;
+  private final int batchSize;
+  private final BoltWriter trial;
+  private final BoltWriter pages;
+  private final MessageDigest digest = Sha256.digest();
+  private final List<Extent> planned = new ArrayList<>();
+  private int plannedBytes;
+
+  /** The number of bytes of the database that have been planned, including earlier parts. */
+  private long offset;
+
+  /**
+   * @param heapBytes the size of the heap, of which the writer uses a small share
+   */
+  public BackupWriter(ReadView view, long heapBytes) {
+    this.view = view;
+    batchSize = (int) Math.max(1, heapBytes / HEAP_PER_VERSION);
+    trial = new BoltWriter(buckets());
+    pages = new BoltWriter(buckets());
+  }
+
+  private SortedMap<String, Supplier<Entry>> buckets() {
+    SortedMap<String, Supplier<Entry>> buckets = new TreeMap<>();
+    for (String unused : List.of("alarm", "cluster", "members", "members_removed")) {
+      buckets.put(unused, each(List.of()));
+    }
+    buckets.put(EtcdAccess.SETTINGS, each(EtcdAccess.settings(view.access())));
+    buckets.put(EtcdAccess.USERS, each(EtcdAccess.users(view.access())));
+    buckets.put(EtcdAccess.ROLES, each(EtcdAccess.roles(view.access())));
+    buckets.put(EtcdSchema.KEYS, changes());
+    buckets.put(EtcdSchema.LEASES, leases());
+    buckets.put(EtcdSchema.META, each(compaction()));
+    buckets.put(EtcdSchema.EXTRAS, extras());
+    return buckets;
+  }
+
+  private static Supplier<Entry> each(List<Entry> entries) {
+    return new ArrayDeque<>(entries)::poll;
+  }
+
+  private Supplier<Entry> changes() {
+    KeySpace keys = view.keys();
+    VersionCursor versions = new VersionCursor(keys, batchSize);
+    return () -> {
+      KeyVersion version = versions.next();
+      return version == null ? null : EtcdSchema.change(version, () -> keys.value(version));
+    };
+  }
+
+  private Supplier<Entry> leases() {
+    Deque<Query.OpenLease> page = new ArrayDeque<>(view.expiring().storedLeases(0));
+    return () -> {
+      Query.OpenLease lease = page.poll();
+      if (lease == null) {
+        return null;
+      }
+      if (page.isEmpty()) {
+        page.addAll(view.expiring().storedLeases(lease.id()));
+      }
+      return EtcdSchema.lease(lease.id(), lease.ttlMillis());
+    };
+  }
+
+  private Supplier<Entry> extras() {
+    Deque<Entry> page = new ArrayDeque<>();
+    Consumer<byte[]> readAfter =
+        key ->
+            SessionRecords.page(view.expiring().store(), key)
+                .forEach(record -> page.add(Entry.of(record.key(), record.value())));
+    Entry position = EtcdSchema.entry(EtcdSchema.POSITION, Extras.of(view).encode());
+    page.add(position);
+    return () -> {
+      Entry entry = page.poll();
+      if (entry != null && page.isEmpty()) {
+        readAfter.accept(Arrays.equals(entry.key(), position.key()) ? null : entry.key());
+      }
+      return entry;
+    };
+  }
+
+  /** etcd records the first revision that can be watched, not the last that was discarded. */
+  private List<Entry> compaction() {
+    byte[] revision = EtcdSchema.revision(view.compacted() + 1, 0, false);
+    return view.compacted() == 0
+        ? List.of()
+        : List.of(
+            EtcdSchema.entry(EtcdSchema.FINISHED_COMPACTION, revision),
+            EtcdSchema.entry(EtcdSchema.SCHEDULED_COMPACTION, revision));
+  }
+
+  /** Does one step of measuring the file, and returns whether its size is known. */
+  public boolean measure() {
+    for (int i = 0; i < EXTENTS_PER_STEP; i++) {
+      if (trial.next() == null) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /** The length of the file. Valid once {@link #measure} has returned true. */
+  public long fileBytes() {
+    return trial.fileBytes() + DIGEST_BYTES;
+  }
+
+  /**
+   * Decides what the next part contains, without loading values, and returns its length. A part
+   * ends with the first page that reaches the target size.
+   */
+  public int plan(int targetBytes) {
+    if (offset == 0) {
+      byte[] head = trial.head();
+      add(new Extent(head.length, () -> head));
+    }
+    while (plannedBytes < targetBytes && !isLast()) {
+      add(pages.next());
+    }
+    return plannedBytes + (isLast() ? DIGEST_BYTES : 0);
+  }
+
+  private void add(Extent extent) {
+    planned.add(extent);
+    plannedBytes += extent.bytes();
+    offset += extent.bytes();
+  }
+
+  /** Whether the planned part ends the file. */
+  public boolean isLast() {
+    return offset > 0 && offset == trial.fileBytes();
+  }
+
+  /** Returns the planned part. */
+  public byte[] read() {
+    ByteBuffer part = ByteBuffer.allocate(plannedBytes + (isLast() ? DIGEST_BYTES : 0));
+    planned.forEach(extent -> part.put(extent.content().get()));
+    digest.update(part.array(), 0, plannedBytes);
+    planned.clear();
+    plannedBytes = 0;
+    return (isLast() ? part.put(digest.digest()) : part).array();
+  }
+}

@@ -1,0 +1,95 @@
+package synod.storage.backup;
+
+import java.io.BufferedInputStream;
+import java.io.DataInputStream;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+import synod.storage.snapshot.SnapshotException;
+
+/**
+ * Inspects a data directory of etcd without changing it. The database in such a directory may lack
+ * acknowledged writes that are only in the write-ahead log or on other members. It is therefore
+ * used only if the log proves that etcd has not run since {@code etcdutl snapshot restore}.
+ */
+public final class EtcdDirectory {
+  /** The subdirectory that contains all of etcd's data. */
+  public static final String MEMBER = "member";
+
+  private static final String FIRST_LOG = "0000000000000000-0000000000000000.wal";
+
+  /** A restore logs one small record for each member, and a few others. */
+  private static final int MAX_RECORD_BYTES = 64 << 10;
+
+  private static final int MAX_MEMBERS = 256;
+
+  private static final int ENTRY_RECORD = 2;
+  private static final int SNAPSHOT_RECORD = 5;
+  private static final int MEMBERSHIP_ENTRY = 1;
+
+  private EtcdDirectory() {}
+
+  /** Whether etcd or etcdutl has stored data in the directory. */
+  public static boolean exists(Path directory) {
+    return Files.isDirectory(directory.resolve(MEMBER).resolve("snap"))
+        || Files.isDirectory(directory.resolve(MEMBER).resolve("wal"));
+  }
+
+  /**
+   * Reads and checks the database of a directory that has {@link #restoredMembers}. Blocks.
+   *
+   * @throws SnapshotException if the database can't be used
+   */
+  public static BackupFile verifyDatabase(Path directory) {
+    return BackupFile.verifyDatabase(directory.resolve(MEMBER).resolve("snap").resolve("db"));
+  }
+
+  /**
+   * Returns etcd's JSON description of each member for which etcdutl has restored the directory.
+   * The list is empty if etcd may have run there.
+   */
+  public static List<byte[]> restoredMembers(Path directory) {
+    Path logs = directory.resolve(MEMBER).resolve("wal");
+    Path first = logs.resolve(FIRST_LOG);
+    try (Stream<Path> files = Files.list(logs);
+        DataInputStream in =
+            new DataInputStream(new BufferedInputStream(Files.newInputStream(first)))) {
+      return files.filter(file -> file.toString().endsWith(".wal")).count() == 1
+          ? members(in)
+          : List.of();
+    } catch (IOException | SnapshotException e) {
+      // A log that can't be read proves nothing.
+      return List.of();
+    }
+  }
+
+  /** A restore logs one entry for each member, and then a snapshot record. */
+  private static List<byte[]> members(DataInputStream log) throws IOException {
+    List<byte[]> members = new ArrayList<>();
+    long type = 0;
+    while (log.available() > 0) {
+      // The top byte of a frame's little-endian length holds the number of padding bytes.
+      long frame = Long.reverseBytes(log.readLong());
+      long length = frame & ~(0xffL << 56);
+      if (frame == 0) {
+        break;
+      } else if (length > MAX_RECORD_BYTES || members.size() > MAX_MEMBERS) {
+        return List.of();
+      }
+      Protobuf record = new Protobuf(log.readNBytes((int) length));
+      log.skipNBytes(frame < 0 ? (frame >>> 56) & 7 : 0);
+      type = record.number(1);
+      if (type == ENTRY_RECORD) {
+        Protobuf entry = new Protobuf(record.bytes(3));
+        if (entry.number(1) != MEMBERSHIP_ENTRY) {
+          return List.of();
+        }
+        members.add(new Protobuf(entry.bytes(4)).bytes(4));
+      }
+    }
+    return type == SNAPSHOT_RECORD ? members : List.of();
+  }
+}

@@ -1,0 +1,85 @@
+package synod.storage.backup;
+
+import static synod.storage.backup.BoltReader.require;
+
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import synod.bytes.ByteReader;
+import synod.bytes.ByteWriter;
+import synod.store.ReadView;
+import synod.store.Restores.Restore;
+
+/**
+ * The part of a backup for which etcd's buckets have no place, apart from the records of sessions.
+ * With it, sessions continue in a restored store, and the store avoids all revisions and session
+ * IDs of its predecessors even if the clock is wrong.
+ *
+ * @param slot the last applied slot; at least 1, so that the log of a restored cluster never starts
+ *     at the beginning and a node without the backup must fetch the state
+ * @param revision the store's revision
+ * @param logTime the log time in milliseconds
+ * @param restores the store's earlier restores, oldest first
+ * @param since {@link synod.model.AccessControl.User#since} by user name, to which sessions refer
+ */
+record Extras(
+    long slot, long revision, long logTime, List<Restore> restores, Map<String, Long> since) {
+  /** The values for a snapshot of etcd. */
+  static final Extras NONE = new Extras(1, 1, 0, List.of(), Map.of());
+
+  private static final int VERSION = 1;
+  private static final int MAX_ELEMENTS = 200_000;
+
+  static Extras of(ReadView view) {
+    Map<String, Long> since = new TreeMap<>();
+    view.access().users().forEach((name, user) -> since.put(name, user.since()));
+    long logTime = Math.max(0, view.expiring().logTime());
+    return new Extras(
+        Math.max(1, view.applied()), view.revision(), logTime, view.restores(), since);
+  }
+
+  byte[] encode() {
+    return new ByteWriter()
+        .oneByte(VERSION)
+        .varint(slot)
+        .varint(revision)
+        .varint(logTime)
+        .list(
+            restores,
+            (to, each) -> to.varint(each.base()).varint(each.revision()).varint(each.slot()))
+        .list(
+            List.copyOf(since.entrySet()),
+            (to, each) -> to.string(each.getKey()).varint(each.getValue()))
+        .toBytes();
+  }
+
+  /**
+   * @throws synod.bytes.CodecException if the record is malformed or has a newer version
+   */
+  static Extras decode(byte[] record) {
+    ByteReader from = new ByteReader(record, MAX_ELEMENTS);
+    from.version(VERSION, "the bucket " + EtcdSchema.EXTRAS);
+    Extras extras =
+        new Extras(
+            number(from),
+            number(from),
+            number(from),
+            from.list(each -> new Restore(number(each), number(each), number(each))),
+            new TreeMap<>());
+    from.list(each -> extras.since.put(each.string(), number(each)));
+    require(extras.slot > 0 && extras.revision > 0, "a position is out of range");
+    from.end();
+    long base = 0;
+    for (Restore restore : extras.restores) {
+      require(restore.base() > base && restore.slot() <= extras.slot, "a restore is invalid");
+      base = restore.base();
+    }
+    return extras;
+  }
+
+  private static long number(ByteReader from) {
+    long value = from.varint();
+    require(value >= 0 && value < EtcdSchema.MAX_NUMBER, "a position is out of range");
+    return value;
+  }
+}

@@ -1,0 +1,197 @@
+package synod.storage.backup;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.MessageDigest;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Random;
+import java.util.zip.GZIPInputStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+import synod.model.AccessControl;
+import synod.model.Command;
+import synod.model.KeyChange;
+import synod.model.KeyRange;
+import synod.model.Principal;
+import synod.model.Query;
+import synod.model.Result;
+import synod.storage.file.Sha256;
+import synod.storage.snapshot.SnapshotException;
+import synod.store.Renumbering;
+import synod.store.Replica;
+import synod.store.backend.MemoryStore;
+
+/** A store that is restored from a backup has the backup's contents, and bad files are refused. */
+class BackupTest {
+  @TempDir Path directory;
+
+  @ParameterizedTest
+  @ValueSource(ints = {0, 700, 1_499})
+  void keysAndHistorySurviveWhateverWasCompacted(int compacted) throws IOException {
+    Replica old = new Replica();
+    Replica.Client client = old.client();
+    Random random = new Random(compacted);
+    while (old.machine.revision() < 1_500) {
+      String key = "k" + random.nextInt(300);
+      if (random.nextInt(4) == 0) {
+        client.delete(key);
+      } else {
+        // The values fill more than a hundred leaves, so the tree has two levels of branches.
+        client.put(key, "v".repeat(random.nextInt(10_000)));
+      }
+    }
+    client.apply(new Command.Compact(compacted));
+
+    Replica restored = restore(TestBackups.of(old.store));
+
+    assertThat(restored.machine.revision()).isEqualTo(1_500);
+    assertThat(restored.machine.compacted()).isEqualTo(compacted);
+    assertThat(restored.keys()).isEqualTo(old.keys());
+    assertThat(history(restored)).isEqualTo(history(old)).hasSize(1_500 - Math.max(1, compacted));
+    assertThat(restored.isSound(Long.MAX_VALUE)).isTrue();
+    Replica.Client next = restored.client();
+    assertThat(next.session).isGreaterThan(old.client().session);
+    next.apply(new Command.Compact(1_500));
+    while (restored.machine.isSweeping()) {
+      next.apply(new Command.Tick());
+    }
+    assertThat(restored.machine.historyBytes()).isZero();
+    assertThat(restored.keys()).isEqualTo(old.keys());
+    assertThat(restored.isSound(Long.MAX_VALUE)).isTrue();
+  }
+
+  private static List<KeyChange> history(Replica replica) {
+    List<KeyChange> all = new ArrayList<>();
+    long from = Math.max(2, replica.machine.compacted() + 1);
+    while (from + all.size() <= replica.machine.revision()) {
+      all.addAll(replica.changes("", from + all.size(), 100));
+    }
+    return all;
+  }
+
+  @Test
+  void leasesAndSessionsContinue() throws IOException {
+    Replica old = new Replica();
+    Replica.Client client = old.client();
+    client.applyMany(1_500, id -> new Command.GrantLease(id + 1, 30_000));
+    Result first = client.put("once", "1");
+
+    Replica restored = restore(TestBackups.of(old.store));
+
+    assertThat(restored.machine.read(new Query.ListLeases(1_499, 10)))
+        .isEqualTo(old.machine.read(new Query.ListLeases(1_499, 10)));
+    assertThat(restored.machine.lookup(client.session, 1_501)).contains(first);
+  }
+
+  /**
+   * Each file is from an etcd on which these commands ran: put a 1, put a 2, put gone x, del gone,
+   * put b 1 with lease 7 (60 s), compact 5, put a 3, and the users and roles that are checked here.
+   * etcd 3.4 has dropped the deletion at revision 5, so that revision can no longer be watched.
+   */
+  @ParameterizedTest
+  @CsvSource({"etcd-3.4.db.gz, 5", "etcd-3.5.db.gz, 4"})
+  void aSnapshotOfEtcdIsRestoredAndCanBeBackedUpAgain(String resource, long compacted)
+      throws IOException {
+    Replica restored;
+    try (InputStream in = new GZIPInputStream(getClass().getResourceAsStream(resource))) {
+      restored = restore(TestBackups.of(restore(in.readAllBytes()).store));
+    }
+
+    assertThat(restored.machine.revision()).isEqualTo(7);
+    assertThat(restored.machine.compacted()).isEqualTo(compacted);
+    assertThat(restored.keys()).hasSize(2).contains(Replica.keyValue("a", "3", 2, 7, 3));
+    assertThat(restored.get("b").lease()).isEqualTo(7);
+    assertThat(restored.changes("", 6, 10)).extracting(KeyChange::revision).containsExactly(6L, 7L);
+    assertThat(restored.machine.nextLeaseEnd()).isEqualTo(60_000);
+    AccessControl access = restored.machine.access();
+    Principal ann = new Principal("ann", access.users().get("ann").since());
+    assertThat(access.users().get("ann").passwordHash()).startsWith("$2a$");
+    assertThat(access.judge(ann, KeyRange.of(Replica.bytes("app/x")), false))
+        .isEqualTo(AccessControl.Verdict.ALLOWED);
+    assertThat(access.judge(ann, KeyRange.of(Replica.bytes("app/x")), true))
+        .isEqualTo(AccessControl.Verdict.DENIED);
+  }
+
+  @Test
+  void aFileThatIsIncompleteOrDamagedIsRefusedByName() throws IOException {
+    byte[] whole = TestBackups.empty();
+    assertRefused(new byte[0], "truncated");
+    assertRefused(Arrays.copyOf(whole, whole.length / 2), "truncated");
+    assertRefused(Arrays.copyOf(whole, whole.length - 1), "does not end with a checksum");
+    assertRefused(Arrays.copyOf(whole, whole.length - 32), "copied from a data directory");
+    assertRefused("{\"kv\": []}".repeat(100).getBytes(UTF_8), "not a snapshot file");
+    whole[whole.length / 2] ^= 1;
+    assertRefused(whole, "checksum is wrong");
+    assertThatThrownBy(() -> BackupFile.verify(directory.resolve("missing")))
+        .hasMessageContaining("no such file");
+  }
+
+  /** An attacker can correct the checksum. Whatever then passes the check must load and run. */
+  @Test
+  void aForgedFileIsRefusedOrGivesAConsistentStore() throws IOException {
+    Replica old = new Replica();
+    Replica.Client client = old.client();
+    client.apply(new Command.GrantLease(7, 5_000));
+    client.put("a", "1");
+    client.put("a", "2");
+    client.put("b", "1");
+    client.delete("a");
+    client.apply(new Command.Compact(2));
+    byte[] whole = TestBackups.of(old.store);
+    int end = whole.length - BackupWriter.DIGEST_BYTES;
+    int refused = 0;
+    for (int at = 0; at < end; at++) {
+      if (whole[at] == 0) {
+        continue;
+      }
+      byte[] forged = whole.clone();
+      forged[at] ^= (byte) (at % 2 == 0 ? 1 : 0x80);
+      MessageDigest digest = Sha256.digest();
+      digest.update(forged, 0, end);
+      System.arraycopy(digest.digest(), 0, forged, end, BackupWriter.DIGEST_BYTES);
+      Path file = Files.write(directory.resolve("forged"), forged);
+      BackupFile backup;
+      try {
+        backup = BackupFile.verify(file);
+      } catch (SnapshotException e) {
+        refused++;
+        continue;
+      }
+      Replica restored = restore(backup);
+      restored.client().apply(new Command.Compact(restored.machine.revision()));
+      restored.client().put("a", "3");
+      assertThat(restored.isSound(Long.MAX_VALUE)).as("byte %d", at).isTrue();
+    }
+    assertThat(refused).isGreaterThan(100);
+  }
+
+  private void assertRefused(byte[] content, String reason) throws IOException {
+    Path file = Files.write(directory.resolve("bad"), content);
+    assertThatThrownBy(() -> BackupFile.verify(file))
+        .isInstanceOf(SnapshotException.class)
+        .hasMessageContainingAll(file.toString(), reason);
+  }
+
+  private Replica restore(byte[] backup) throws IOException {
+    return restore(BackupFile.verify(Files.write(directory.resolve("backup"), backup)));
+  }
+
+  private static Replica restore(BackupFile backup) {
+    MemoryStore store = new MemoryStore();
+    backup.loadInto(store);
+    Renumbering.requireForSessions(store);
+    Renumbering.carryOut(store, 1_000);
+    return new Replica(store);
+  }
+}

@@ -1,0 +1,127 @@
+package synod.server.backup;
+
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import synod.model.AccessControl;
+import synod.server.MemoryBudget;
+import synod.server.Receiver;
+import synod.server.SharedResources;
+import synod.server.ViewReader;
+import synod.server.read.Slices;
+import synod.server.read.ViewLostException;
+import synod.storage.backup.BackupWriter;
+
+/**
+ * Sends backups for one interface, each from one view and only as fast as the client receives it.
+ * Confined to the event loop.
+ */
+public final class Backups {
+  /** Maximum number of concurrent backups. Each one sorts keys in memory. */
+  static final int MAX_CONCURRENT = 2;
+
+  /** A backup may keep its view much longer than other responses, because it can be very large. */
+  private static final Duration MAX_AGE = Duration.ofHours(6);
+
+  private final SharedResources resources;
+  private int running;
+
+  /**
+   * A part of a backup.
+   *
+   * @param remainingBytes the length of all later parts
+   */
+  public record Part(byte[] bytes, long remainingBytes) {}
+
+  public Backups(SharedResources resources) {
+    this.resources = resources;
+  }
+
+  /**
+   * Sends a backup of this node's replica.
+   *
+   * @param minSlot the slot that the backup must contain
+   * @param permission checks the client against the users and roles in the backup
+   * @param convert creates a slice from a part; called on a reader thread
+   * @return a stage like that of {@link ViewReader#send}
+   */
+  public <T> CompletionStage<Void> send(
+      long minSlot,
+      Function<AccessControl, AccessControl.Verdict> permission,
+      Function<Part, T> convert,
+      Receiver<T> receiver) {
+    if (running == MAX_CONCURRENT) {
+      return CompletableFuture.failedFuture(
+          new ViewLostException(
+              "this node is already sending " + running + " backups; try again later"));
+    }
+    running++;
+    long heap = resources.services().config().admission().heap();
+    return resources
+        .reader()
+        .send(
+            minSlot,
+            permission,
+            false,
+            view -> new Parts<>(new BackupWriter(view, heap), convert),
+            new LongRunning<>(receiver))
+        .whenComplete((sent, failure) -> running--);
+  }
+
+  private static final class Parts<T> implements Slices<T> {
+    private final BackupWriter writer;
+    private final Function<Part, T> convert;
+    private long sent;
+
+    Parts(BackupWriter writer, Function<Part, T> convert) {
+      this.writer = writer;
+      this.convert = convert;
+    }
+
+    @Override
+    public long plan() {
+      // A part is copied once more when it is encoded for the connection.
+      return writer.measure() ? 2L * writer.plan(TARGET_BYTES) : UNPLANNED;
+    }
+
+    @Override
+    public boolean isLast() {
+      return writer.isLast();
+    }
+
+    @Override
+    public T read() {
+      byte[] bytes = writer.read();
+      sent += bytes.length;
+      return convert.apply(new Part(bytes, writer.fileBytes() - sent));
+    }
+  }
+
+  private record LongRunning<T>(Receiver<T> receiver) implements Receiver<T> {
+    @Override
+    public CompletionStage<Void> take(T slice, MemoryBudget.Reservation memory, boolean isLast) {
+      return receiver.take(slice, memory, isLast);
+    }
+
+    @Override
+    public boolean isOver() {
+      return receiver.isOver();
+    }
+
+    @Override
+    public String client() {
+      return receiver.client();
+    }
+
+    @Override
+    public long progressAt() {
+      return receiver.progressAt();
+    }
+
+    @Override
+    public Duration maxAge() {
+      return MAX_AGE;
+    }
+  }
+}
