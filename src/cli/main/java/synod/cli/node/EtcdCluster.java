@@ -103,6 +103,22 @@ final class EtcdCluster {
     return config(settings, Optional.of(running.joins()), running.members());
   }
 
+  /**
+   * Takes the stopped node out of its cluster, and keeps its data for a new cluster. Blocks. Can be
+   * repeated after an interruption.
+   */
+  void leave() {
+    new EtcdData(data)
+        .detach(isKept() ? ConfigFactory.parseFile(file.toFile()).getString("node") : name);
+    try {
+      if (Files.deleteIfExists(file)) {
+        DurableFiles.syncDirectory(data);
+      }
+    } catch (IOException e) {
+      throw new UncheckedIOException(file + " can't be deleted: " + e, e);
+    }
+  }
+
   /** Whether the cluster file has been stored. An empty file counts as missing. */
   private boolean isKept() {
     return file.toFile().length() > 0;

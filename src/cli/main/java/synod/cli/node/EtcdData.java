@@ -16,6 +16,7 @@ import synod.cli.io.CommandFailedException;
 import synod.node.config.NodeConfig;
 import synod.storage.DataDirectory;
 import synod.storage.Restore;
+import synod.storage.StoppedNode;
 import synod.storage.backup.BackupFile;
 import synod.storage.backup.EtcdDirectory;
 import synod.storage.file.DurableFiles;
@@ -28,6 +29,7 @@ import synod.storage.file.DurableFiles;
  * NAME/            the node's data directory
  * cluster.conf     the node's cluster: {@link EtcdCluster}
  * _restored/       restored data that no node has taken over yet
+ * _scratch/        temporary files of --force-new-cluster
  * member/          the data of etcd, or the result of etcdutl snapshot restore
  * member.imported/ the result of etcdutl snapshot restore, after it has been converted
  * </pre>
@@ -75,8 +77,9 @@ record EtcdData(Path directory) {
    * Writes nothing.
    *
    * @param members the names in {@code --initial-cluster}
+   * @param isForced whether the members may differ from those of the restore
    */
-  void requireUsable(Set<String> members) {
+  void requireUsable(Set<String> members, boolean isForced) {
     if (!EtcdDirectory.exists(directory)) {
       return;
     }
@@ -85,7 +88,7 @@ record EtcdData(Path directory) {
       Path absolute = directory.toAbsolutePath().normalize();
       throw new CommandFailedException(IN_USE_BY_ETCD.formatted(absolute));
     }
-    if (!restoredFor.keySet().equals(members)) {
+    if (!isForced && !restoredFor.keySet().equals(members)) {
       throw new CommandFailedException(
           "--data-dir "
               + directory
@@ -107,6 +110,38 @@ record EtcdData(Path directory) {
       throw failure(e);
     }
     return urls;
+  }
+
+  /**
+   * Replaces the data of a stopped node with a restore of that data, from which a new cluster can
+   * form. The old data is deleted only after the restore is durable. Blocks.
+   */
+  void detach(String node) {
+    Path old = directory.resolve(node);
+    Path scratch = directory.resolve("_scratch");
+    try {
+      DurableFiles.deleteTree(scratch);
+      if (!Files.exists(old)) {
+        return;
+      }
+      DurableFiles.createDirectory(scratch);
+      try {
+        BackupFile backup = BackupFile.verify(StoppedNode.backUp(old, scratch));
+        DurableFiles.deleteTree(restored());
+        // Other members may have acknowledged later revisions, which must not be used again.
+        Restore.unassigned(restored(), backup, Restore.Revisions.RAISE);
+        Files.move(old, scratch.resolve("old"));
+        DurableFiles.syncDirectory(directory);
+        LoggerFactory.getLogger(EtcdData.class)
+            .warn(
+                "--force-new-cluster: this member forms a new cluster alone, from {}. Later writes are lost. Remove the flag before the next start.",
+                backup);
+      } finally {
+        DurableFiles.deleteTree(scratch);
+      }
+    } catch (IOException e) {
+      throw failure(e);
+    }
   }
 
   /** Gives restored data, if there is any, to the node. Call {@link #requireUsable} first. */

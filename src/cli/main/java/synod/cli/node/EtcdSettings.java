@@ -79,13 +79,18 @@ final class EtcdSettings {
             name,
             clusterName(),
             members,
-            flags.choice("initial-cluster-state", "new", "existing").equals("existing"),
+            flags.choice("initial-cluster-state", "new", "existing").equals("existing")
+                && !isForced(),
             flags.list(ADVERTISED).stream().findFirst().map(url -> url(ADVERTISED, url)),
             clientUrls.get(0).getPort());
   }
 
   private Path dataDirectory() {
     return flags.file("data-dir").orElse(Path.of(name + ".etcd"));
+  }
+
+  private boolean isForced() {
+    return flags.isOn("force-new-cluster");
   }
 
   EtcdData data() {
@@ -165,6 +170,9 @@ final class EtcdSettings {
               + ": it has "
               + String.join(", ", members.keySet()));
     }
+    if (isForced()) {
+      members.keySet().retainAll(Set.of(name));
+    }
   }
 
   private void listen(String flag, Set<Service> services) {
@@ -199,13 +207,14 @@ final class EtcdSettings {
   }
 
   /**
-   * Returns the node's complete configuration.
+   * Returns the node's complete configuration. With {@code --force-new-cluster}, this first takes
+   * the node out of its old cluster, which blocks.
    *
    * @throws synod.node.config.ConfigurationException if it can't be read
    */
   Config config() {
     Path data = dataDirectory();
-    data().requireUsable(members.keySet());
+    data().requireUsable(members.keySet(), isForced());
     Map<String, String> settings = new HashMap<>();
     settings.put("synod.data-directory", quoteString(data.toString()));
     settings.put("synod.listen.host", quoteString(Hosts.bare(peerUrl.getHost())));
@@ -219,6 +228,9 @@ final class EtcdSettings {
     addBrowserRules(settings);
     addLimits(settings);
     settings.putAll(RetentionFlags.settings(flags));
+    if (isForced()) {
+      cluster.leave();
+    }
     return cluster.config(settings);
   }
 

@@ -52,6 +52,7 @@ class EtcdClusterTest {
   static Synod start(EtcdSettings settings) {
     Config config = settings.config();
     NodeConfig node = ConfigReader.read(config, settings.cluster().node());
+    settings.data().assignTo(node);
     Synod started =
         Synod.start(
             node,
@@ -63,9 +64,12 @@ class EtcdClusterTest {
   }
 
   private String ask(String call, String body) throws Exception {
+    return post("/v3/cluster/member/" + call, body);
+  }
+
+  private String post(String path, String body) throws Exception {
     return WEB.send(
-            HttpRequest.newBuilder(
-                    URI.create("http://127.0.0.1:" + a.http() + "/v3/cluster/member/" + call))
+            HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + a.http() + path))
                 .POST(HttpRequest.BodyPublishers.ofString(body))
                 .build(),
             HttpResponse.BodyHandlers.ofString())
@@ -77,6 +81,31 @@ class EtcdClusterTest {
     while (node.services().members().get().quorums().acceptors().size() < 2) {
       assertThat(System.nanoTime() - deadline).isNegative();
       LockSupport.parkNanos(10_000_000);
+    }
+  }
+
+  @Tag("slow")
+  @Test
+  void aForcedMemberContinuesAloneWithItsData() throws Exception {
+    String both =
+        "--initial-cluster=a=http://127.0.0.1:%d,b=http://127.0.0.1:%d"
+            .formatted(a.akka(), b.akka());
+    String key = "{\"key\":\"aw==\"}";
+    try (Synod first = start(settings("a", a))) {
+      ask("add", "{\"peerURLs\":[\"http://127.0.0.1:%d\"]}".formatted(b.akka()));
+      try (Synod second = start(settings("b", b, both, "--initial-cluster-state=existing"))) {
+        awaitTwoVotes(first);
+        awaitTwoVotes(second);
+        assertThat(post("/v3/kv/put", key)).contains("\"revision\":\"2\"");
+      }
+    }
+    for (boolean isForced : List.of(true, false)) {
+      try (Synod alone = start(settings("a", a, both, "--force-new-cluster=" + isForced))) {
+        assertThat(alone.services().members().get().quorums().acceptors()).containsExactly("a");
+        assertThat(post("/v3/kv/range", key))
+            .contains("\"mod_revision\":\"2\"")
+            .doesNotContain("\"revision\":\"2\"");
+      }
     }
   }
 

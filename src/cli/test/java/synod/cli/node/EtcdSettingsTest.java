@@ -241,7 +241,7 @@ class EtcdSettingsTest {
 
   @Test
   void dataOfEtcdIsLeftAlone() throws IOException {
-    Files.createDirectory(directory.resolve("member"));
+    Files.createDirectories(directory.resolve("member/wal"));
     assertThatThrownBy(() -> node(flags(Map.of(), "--data-dir", directory.toString())))
         .hasMessageContaining("contains the data of etcd");
   }

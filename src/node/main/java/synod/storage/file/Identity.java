@@ -142,6 +142,15 @@ public final class Identity {
     }
   }
 
+  /**
+   * Returns the ID of the cluster that a directory belongs to; empty if its node has not joined.
+   *
+   * @throws StorageRefusedException if the file is corrupt or has another format
+   */
+  public static Optional<String> clusterIdIn(Path directory) {
+    return Optional.ofNullable(fields(directory, directory.resolve(FILE)).get("cluster-id"));
+  }
+
   private static Map<String, String> fields(Path directory, Path file) {
     String text;
     try {

@@ -1,0 +1,111 @@
+package synod.storage;
+
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import synod.model.FormatVersion;
+import synod.node.config.ClusterId;
+import synod.paxos.Entry;
+import synod.storage.backup.BackupWriter;
+import synod.storage.file.DurableFiles;
+import synod.storage.file.Identity;
+import synod.storage.file.StorageRefusedException;
+import synod.storage.log.AcceptorStorage;
+import synod.storage.rocksdb.PinnedFiles;
+import synod.storage.rocksdb.StateStorage;
+import synod.store.DamageMark;
+import synod.store.KvStateMachine;
+import synod.store.ReadView;
+import synod.store.ReadViews;
+import synod.store.Renumbering;
+
+/**
+ * Takes a backup from the data directory of a stopped node, whose cluster has lost its quorum
+ * permanently. The backup also contains the entries that the node has accepted without learning
+ * whether they were chosen, because they may have been acknowledged. These entries are applied to a
+ * copy of the state, so the node could still rejoin its cluster.
+ */
+public final class StoppedNode {
+  private static final int PART_BYTES = 1 << 20;
+
+  private StoppedNode() {}
+
+  /**
+   * Writes the backup. Blocks.
+   *
+   * @param scratch an empty directory on the same file system, which the caller must delete
+   * @return the backup file, which is in {@code scratch}
+   * @throws StorageRefusedException if the node is running or its data is damaged
+   */
+  public static Path backUp(Path data, Path scratch) throws IOException {
+    Path file = scratch.resolve("snapshot.db");
+    // The open state holds the directory's lock.
+    try (StateStorage original = DataDirectory.openStateReadOnly(data)) {
+      Optional<String> damage = DamageMark.read(original);
+      if (damage.isPresent()) {
+        throw new StorageRefusedException(
+            "data directory " + data + " is damaged; use another member: " + damage.get());
+      }
+      try (StateStorage state = StateStorage.open(copyOfState(data, scratch));
+          AcceptorStorage log = AcceptorStorage.open(data.resolve(DataDirectory.ACCEPTOR));
+          ReadViews views = new ReadViews()) {
+        Identity.clusterIdIn(data)
+            .ifPresent(id -> Renumbering.carryOut(state, ClusterId.formedAtMillis(id)));
+        replay(log, new KvStateMachine(state, FormatVersion.LATEST, views));
+        try (ReadView view = views.pin()) {
+          write(view, file);
+        }
+      }
+    }
+    return file;
+  }
+
+  private static Path copyOfState(Path data, Path scratch) throws IOException {
+    Path copy = Files.createDirectory(scratch.resolve(StateStorage.DIRECTORY));
+    try (Stream<Path> files = Files.list(data.resolve(StateStorage.DIRECTORY))) {
+      for (Path file : files.toList()) {
+        Path target = copy.resolve(file.getFileName());
+        if (PinnedFiles.isData(file.toString())) {
+          Files.createLink(target, file);
+        } else {
+          Files.copy(file, target);
+        }
+      }
+    }
+    return copy;
+  }
+
+  /** Applies the log up to its first gap. */
+  private static void replay(AcceptorStorage log, KvStateMachine machine) {
+    while (true) {
+      long next = machine.applied() + 1;
+      List<byte[]> values = log.values(next, PART_BYTES);
+      if (values.isEmpty()) {
+        values = log.entry(next).map(Entry::value).stream().toList();
+      }
+      if (values.isEmpty()) {
+        return;
+      }
+      machine.apply(next, values);
+      if (machine.wantsWrite()) {
+        machine.write();
+      }
+    }
+  }
+
+  private static void write(ReadView view, Path file) throws IOException {
+    BackupWriter writer = new BackupWriter(view, Runtime.getRuntime().maxMemory());
+    try (OutputStream out = DurableFiles.create(file)) {
+      while (!writer.isLast()) {
+        if (writer.measure()) {
+          writer.plan(PART_BYTES);
+          out.write(writer.read());
+        }
+      }
+    }
+  }
+}
