@@ -2,12 +2,16 @@ package synod.bench;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.tngtech.archunit.core.domain.JavaClass;
+import com.tngtech.archunit.core.domain.JavaModifier;
+import com.tngtech.archunit.core.importer.ClassFileImporter;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
+import synod.client.InternalClient;
 
 /** Checks that docs/api.md, the published Javadoc and the package comments name the same API. */
 class SupportedApiTest {
@@ -52,6 +56,33 @@ class SupportedApiTest {
                 assertThat(file).content().contains(INTERNAL);
               }
             });
+  }
+
+  @Test
+  void theClientsPublicSignaturesNameOnlySupportedTypes() throws IOException {
+    List<String> listed = find(TABLE_ROW, "docs/api.md");
+    assertThat(
+            new ClassFileImporter()
+                    .withImportOption(new ArchitectureTest.MainCode())
+                    .importPackages("synod.client")
+                    .stream()
+                    .filter(type -> isSupported(type, listed))
+                    .flatMap(type -> type.getMembers().stream())
+                    .filter(member -> member.getModifiers().contains(JavaModifier.PUBLIC)))
+        .isNotEmpty()
+        .allSatisfy(
+            member ->
+                assertThat(member.getAllInvolvedRawTypes())
+                    .as(member.getFullName())
+                    .filteredOn(type -> type.getName().startsWith("synod."))
+                    .allMatch(type -> isSupported(type, listed)));
+  }
+
+  private static boolean isSupported(JavaClass type, List<String> listed) {
+    String outermost = type.getName().replaceFirst("\\$.*", "");
+    return type.getModifiers().contains(JavaModifier.PUBLIC)
+        && !type.isEquivalentTo(InternalClient.class)
+        && (listed.contains(type.getPackageName()) || listed.contains(outermost));
   }
 
   private static List<String> find(Pattern pattern, String file) throws IOException {
