@@ -1,10 +1,12 @@
 package synod.client;
 
 import java.time.Duration;
+import java.util.function.Function;
 import synod.client.internal.Operations;
 import synod.client.internal.Worker;
 import synod.client.thread.Scheduler;
 import synod.client.thread.SystemScheduler;
+import synod.model.Query;
 
 /**
  * Gives Synod's other packages access to the internals of a {@link SynodClient}.
@@ -28,6 +30,14 @@ public final class InternalClient {
 
   public static Operations operations(SynodClient client) {
     return client.operations();
+  }
+
+  /** Executes a query of the current revision that the supported API does not offer. */
+  public static <T> Pending<T> read(
+      SynodClient client, Query query, ReadOptions options, Function<Query.Answer, T> reader) {
+    return Pending.delivered(
+        client.operations().read(options.operation(query), options.timeout(), reader),
+        client.scheduler().completions());
   }
 
   public static Scheduler scheduler(SynodClient client) {

@@ -14,7 +14,9 @@ import synod.cli.io.UsageException;
 import synod.cli.io.Waiting;
 import synod.cli.remote.KeyPages;
 import synod.cli.remote.StoreCommand;
+import synod.client.InternalClient;
 import synod.model.KeyValue;
+import synod.model.Query;
 import synod.model.Query.PageAnswer;
 
 /** {@code list}: prints one line per key, with the key and value separated by a tab. */
@@ -81,8 +83,7 @@ public final class ListCommand extends StoreCommand {
     boolean isPlain = from == null && to == null && revision == null && !keysOnly;
     PageAnswer page =
         isPlain
-            ? Waiting.result(
-                client().list(Text.utf8(prefix), Text.utf8(after), limit, read.with(timeout())))
+            ? readPage()
             : KeyPages.read(access().nodes(), range() + page() + read.parameters(), timeout());
     page.entries().forEach(entry -> access().knownKeys().remember(entry.key()));
     if (wantsJson()) {
@@ -98,6 +99,13 @@ public final class ListCommand extends StoreCommand {
       say("more keys follow: --after " + Text.printable(last.key()));
     }
     return ExitCode.OK;
+  }
+
+  /** Reads one page of the prefix through the client, which fails over between nodes. */
+  private PageAnswer readPage() {
+    Query query = new Query.ListKeys(Text.utf8(prefix), Text.utf8(after), limit);
+    return Waiting.result(
+        InternalClient.read(client(), query, read.with(timeout()), PageAnswer.class::cast));
   }
 
   /** The selected key range, as query parameters of {@code GET /v1/kv}. */
