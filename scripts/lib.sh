@@ -128,6 +128,9 @@ SHORT_LIVED_FLAGS='-XX:TieredStopAtLevel=1 -XX:+UnlockDiagnosticVMOptions -XX:-B
 
 run_maven() { MAVEN_OPTS="$SHORT_LIVED_FLAGS ${MAVEN_OPTS:--XX:+UseSerialGC}" "$MAVEN" -B -ntp -f "$SYNOD_ROOT/pom.xml" "$@" 9<&-; }
 
+# The programs do not need the Spring Boot starter, so the scripts neither build it nor download Spring.
+WITHOUT_SPRING='!:synod-spring-boot-starter'
+
 # maven_build MAVEN_ARGUMENTS...: a build that goes as far as the package; notes that it is up to date.
 maven_build() {
   local started
@@ -144,7 +147,7 @@ maven_build() {
 build_if_needed() {
   if is_built; then return 0; fi
   say "building (the first time this downloads the libraries)"
-  maven_build -q -Dstyle.color=never package -Dmaven.test.skip=true -Dassembly.skipAssembly=true >&2 || die "the build failed; see the messages above"
+  maven_build -q -Dstyle.color=never package -pl "$WITHOUT_SPRING" -Dmaven.test.skip=true -Dassembly.skipAssembly=true >&2 || die "the build failed; see the messages above"
   say "built"
 }
 
@@ -169,7 +172,7 @@ build_package_if_needed() {
   if is_built && [[ -n "$built" && -z "$(find "$SYNOD_ROOT"/{scripts,docs,README.md,CHANGELOG.md,SECURITY.md} -newer "$built" | head -n 1)" ]]; then return 0; fi
   find_build_tools
   say "building the package (the first time this downloads the libraries)"
-  maven_build -q -Dstyle.color=never package -Dmaven.test.skip=true >&2 || die "the build failed; see the messages above"
+  maven_build -q -Dstyle.color=never package -pl "$WITHOUT_SPRING" -Dmaven.test.skip=true >&2 || die "the build failed; see the messages above"
 }
 
 ensure_package() {
@@ -238,7 +241,7 @@ build_tests_if_needed() {
     return 0
   fi
   say "building with the tests (the first time this downloads the libraries)"
-  maven_build -q -Dstyle.color=never package -DskipTests -Dassembly.skipAssembly=true >&2 || die "the build failed; see the messages above"
+  maven_build -q -Dstyle.color=never package -pl "$WITHOUT_SPRING" -DskipTests -Dassembly.skipAssembly=true >&2 || die "the build failed; see the messages above"
   cp -p "$SYNOD_STAMP" "$SYNOD_TESTS_STAMP"
   say "built"
 }

@@ -1,0 +1,14 @@
+package synod.spring;
+
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
+
+/** Maps the names of locks and elections to keys. */
+final class KeyNames {
+  private KeyNames() {}
+
+  /** Escapes the name, because a lock named {@code a} would also wait for a lock {@code a/b}. */
+  static String key(String prefix, String name) {
+    return prefix + URLEncoder.encode(name, StandardCharsets.UTF_8);
+  }
+}

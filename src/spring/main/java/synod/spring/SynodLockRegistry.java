@@ -1,0 +1,154 @@
+package synod.spring;
+
+import java.time.Duration;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.Condition;
+import java.util.concurrent.locks.Lock;
+import org.springframework.integration.support.locks.LockRegistry;
+import synod.client.SynodClient;
+import synod.client.recipe.SynodLock;
+
+/**
+ * Spring Integration's {@link LockRegistry} on Synod. Its locks behave like {@link SynodLock}: they
+ * are fair and reentrant, and they are renewed while they are held. The registry keeps state only
+ * for locks that a thread holds or waits for, so any number of names may be used.
+ *
+ * <p>Thread-safe.
+ */
+public final class SynodLockRegistry implements LockRegistry {
+  private final SynodClient client;
+  private final String prefix;
+  private final Duration ttl;
+  private final ConcurrentMap<String, InUse> inUse = new ConcurrentHashMap<>();
+
+  /** A lock and the number of its holds and waiting calls, which is positive. */
+  private record InUse(SynodLock lock, int uses) {}
+
+  /** One of the ways to acquire a lock. */
+  private interface Attempt<E extends Exception> {
+    boolean acquire(SynodLock lock) throws E;
+  }
+
+  /**
+   * Creates a registry. Registries with the same prefix share their locks.
+   *
+   * @param prefix the prefix of the locks' keys
+   * @param ttl how long a lock outlasts a crashed or paused holder; at least one second
+   */
+  public SynodLockRegistry(SynodClient client, String prefix, Duration ttl) {
+    this.client = client;
+    this.prefix = prefix;
+    this.ttl = ttl;
+  }
+
+  /**
+   * Returns the lock with the given name.
+   *
+   * @throws IllegalArgumentException if the name is not a string
+   */
+  @Override
+  public Lock obtain(Object name) {
+    if (name instanceof String text) {
+      return new Handle(text);
+    }
+    throw new IllegalArgumentException("the name of a lock must be a String, but is " + name);
+  }
+
+  /**
+   * Returns the fencing token of a lock that the current thread holds. Each later holder of that
+   * lock has a higher token.
+   *
+   * @throws IllegalMonitorStateException if the current thread does not hold the lock
+   */
+  public long token(String name) {
+    return held(name).token();
+  }
+
+  /** Returns the number of locks for which the registry keeps state. */
+  int size() {
+    return inUse.size();
+  }
+
+  private SynodLock held(String name) {
+    InUse entry = inUse.get(name);
+    if (entry == null || entry.lock.getHoldCount() == 0) {
+      throw new IllegalMonitorStateException("this thread does not hold the lock " + name);
+    }
+    return entry.lock;
+  }
+
+  private <E extends Exception> boolean acquire(String name, Attempt<E> attempt) throws E {
+    InUse first = new InUse(new SynodLock(client, KeyNames.key(prefix, name), ttl), 1);
+    InUse entry = inUse.merge(name, first, (old, unused) -> new InUse(old.lock, old.uses + 1));
+    boolean acquired = false;
+    try {
+      acquired = attempt.acquire(entry.lock);
+      return acquired;
+    } finally {
+      if (!acquired) {
+        endUse(name);
+      }
+    }
+  }
+
+  private void endUse(String name) {
+    inUse.computeIfPresent(
+        name, (same, old) -> old.uses == 1 ? null : new InUse(old.lock, old.uses - 1));
+  }
+
+  /** A stateless view of a lock. All handles with the same name are interchangeable. */
+  private final class Handle implements Lock {
+    private final String name;
+
+    Handle(String name) {
+      this.name = name;
+    }
+
+    @Override
+    public void lock() {
+      acquire(
+          name,
+          lock -> {
+            lock.lock();
+            return true;
+          });
+    }
+
+    @Override
+    public void lockInterruptibly() throws InterruptedException {
+      acquire(
+          name,
+          lock -> {
+            lock.lockInterruptibly();
+            return true;
+          });
+    }
+
+    @Override
+    public boolean tryLock() {
+      return acquire(name, SynodLock::tryLock);
+    }
+
+    @Override
+    public boolean tryLock(long time, TimeUnit unit) throws InterruptedException {
+      return acquire(name, lock -> lock.tryLock(time, unit));
+    }
+
+    @Override
+    public void unlock() {
+      SynodLock lock = held(name);
+      try {
+        lock.unlock();
+      } finally {
+        endUse(name);
+      }
+    }
+
+    @Override
+    public Condition newCondition() {
+      throw new UnsupportedOperationException("distributed locks have no conditions");
+    }
+  }
+}

@@ -1,0 +1,159 @@
+package synod.spring.autoconfigure;
+
+import io.micrometer.core.instrument.Gauge;
+import io.micrometer.core.instrument.binder.MeterBinder;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Condition;
+import org.springframework.context.annotation.ConditionContext;
+import org.springframework.context.annotation.Conditional;
+import org.springframework.context.annotation.Configuration;
+import org.springframework.core.type.AnnotatedTypeMetadata;
+import org.springframework.util.FileSystemUtils;
+import synod.client.SynodClient;
+import synod.embedded.ReplicaStatus;
+import synod.embedded.SynodReplica;
+
+/** Embeds a replica, unless the application connects to a cluster or provides its own client. */
+@Configuration(proxyBeanMethods = false)
+@ConditionalOnClass(SynodReplica.class)
+@ConditionalOnMissingBean(SynodClient.class)
+@Conditional(ReplicaConfiguration.WithoutEndpoints.class)
+class ReplicaConfiguration {
+  private static final Logger LOG = LoggerFactory.getLogger(ReplicaConfiguration.class);
+  private static final Duration START_TIMEOUT = Duration.ofMinutes(1);
+  private static final Pattern MEMBER =
+      Pattern.compile("(\\[[^]]+]|[^:]+):([0-9]{1,5}):([0-9]{1,5})");
+
+  /** Matches if no endpoints are set. {@code @ConditionalOnProperty} cannot detect a YAML list. */
+  static final class WithoutEndpoints implements Condition {
+    @Override
+    public boolean matches(ConditionContext context, AnnotatedTypeMetadata metadata) {
+      Binder binder = Binder.get(context.getEnvironment());
+      return !binder.bind("synod.client.endpoints", String[].class).isBound();
+    }
+  }
+
+  /** The data directory. As a dependency of the replica, it is closed after the replica. */
+  record Directory(Path path, boolean isTemporary) implements AutoCloseable {
+    @Override
+    public void close() throws IOException {
+      if (isTemporary) {
+        FileSystemUtils.deleteRecursively(path);
+      }
+    }
+  }
+
+  @Bean
+  Directory synodDirectory(SynodProperties properties) throws IOException {
+    Path configured = properties.replica().dataDirectory();
+    return configured == null
+        ? new Directory(Files.createTempDirectory("synod-spring"), true)
+        : new Directory(configured, false);
+  }
+
+  /**
+   * Starts the replica. A member of a cluster does not wait for a quorum, because a deployment may
+   * start the next instance only after this instance has started.
+   */
+  @Bean
+  SynodReplica synodReplica(SynodProperties properties, Directory directory)
+      throws InterruptedException {
+    SynodProperties.Replica settings = properties.replica();
+    SynodReplica replica = builder(settings).dataDirectory(directory.path()).start();
+    if (settings.isAlone()) {
+      LOG.warn(
+          "Synod runs as a single development node, so locks and leadership are NOT shared with"
+              + " other instances. In production, set synod.client.endpoints or"
+              + " synod.replica.members");
+      awaitReady(replica);
+    }
+    return replica;
+  }
+
+  @Bean
+  SynodClient synodReplicaClient(SynodReplica replica) {
+    return replica.client();
+  }
+
+  @Bean
+  StoreHealth.Details synodReplicaHealth(SynodReplica replica) {
+    return () -> {
+      ReplicaStatus status = replica.status();
+      return Map.of("replicaReady", status.ready(), "clusterLeader", status.leader().orElse(""));
+    };
+  }
+
+  private static SynodReplica.Builder builder(SynodProperties.Replica settings) {
+    String name = Objects.requireNonNullElse(settings.name(), "n1");
+    SynodReplica.Builder builder = SynodReplica.builder(name).serveClients(settings.serveClients());
+    if (settings.clusterName() != null) {
+      builder.clusterName(settings.clusterName());
+    }
+    // All instances need the same order of members, whatever the source of their properties.
+    new TreeMap<>(settings.members()).forEach((member, address) -> add(builder, member, address));
+    if (settings.isAlone()) {
+      // No other node could take over the clients, and a developer's disk may be nearly full.
+      builder.setting("synod.timing.drain-time", "1 ms").setting("synod.limits.low-space-bytes", 0);
+    }
+    settings.settings().forEach((key, value) -> builder.setting("synod." + key, value));
+    if (settings.settingsFile() != null) {
+      builder.settingsFile(settings.settingsFile());
+    }
+    return builder;
+  }
+
+  private static void add(SynodReplica.Builder builder, String name, String address) {
+    Matcher parts = MEMBER.matcher(address.strip());
+    if (!parts.matches()) {
+      String problem = " must be HOST:PEER_PORT:CLIENT_PORT, but is " + address;
+      throw new IllegalArgumentException("synod.replica.members." + name + problem);
+    }
+    builder.member(
+        name, parts.group(1), Integer.parseInt(parts.group(2)), Integer.parseInt(parts.group(3)));
+  }
+
+  private static void awaitReady(SynodReplica replica) throws InterruptedException {
+    boolean ready = false;
+    try {
+      ready = replica.awaitReady(START_TIMEOUT);
+    } finally {
+      if (!ready) {
+        replica.close();
+      }
+    }
+    if (!ready) {
+      throw new IllegalStateException("the development node did not become ready; see the log");
+    }
+  }
+
+  /** The replica's gauges. */
+  @Configuration(proxyBeanMethods = false)
+  @ConditionalOnClass(MeterBinder.class)
+  static class Gauges {
+    @Bean
+    MeterBinder synodReplicaMetrics(SynodReplica replica) {
+      return registry -> {
+        Gauge.builder("synod.replica.ready", () -> replica.status().ready() ? 1 : 0)
+            .description("1 while the embedded replica can serve requests, otherwise 0")
+            .register(registry);
+        Gauge.builder("synod.replica.revision", () -> replica.status().revision())
+            .description("The revision that the embedded replica has applied")
+            .register(registry);
+      };
+    }
+  }
+}

@@ -1,0 +1,51 @@
+package synod.spring.autoconfigure;
+
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import synod.client.ReadOptions;
+import synod.client.SynodClient;
+import synod.client.exception.RefusedException;
+
+/**
+ * The health check that the indicators of Boot 3 and Boot 4 share. The store is healthy if a
+ * linearizable read succeeds, which requires a leader with a quorum. Thread-safe.
+ */
+final class StoreHealth {
+  /** Below the one second after which Kubernetes abandons a probe by default. */
+  private static final Duration TIMEOUT = Duration.ofMillis(900);
+
+  /** Contributes details to the health report. */
+  interface Details {
+    Map<String, Object> get();
+  }
+
+  /** The result of one check, with an Actuator status code. */
+  record Report(String status, Map<String, Object> details) {}
+
+  private final SynodClient client;
+  private final String key;
+  private final Iterable<Details> contributors;
+
+  /**
+   * @param key a key that the client may read; it need not exist
+   */
+  StoreHealth(SynodClient client, String key, Iterable<Details> contributors) {
+    this.client = client;
+    this.key = key;
+    this.contributors = contributors;
+  }
+
+  Report check() {
+    Map<String, Object> details = new LinkedHashMap<>();
+    contributors.forEach(contributor -> details.putAll(contributor.get()));
+    try {
+      ReadOptions options = ReadOptions.LINEARIZABLE.withTimeout(TIMEOUT);
+      details.put("revision", client.get(key, options).await().revision());
+      return new Report("UP", details);
+    } catch (RefusedException e) {
+      details.put("error", String.valueOf(e.getMessage()));
+      return new Report("DOWN", details);
+    }
+  }
+}

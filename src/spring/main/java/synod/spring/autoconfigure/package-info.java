@@ -1,0 +1,10 @@
+/**
+ * Spring Boot's auto-configuration for Synod: the properties, the client, the embedded replica, and
+ * the integrations with optional libraries.
+ *
+ * <p>Internal API: may change in any release.
+ */
+@NullMarked
+package synod.spring.autoconfigure;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,8 @@
+server.port: 0
+synod.election.name: reports
+management:
+  endpoints.web.exposure.include: health,metrics
+  endpoint.health:
+    show-details: always
+    group.readiness.include: readinessState,synod
+    probes.enabled: true

@@ -1,0 +1,124 @@
+package synod.spring;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import synod.client.SynodClient;
+import synod.embedded.SynodReplica;
+
+/** Two registries represent two instances of an application. */
+class SynodLockRegistryTest {
+  private static final Duration TTL = Duration.ofMinutes(1);
+
+  private static SynodReplica replica;
+  private static SynodClient client;
+
+  private final SynodLockRegistry here = new SynodLockRegistry(client, "locks/", TTL);
+  private final SynodLockRegistry there = new SynodLockRegistry(client, "locks/", TTL);
+  private final ExecutorService threads = Executors.newCachedThreadPool();
+
+  @BeforeAll
+  static void start(@TempDir Path directory) throws InterruptedException {
+    replica = OneNode.start(directory);
+    client = replica.client();
+  }
+
+  @AfterAll
+  static void stop() {
+    client.close();
+    replica.close();
+  }
+
+  @AfterEach
+  void noStateRemainsForUnusedLocks() {
+    threads.shutdownNow();
+    assertThat(here.size() + there.size()).isZero();
+  }
+
+  @Test
+  void aLockIsReentrantAcrossCallsOfObtain() throws Exception {
+    here.obtain("order").lock();
+    here.obtain("order").lockInterruptibly();
+    here.obtain("order").unlock();
+    assertThat(there.obtain("order").tryLock(50, TimeUnit.MILLISECONDS)).isFalse();
+
+    here.obtain("order").unlock();
+
+    assertThat(there.obtain("order").tryLock()).isTrue();
+    there.obtain("order").unlock();
+  }
+
+  @Test
+  void namesWithSlashesAreIndependent() {
+    here.obtain("order/7").lock();
+
+    assertThat(there.obtain("order").tryLock()).isTrue();
+
+    there.obtain("order").unlock();
+    here.obtain("order/7").unlock();
+  }
+
+  @Test
+  void onlyTheHoldingThreadCanUnlock() {
+    here.obtain("order").lock();
+
+    assertThatThrownBy(() -> threads.submit(here.obtain("order")::unlock).get())
+        .hasCauseInstanceOf(IllegalMonitorStateException.class);
+
+    here.obtain("order").unlock();
+  }
+
+  @Test
+  void anInterruptedWaiterLeavesNothingBehind() {
+    there.obtain("order").lock();
+    Thread.currentThread().interrupt();
+
+    assertThatThrownBy(here.obtain("order")::lockInterruptibly)
+        .isInstanceOf(InterruptedException.class);
+
+    there.obtain("order").unlock();
+  }
+
+  @Test
+  void threadsOfTwoInstancesTakeTurnsWithRisingTokens() throws Exception {
+    List<Long> tokens = new ArrayList<>();
+    List<Callable<Void>> workers = new ArrayList<>();
+    for (SynodLockRegistry registry : List.of(here, here, there, there)) {
+      workers.add(
+          () -> {
+            for (int i = 0; i < 5; i++) {
+              registry.executeLocked(
+                  "order",
+                  () -> {
+                    long token = registry.token("order");
+                    tokens.add(token);
+                    Thread.sleep(2);
+                    tokens.add(token);
+                  });
+            }
+            return null;
+          });
+    }
+
+    for (Future<Void> worker : threads.invokeAll(workers)) {
+      worker.get();
+    }
+
+    assertThat(tokens).hasSize(40).isSorted();
+    assertThat(tokens.stream().distinct()).hasSize(20);
+  }
+}
