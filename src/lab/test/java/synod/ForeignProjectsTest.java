@@ -11,6 +11,8 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipFile;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -44,7 +46,7 @@ class ForeignProjectsTest {
 
   /** Its tests run on the newest JDK only, because the other projects' tests cover this one. */
   @ParameterizedTest
-  @ValueSource(strings = {"3.5.16", "4.1.4"})
+  @ValueSource(strings = {"3.5.16", "4.2.0"})
   void aReplicaAndATestClusterRunInSpringBoot(String version) throws Exception {
     Path project = copy("boot", version);
     List<String> javas = javas();
@@ -73,7 +75,11 @@ class ForeignProjectsTest {
     Path project = copy("plain", "");
     maven(project, "package");
     assertPassed(project, "plain.ModuleTest");
-    assertThat(Files.size(project.resolve("target/shaded.jar"))).isLessThan(60_000_000);
+    try (ZipFile shaded = new ZipFile(project.resolve("target/shaded.jar").toFile())) {
+      assertThat(shaded.stream().map(ZipEntry::getName).filter(name -> name.startsWith("librocks")))
+          .isNotEmpty()
+          .allMatch(name -> name.startsWith("librocksdbjni-linux"));
+    }
 
     for (String java : javas()) {
       assertThat(

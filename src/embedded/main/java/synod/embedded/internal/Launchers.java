@@ -42,7 +42,8 @@ public final class Launchers {
       } catch (ReflectiveOperationException | NoClassDefFoundError e) {
         throw new IllegalStateException(
             "synod-embedded is incomplete: package the application with all of its classes and"
-                + " META-INF/synod, without minimizing it",
+                + " META-INF/synod, without minimizing it. If Synod's scripts built the jar,"
+                + " build it again with mvn package",
             e);
       }
     }
