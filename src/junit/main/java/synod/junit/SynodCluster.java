@@ -11,6 +11,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
@@ -224,8 +226,21 @@ public final class SynodCluster implements AutoCloseable {
   }
 
   private void startAll() {
-    nodes.values().forEach(SynodNode::start);
+    CompletableFuture<?>[] starts =
+        nodes.values().stream()
+            .filter(node -> node.state().isEmpty())
+            .map(node -> CompletableFuture.runAsync(node::start, SynodCluster::onNewThread))
+            .toArray(CompletableFuture<?>[]::new);
+    try {
+      CompletableFuture.allOf(starts).join();
+    } catch (CompletionException e) {
+      throw e.getCause() instanceof RuntimeException cause ? cause : e;
+    }
     nodes.values().forEach(SynodNode::awaitReady);
+  }
+
+  private static void onNewThread(Runnable start) {
+    new Thread(start, "synod-junit-start").start();
   }
 
   private void stopAll() {

@@ -100,7 +100,7 @@ public final class HousekeepingActor extends AbstractBehavior<HousekeepingActor.
      */
     TICK,
 
-    /** The gateway has restarted and lost any command in flight. */
+    /** The gateway has started or restarted, and any earlier request to it is lost. */
     GATEWAY_RESUMED
   }
 
@@ -238,6 +238,8 @@ public final class HousekeepingActor extends AbstractBehavior<HousekeepingActor.
 
   private Behavior<Message> onGatewayResumed() {
     busyUntil = node.now();
+    // The node is not ready until this read is answered, so it must not wait for the next interval.
+    shareAccess();
     return this;
   }
 
