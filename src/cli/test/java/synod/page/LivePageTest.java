@@ -12,6 +12,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Assumptions;
@@ -67,11 +68,11 @@ class LivePageTest {
   }
 
   @Test
-  void itLoadsWithoutErrorsAndSaysWhoLeadsAndWhyItServes() {
+  void itLoadsWithoutErrorsAndSaysWhoLeadsAndWhyItIsAvailable() {
     open("n1");
     browser.await(
         "summary",
-        "The store serves\\. n[123] leads, all 3 acceptors are up, and 1 may fail\\.",
+        "The cluster is available. n[123] leads, and all 3 acceptors are up. The cluster can tolerate 1 failure",
         TIMEOUT);
     List<LogEntry> log = browser.driver().manage().logs().get(LogType.BROWSER).getAll();
     assertThat(log).noneMatch(entry -> entry.getLevel().intValue() >= 1000 && !isOfAnOutage(entry));
@@ -82,10 +83,10 @@ class LivePageTest {
   void itShowsAStoppedAcceptorWithinASecondAndItsReturn() throws Exception {
     open("n1");
     send("POST", "n3", "/v1/chaos/kill", "{\"role\":\"acceptor\",\"downtime\":\"3s\"}");
-    browser.await(role("n3", "acceptor") + ".includes('stopped, back in')", Duration.ofSeconds(1));
+    browser.await("picture", "n3(Leader, not voting|Acceptor down) .\\d", Duration.ofSeconds(1));
     browser.await(
         "summary",
-        "The store serves.* 1 of 3 acceptors is down .n3., and one more failure stops writes",
+        "is available.* 1 of 3 acceptors is down .n3.. One more failure will block writes",
         TIMEOUT);
     browser.await(role("n3", "acceptor") + " === 'up'", TIMEOUT);
   }
@@ -93,6 +94,7 @@ class LivePageTest {
   @Test
   void aRoleOfAnyNodeIsStoppedFromThePage() {
     open("n2");
+    show("Members");
     browser.driver().findElement(By.cssSelector("[aria-label^='learner of n3']")).click();
     browser.id("downtime").clear();
     browser.id("downtime").sendKeys("1s");
@@ -109,14 +111,14 @@ class LivePageTest {
     send("PUT", "n2", "/v1/chaos", schedule);
     try {
       browser.id("chaos-open").click();
-      browser.await("chaos-now", "Now at n2: gateway, each every 600s for 7ms to 9ms", TIMEOUT);
-      assertThat(browser.text("chaos-now")).contains("Now at n1 and n3: off.");
+      browser.await("chaos-now", "On n2: gateway, each stopped every 600s for 7ms to 9ms", TIMEOUT);
+      assertThat(browser.text("chaos-now")).contains("On n1 and n3: off.");
       assertThat(browser.id("down-min").getAttribute("value")).isEqualTo("7ms");
       assertThat(checkedRoles()).isEqualTo("gateway");
       browser.driver().findElement(By.cssSelector("#chaos-dialog [value=off]")).click();
       browser.await("order-answer", "n2", TIMEOUT);
       browser.id("chaos-open").click();
-      browser.await("chaos-now", "Now at all nodes: off", TIMEOUT);
+      browser.await("chaos-now", "On all nodes: off", TIMEOUT);
       browser.driver().findElement(By.cssSelector("#chaos-dialog [value=cancel]")).click();
     } finally {
       send("PUT", "n2", "/v1/chaos", "{\"roles\":[]}");
@@ -184,10 +186,11 @@ class LivePageTest {
   @Test
   void leasesAreShownWithTheirKeysWhileThereAreSome() throws Exception {
     open("n1");
-    show("Keys");
+    show("Locks");
     send("POST", "n2", "/v1/leases?ttl=1h&id=5eed", "");
     send("PUT", "n2", "/v1/kv/worker?lease=5eed", "here");
     browser.await("leases", "5eed\\s*worker\\s*60 min\\s*60 min", TIMEOUT);
+    show("Keys");
     // Editing a key keeps it attached to its lease.
     browser.await("document.querySelector(\"[aria-label='worker']\")", TIMEOUT);
     browser.driver().executeScript("document.querySelector(\"[aria-label='worker']\").click()");
@@ -197,7 +200,42 @@ class LivePageTest {
     browser.await("keys", "worker\\s*here too", TIMEOUT);
     send("DELETE", "n2", "/v1/leases/5eed", "");
     browser.await("!document.getElementById('keys').textContent.match(/here too/)", TIMEOUT);
-    browser.await("document.getElementById('leases').closest('section').hidden", TIMEOUT);
+    show("Locks");
+    browser.await("leases", "^(?![^]*5eed)", TIMEOUT);
+  }
+
+  @Test
+  void theOldestKeyOfAQueueIsShownAsItsHolder() throws Exception {
+    for (String lease : List.of("b2", "a1")) {
+      send("POST", "n1", "/v1/leases?ttl=1h&id=" + lease, "");
+      put("n1", "backup%2F" + lease + "?lease=" + lease, "");
+      put("n1", "primary%2F" + lease + "?lease=" + lease, "host-" + lease + ".");
+    }
+    open("n1");
+    show("Locks");
+    browser.await("locks", "backupLocklease b2[\\d,]+1primaryElectionhost-b2.[\\d,]+1$", TIMEOUT);
+    send("DELETE", "n1", "/v1/leases/b2", "");
+    browser.await("locks", "backupLocklease a1[\\d,]+0primaryElectionhost-a1.[\\d,]+0$", TIMEOUT);
+  }
+
+  @Tag("long")
+  @Test
+  void aClickOnANodeStopsItsAcceptor() {
+    open("n1");
+    browser.driver().findElement(By.cssSelector("[aria-label='Stop the acceptor of n2']")).click();
+    browser.await("summary", "1 of 3 acceptors is down .n2.", TIMEOUT);
+    browser.await(role("n2", "acceptor") + " === 'up'", TIMEOUT);
+  }
+
+  @Test
+  void thePictureShowsHeartbeatsAndTheMessagesOfAWrite() {
+    // Heartbeats are not drawn if the user prefers reduced motion, which another test emulates.
+    browser.driver().executeCdpCommand("Emulation.setEmulatedMedia", Map.of("features", List.of()));
+    open("n1");
+    browser.await("document.querySelector('.heartbeat')", TIMEOUT);
+    browser.id("write").click();
+    browser.await("document.querySelector('.message.accepted')", TIMEOUT);
+    browser.await("!document.querySelector('.message')", TIMEOUT);
   }
 
   @Test
@@ -215,7 +253,7 @@ class LivePageTest {
     browser.await("steps", "is chosen", TIMEOUT);
     browser.await("document.querySelectorAll('.slot').length > 0", TIMEOUT);
     browser.driver().findElement(By.cssSelector(".slot:last-child")).click();
-    browser.await("sampling", "Stands still", TIMEOUT);
+    browser.await("sampling", "Paused", TIMEOUT);
     String last = browser.text("strip").lines().reduce((before, slot) -> slot).orElseThrow();
 
     browser.leave();
@@ -334,8 +372,8 @@ class LivePageTest {
     first.kill();
     try {
       browser.await("connection", "live, from n[23]", TIMEOUT);
-      browser.await("summary", "The store serves.* 1 of 3 acceptors is down .n1.", TIMEOUT);
-      browser.await("health", "n1unreachable––––127", TIMEOUT);
+      browser.await("summary", "is available.* 1 of 3 acceptors is down .n1.", TIMEOUT);
+      browser.await("members", "n1Unreachable[a-z]*––––––127", TIMEOUT);
       browser.id("follow").click();
       browser.await("steps", "is chosen", TIMEOUT);
     } finally {
@@ -353,7 +391,7 @@ class LivePageTest {
     behind.pause();
     try {
       browser.await("connection", "live, from n[13]", TIMEOUT);
-      browser.await("summary", "The store serves.* 1 of 3 acceptors is down .n2.", TIMEOUT);
+      browser.await("summary", "is available.* 1 of 3 acceptors is down .n2.", TIMEOUT);
     } finally {
       behind.resume();
     }
@@ -393,7 +431,7 @@ class LivePageTest {
       for (int width : new int[] {1280, 390}) {
         browser.colours(scheme);
         browser.size(width, 900);
-        for (String view : List.of("Cluster", "Keys", "Paxos")) {
+        for (String view : List.of("Cluster", "Paxos", "Members", "Keys", "Locks")) {
           show(view);
           String place = view + ", " + scheme + " at " + width;
           Object violations = browser.driver().executeAsyncScript(axe() + RUN_AXE);
@@ -445,7 +483,7 @@ class LivePageTest {
   }
 
   private static String role(String node, String role) {
-    return "document.querySelector(\"[aria-label^='" + role + " of " + node + "']\").textContent";
+    return "document.querySelector(\"[aria-label^='" + role + " of " + node + "']\").dataset.state";
   }
 
   private static String get(String node, String path) throws Exception {

@@ -173,7 +173,8 @@ class LivePageTokensTest {
   private static void assertNothingIsOfferedToBeStopped() {
     show("Paxos");
     browser.await("document.querySelectorAll('.role[data-state=up]').length === 4", TIMEOUT);
-    assertThat(browser.driver().findElements(By.cssSelector(".role:enabled"))).isEmpty();
+    assertThat(browser.driver().findElements(By.cssSelector(".role:enabled, .node :enabled")))
+        .isEmpty();
     assertThat(browser.id("chaos-open").isDisplayed()).isFalse();
     assertThat(browser.id("chaos-hint").isDisplayed()).isFalse();
   }
@@ -183,7 +184,7 @@ class LivePageTokensTest {
   }
 
   private static void stopLearner() {
-    show("Paxos");
+    show("Members");
     browser.await(
         "document.querySelectorAll('.role[data-state=up]:enabled').length === 4", TIMEOUT);
     browser.driver().findElement(By.cssSelector("[aria-label^='learner of n1']")).click();

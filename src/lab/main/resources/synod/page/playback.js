@@ -81,8 +81,7 @@ class Player {
 }
 
 // A recording has events, but not the store's keys.
-document.querySelector('[href="#/keys"]').remove();
-byId('view-keys').replaceChildren();
+document.querySelectorAll('[href="#/keys"], [href="#/locks"]').forEach((link) => link.remove());
 setText(byId('connection'), 'playback');
 setAttribute(byId('connection'), 'data-state', 'recorded');
 try {
@@ -90,5 +89,5 @@ try {
   new Player(lines.slice(1).map((line) => JSON.parse(line))).start();
 } catch (error) {
   setText(byId('verdict'), 'The recording cannot be played:');
-  setText(byId('reason'), ` ${error.message}. Record the run again.`);
+  setText(byId('reason'), `${error.message}. Record the run again.`);
 }

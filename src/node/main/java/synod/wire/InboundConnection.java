@@ -164,10 +164,12 @@ final class InboundConnection extends SimpleChannelInboundHandler<byte[]> {
       MessageCodec.Addressed message = MessageCodec.read(reader);
       if (message.message() instanceof Message.ProposerDown) {
         heartbeat = null; // Redelivering it would delay the election.
-      } else if (message.role() == Role.PROPOSER
-          && message.message() instanceof Message.Heartbeat beat) {
-        heartbeat = beat;
-        heartbeatAt = System.nanoTime();
+      } else if (message.message() instanceof Message.Heartbeat beat) {
+        traffic.heartbeats.incrementAndGet();
+        if (message.role() == Role.PROPOSER) {
+          heartbeat = beat;
+          heartbeatAt = System.nanoTime();
+        }
       }
       channels.local().receive(from, message.role(), message.message());
     } catch (CodecException e) {

@@ -8,6 +8,7 @@ public final class PeerTraffic {
   final AtomicLong sent = new AtomicLong();
   final AtomicLong received = new AtomicLong();
   final AtomicLong dropped = new AtomicLong();
+  final AtomicLong heartbeats = new AtomicLong();
   private final LatencyHistogram roundTrips = new LatencyHistogram();
 
   /** The size of the messages sent to the peer, without framing and TLS. */
@@ -23,6 +24,11 @@ public final class PeerTraffic {
   /** The number of messages dropped because the connection was down or its buffer was full. */
   public long droppedMessages() {
     return dropped.get();
+  }
+
+  /** The number of heartbeats received from the peer, which sends them while it is the leader. */
+  public long receivedHeartbeats() {
+    return heartbeats.get();
   }
 
   /** The round-trip times of pings, which include the wait behind earlier messages. */

@@ -8,8 +8,6 @@ export class Refusal extends Error {
   constructor(status, problem) {
     super(problem.detail ?? problem.title ?? `status ${status}`);
     this.status = status;
-    this.type = (problem.type ?? '').replace('urn:synod:', '');
-    this.problem = problem;
   }
 }
 

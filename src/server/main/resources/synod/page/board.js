@@ -1,15 +1,14 @@
 // The parts of the page that are drawn from the model alone, whether its events come from a cluster or from a recording.
 
-import { byId, setAttribute, setText } from './dom.js';
-import { Health } from './health.js';
+import { byId, number, setAttribute, setText } from './dom.js';
+import { Members } from './members.js';
+import { Picture } from './picture.js';
 import { Plots } from './plots.js';
-import { Roles } from './roles.js';
 import { Sequence } from './sequence.js';
-import { Strip } from './strip.js';
-import { progress, summarize } from './summary.js';
+import { Strip, latest } from './strip.js';
+import { summarize } from './summary.js';
 import { Timeline } from './timeline.js';
 import { startViews } from './views.js';
-import { Votes } from './votes.js';
 
 /** Interval at which changes that may show a failure are drawn. The DOM is touched only where something changed. */
 const DRAW_MILLIS = 250;
@@ -18,16 +17,15 @@ const DRAW_MILLIS = 250;
 const BUSY_EVERY = 4;
 
 export class Board {
-  /** @param onRole called with a node and a role when a user who may stop roles selects a role */
-  constructor(model, onRole) {
+  /** @param controls stops roles; absent in a playback */
+  constructor(model, controls) {
     this.model = model;
     this.plots = new Plots(model);
     this.sequence = new Sequence(model);
     this.strip = new Strip(model, (slot) => this.follow(slot));
-    this.health = new Health(model);
-    this.roles = new Roles(model, onRole);
+    this.picture = new Picture(model, (node) => controls.stop(node, 'acceptor', '10s'));
+    this.members = new Members(model, (node, role) => controls.aimAt(node, role));
     this.timeline = new Timeline(model);
-    this.votes = new Votes(model);
     this.drawings = 0;
   }
 
@@ -65,17 +63,18 @@ export class Board {
   }
 
   draw() {
-    const { text, tone } = summarize(this.model);
-    const verdictEnd = text.search(/[.:] |$/) + 1;
-    setText(byId('verdict'), text.slice(0, verdictEnd));
-    setText(byId('reason'), text.slice(verdictEnd));
+    const [tone, verdict, reason] = summarize(this.model);
+    setText(byId('verdict'), verdict);
+    setText(byId('reason'), reason);
     setAttribute(byId('summary'), 'data-tone', tone);
-    this.votes.draw();
-    this.health.draw();
-    this.roles.drawRoles();
+    if (tone === 'unknown') {
+      return;
+    }
+    this.picture.draw();
+    this.members.draw();
     if (this.model.toldEvery === 1 || this.drawings % BUSY_EVERY === 0) {
-      setText(byId('progress'), this.model.config ? progress(this.model) : '');
-      this.roles.drawFigures();
+      setText(byId('progress'), `The store is at revision ${number(this.model.revision())}.`);
+      setText(byId('latest'), latest(this.model));
       this.strip.draw();
       this.timeline.draw();
       this.plots.draw();

@@ -5,10 +5,10 @@ import { byId, el, list, setHidden, setText } from './dom.js';
 /** Describes the nodes' schedules, and groups nodes that have the same schedule. */
 function describeSchedules(nodes, answers) {
   const words = answers.map(({ value, reason }) => (reason ? reason.message : value.roles.length === 0 ? 'off'
-    : `${list(value.roles)}, each every ${value.meanTimeBetweenFailures} for ${value.downtimeMin} to ${value.downtimeMax}`));
+    : `${list(value.roles)}, each stopped every ${value.meanTimeBetweenFailures} for ${value.downtimeMin} to ${value.downtimeMax}`));
   return [...new Set(words)].map((word) => {
     const alike = nodes.filter((node, at) => words[at] === word);
-    return `Now at ${alike.length === nodes.length && nodes.length > 1 ? 'all nodes' : list(alike)}: ${word}.`;
+    return `On ${alike.length === nodes.length && nodes.length > 1 ? 'all nodes' : list(alike)}: ${word}.`;
   }).join(' ');
 }
 
@@ -17,7 +17,7 @@ export class Controls {
     this.api = api;
     this.model = model;
     this.aim = null;
-    byId('stop-dialog').addEventListener('close', () => this.stop());
+    byId('stop-dialog').addEventListener('close', () => byId('stop-dialog').returnValue === 'stop' && this.stop(...this.aim, byId('downtime').value));
     byId('chaos-dialog').addEventListener('close', () => this.configure());
     byId('chaos-open').addEventListener('click', () => {
       const chosen = byId('chaos-node').value;
@@ -37,18 +37,15 @@ export class Controls {
   }
 
   aimAt(node, role) {
-    this.aim = { node, role };
+    this.aim = [node, role];
     setText(byId('stop-title'), `Stop the ${role} of ${node}`);
     byId('stop-dialog').returnValue = '';
     byId('stop-dialog').showModal();
     byId('downtime').select();
   }
 
-  async stop() {
-    if (byId('stop-dialog').returnValue === 'stop') {
-      const { node, role } = this.aim;
-      await this.send([node], 'POST', '/v1/chaos/kill', { role, downtime: byId('downtime').value });
-    }
+  stop(node, role, downtime) {
+    return this.send([node], 'POST', '/v1/chaos/kill', { role, downtime });
   }
 
   /** The nodes selected in the dialog. */
@@ -60,7 +57,7 @@ export class Controls {
   /** Shows the current schedule in the dialog. */
   async showRunning() {
     const nodes = this.chosenNodes();
-    setText(byId('chaos-now'), 'Asking what is on now.');
+    setText(byId('chaos-now'), 'Reading the current schedule…');
     const answers = await Promise.allSettled(nodes.map((node) => this.api.json('GET', `/v1/chaos?node=${encodeURIComponent(node)}`)));
     if (nodes.join() !== this.chosenNodes().join()) {
       return;
@@ -93,5 +90,8 @@ export class Controls {
     const one = (node) => this.api.json(method, `${path}?node=${encodeURIComponent(node)}`, body)
       .then((answer) => answer.detail, (error) => `${node}: ${error.message}`);
     setText(byId('order-answer'), (await Promise.all(nodes.map(one))).join('; '));
+    // The answer would soon contradict the picture.
+    clearTimeout(this.clearing);
+    this.clearing = setTimeout(() => setText(byId('order-answer'), ''), 5000);
   }
 }

@@ -38,15 +38,9 @@ export function setAttribute(element, name, value) {
   }
 }
 
-export function setHidden(element, isHidden) {
-  if (element.hidden !== isHidden) {
-    element.hidden = isHidden;
-  }
-}
+export const setHidden = (element, isHidden) => element.toggleAttribute('hidden', isHidden);
 
-const NUMBER = new Intl.NumberFormat('en', { useGrouping: true });
-
-export const number = (value) => NUMBER.format(value);
+export const number = new Intl.NumberFormat('en').format;
 
 /** Formats a duration: 850 µs, 2.3 ms, 1.2 s, 3 min. */
 export function duration(millis) {
@@ -66,11 +60,7 @@ export function bytes(count) {
   return `${power > 0 && size < 10 ? size.toFixed(1) : Math.round(size)} ${['B', 'KiB', 'MiB', 'GiB', 'TiB'][power]}`;
 }
 
-export function clock(millis) {
-  const time = new Date(millis);
-  const two = (value) => String(value).padStart(2, '0');
-  return `${two(time.getHours())}:${two(time.getMinutes())}:${two(time.getSeconds())}`;
-}
+export const clock = (millis) => new Date(millis).toTimeString().slice(0, 8);
 
 /** Joins names: "n1", "n1 and n2", "n1, n2 and n3". */
 export function list(names) {

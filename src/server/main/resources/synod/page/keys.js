@@ -77,7 +77,7 @@ export class Keys {
 
   /** Shows the controls that the user has permission to use. */
   offer() {
-    ['put-open', 'entry-edit', 'entry-delete', 'follow'].forEach((id) => setHidden(byId(id), !this.model.may('write')));
+    ['put-open', 'entry-edit', 'entry-delete', 'follow', 'write'].forEach((id) => setHidden(byId(id), !this.model.may('write')));
   }
 
   open(folder) {
@@ -102,13 +102,13 @@ export class Keys {
       setHidden(byId('next'), !page.next);
       setHidden(byId('first'), !after);
       setHidden(byId('up'), folderOf(prefix) === '');
-      setText(byId('keys-note'), note || (page.rows.length === 0 ? 'No keys here.' : ''));
+      setText(byId('keys-note'), note || (page.rows.length === 0 ? 'No keys.' : ''));
       const chosen = page.rows.find(({ entry }) => entry && entry.key64 === this.chosen?.key64)?.entry;
       if (chosen && chosen.modRevision !== this.chosen.modRevision) {
         this.choose(chosen);
       }
     } catch (error) {
-      setText(byId('keys-note'), `Not read: ${error.message}`);
+      setText(byId('keys-note'), `Cannot read: ${error.message}`);
     }
   }
 
@@ -174,8 +174,8 @@ export class Keys {
     setText(byId('entry-note'), [
       `Changed at revision ${number(entry.modRevision)}${slot === undefined ? '' : `, slot ${number(slot)}`}`,
       `created at ${number(entry.createRevision)}`,
-      `written ${entry.version === 1 ? 'once' : `${number(entry.version)} times`}`,
-      ...(entry.lease ? [`until the lease ${entry.lease} ends`] : []),
+      `version ${number(entry.version)}`,
+      ...(entry.lease ? [`lease ${entry.lease}`] : []),
     ].join('; '));
     setText(byId('entry-value'), readable(fromBase64(entry.value64)));
     this.showPast(entry, key);
@@ -193,7 +193,7 @@ export class Keys {
         modRevision = Number(response.headers.get('ETag').replaceAll('"', ''));
         found.push({ modRevision, value: new Uint8Array(await response.arrayBuffer()) });
       } catch (error) {
-        note = error.status === 410 ? 'Those before were compacted.' : `Not read: ${error.message}`;
+        note = error.status === 410 ? 'Older values were compacted.' : `Cannot read: ${error.message}`;
         break;
       }
     }
@@ -202,14 +202,14 @@ export class Keys {
     }
     byId('past').replaceChildren(...found.map((one) =>
       el('li', {}, el('span', { class: 'soft' }, `revision ${number(one.modRevision)}`), ' ', el('code', {}, shown(one.value)))));
-    setText(byId('past-note'), note || (found.length === 0 ? 'None since it was created.' : found.length === EARLIER ? `The last ${EARLIER}.` : ''));
+    setText(byId('past-note'), note || (found.length === 0 ? 'No earlier values.' : found.length === EARLIER ? `Only the last ${EARLIER} are shown.` : ''));
   }
 
   edit(entry) {
     const key = entry && textOf(fromBase64(entry.key64));
     const value = entry ? textOf(fromBase64(entry.value64)) : '';
     if (value === null || (entry && key === null)) {
-      setText(byId('keys-note'), 'Its bytes are no text, so it can not be edited here.');
+      setText(byId('keys-note'), 'Binary data cannot be edited here.');
       return;
     }
     this.edited = entry;
@@ -234,7 +234,7 @@ export class Keys {
       byId('put-dialog').close();
       this.show(this.after, `Put at revision ${number(answer.revision)}, slot ${number(answer.slot)}.`);
     } catch (error) {
-      setText(byId('put-note'), `Not put: ${error.message}`);
+      setText(byId('put-note'), `The put failed: ${error.message}`);
     }
   }
 
@@ -249,7 +249,7 @@ export class Keys {
       setHidden(byId('entry'), true);
       this.show(this.after, `Deleted ${shown(key)} at revision ${number(answer.revision)}, slot ${number(answer.slot)}.`);
     } catch (error) {
-      this.show(this.after, `Not deleted: ${error.message}`);
+      this.show(this.after, `The delete failed: ${error.message}`);
     }
   }
 

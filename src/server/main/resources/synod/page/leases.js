@@ -1,64 +1,67 @@
-// The table of leases and their keys. It is shown only while the store has leases.
+// The tables of leases, and of the locks and elections that use them. A lock or election is a queue of keys NAME/LEASE, as in etcd. The
+// oldest key is the holder, and only the keys of an election have values.
 
 import { fromBase64 } from './api.js';
-import { byId, duration, el, setHidden, setText } from './dom.js';
+import { byId, duration, el, number, setText } from './dom.js';
 import { shown } from './keys.js';
 import { isSeen } from './seen.js';
 
-const PAGE = 10;
+const LEASES = 25;
 const KEYS = 3;
-
-/** Minimum interval between updates of the table, and between updates of a lease's keys. */
+const QUEUE = 1000;
 const REFRESH_MILLIS = 3000;
-const KEYS_MILLIS = 15000;
 
 /** Shows times below three minutes in seconds. */
 const time = (millis) => (millis < 180000 ? `${Math.round(millis / 1000)} s` : duration(millis));
 
+const fill = (id, rows) => byId(id).tBodies[0].replaceChildren(...rows.map((cells) => el('tr', {}, ...cells.map((text) => el('td', {}, text)))));
+
+/** The name of the queue that a key is in; undefined for other keys. */
+const queueOf = (key, lease) => (key?.endsWith(`/${lease}`) ? key.slice(0, -lease.length - 1) : undefined);
+
 export class Leases {
   constructor(api) {
-    this.api = api;
-    this.readAt = 0;
-    this.keys = new Map();
+    this.read = (target) => api.json('GET', `/v1/${target}&consistency=stale`);
+    this.dueAt = 0;
+    this.after = '';
+    byId('leases-next').addEventListener('click', () => { this.after = this.next; this.dueAt = 0; });
   }
 
-  /** Shows the first leases, read from the node's local replica. */
+  /** Shows a page of leases and their queues, read from the node's local replica. */
   async refresh() {
-    const isNear = isSeen(byId('leases').closest('section')) || isSeen(byId('keys').closest('section'));
-    if (!isNear || Date.now() - this.readAt < REFRESH_MILLIS) {
+    if (!isSeen(byId('locks').closest('[data-views]')) || Date.now() < this.dueAt) {
       return;
     }
-    this.readAt = Date.now();
+    this.dueAt = Infinity;
     try {
-      const page = await this.api.json('GET', `/v1/leases?limit=${PAGE}&consistency=stale`);
-      const rows = await Promise.all(page.leases.map(async (lease) => this.row(lease, await this.keysOf(lease.lease))));
-      const open = new Set(page.leases.map(({ lease }) => lease));
-      [...this.keys.keys()].filter((lease) => !open.has(lease)).forEach((lease) => this.keys.delete(lease));
-      byId('leases').tBodies[0].replaceChildren(...rows);
-      setText(byId('leases-note'), `${page.more ? `The first ${PAGE}. ` : ''}A lease ends unless its client renews it, and its keys are deleted with it.`);
-      setHidden(byId('leases').closest('section'), page.leases.length === 0);
+      const page = await this.read(`leases?limit=${LEASES}${this.after}`);
+      const leases = (await Promise.all(page.leases.map((lease) => this.withKeys(lease)))).flat();
+      const names = new Set(leases.flatMap(({ lease, keys }) => keys.flatMap((key) => queueOf(key, lease) ?? [])));
+      fill('locks', (await Promise.all([...names].sort().map((name) => this.queue(name)))).filter(Boolean));
+      fill('leases', leases.map(({ lease, keys, more, remainingMillis, ttlMillis }) =>
+        [lease, keys.join(', ') + (more ? ' and more' : '') || '–', time(remainingMillis), time(ttlMillis)]));
+      this.next = page.more ? `&after=${page.next}` : '';
+      byId('leases-next').hidden = !page.more && !this.after;
+      setText(byId('leases-next'), page.more ? 'Next page' : 'First page');
+      setText(byId('locks-note'), page.more || this.after ? 'Only the locks and elections of the leases below are shown.' : '');
     } catch (error) {
-      setText(byId('leases-note'), `Not read: ${error.message}`);
+      setText(byId('locks-note'), `Cannot read the leases: ${error.message}`);
     }
+    this.dueAt = Date.now() + REFRESH_MILLIS;
   }
 
-  /** Describes a lease's first keys. */
-  async keysOf(lease) {
-    const known = this.keys.get(lease);
-    if (known && Date.now() - known.readAt < KEYS_MILLIS) {
-      return known.text;
-    }
-    try {
-      const { keys, more } = await this.api.json('GET', `/v1/leases/${lease}?limit=${KEYS}&consistency=stale`);
-      const text = keys.length === 0 ? 'none' : keys.map((key) => shown(fromBase64(key.key64))).join(', ') + (more ? ' and more' : '');
-      this.keys.set(lease, { text, readAt: Date.now() });
-      return text;
-    } catch (error) {
-      return error.status === 404 ? 'ended' : '–';
-    }
+  /** Adds a lease's first keys; returns an empty list if the lease has just expired. */
+  async withKeys(lease) {
+    const found = await this.read(`leases/${lease.lease}?limit=${KEYS}`).catch((error) => (error.status === 404 ? null : Promise.reject(error)));
+    return found ? { ...lease, more: found.more, keys: found.keys.map((key) => shown(fromBase64(key.key64), Infinity)) } : [];
   }
 
-  row({ lease, ttlMillis, remainingMillis }, keys) {
-    return el('tr', {}, el('td', {}, lease), el('td', {}, keys), el('td', {}, time(remainingMillis)), el('td', {}, time(ttlMillis)));
+  async queue(name) {
+    const { entries, more } = await this.read(`kv?limit=${QUEUE}&prefix=${encodeURIComponent(`${name}/`)}`);
+    const [first, ...waiting] = entries.filter(({ key, lease }) => queueOf(key, lease) === name).sort((a, b) => a.createRevision - b.createRevision);
+    if (more) {
+      return [name, '–', 'Too many keys to read', '–', '–'];
+    }
+    return first && [name, first.value64 ? 'Election' : 'Lock', shown(fromBase64(first.value64)) || `lease ${first.lease}`, number(first.createRevision), number(waiting.length)];
   }
 }

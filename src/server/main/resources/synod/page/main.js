@@ -19,7 +19,7 @@ const model = new Model();
 const controls = new Controls(api, model);
 const keys = new Keys(api, model);
 const leases = new Leases(api);
-const board = new Board(model, (node, role) => controls.aimAt(node, role));
+const board = new Board(model, controls);
 const recorder = new Recorder();
 const stream = new Stream(api, (event) => model.take(event), showConnection);
 let connection = { state: 'connecting', detail: '', since: Date.now() };
@@ -39,7 +39,7 @@ function drawConnection() {
   const served = model.servedBy ?? 'the node';
   const text = state === 'live' ? `live, from ${served}`
     : state === 'unauthorized' ? `no access: ${detail}`
-      : `${state === 'lost' || seconds > 1 ? `connection lost ${seconds} s ago: ` : ''}${detail || 'connecting'}; what is shown is old`;
+      : `${state === 'lost' || seconds > 1 ? `connection lost ${seconds} s ago: ` : ''}${detail || 'connecting'}; the data shown is outdated`;
   setText(byId('connection'), text);
   setAttribute(byId('connection'), 'data-state', state === 'connecting' && seconds > 1 ? 'lost' : state);
 }
@@ -77,21 +77,25 @@ byId('token-form').addEventListener('submit', (event) => {
   stream.retry();
 });
 
+const write = () => keys.write('PUT', bytesOf('slow/motion'), {}, new Date().toISOString());
+
+byId('write').addEventListener('click', () => write().then(() => '', (error) => `The write failed: ${error.message}`).then((text) => setText(byId('order-answer'), text)));
+
 byId('follow').addEventListener('click', async () => {
   setText(byId('motion-note'), 'Writing slow/motion…');
   try {
-    const { slot } = await keys.write('PUT', bytesOf('slow/motion'), {}, new Date().toISOString());
-    const told = await completeSlot(slot);
-    if (!told) {
-      setText(byId('motion-note'), `Slot ${slot} was written, but its events have not come.`);
+    const { slot } = await write();
+    const reported = await completeSlot(slot);
+    if (!reported) {
+      setText(byId('motion-note'), `Slot ${slot} was written, but its events have not arrived.`);
       return;
     }
-    board.follow(told);
-    if (told.slot !== slot) {
-      setText(byId('motion-note'), `The write went to slot ${slot}, which is not told one by one under this load: this is slot ${told.slot}.`);
+    board.follow(reported);
+    if (reported.slot !== slot) {
+      setText(byId('motion-note'), `The write went to slot ${slot}, which was not sampled under this load. This is slot ${reported.slot}.`);
     }
   } catch (error) {
-    setText(byId('motion-note'), `Not written: ${error.message}`);
+    setText(byId('motion-note'), `The write failed: ${error.message}`);
   }
 });
 
@@ -99,7 +103,7 @@ byId('follow').addEventListener('click', async () => {
 async function completeSlot(slot) {
   const end = Date.now() + SETTLED_MILLIS;
   const learners = model.config.nodes.filter((node) => node.roles.includes('learner')).length;
-  const isWhole = (told) => told?.chosen && told.commands && told.applied.size >= learners;
+  const isWhole = (reported) => reported?.chosen && reported.commands && reported.applied.size >= learners;
   while (!isWhole(model.slots.get(slot)) && Date.now() < end) {
     await new Promise((resolve) => { setTimeout(resolve, SETTLED_CHECK_MILLIS); });
   }

@@ -2,12 +2,14 @@
 
 const SLOTS_KEPT = 400;
 const NEWS_KEPT = 300;
-const RATES_KEPT = 150;
+const SECONDS_KEPT = 150;
 const KEYS_KEPT = 500;
 const MOMENTS_KEPT = 8;
 
 /** A suspected node counts as unreachable after this time without an event. */
 const UNREACHABLE_MILLIS = 3000;
+
+export const ROLES = ['acceptor', 'proposer', 'learner', 'gateway'];
 
 export class Model {
   /** @param now returns the time in milliseconds since 1970; a playback supplies its own clock */
@@ -20,7 +22,7 @@ export class Model {
   reset() {
     this.config = null;
     this.servedBy = null;
-    /** Nodes by name: { status, at, silentSince, reportsProgress } */
+    /** Nodes by name: { status, at, silentSince, reportsProgress, heartbeats } */
     this.nodes = new Map();
     /** Progress of the nodes at moments for which not all have reported: Map(node, event) by moment, in order of arrival. */
     this.moments = new Map();
@@ -33,12 +35,17 @@ export class Model {
     this.slots = new Map();
     this.news = [];
     this.elections = new Map();
-    this.rates = [];
+    /** The load by second since 1970: Map(node, event). */
+    this.load = new Map();
+    /** By node, its acceptor's latest answer that the picture has not shown yet. */
+    this.answers = new Map();
+    /** By node, the sender of its latest heartbeats that the picture has not shown yet. */
+    this.heartbeats = new Map();
+    this.lastChosen = null;
+    this.newestMicros = 0;
     this.keySlots = new Map();
-    this.lost = 0;
     this.toldEvery = 1;
     this.lastSeen = new Map();
-    this.version = 0;
   }
 
   /** Stores the configuration. The object is replaced only if its content has changed. */
@@ -63,13 +70,13 @@ export class Model {
 
   node(name) {
     if (!this.nodes.has(name)) {
-      this.nodes.set(name, { name, status: null, at: 0, silentSince: null, reportsProgress: false });
+      this.nodes.set(name, { name, status: null, at: 0, silentSince: null, reportsProgress: false, heartbeats: {} });
     }
     return this.nodes.get(name);
   }
 
   take(event) {
-    this.version++;
+    this.newestMicros = Math.max(this.newestMicros, event.atMicros);
     if (event.n && this.isDuplicate(event)) {
       return;
     }
@@ -159,7 +166,7 @@ export class Model {
       return { state: 'forgotten' };
     }
     const backIn = told.backInMillis === null ? null : Math.max(0, told.backInMillis - (this.now() - node.at));
-    return { state: told.state, backIn, detail: told.detail };
+    return { state: told.state, backIn };
   }
 
   /** The status of the node that leads with the highest ballot; null if none. */
@@ -172,6 +179,23 @@ export class Model {
       }
     }
     return best;
+  }
+
+  /** Describes a node in a few words: { text, tone } with tone: leader, good, degraded, away. */
+  standing(name) {
+    const contact = this.contact(name);
+    if (contact !== 'heard') {
+      return { text: contact === 'suspected' ? 'Not responding' : 'Unreachable', tone: 'away' };
+    }
+    const leads = this.leader()?.node === name;
+    const away = ROLES.filter((role) => !['up', 'none'].includes(this.role(name, role).state));
+    if (away.length === 0) {
+      return { text: leads ? 'Leader' : this.config.acceptors.includes(name) ? 'Voter' : 'Non-voter', tone: leads ? 'leader' : 'good' };
+    }
+    const { state, backIn } = this.role(name, away[0]);
+    const fault = away.length > 1 ? `${away.length} roles down` : `${away[0]} ${state === 'forgotten' ? 'lost its data' : state}`;
+    const text = leads ? `leader, ${away.join() === 'acceptor' ? 'not voting' : fault}` : fault;
+    return { text: text[0].toUpperCase() + text.slice(1) + (backIn && away.length === 1 ? ` (${Math.ceil(backIn / 1000)}\u00a0s)` : ''), tone: 'degraded' };
   }
 
   /** The highest revision that a node has reported. */
@@ -220,9 +244,6 @@ const HANDLERS = {
     // The newly connected node reports silent nodes itself.
     model.nodes.forEach((node) => { node.silentSince = null; });
   },
-  lost(model, event) {
-    model.lost += event.events ?? 0;
-  },
   status(model, event) {
     const node = contactMade(model, event);
     const { slots, revision } = node.reportsProgress ? node.status : event.status;
@@ -235,6 +256,9 @@ const HANDLERS = {
       return;
     }
     node.reportsProgress = true;
+    const sender = Object.keys(node.heartbeats).find((peer) => event.heartbeats?.[peer] > node.heartbeats[peer]);
+    node.heartbeats = event.heartbeats ?? {};
+    model.heartbeats.set(node.name, sender);
     const told = model.moments.get(event.moment) ?? new Map();
     model.moments.set(event.moment, told.set(node, event));
     const awaited = [...model.nodes.values()].filter((each) => each.reportsProgress && model.contact(each.name) === 'heard');
@@ -252,20 +276,12 @@ const HANDLERS = {
   },
   rates(model, event) {
     model.toldEvery = event.toldEvery;
-    const second = Math.floor(event.atMicros / 1e6);
-    let rates = model.rates.find((each) => each.second === second);
-    if (!rates) {
-      rates = { second, requests: 0, chosen: 0, requestMicros: {}, chosenMicros: {} };
-      model.rates.push(rates);
-      model.rates.sort((a, b) => a.second - b.second);
-      if (model.rates.length > RATES_KEPT) {
-        model.rates.shift();
-      }
+  },
+  load(model, event) {
+    model.load.set(event.second, (model.load.get(event.second) ?? new Map()).set(event.node, event));
+    if (model.load.size > SECONDS_KEPT) {
+      model.load.delete(Math.min(...model.load.keys()));
     }
-    rates.requests += (event.requests * 1000) / event.millis;
-    rates.chosen += (event.chosen * 1000) / event.millis;
-    add(rates.requestMicros, event.requestMicros);
-    add(rates.chosenMicros, event.chosenMicros);
   },
   accepted(model, event) {
     const slot = model.slot(event.slot);
@@ -275,6 +291,10 @@ const HANDLERS = {
     slot.ballot = slot.chosen?.ballot ?? event.ballot;
     slot.accepted.set(event.node, event.atMicros);
     slot.votes.push(event);
+    // Elections are rare, so a promise is not displaced before it is shown.
+    if (model.answers.get(event.node)?.kind !== 'elected') {
+      model.answers.set(event.node, event);
+    }
     slot.bytes = event.bytes;
   },
   chosen(model, event) {
@@ -282,6 +302,7 @@ const HANDLERS = {
     slot.ballot = event.ballot;
     slot.chosen = event;
     slot.firstChosen ??= event;
+    model.lastChosen = model.lastChosen?.slot > event.slot ? model.lastChosen : event;
     slot.bytes = event.bytes;
   },
   applied(model, event) {
@@ -305,14 +326,13 @@ const HANDLERS = {
       model.keySlots.delete(model.keySlots.keys().next().value);
     }
   },
-  prepare(model, event) {
-    election(model, event.ballot).prepare = event;
-  },
   promised(model, event) {
     election(model, event.ballot).promised.set(event.node, event.atMicros);
   },
   elected(model, event) {
     election(model, event.ballot).elected = event;
+    // An acceptor also reports a promise when it recovers, so only this event proves that messages were exchanged.
+    event.promisedBy?.forEach((name) => model.answers.set(name, event));
   },
 };
 
@@ -321,30 +341,10 @@ const TIMELINE = new Set(['prepare', 'elected', 'stepped-down', 'leader-missed',
 
 function election(model, ballot) {
   if (!model.elections.has(ballot)) {
-    model.elections.set(ballot, { ballot, prepare: null, promised: new Map(), elected: null });
+    model.elections.set(ballot, { ballot, promised: new Map(), elected: null });
     if (model.elections.size > 50) {
       model.elections.delete(model.elections.keys().next().value);
     }
   }
   return model.elections.get(ballot);
-}
-
-function add(to, counts) {
-  for (const [bucket, count] of Object.entries(counts)) {
-    to[bucket] = (to[bucket] ?? 0) + count;
-  }
-}
-
-/** The latency in milliseconds at the given quantile; null if no requests were counted. */
-export function percentile(counts, share) {
-  const buckets = Object.keys(counts).map(Number).sort((a, b) => a - b);
-  const total = buckets.reduce((sum, bucket) => sum + counts[bucket], 0);
-  let seen = 0;
-  for (const bucket of buckets) {
-    seen += counts[bucket];
-    if (seen >= share * total) {
-      return 2 ** ((bucket + 1) / 4) / 1000;
-    }
-  }
-  return null;
 }

@@ -62,7 +62,7 @@ export class Recorder {
     const of = (each) => this.counts.get(each) ?? 0;
     this.counts.set(kind, of(kind) + 1);
     if (of('status') > 0) {
-      setText(byId('record-note'), `Recording, with the beginnings of written keys and values. Elections: ${of('elected')}. Stopped roles: ${of('role-stopped')}.`);
+      setText(byId('record-note'), `Recording, including excerpts of written keys and values. Elections: ${of('elected')}. Stopped roles: ${of('role-stopped')}.`);
     }
   }
 
@@ -74,6 +74,6 @@ export class Recorder {
     el('a', { href, download }).click();
     URL.revokeObjectURL(href);
     setText(byId('record'), 'Record');
-    setText(byId('record-note'), `Saved among your downloads. Play it with: scripts/synod playback ~/Downloads/${download}`);
+    setText(byId('record-note'), `Saved to your downloads. Play it with: scripts/synod playback ~/Downloads/${download}`);
   }
 }

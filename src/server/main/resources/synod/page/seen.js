@@ -5,13 +5,7 @@ const MARGIN = 200;
 
 const parts = new Set();
 const watcher = new IntersectionObserver((entries) => {
-  for (const { target, isIntersecting } of entries) {
-    if (isIntersecting) {
-      parts.add(target);
-    } else {
-      parts.delete(target);
-    }
-  }
+  entries.forEach(({ target, isIntersecting }) => (isIntersecting ? parts.add(target) : parts.delete(target)));
 }, { rootMargin: `${MARGIN}px` });
 
 /** Whether the element is on the screen. Call it before every drawing; the first call returns false. */

@@ -50,7 +50,7 @@ function sharedAcceptor(model, { ballot, promisedBy, fromSlot, recoverUpTo, atMi
     return [];
   }
   const consequence = before.slot < fromSlot ? `The new leader knew that slot already; otherwise ${shared[0]} would have reported it.`
-    : 'So the new leader hears of that value, and proposes it again.';
+    : 'So the new leader learns of that value, and proposes it again.';
   return [{ from: shared[0], to: shared, label: 'in both', kind: 'insight',
     text: `Nothing is lost: the old quorum (${before.acceptedBy.join(', ')}), which chose slot ${before.slot}, and the new one (${promisedBy.join(', ')}) share ${list(shared)}. ${consequence}` }];
 }
@@ -61,7 +61,7 @@ function phase2({ slot, ballot, accepted, chosen, applied }, leader) {
   const inOrder = (times) => [...times].sort((a, b) => a[1] - b[1]);
   const isLate = (name) => chosen !== null && !chosen.acceptedBy.includes(name);
   const votes = inOrder(accepted).map(([name, at]) => ({ from: name, to: [leader], label: 'accepted', kind: 'answer',
-    text: isLate(name) ? `${name} votes too (${since(at)}); nobody waited for it.` : `${name} has the value on disk and votes for it (${since(at)}).` }));
+    text: isLate(name) ? `${name} votes too (${since(at)}), after the quorum was reached.` : `${name} has the value on disk and votes for it (${since(at)}).` }));
   return [
     leader && { from: leader, to: [...accepted.keys()], label: 'accept', kind: 'request',
       text: `Phase 2: ${leader} asks the acceptors to accept a value for slot ${slot} at ballot ${ballot}.` },
@@ -107,7 +107,7 @@ export class Sequence {
     const lines = steps.map((step) => el('li', { class: `later ${step.kind}` }, picture(step, lanes), el('p', {}, step.text)));
     byId('diagram').replaceChildren(...lanes.map((name) => el('b', {}, name)));
     byId('steps').replaceChildren(...lines);
-    setText(byId('motion-note'), `Slot ${this.slot.slot}, ballot ${this.slot.ballot}: ${steps.length} steps; times are the nodes' own, since the first accept.`);
+    setText(byId('motion-note'), `Slot ${this.slot.slot}, ballot ${this.slot.ballot}: ${steps.length} steps. Times count from the first accept, on each node's clock.`);
     const isCalm = matchMedia('(prefers-reduced-motion: reduce)').matches;
     let at = 0;
     const advance = () => {

@@ -10,7 +10,7 @@ const FIRST_ANSWER_MILLIS = 3000;
 const HIDDEN_MILLIS = 10000;
 
 export class Stream {
-  /** Calls onEvent(event), and onState({ state, node, since, detail }) with state: connecting, live, lost, unauthorized. */
+  /** Calls onEvent(event), and onState({ state, since, detail }) with state: connecting, live, lost, unauthorized. */
   constructor(api, onEvent, onState) {
     this.api = api;
     this.onEvent = onEvent;
@@ -97,7 +97,7 @@ export class Stream {
     } else if (state === 'live') {
       this.lostAt = null;
     }
-    this.onState({ state, detail, base: this.bases[this.at], since: this.lostAt ?? this.since });
+    this.onState({ state, detail, since: this.lostAt ?? this.since });
   }
 
   pause(millis) {

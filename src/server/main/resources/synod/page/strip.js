@@ -1,12 +1,12 @@
 // The log's last slots as a strip, with a mark for each acceptor that is known to have accepted.
 
-import { byId, duration, el, list, setAttribute, setText } from './dom.js';
+import { byId, duration, el, list, number, setAttribute, setText } from './dom.js';
 
 const WIDTH = 28;
 const FEWEST = 8;
 const MOST = 60;
 
-export function stateOf(slot, model) {
+function stateOf(slot, model) {
   if (slot.commands?.noOp || (slot.chosen && slot.bytes === 0)) {
     return 'no-op';
   }
@@ -19,7 +19,7 @@ export function stateOf(slot, model) {
 const command = (each) => `${each.op}${each.key === undefined ? '' : ` ${each.key}`}${each.value === undefined ? '' : ` = ${each.value}`}`;
 
 /** Describes a slot in text. */
-export function describe(slot, model) {
+function describe(slot, model) {
   const by = [...slot.accepted.keys()].sort();
   const parts = [`Slot ${slot.slot}${slot.ballot ? `, ballot ${slot.ballot}` : ''}: ${stateOf(slot, model)}.`];
   if (by.length > 0) {
@@ -31,9 +31,14 @@ export function describe(slot, model) {
   if (slot.commands) {
     const { commands, count } = slot.commands;
     const more = count > commands.length ? ` and ${count - commands.length} more` : '';
-    parts.push(count === 0 ? 'A no-op.' : `Holds ${commands.map(command).join('; ')}${more}.`);
+    parts.push(count === 0 ? 'A no-op.' : `Contains ${commands.map(command).join('; ')}${more}.`);
   }
   return parts.join(' ');
+}
+
+/** Describes the latest chosen slot that the page knows. */
+export function latest({ lastChosen: last }) {
+  return last ? `${list(last.acceptedBy)} chose slot ${number(last.slot)} in ${duration(last.micros / 1000)}.` : 'Waiting for the next write.';
 }
 
 export class Strip {
@@ -51,12 +56,9 @@ export class Strip {
 
   draw() {
     const strip = byId('strip');
-    if (!this.model.config) {
-      return;
-    }
     // Freeze the strip while the pointer is over it or it has keyboard focus. A click also sets the focus, but not :focus-visible.
     if (this.isPointedAt || strip.querySelector(':focus-visible')) {
-      setText(byId('sampling'), 'Stands still while you are in it.');
+      setText(byId('sampling'), 'Paused while you inspect it.');
       return;
     }
     if (this.config !== this.model.config) {
@@ -85,7 +87,7 @@ export class Strip {
     });
     setAttribute(strip, 'data-long-numbers', String(slots.at(-1)?.slot > 999));
     const every = this.model.toldEvery;
-    setText(byId('sampling'), every > 1 ? `Many slots a second: every ${every}th is shown.` : '');
+    setText(byId('sampling'), every > 1 ? `Under this load, one slot in ${every} is shown.` : '');
   }
 
   add(acceptors) {

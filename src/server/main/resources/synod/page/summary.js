@@ -1,47 +1,35 @@
-// A sentence that says whether the cluster is available, why, and how many failures it can tolerate.
+// Says whether the cluster is available, why, and how many failures it can tolerate.
 
-import { list, number } from './dom.js';
+import { list } from './dom.js';
 
-/** Returns { text, tone } with tone: good, degraded, stalled, unknown. */
+/** Returns [tone, verdict, reason] with tone: good, degraded, stalled, unknown. */
 export function summarize(model) {
-  const told = [...model.nodes.values()].map((node) => node.status).filter(Boolean);
-  if (!model.config || told.length === 0) {
-    return { text: 'Asking the nodes how they are.', tone: 'unknown' };
+  const known = [...model.nodes.values()].map((node) => node.status).filter(Boolean);
+  if (!model.config || known.length === 0) {
+    return ['unknown', 'Connecting…', ''];
   }
-  if (told.every((status) => status.cluster.membership === 'forming')) {
-    return { text: 'The cluster has not formed yet: all of its initial members must be running.', tone: 'stalled' };
+  if (known.every((status) => status.cluster.membership === 'forming')) {
+    return ['stalled', 'The cluster has not formed yet.', 'All of its initial members must be running.'];
   }
   const leader = model.leader();
   const { all, up, down } = model.acceptors();
   const { phase1, phase2 } = model.config.quorums;
   const needed = leader ? phase2 : Math.max(phase1, phase2);
-  const are = down.length === 1 ? 'is' : 'are';
-  const state = down.length === 0 ? `all ${all.length} acceptors are up` : `${down.length} of ${all.length} acceptors ${are} down (${list(down)})`;
+  const state = down.length > 0 ? `${down.length} of ${all.length} acceptors ${down.length === 1 ? 'is' : 'are'} down (${list(down)})`
+    : all.length === 1 ? 'the only acceptor is up' : `all ${all.length} acceptors are up`;
   if (up.length < needed) {
-    const rest = up.length === 0 ? 'none is' : up.length === 1 ? 'the 1 that is up is' : `the ${up.length} that are up are`;
-    return { text: `Writes wait, nothing is lost: ${state}, and ${rest} no quorum of ${needed}.`, tone: 'stalled' };
+    return ['stalled', 'Writes are blocked.', `There is no quorum of ${needed}, because ${state}. No data is lost.`];
   }
   if (!leader) {
-    return { text: `Writes wait for a new leader${candidate(model)}: ${state}, a quorum of ${needed} can elect one.`, tone: 'stalled' };
+    return ['stalled', 'Electing a new leader.', `Writes resume after the election: ${state}.`];
   }
-  const overQuota = [...new Set(told.flatMap((status) => status.overQuota))];
+  const overQuota = [...new Set(known.flatMap((status) => status.overQuota))];
   if (overQuota.length > 0) {
-    return { text: `Puts are refused: the disk quota of ${list(overQuota)} is used up. Reads and deletes go on.`, tone: 'degraded' };
+    return ['degraded', 'Puts are refused.', `The disk quota is exceeded on ${list(overQuota)}. Reads and deletes still work.`];
   }
   // If the leader's node fails next, its successor needs a quorum of promises.
   const spare = up.length - Math.max(phase1, phase2);
-  const bears = spare <= 0 ? 'one more failure stops writes' : `${spare}${down.length > 0 ? ' more' : ''} may fail`;
-  return { text: `The store serves. ${leader.node} leads, ${state}, and ${bears}.`, tone: down.length === 0 ? 'good' : 'degraded' };
-}
-
-/** Names the node that has just started a campaign, if any. */
-function candidate(model) {
-  const last = model.news.findLast((event) => event.kind === 'prepare');
-  return last && model.now() - last.at < 2000 ? `, ${last.node} asks for promises` : '';
-}
-
-/** Describes the log's state and growth for the second line. */
-export function progress(model) {
-  const chosen = Math.max(0, ...[...model.nodes.values()].map((node) => node.status?.slots.chosen ?? 0));
-  return `${number(chosen)} slots are chosen; the store is at revision ${number(model.revision())}.`;
+  const more = down.length > 0 ? ' more' : '';
+  const tolerance = spare <= 0 ? `One${more} failure will block writes.` : `The cluster can tolerate ${spare}${more} failure${spare > 1 ? 's' : ''}.`;
+  return [down.length === 0 ? 'good' : 'degraded', 'The cluster is available.', `${leader.node} leads, and ${state}. ${tolerance}`];
 }

@@ -18,16 +18,16 @@ function words(event) {
     case 'prepare': return `${event.node} prepares ballot ${ballot} from slot ${event.fromSlot}`;
     case 'elected': return `${event.node} leads at ballot ${ballot}, promised by ${event.promisedBy.join(', ')}`;
     case 'stepped-down': return `${event.node} steps down from ballot ${ballot}: ${event.reason}`;
-    case 'leader-missed': return `${event.node} misses the leader and asks the others`;
+    case 'leader-missed': return `${event.node} suspects that the leader has failed`;
     case 'role-stopped': return `${event.role} of ${event.node} stopped for ${duration(event.downtimeMillis)}`;
     case 'role-failed': return `${event.role} of ${event.node} failed: ${event.reason}`;
-    case 'role-failed-for-good': return `${event.role} of ${event.node} failed for good: ${event.reason}`;
+    case 'role-failed-for-good': return `${event.role} of ${event.node} failed permanently: ${event.reason}`;
     case 'role-up': return `${event.role} of ${event.node} is up`;
-    case 'silent': return `${event.by} doesn't hear ${event.node} any more`;
-    case 'heard': return `${event.by} hears ${event.node} again`;
-    case 'space': return event.low ? `the disk of ${event.node} is nearly full` : `the disk of ${event.node} has room again`;
-    case 'quota': return event.at.length ? `${event.node} refuses puts: the quota of ${event.at.join(', ')} is used up` : `${event.node} takes puts again`;
-    case 'formed': return `${event.node} belongs to the cluster`;
+    case 'silent': return `${event.by} lost contact with ${event.node}`;
+    case 'heard': return `${event.by} regained contact with ${event.node}`;
+    case 'space': return event.low ? `the disk of ${event.node} is nearly full` : `the disk of ${event.node} has free space again`;
+    case 'quota': return event.at.length ? `${event.node} refuses puts: the quota of ${event.at.join(', ')} is exceeded` : `${event.node} accepts puts again`;
+    case 'formed': return `${event.node} joined the cluster`;
     default: return event.detail ?? event.kind;
   }
 }
@@ -63,7 +63,7 @@ export function bars(news, now) {
     } else if (event.kind === 'role-up') {
       end(role, event.at);
     } else if (event.kind === 'silent') {
-      begin(`${event.node} contact`, { lane: event.node, from: event.at, label: 'not heard', kind: 'down' });
+      begin(`${event.node} contact`, { lane: event.node, from: event.at, label: 'no contact', kind: 'down' });
     } else if (event.kind === 'heard') {
       end(`${event.node} contact`, event.at);
     }
@@ -80,9 +80,6 @@ export class Timeline {
   }
 
   draw() {
-    if (!this.model.config) {
-      return;
-    }
     const newest = this.model.news.at(-1);
     const isNew = newest !== this.newest;
     if (isNew) {
@@ -107,7 +104,7 @@ export class Timeline {
     const width = byId('timeline').clientWidth;
     const height = lanes.length * LANE + 20;
     const x = (at) => LABEL + ((Math.max(at, now - SPAN) - now + SPAN) / SPAN) * (width - LABEL);
-    const picture = svg('svg', { viewBox: `0 0 ${width} ${height}`, role: 'img', 'aria-label': 'Leaders and stopped roles; the list below says the same' });
+    const picture = svg('svg', { viewBox: `0 0 ${width} ${height}`, role: 'img', 'aria-label': 'Leaders and stopped roles, also listed below' });
     lanes.forEach((lane, row) => picture.append(
       svg('text', { x: 0, y: row * LANE + 14 }, lane),
       svg('line', { class: 'lane', x1: LABEL, x2: width, y1: (row + 1) * LANE, y2: (row + 1) * LANE })));

@@ -2,20 +2,11 @@
 
 import { byId, setHidden } from './dom.js';
 
-const VIEWS = { '#/': 'cluster', '#/keys': 'keys', '#/paxos': 'paxos' };
-
 function show() {
-  const address = location.hash in VIEWS ? location.hash : '#/';
-  for (const [hash, view] of Object.entries(VIEWS)) {
-    setHidden(byId(`view-${view}`), hash !== address);
-  }
-  for (const link of byId('views').children) {
-    if (link.getAttribute('href') === address) {
-      link.setAttribute('aria-current', 'page');
-    } else {
-      link.removeAttribute('aria-current');
-    }
-  }
+  const links = [...byId('views').children];
+  const current = links.find((link) => link.hash === location.hash) ?? links[0];
+  links.forEach((link) => { link.ariaCurrent = link === current ? 'page' : null; });
+  document.querySelectorAll('[data-views]').forEach((part) => setHidden(part, !part.dataset.views.includes(current.textContent)));
 }
 
 /** @param onChange called when another view is shown */

@@ -83,7 +83,8 @@ class PagesWithoutClusterTest {
       browser.driver().get(server.url() + "#/paxos");
       browser.await("news", "acceptor of n1 stopped", TIMEOUT);
       browser.await("play", "Play", TIMEOUT);
-      assertThat(browser.driver().findElements(By.cssSelector(".role:enabled"))).isEmpty();
+      assertThat(browser.driver().findElements(By.cssSelector(".role:enabled, .node :enabled")))
+          .isEmpty();
       browser.id("position").sendKeys(Keys.HOME);
       browser.await("news", "^(?!.*stopped)", TIMEOUT);
       assertThat(browser.text("votes")).contains("1 of 1 can vote");
@@ -100,8 +101,7 @@ class PagesWithoutClusterTest {
     browser.await("summary", "n1 leads", TIMEOUT);
     click("#record");
     browser.await("record-note", "Recording", TIMEOUT);
-    click("[aria-label^='acceptor of n1']");
-    click("#stop-dialog [value=stop]");
+    click("[aria-label='Stop the acceptor of n1']");
     browser.await("record-note", "Stopped roles: 1", TIMEOUT);
     click("#record");
     Path file = directory.resolve(browser.text("record-note").replaceAll(".*/", ""));

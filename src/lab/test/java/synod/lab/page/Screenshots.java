@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.locks.LockSupport;
 import org.openqa.selenium.By;
 import synod.cli.local.LocalCluster;
 import synod.cli.local.LocalNode;
@@ -25,19 +26,8 @@ import synod.page.Browser;
  * docs/tutorial.md in their web UI. Usage: Screenshots WORK DIRECTORY
  */
 public final class Screenshots {
-  /** A script that tests whether the page shows the same applied slot for all reachable nodes. */
-  private static final String PROGRESS_AGREES =
-      """
-      new Set(
-        [...document.querySelectorAll('#roles tbody tr:last-child > *')]
-          .slice(1)
-          .filter((cell, i) =>
-            document.querySelectorAll('#roles thead th')[i + 1].dataset.contact === 'heard')
-          .map((cell) => cell.textContent)).size === 1
-      """;
-
   private static final String PLOTTED =
-      "document.getElementById('view-cluster').hidden || document.querySelectorAll('.uplot').length === 2";
+      "document.querySelector('.pair').hidden || document.querySelectorAll('.uplot').length === 2";
 
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
   private static final Duration START_TIMEOUT = Duration.ofSeconds(100);
@@ -49,8 +39,8 @@ public final class Screenshots {
    */
   private static final String DUEL = "synod.timing.retransmit-interval = 1 ms\n";
 
-  /** Duration of the read workload that fills the plots with data. */
-  private static final Duration LOAD = Duration.ofSeconds(15);
+  /** Duration of the workload that fills the charts before the page is opened. */
+  private static final Duration LOAD = Duration.ofSeconds(120);
 
   private static final int MOST_DUELS = 20;
 
@@ -68,6 +58,7 @@ public final class Screenshots {
     Path work = Path.of(arguments[0]);
     Path pictures = Files.createDirectories(Path.of(arguments[1]));
     try (Browser browser = new Browser(work.resolve("profile"), 1280, 900)) {
+      with(browser, work.resolve("busy"), "", pictures, Screenshots::overview);
       with(browser, work.resolve("usual"), "", pictures, Screenshots::walk);
       with(browser, work.resolve("duel"), DUEL, pictures, Screenshots::duel);
       sandbox(browser, pictures.resolve("sandbox.png"));
@@ -102,6 +93,35 @@ public final class Screenshots {
     }
   }
 
+  private void overview() throws Exception {
+    String follower = follower();
+    String leader = leader();
+    CompletableFuture<Void> done = new CompletableFuture<>();
+    CompletableFuture<Void> writer =
+        CompletableFuture.runAsync(
+            () -> {
+              while (!done.isDone()) {
+                HTTP.sendAsync(put(leader, "/v1/kv/counter", "1"), BodyHandlers.ofString()).join();
+                LockSupport.parkNanos(20_000_000);
+              }
+            });
+    try {
+      Thread.sleep(LOAD.toMillis());
+      open(leader);
+      browser.driver().findElement(By.linkText("Cluster")).click();
+      stop(follower, "acceptor", "60s");
+      browser.await("summary", "1 of 5 acceptors is down", TIMEOUT);
+      take("cluster", "summary", "summary", 1000, "light");
+      take("page", "summary", "rate-plot", 1280, "light");
+      take("page-narrow", "summary", "rate-plot", 390, "dark");
+      browser.driver().findElement(By.linkText("Members")).click();
+      take("members", "members", "members", 1280, "light");
+    } finally {
+      done.complete(null);
+      writer.join();
+    }
+  }
+
   private void walk() throws Exception {
     open(follower());
     for (String city : List.of("france Paris", "italy Rome", "norway Oslo", "spain Madrid")) {
@@ -129,23 +149,12 @@ public final class Screenshots {
     browser.await("summary", "2 of 5 acceptors are down", TIMEOUT);
     follow();
     take("two-down", "summary", "strip", 1280, "dark");
-    browser.driver().findElement(By.linkText("Cluster")).click();
-    browser.await("summary", "2 of 5 acceptors are down", TIMEOUT);
-    HttpRequest read =
-        HttpRequest.newBuilder(URI.create(cluster.node(leader).url() + "/v1/kv/capital/italy"))
-            .build();
-    long loadEnd = System.nanoTime() + LOAD.toNanos();
-    while (System.nanoTime() < loadEnd) {
-      expect(HTTP.send(read, BodyHandlers.ofString()));
-    }
-    take("page", 1280, "light");
-    take("page-narrow", 390, "light");
     browser.driver().findElement(By.linkText("Keys")).click();
     browser.await("keys", "capital", TIMEOUT);
     browser.driver().findElement(By.cssSelector("[aria-label='capital/']")).click();
     browser.await("keys", "norway", TIMEOUT);
     browser.driver().findElement(By.cssSelector("[aria-label='capital/norway']")).click();
-    browser.await("past-note", "None since", TIMEOUT);
+    browser.await("past-note", "No earlier", TIMEOUT);
     take("keys", 1000, "light");
     browser.driver().findElement(By.linkText("Paxos")).click();
 
@@ -163,7 +172,7 @@ public final class Screenshots {
     browser.await("summary", cutOff + " leads", TIMEOUT);
     cluster.node(cutOff).pause();
     browser.await("summary", "n. leads, .* down .n.", TIMEOUT);
-    browser.await("document.querySelector('[data-contact=unreachable]')", TIMEOUT);
+    browser.await("document.querySelector('.role[data-state=unreachable]')", TIMEOUT);
     follow();
     take("cut-off", "summary", "strip", 1000, "light");
     cluster.node(cutOff).resume();
@@ -174,7 +183,7 @@ public final class Screenshots {
   private void duel() throws Exception {
     open("n1");
     for (int i = 0; i < MOST_DUELS && !isDuel(); i++) {
-      browser.await("summary", "leads, all 5 acceptors are up", TIMEOUT);
+      browser.await("summary", "leads, and all 5 acceptors are up", TIMEOUT);
       browser.await("document.querySelectorAll('.role[data-state=up]').length === 20", TIMEOUT);
       stop(leader(), "proposer", "2s");
       browser.await("document.querySelectorAll('.role[data-state=down]').length === 1", TIMEOUT);
@@ -232,9 +241,6 @@ public final class Screenshots {
     browser.await(PLOTTED, TIMEOUT);
     browser.driver().executeAsyncScript("const done = arguments[0]; setTimeout(done, 600)");
     browser.await(PLOTTED, TIMEOUT);
-    // Nodes report their progress once a second, each at a different moment, so wait until the
-    // reports agree.
-    browser.await(PROGRESS_AGREES, TIMEOUT);
   }
 
   private String leader() {

@@ -2,6 +2,7 @@ package synod.http.live;
 
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.Iterator;
@@ -11,6 +12,7 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * The recent events of all nodes, in one numbered stream for any number of readers. Nothing is
@@ -22,6 +24,9 @@ final class ClusterFeed {
   private static final int KEPT = 4096;
   private static final int KEPT_BYTES = 2 << 20;
   private static final int RARE_KEPT = 400;
+
+  /** Enough for the charts of nine nodes. */
+  private static final int LOADS_KEPT = 9 * RecentLoad.SECONDS;
 
   /** Approximate maximum size of the events that a reader gets at a time. */
   private static final int CHUNK_BYTES = 32 << 10;
@@ -50,6 +55,9 @@ final class ClusterFeed {
    * all events in {@code entries}.
    */
   private final Deque<Entry> rare = new ArrayDeque<>();
+
+  /** Load events, which are retained like {@link #rare} events but must not displace them. */
+  private final Deque<Entry> loads = new ArrayDeque<>();
 
   private final Map<String, Long> numbers = new HashMap<>();
   private final List<Waiting> waiting = new ArrayList<>();
@@ -80,6 +88,7 @@ final class ClusterFeed {
     name = newName();
     entries.clear();
     rare.clear();
+    loads.clear();
     numbers.clear();
     bytes = 0;
     next = 1;
@@ -133,7 +142,12 @@ final class ClusterFeed {
       bytes -= oldest.event.bytes();
       if (oldest.event.isRare()) {
         rare.addLast(oldest);
+      } else if (oldest.event.kind().equals("load")) {
+        loads.addLast(oldest);
       }
+    }
+    while (loads.size() > LOADS_KEPT) {
+      loads.removeFirst();
     }
     while (rare.size() > RARE_KEPT) {
       rare.removeFirst();
@@ -198,13 +212,14 @@ final class ClusterFeed {
     List<Entry> events = new ArrayList<>();
     long oldest = entries.isEmpty() ? next : entries.peekFirst().id;
     long gone = Math.max(0, oldest - from);
-    for (Entry entry : rare) {
-      if (entry.id >= from) {
-        gone--;
-        if (filter.test(entry.event)) {
-          events.add(entry);
-        }
-      }
+    if (gone > 0) {
+      List<Entry> retained =
+          Stream.concat(rare.stream(), loads.stream())
+              .filter(entry -> entry.id >= from)
+              .sorted(Comparator.comparingLong(Entry::id))
+              .toList();
+      gone -= retained.size();
+      retained.stream().filter(entry -> filter.test(entry.event)).forEach(events::add);
     }
     // Search from the end of the queue, because readers are almost always nearly up to date.
     Deque<Entry> unread = new ArrayDeque<>();

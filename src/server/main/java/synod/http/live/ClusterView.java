@@ -19,11 +19,12 @@ import synod.node.message.LiveView;
 import synod.node.message.RelayMessage;
 import synod.node.service.NodeServices;
 import synod.node.status.NodeStatus;
+import synod.wire.PeerTraffic;
 
 /**
  * A live view of the whole cluster for this node's event readers. The view reports this node's
  * events to the other nodes, and merges the reports of all nodes. While there are no readers,
- * nothing is collected, sent or kept, except the latest rare events.
+ * nothing is collected, sent or kept, except the latest rare events and the recent load.
  */
 public final class ClusterView implements LiveView, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ClusterView.class);
@@ -94,7 +95,7 @@ public final class ClusterView implements LiveView, AutoCloseable {
 
   /** Records the latency of operations on keys or leases. */
   public void answered(long nanos, int operations) {
-    collector.answered(nanos, operations);
+    collector.load().answered(nanos, operations);
   }
 
   /** Adds a reader. */
@@ -149,6 +150,9 @@ public final class ClusterView implements LiveView, AutoCloseable {
     NodeStatus.View view = services.status().view();
     ObjectNode json = EventJson.head("progress", name());
     json.putPOJO("slots", StatusJson.Slots.of(view)).put("revision", view.revision());
+    ObjectNode heartbeats = json.putObject("heartbeats");
+    Map<String, PeerTraffic> peers = services.status().load().peers();
+    peers.forEach((peer, traffic) -> heartbeats.put(peer, traffic.receivedHeartbeats()));
     progress.add(StreamEvent.of(json.put("moment", moment)));
   }
 
@@ -165,6 +169,7 @@ public final class ClusterView implements LiveView, AutoCloseable {
       news.add(status());
     }
     news.addAll(progress);
+    news.addAll(collector.load().news(name()));
     progress.clear();
     if (now - ratesAt >= RATES_NANOS) {
       news.add(collector.rates(name(), TimeUnit.NANOSECONDS.toMillis(now - ratesAt)));
@@ -177,6 +182,7 @@ public final class ClusterView implements LiveView, AutoCloseable {
   public byte[] past() {
     List<StreamEvent> past = new ArrayList<>(collector.rare());
     past.add(status());
+    past.addAll(collector.load().history(name()));
     return StreamEvent.encode(past);
   }
 

@@ -41,8 +41,7 @@ final class EventCollector implements AutoCloseable {
   /** Upper bound on the sampling interval: a power of two far above the slot rate of any store. */
   private static final long MAX_SAMPLING = 1 << 20;
 
-  private final LatencyCounts chosen = new LatencyCounts();
-  private final LatencyCounts requests = new LatencyCounts();
+  private final RecentLoad load = new RecentLoad(System::currentTimeMillis);
   private final LongAdder flushes = new LongAdder();
   private final Deque<StreamEvent> pending = new ArrayDeque<>();
   private int pendingBytes;
@@ -85,11 +84,8 @@ final class EventCollector implements AutoCloseable {
     }
   }
 
-  /** Records the latency of operations on keys or leases. */
-  void answered(long nanos, int operations) {
-    if (watched) {
-      requests.add(nanos / 1000, operations);
-    }
+  RecentLoad load() {
+    return load;
   }
 
   /** Removes and returns the events since the last call. */
@@ -123,8 +119,6 @@ final class EventCollector implements AutoCloseable {
     ObjectNode json = EventJson.head("rates", node).put("millis", millis);
     json.put("accepted", slots[0]).put("chosen", slots[1]).put("applied", slots[2]);
     json.put("toldEvery", sampling).put("leftOut", leftOut).put("flushes", flushes.sumThenReset());
-    json.put("requests", requests.drainTo(json.putObject("requestMicros")));
-    chosen.drainTo(json.putObject("chosenMicros"));
     Arrays.fill(slots, 0);
     leftOut = 0;
     return StreamEvent.of(json);
@@ -156,8 +150,8 @@ final class EventCollector implements AutoCloseable {
         addSlots(0, step, accepted.slot(), accepted.slot());
       }
     } else if (event instanceof ProtocolEvent.SlotChosen slot) {
+      load.slotChosen();
       if (watched) {
-        chosen.add(slot.micros(), 1);
         addSlots(1, step, slot.slot(), slot.slot());
       }
     } else if (event instanceof ProtocolEvent.SlotsApplied applied) {

@@ -33,14 +33,13 @@ public final class PageHandler {
           Map.entry("board.js", JAVASCRIPT),
           Map.entry("controls.js", JAVASCRIPT),
           Map.entry("dom.js", JAVASCRIPT),
-          Map.entry("health.js", JAVASCRIPT),
           Map.entry("keys.js", JAVASCRIPT),
           Map.entry("leases.js", JAVASCRIPT),
           Map.entry("main.js", JAVASCRIPT),
           Map.entry("model.js", JAVASCRIPT),
           Map.entry("plots.js", JAVASCRIPT),
           Map.entry("recorder.js", JAVASCRIPT),
-          Map.entry("roles.js", JAVASCRIPT),
+          Map.entry("picture.js", JAVASCRIPT),
           Map.entry("seen.js", JAVASCRIPT),
           Map.entry("sequence.js", JAVASCRIPT),
           Map.entry("stream.js", JAVASCRIPT),
@@ -48,7 +47,7 @@ public final class PageHandler {
           Map.entry("summary.js", JAVASCRIPT),
           Map.entry("timeline.js", JAVASCRIPT),
           Map.entry("views.js", JAVASCRIPT),
-          Map.entry("votes.js", JAVASCRIPT));
+          Map.entry("members.js", JAVASCRIPT));
 
   private final String policy;
 

@@ -86,14 +86,15 @@ public record StatusJson(
   record History(long compacted, long bytes) {}
 
   /**
-   * The format versions.
+   * The software's release and the format versions.
    *
+   * @param release such as 1.2.0; null if the classes are not in a jar
    * @param program the highest version that this node's software supports
    * @param cluster the version that the cluster uses
    * @param announced the version that each node supports, by node name. Empty unless this node is
    *     the leader and supports a higher version than the cluster uses
    */
-  record Version(int program, int cluster, SortedMap<String, Integer> announced) {}
+  record Version(String release, int program, int cluster, SortedMap<String, Integer> announced) {}
 
   /**
    * Disk usage of the data directory; all zeros before the first measurement.
@@ -198,7 +199,10 @@ public record StatusJson(
         view.revision(),
         new History(replica.compacted(), replica.historyBytes()),
         new Version(
-            replica.programVersion(), replica.clusterVersion(), new TreeMap<>(replica.announced())),
+            StatusJson.class.getPackage().getImplementationVersion(),
+            replica.programVersion(),
+            replica.clusterVersion(),
+            new TreeMap<>(replica.announced())),
         new TreeSet<>(replica.differing()),
         view.leadership().elections(),
         view.lowSpace(),

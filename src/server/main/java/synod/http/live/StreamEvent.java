@@ -29,7 +29,7 @@ record StreamEvent(
 
   /** The event kinds that occur for every slot, or every second while slots are being chosen. */
   private static final Set<String> FREQUENT =
-      Set.of("accepted", "chosen", "applied", "commands", "progress", "rates");
+      Set.of("accepted", "chosen", "applied", "commands", "progress", "rates", "load");
 
   /**
    * An event without a number, slots or keys.

@@ -78,6 +78,16 @@ class ClusterFeedTest {
   }
 
   @Test
+  void aLateReaderStillGetsTheLoadAndItDisplacesNoRareEvent() {
+    feed.publish(List.of(event("n1", 1, "elected")));
+    LongStream.rangeClosed(2, 10_000)
+        .forEach(n -> feed.publish(List.of(event("n1", n, n <= 601 ? "load" : "accepted"))));
+
+    assertThat(read(1, "load").join().events()).hasSize(600);
+    assertThat(read(1, "elected").join().events()).hasSize(1);
+  }
+
+  @Test
   void chunksFollowEachOtherWithoutAGap() {
     LongStream.rangeClosed(1, 4_000)
         .forEach(n -> feed.publish(List.of(event("n1", n, "accepted"))));

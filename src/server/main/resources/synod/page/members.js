@@ -1,0 +1,78 @@
+// The table of members with their roles and progress, and the alerts about them.
+
+import { byId, bytes, el, list, number, setAttribute, setHidden, setText } from './dom.js';
+import { ROLES } from './model.js';
+
+/** Describes the problems that need attention and that the summary doesn't mention. */
+function alerts(model) {
+  const known = model.config.nodes.map(({ name }) => model.node(name).status).filter(Boolean);
+  const newest = Math.max(...known.map((status) => status.version.program));
+  return known.flatMap(({ node, lowSpace, overQuota, differing, certificate, version, roles, cluster }) => [
+    lowSpace && `The disk of ${node} is nearly full, so its acceptor refuses new values. Free some disk space.`,
+    overQuota.includes(node) && `${node} is over its quota or out of disk space, so puts are refused. Delete keys, free disk space, or raise synod.storage.quota.`,
+    differing.length > 0 && `The replica of ${node} differs from that of ${list(differing)}. Find the replica that stopped, and let it fetch the state again.`,
+    certificate?.expiresSoon && `The certificate of ${node} expires on ${certificate.expires.slice(0, 10)}. Renew it, or the other nodes will refuse ${node}.`,
+    version.program < newest && `${node} runs an older version than other nodes. Upgrade it to enable new features.`,
+    ...ROLES.map((role) => roles[role]?.state === 'failed' && `The ${role} of ${node} failed permanently: ${roles[role].detail}`),
+    cluster.membership === 'forgotten' && `${node} has lost its data and cannot vote. Readmit it with: synod member replace ${node}`,
+  ]).filter(Boolean);
+}
+
+/** The columns from Promised to Version. */
+const FIGURES = [
+  ({ promised }) => (promised ? `${promised.round}.${promised.proposer}` : '–'),
+  ({ slots }) => number(slots.applied),
+  ({ slots }, chosen) => number(Math.max(0, chosen - slots.applied)),
+  ({ disk }) => bytes(Object.values(disk.used).reduce((sum, part) => sum + part, 0)),
+  ({ disk }) => bytes(disk.free),
+  ({ version }) => version.release ?? '–',
+];
+
+export class Members {
+  /** @param onRole called with a node and a role that the user wants to stop */
+  constructor(model, onRole) {
+    this.model = model;
+    this.onRole = onRole;
+  }
+
+  build() {
+    this.config = this.model.config;
+    this.rows = this.config.nodes.map(({ name, host, httpPort, roles }) => {
+      const state = el('span');
+      const buttons = ROLES.filter((role) => roles.includes(role))
+        .map((role) => el('button', { type: 'button', class: 'role', click: () => this.onRole(name, role) }, role));
+      const figures = FIGURES.map(() => el('td'));
+      const row = el('tr', {}, el('th', { scope: 'row' }, name), el('td', {}, state), el('td', {}, ...buttons), ...figures, el('td', {}, `${host}:${httpPort}`));
+      return { name, row, state, buttons, figures };
+    });
+    byId('members').tBodies[0].replaceChildren(...this.rows.map(({ row }) => row));
+  }
+
+  draw() {
+    const { model } = this;
+    if (this.config !== model.config) {
+      this.build();
+    }
+    const found = alerts(model);
+    setHidden(byId('alerts'), found.length === 0);
+    const lines = byId('alerts').querySelector('ul');
+    if (lines.textContent !== found.join('')) {
+      lines.replaceChildren(...found.map((text) => el('li', {}, text)));
+    }
+    const chosen = Math.max(...this.rows.map(({ name }) => model.node(name).status?.slots.chosen ?? 0));
+    for (const { name, state, buttons, figures } of this.rows) {
+      const { text, tone } = model.standing(name);
+      setText(state, text);
+      setAttribute(state, 'data-tone', tone);
+      for (const button of buttons) {
+        const now = model.role(name, button.textContent).state;
+        setAttribute(button, 'data-state', now);
+        setAttribute(button, 'aria-label', `${button.textContent} of ${name}: ${now}`);
+        button.disabled = now !== 'up' || !model.may('chaos');
+      }
+      // Hide an unreachable node's last figures, which would be mistaken for current figures.
+      const status = model.contact(name) === 'unreachable' ? null : model.node(name).status;
+      figures.forEach((cell, at) => setText(cell, status ? FIGURES[at](status, chosen) : '–'));
+    }
+  }
+}
