@@ -168,7 +168,7 @@ public final class EtcdServer {
             ? Optional.of(services.config().security().clientTls().orElseThrow())
             : Optional.empty();
     return listen(Hosts.bare(url.getHost()), url.getPort(), tls, listener.services())
-        .thenRun(() -> tls.ifPresent(used -> prepareTls(url)))
+        .thenRun(() -> tls.ifPresent(used -> prepareTls(url, used)))
         .exceptionallyCompose(
             failure ->
                 CompletableFuture.failedFuture(
@@ -180,13 +180,25 @@ public final class EtcdServer {
    * Warms up TLS by connecting to this server during startup. The JVM's first handshake takes a
    * second of CPU time, and a client might time out before it completes.
    */
-  private void prepareTls(URI url) {
+  private void prepareTls(URI url, ClientTls tls) {
     NetClientOptions anyServer =
         new NetClientOptions().setSsl(true).setTrustAll(true).setHostnameVerificationAlgorithm("");
     NetClient client = resources.loop().vertx().createNetClient(anyServer);
     client
         .connect(url.getPort(), Hosts.bare(url.getHost()))
-        .onComplete(connected -> client.close());
+        .onComplete(
+            connected -> {
+              if (connected.succeeded() && tls.policy().requiresCertificate()) {
+                // Let the server refuse this client first. If the connection is closed during that
+                // check, Netty logs the refusal with a stack trace.
+                connected
+                    .result()
+                    .exceptionHandler(refusal -> {})
+                    .closeHandler(v -> client.close());
+              } else {
+                client.close();
+              }
+            });
   }
 
   private static String unbound(NodeConfig.Node self, Throwable failure) {
