@@ -1,11 +1,27 @@
-# A node in a container, from the package that mvn package makes. compose.yaml runs a cluster of three.
-FROM debian:bookworm-slim
-RUN apt-get update && apt-get install -y --no-install-recommends openjdk-17-jre-headless && rm -rf /var/lib/apt/lists/*
-ADD target/synod-0.1.0.tar.gz /opt/
+# Builds Synod from this source tree. The image can replace etcd's: it has the commands etcd, etcdctl and synod.
+#
+#   docker build --tag synod .
+#   docker run --rm --publish 127.0.0.1:2379:2379 synod      # a single node, without TLS or users
+
+FROM debian:bookworm-slim AS java
+RUN apt-get update && apt-get install -y --no-install-recommends openjdk-17-jre-headless etcd-client && rm -rf /var/lib/apt/lists/*
+
+FROM java AS build
+RUN apt-get update && apt-get install -y --no-install-recommends openjdk-17-jdk-headless maven
+WORKDIR /src
+COPY . .
+RUN --mount=type=cache,target=/root/.m2 bash -c '. scripts/lib.sh && ensure_package' \
+  && mkdir /opt/synod && tar -xzf target/synod-*.tar.gz --strip-components=1 --no-same-owner -C /opt/synod
+
+FROM java
+COPY --from=build /opt/synod /opt/synod
 # The class data archive, which shortens every start, is part of the image.
 ENV SYNOD_CACHE=/var/cache/synod
-RUN mv /opt/synod-0.1.0 /opt/synod && bash -c '. /opt/synod/scripts/lib.sh && ensure_archive' && mkdir /data && chown 1000:1000 /data
+RUN ln -s /opt/synod/scripts/etcd /opt/synod/scripts/synod /usr/local/bin/ \
+  && bash -c '. /opt/synod/scripts/lib.sh && ensure_archive && test -s "$SYNOD_ARCHIVE"' \
+  && install -d -o 1000 -g 1000 -m 700 /data
 USER 1000:1000
-WORKDIR /etc/synod
-# The node's name follows.
-ENTRYPOINT ["/opt/synod/scripts/node", "--cluster", "cluster.conf", "--config", "node.conf", "--data", "/data"]
+WORKDIR /data
+VOLUME /data
+EXPOSE 2379 2380
+CMD ["etcd", "--listen-client-urls=http://0.0.0.0:2379", "--advertise-client-urls=http://localhost:2379"]

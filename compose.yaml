@@ -1,6 +1,5 @@
 # Three nodes in containers on one machine, with TLS and tokens. Before the first start:
 #
-#   mvn package
 #   scripts/certs n1=n1,127.0.0.1 n2=n2,127.0.0.1 n3=n3,127.0.0.1      # and secrets/tokens, as docs/security.md shows
 #   mkdir -p -m 700 data/n1 data/n2 data/n3
 #   export SYNOD_OWNER=$(id -u):$(id -g)                                 # whose keys and tokens they are
@@ -13,6 +12,9 @@
 x-node: &node
   build: .
   image: synod
+  working_dir: /etc/synod
+  # Each service adds its node's name.
+  entrypoint: [synod, node, --cluster, cluster.conf, --config, node.conf, --data, /data]
   user: ${SYNOD_OWNER:-1000:1000}
   restart: unless-stopped
   # Longer than a node takes to stop.
