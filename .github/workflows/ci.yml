@@ -49,6 +49,11 @@ jobs:
           path: /root/.m2/repository
           key: maven-${{ hashFiles('pom.xml', 'src/*/pom.xml') }}
           restore-keys: maven-
+      - name: Install micromamba, with which the nightly checks install Kubernetes
+        if: github.event_name == 'schedule' || inputs.nightly
+        uses: mamba-org/setup-micromamba@v2
+        with:
+          init-shell: none
       - name: Run the checks
         run: bash .ci/run ${{ (github.event_name == 'schedule' || inputs.nightly) && '--nightly' || '' }}
       - name: Upload the failure logs

@@ -1,0 +1,57 @@
+image:
+  # Build the image from the Dockerfile, and push it to a registry that your cluster can reach.
+  repository: synod
+  # The default is the chart's appVersion.
+  tag: ""
+  pullPolicy: IfNotPresent
+  pullSecrets: []
+
+# The number of members. It cannot be changed after the installation.
+replicas: 3
+
+clusterDomain: cluster.local
+
+# More of etcd's flags, such as --auto-compaction-retention=1h.
+extraArgs: []
+
+# The heap may grow to half of the memory limit, and needs at least 192 MiB.
+resources:
+  requests:
+    cpu: 250m
+    memory: 1Gi
+  limits:
+    memory: 1Gi
+
+# Each member has its own volume, which is kept when the release is uninstalled.
+storage:
+  size: 8Gi
+  # Empty selects the cluster's default class.
+  className: ""
+
+tls:
+  # Without TLS, anyone who can reach the pods can read and write all keys and impersonate a member.
+  enabled: true
+  # By default, the chart generates certificates that are valid for this many days, and keeps them across upgrades.
+  days: 3650
+  # To use your own certificates, name three Secrets with the keys ca.crt, tls.crt and tls.key, as cert-manager writes them. Do so as well if your
+  # tool renders the chart without access to the cluster (helm template, Argo CD), because every rendering would generate new certificates.
+  existingSecrets: {}
+  #   peer: for *.NAME-headless.NAMESPACE.svc.CLUSTER_DOMAIN, as server and as client. Its CA should sign nothing else.
+  #   server: for the same name, NAME.NAMESPACE.svc and localhost. Clients need a certificate from its CA.
+  #   client: for the backup job and for etcdctl in the pods. Its common name is the user, if authentication is enabled.
+
+backup:
+  enabled: false
+  schedule: "0 3 * * *"
+  # The number of snapshots to keep.
+  keep: 7
+  # The volume for the snapshots, which is kept when the release is uninstalled.
+  size: 8Gi
+  className: ""
+
+podAnnotations: {}
+priorityClassName: ""
+nodeSelector: {}
+tolerations: []
+# By default, members prefer to run on different machines.
+affinity: {}
