@@ -87,7 +87,7 @@ public final class Node {
 
     addShutdownTasks();
     CredentialRenewal.begin(system, node.config().security());
-    services = startServices(storage, started.chaos());
+    services = startServices(started.chaos());
     terminated = ended(started.rolesEnded()).whenComplete((done, error) -> close(loop, storage));
   }
 
@@ -196,7 +196,7 @@ public final class Node {
             .withDefaultExecutionContext(ExecutionContext.fromExecutor(loop)));
   }
 
-  private NodeServices startServices(DiskStorage storage, ActorRef<ChaosMessage> chaos) {
+  private NodeServices startServices(ActorRef<ChaosMessage> chaos) {
     return new NodeServices(
         system,
         node.config(),
