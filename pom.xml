@@ -69,7 +69,7 @@
     <!-- The runtime and the compiler of etcd's messages, which go together. -->
     <protobuf.version>4.36.2</protobuf.version>
     <snakeyaml.version>2.5</snakeyaml.version>
-    <rocksdb.version>10.10.1</rocksdb.version>
+    <rocksdb.version>10.10.1.1</rocksdb.version>
     <!-- The version that Jackson's Scala module requires. -->
     <scala.version>2.13.18</scala.version>
     <!-- The newest that needs no annotations of others. -->
