@@ -15,7 +15,7 @@
     <dependency>
       <groupId>synod</groupId>
       <artifactId>synod-embedded</artifactId>
-      <version>0.1.0</version>
+      <version>0.9.0</version>
       <exclusions>
         <exclusion>
           <groupId>org.rocksdb</groupId>
@@ -38,7 +38,7 @@
     <dependency>
       <groupId>synod</groupId>
       <artifactId>synod-junit</artifactId>
-      <version>0.1.0</version>
+      <version>0.9.0</version>
       <scope>test</scope>
     </dependency>
     <dependency>
