@@ -32,10 +32,7 @@ class SupportedApiTest {
   void everyListedPackageAndClassExists() throws IOException {
     List<Path> files = SourceFile.mainCode();
     for (String name : find(TABLE_ROW, "docs/api.md")) {
-      String path = name.replace('.', '/');
-      assertThat(
-              files.stream()
-                  .anyMatch(f -> f.endsWith(path + ".java") || f.getParent().endsWith(path)))
+      assertThat(files.stream().anyMatch(file -> belongsTo(file, name)))
           .as("%s exists", name)
           .isTrue();
     }
@@ -83,6 +80,20 @@ class SupportedApiTest {
     return type.getModifiers().contains(JavaModifier.PUBLIC)
         && !type.isEquivalentTo(InternalClient.class)
         && (listed.contains(type.getPackageName()) || listed.contains(outermost));
+  }
+
+  /** Returns the source files of the supported API. */
+  static List<Path> supportedFiles() throws IOException {
+    List<String> listed = find(TABLE_ROW, "docs/api.md");
+    return SourceFile.mainCode().stream()
+        .filter(file -> !file.endsWith("InternalClient.java"))
+        .filter(file -> listed.stream().anyMatch(name -> belongsTo(file, name)))
+        .toList();
+  }
+
+  private static boolean belongsTo(Path file, String packageOrClass) {
+    String path = packageOrClass.replace('.', '/');
+    return file.endsWith(path + ".java") || file.getParent().endsWith(path);
   }
 
   private static List<String> find(Pattern pattern, String file) throws IOException {

@@ -1,0 +1,106 @@
+package synod.embedded;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.FileSystem;
+import java.nio.file.FileSystems;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import synod.client.Lease;
+import synod.client.ReadOptions;
+import synod.client.SynodClient;
+import synod.client.WriteOptions;
+import synod.model.KeyValue;
+
+/**
+ * Starts a replica on the data directory that each release has written. The option {@code
+ * -Drecord.release=VERSION} adds the directory of a new release.
+ */
+class ReleasedDataTest {
+  private static final Path RELEASES = Path.of("src/embedded/test/releases");
+  private static final String LARGE = "0123456789".repeat(100_000);
+
+  @TempDir Path directory;
+
+  @Test
+  void theDataOfEveryReleaseIsReadAndExtended() throws Exception {
+    String version = System.getProperty("record.release");
+    if (version != null) {
+      Path data = directory.resolve("new");
+      run(data, ReleasedDataTest::write);
+      Path file = Files.createDirectories(RELEASES).resolve(version + ".zip");
+      try (FileSystem zip = FileSystems.newFileSystem(file, Map.of("create", true))) {
+        copy(data.resolve("n1"), zip.getPath("n1"));
+      }
+    }
+    List<Path> releases;
+    try (Stream<Path> files = Files.list(RELEASES)) {
+      releases = files.toList();
+    }
+    assertThat(releases).isNotEmpty();
+    for (Path release : releases) {
+      Path data = Files.createDirectory(directory.resolve(release.getFileName()));
+      try (FileSystem zip = FileSystems.newFileSystem(release)) {
+        copy(zip.getPath("n1"), data.resolve("n1"));
+      }
+      run(data, ReleasedDataTest::check);
+    }
+  }
+
+  /** Writes revisions 2 to 7. */
+  private static void write(SynodClient client) {
+    client.put("changed", "first").await();
+    client.put("changed", "second").await();
+    client.put("large", LARGE).await();
+    client.put("deleted", "gone").await();
+    client.delete("deleted").await();
+    Lease lease = client.grantLease(Duration.ofHours(1)).await();
+    client.put("leased", "held", WriteOptions.DEFAULT.withLease(lease)).await();
+    lease.stopRenewing();
+  }
+
+  private static void check(SynodClient client) {
+    KeyValue changed = client.get("changed").await().entry().orElseThrow();
+    assertThat(List.of(changed.createRevision(), changed.modRevision(), changed.version()))
+        .containsExactly(2L, 3L, 2L);
+    assertThat(changed.text()).isEqualTo("second");
+    assertThat(client.get("changed", ReadOptions.LINEARIZABLE.at(2)).await().text())
+        .contains("first");
+    assertThat(client.get("large").await().text()).contains(LARGE);
+    assertThat(client.get("deleted").await().entry()).isEmpty();
+
+    long lease = client.get("leased").await().entry().orElseThrow().lease();
+    client.keepLease(lease).await().revoke().await();
+    assertThat(client.get("leased").await().entry()).isEmpty();
+    assertThat(client.get("leased").await().revision()).isEqualTo(8);
+  }
+
+  private static void run(Path data, Consumer<SynodClient> requests) throws InterruptedException {
+    try (SynodReplica replica =
+            SynodReplica.builder("n1")
+                .dataDirectory(data)
+                .setting("synod.timing.drain-time", Duration.ofMillis(1))
+                .start();
+        SynodClient client = replica.client()) {
+      assertThat(replica.awaitReady(Duration.ofMinutes(1))).isTrue();
+      requests.accept(client);
+    }
+  }
+
+  /** Copies a data directory without the unpacked native library, which a node recreates. */
+  private static void copy(Path from, Path to) throws IOException {
+    try (Stream<Path> files = Files.walk(from)) {
+      for (Path file : files.filter(file -> !file.startsWith(from.resolve("native"))).toList()) {
+        Files.copy(file, to.resolve(from.relativize(file).toString()));
+      }
+    }
+  }
+}
