@@ -9,6 +9,10 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import synod.model.Command;
+import synod.model.Result;
 
 /** The leases that a client keeps alive, including a pool of spare leases without keys. */
 final class LeaseKeeper {
@@ -18,6 +22,28 @@ final class LeaseKeeper {
   private final Set<Lease> open = ConcurrentHashMap.newKeySet();
   private final Deque<Lease> spare = new ArrayDeque<>();
   private final AtomicLong losses = new AtomicLong();
+
+  /**
+   * Executes a command whose result is a lease that renews itself.
+   *
+   * @param abandon receives the lease if the caller has given up, as by cancelling the result
+   */
+  static Pending<Lease> request(
+      SynodClient client,
+      Command command,
+      Consumer<Lease> abandon,
+      Function<Result, Lease> reader) {
+    CompletableFuture<Lease> response =
+        client.operations().write(command, null, written -> reader.apply(written.result()));
+    Pending<Lease> result = Pending.delivered(response, client.scheduler().completions());
+    result.whenComplete(
+        (delivered, failure) -> {
+          if (delivered == null) {
+            response.thenAccept(abandon);
+          }
+        });
+    return result;
+  }
 
   int size() {
     return open.size();

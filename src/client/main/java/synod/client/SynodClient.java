@@ -252,17 +252,19 @@ public final class SynodClient implements AutoCloseable {
   }
 
   /**
-   * Grants a lease and keeps it alive.
+   * Grants a lease and keeps it alive. If the result is cancelled or times out before the lease
+   * arrives, the lease is revoked.
    *
    * @param ttl at least one second. If this process dies, the lease's keys remain for up to this
    *     long. If the TTL is too short, a process pause or network outage loses the lease
    */
   public Pending<Lease> grantLease(Duration ttl) {
     long now = scheduler.nanoTime();
-    return write(
+    return LeaseKeeper.request(
+        this,
         new Command.GrantLease(0, ttl.toMillis()),
-        null,
-        (result, slot) -> {
+        Lease::revoke,
+        result -> {
           Result.LeaseGranted granted = Refusals.expect(Result.LeaseGranted.class, result);
           return new Lease(this, granted.id(), Duration.ofMillis(granted.ttlMillis()), now);
         });
@@ -270,14 +272,16 @@ public final class SynodClient implements AutoCloseable {
 
   /**
    * Keeps an existing lease alive, which another process may have granted. The result fails with a
-   * {@link LeaseEndedException} if the lease has expired or was revoked.
+   * {@link LeaseEndedException} if the lease has expired or was revoked. If the result is cancelled
+   * or times out first, the lease is not kept alive.
    */
   public Pending<Lease> keepLease(long id) {
     long now = scheduler.nanoTime();
-    return write(
+    return LeaseKeeper.request(
+        this,
         new Command.RenewLeases(List.of(id)),
-        null,
-        (result, slot) -> {
+        Lease::stopRenewing,
+        result -> {
           if (result instanceof Result.LeasesRenewed renewed && renewed.ttlsMillis().get(0) > 0) {
             return new Lease(this, id, Duration.ofMillis(renewed.ttlsMillis().get(0)), now);
           }
@@ -330,6 +334,9 @@ public final class SynodClient implements AutoCloseable {
    * Closes the client and revokes its leases, which deletes their keys and releases its locks.
    * Unfinished operations are refused, except that writes that may have been sent have an unknown
    * outcome. Blocks for at most five seconds.
+   *
+   * <p>Locks and leaderships are marked as lost and then handed over at once, even if a thread is
+   * still working under them. Stop that work before closing the client.
    */
   @Override
   public void close() {

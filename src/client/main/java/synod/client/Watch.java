@@ -153,7 +153,7 @@ public final class Watch implements AutoCloseable {
           }
           try {
             listener.changed(changes, then - 1);
-          } catch (RuntimeException e) {
+          } catch (Throwable e) {
             LOG.error("Closing a watch because its listener failed", e);
             end(e);
             return;
@@ -175,7 +175,7 @@ public final class Watch implements AutoCloseable {
     }
   }
 
-  private void end(RuntimeException why) {
+  private void end(Throwable why) {
     callbacks.execute(() -> ended.completeExceptionally(why));
   }
 

@@ -107,7 +107,7 @@ final class WatchSubscription implements Flow.Subscription {
       for (Runnable step = nextStep(); step != null; step = nextStep()) {
         step.run();
       }
-    } catch (RuntimeException e) {
+    } catch (Throwable e) {
       LOG.error("Cancelling a subscription because its subscriber failed", e);
       cancel();
     }

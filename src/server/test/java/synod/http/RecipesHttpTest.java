@@ -13,6 +13,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -33,6 +34,7 @@ import synod.client.recipe.Ownership;
 import synod.client.recipe.PrefixCache;
 import synod.client.recipe.SynodLock;
 import synod.model.KeyValue;
+import synod.model.request.Operation;
 
 /** Tests locks, elections and ephemeral keys against a real node. Each test uses its own keys. */
 class RecipesHttpTest {
@@ -274,6 +276,62 @@ class RecipesHttpTest {
     get(closed);
     awaitQueue("failing", 0);
     assertThat(terms).hasValue(2);
+  }
+
+  @Test
+  void aListenerWhoseTurnComesAfterTheLeadershipIsNotCalled() throws Exception {
+    BlockingQueue<String> events = new LinkedBlockingQueue<>();
+    LeaderElection election =
+        LeaderElection.builder(client, "turns")
+            .listener(new Worker("first", events))
+            .listener(new Worker("second", events))
+            .start();
+    assertThat(take(events)).isEqualTo("first elected");
+    get(election.closeAsync());
+    assertThat(events).containsExactly("first revoked");
+  }
+
+  @Test
+  void anOverwrittenEphemeralKeyIsLeftAloneAfterItsLeaseIsLost() throws Exception {
+    try (SynodClient own = connect(node.uri("/").getPort());
+        EphemeralKey key = EphemeralKey.register(own, "taken", "old", SHORT_TTL)) {
+      get(key.registered());
+      long lease = client.get("taken").await().entry().orElseThrow().lease();
+      client.put("taken", "new").await();
+      client.keepLease(lease).await().close();
+      ServerFixture.await(() -> InternalClient.lostLeases(own) > 0);
+      CompletableFuture<Void> checked = new CompletableFuture<>();
+      InternalClient.operations(own)
+          .observe(
+              (operation, outcome, nanos) -> {
+                if (operation instanceof Operation.Read) {
+                  checked.complete(null);
+                }
+              });
+      get(checked);
+      assertThat(client.get("taken").await().text()).hasValue("new");
+    }
+  }
+
+  @Test
+  void aCacheEndsIfItsCallerTimesOutOrItsListenerThrowsAnError() throws Exception {
+    CompletableFuture<PrefixCache> loaded = new CompletableFuture<>();
+    CompletableFuture<Void> proceed = new CompletableFuture<>();
+    PrefixCache.Listener slow =
+        (cache, changes) -> {
+          loaded.complete(cache);
+          proceed.join();
+        };
+    PrefixCache.of(client, "late/", slow).completeExceptionally(new TimeoutException());
+    proceed.complete(null);
+    get(get(loaded).ended().toCompletableFuture());
+
+    PrefixCache.Listener broken =
+        (cache, changes) -> {
+          throw new NoClassDefFoundError();
+        };
+    assertThatThrownBy(() -> get(PrefixCache.of(client, "broken/", broken)))
+        .hasCauseInstanceOf(NoClassDefFoundError.class);
   }
 
   @Test

@@ -1,7 +1,9 @@
 package synod.client.recipe;
 
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
@@ -13,6 +15,7 @@ import synod.client.Pending;
 import synod.client.SynodClient;
 import synod.client.WriteOptions;
 import synod.concurrent.Causes;
+import synod.model.KeyValue;
 
 /**
  * A key that exists as long as this process is alive and can reach the store, as for the
@@ -41,6 +44,12 @@ public final class EphemeralKey implements AutoCloseable {
 
   /** Whether the key was attached to {@link #lease} at the last check. */
   private boolean isAttached;
+
+  /** The IDs of the lost leases to which the key may still be attached. */
+  private final Set<Long> lostLeases = new HashSet<>();
+
+  /** Whether the first write, which alone replaces any existing value, has succeeded. */
+  private boolean wasWritten;
 
   private @Nullable String lastWarning;
   private boolean isClosed;
@@ -111,7 +120,15 @@ public final class EphemeralKey implements AutoCloseable {
     lease = granted;
     isAttached = false;
     granted.lost().thenRun(() -> replace(granted));
-    put(granted, WriteOptions.DEFAULT);
+    if (wasWritten) {
+      check(granted);
+    } else {
+      put(granted, WriteOptions.DEFAULT);
+    }
+  }
+
+  private synchronized boolean hasLostLease(KeyValue entry) {
+    return lostLeases.contains(entry.lease());
   }
 
   private synchronized boolean isCurrent(Lease candidate) {
@@ -121,6 +138,7 @@ public final class EphemeralKey implements AutoCloseable {
   private synchronized void replace(Lease lost) {
     if (isCurrent(lost)) {
       // The lost lease is not revoked, so that the key may be rewritten before it disappears.
+      lostLeases.add(lost.id());
       lease = null;
       grant();
     }
@@ -134,17 +152,23 @@ public final class EphemeralKey implements AutoCloseable {
         .put(key, value, options.withLease(owner))
         .whenComplete(
             (written, failure) -> {
-              if (failure == null) {
-                checked(owner, written.isApplied());
-              } else {
+              if (failure != null) {
                 report(failure);
                 Retries.later(client, () -> put(owner, options));
+              } else if (written.isApplied()) {
+                checked(owner, true);
+              } else {
+                check(owner);
               }
             });
   }
 
   private synchronized void checked(Lease owner, boolean isOwn) {
     if (isCurrent(owner)) {
+      if (isOwn) {
+        lostLeases.clear();
+      }
+      wasWritten = true;
       isAttached = isOwn;
       lastWarning = null;
       registered.complete(null);
@@ -164,6 +188,8 @@ public final class EphemeralKey implements AutoCloseable {
                 Retries.later(client, () -> check(owner));
               } else if (read.entry().isEmpty()) {
                 put(owner, WriteOptions.DEFAULT.ifAbsent());
+              } else if (hasLostLease(read.entry().get())) {
+                put(owner, WriteOptions.DEFAULT.ifRevision(read.entry().get().modRevision()));
               } else {
                 checked(owner, read.entry().get().lease() == owner.id());
               }

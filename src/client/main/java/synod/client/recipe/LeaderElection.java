@@ -58,7 +58,8 @@ public final class LeaderElection implements AutoCloseable {
     /**
      * Called when leadership has ended. After {@link LeaderElection#resign} or {@link
      * LeaderElection#close}, the successor waits until this method has returned, but no longer than
-     * the TTL. After a loss, a successor may be elected a quarter of the TTL later.
+     * the TTL. After a loss, a successor may be elected a quarter of the TTL later, or at once if
+     * the client was closed.
      */
     default void revoked(String reason) {}
   }
@@ -91,7 +92,10 @@ public final class LeaderElection implements AutoCloseable {
       return this;
     }
 
-    /** Adds a listener. Listeners are called in the order in which they were added. */
+    /**
+     * Adds a listener. Listeners are called in the order in which they were added. If leadership
+     * ends before a listener's turn, neither of its methods is called for that term.
+     */
     public Builder listener(Listener listener) {
       listeners.add(Objects.requireNonNull(listener, "listener"));
       return this;
@@ -320,26 +324,32 @@ public final class LeaderElection implements AutoCloseable {
     }
     LOG.info("Became the leader of {} with token {}", name(), won.token());
     won.ended().thenRunAsync(() -> interruptListener(won), scheduler.callbacks());
-    boolean hasFailed = !notifyElected(won);
+    List<Listener> notified = new ArrayList<>();
+    boolean hasFailed = !notifyElected(won, notified);
     setNotifier(null, false);
-    won.ended().thenAcceptAsync(why -> stepDown(won, why, hasFailed), scheduler.callbacks());
+    won.ended()
+        .thenAcceptAsync(why -> stepDown(won, why, notified, hasFailed), scheduler.callbacks());
   }
 
-  /** Returns false if a listener failed. */
-  private boolean notifyElected(Ownership won) {
-    boolean isSuccess = true;
+  /** Adds each listener that it calls to {@code notified}. Returns false if a listener failed. */
+  private boolean notifyElected(Ownership won, List<Listener> notified) {
     for (Listener listener : listeners) {
+      if (!won.isHeld()) {
+        // An earlier listener may have consumed the only interrupt.
+        break;
+      }
+      notified.add(listener);
       try {
         listener.elected(won);
       } catch (Throwable e) {
         if (won.isHeld() || !(e instanceof InterruptedException)) {
           LOG.error("Resigning from {} because a listener failed", name(), e);
           won.stepDown("a listener failed: " + e);
-          isSuccess = false;
+          return false;
         }
       }
     }
-    return isSuccess;
+    return true;
   }
 
   @SuppressWarnings("ReferenceEquality")
@@ -360,10 +370,10 @@ public final class LeaderElection implements AutoCloseable {
     isInterruptible = mayBeInterrupted;
   }
 
-  private void stepDown(Ownership ended, String why, boolean pauses) {
+  private void stepDown(Ownership ended, String why, List<Listener> notified, boolean pauses) {
     LOG.info("No longer the leader of {}: {}", name(), why);
     setNotifier(Thread.currentThread(), false);
-    for (Listener listener : listeners) {
+    for (Listener listener : notified) {
       try {
         listener.revoked(why);
       } catch (Throwable e) {

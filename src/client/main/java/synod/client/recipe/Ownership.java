@@ -84,7 +84,8 @@ public final class Ownership implements AutoCloseable {
 
   /**
    * Returns how long ownership is guaranteed to stay exclusive, even if no node is reachable from
-   * now on. Another process can take over sooner only if the owner's key is deleted.
+   * now on. Another process can take over sooner only if the owner's key is deleted or its client
+   * is closed.
    */
   public Duration remaining() {
     return isReleased.get() ? Duration.ZERO : lease.remaining();
@@ -93,7 +94,9 @@ public final class Ownership implements AutoCloseable {
   /**
    * Completes with the reason when ownership is lost; never completes after {@link #release}. The
    * loss is reported a quarter of the TTL before another process can take over, unless an operator
-   * has deleted the key. Callbacks run on separate threads and may block.
+   * has deleted the key or the client is closed. Closing the client makes {@link #isHeld} false and
+   * then hands over at once, without waiting for callbacks. Callbacks run on separate threads and
+   * may block.
    */
   public CompletionStage<String> lost() {
     return lost;

@@ -147,7 +147,7 @@ public final class PrefixCache implements AutoCloseable {
     take(changes, read.revision());
     try {
       listener.changed(this, changes);
-    } catch (RuntimeException e) {
+    } catch (Throwable e) {
       LOG.error("Closing the cache of {} because its listener failed", prefix, e);
       ready.completeExceptionally(e);
       ended.completeExceptionally(e);
@@ -155,7 +155,7 @@ public final class PrefixCache implements AutoCloseable {
     }
     watch(read.revision() + 1);
     ready.complete(this);
-    if (ready.isCancelled()) {
+    if (ready.isCompletedExceptionally()) {
       close();
     }
   }

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * added. Tasks must not throw. Thread-safe.
  */
 final class CompletionQueue implements Executor {
-  /** How long a task may wait before threads are added. */
+  /** How long a task may wait before a thread is added. */
   private static final Duration CHECK_INTERVAL = Duration.ofMillis(5);
 
   private final Scheduler scheduler;
@@ -68,21 +68,19 @@ final class CompletionQueue implements Executor {
     }
   }
 
-  /** Adds a thread if the threads are slow, and doubles their number if all of them are blocked. */
+  /**
+   * Adds one thread if a task has waited for the whole interval. Only the rate is limited, because
+   * a limit on the number would deadlock tasks that wait for later tasks.
+   */
   private void check(long startedBefore, int queued) {
-    int added = 0;
     synchronized (this) {
-      if (started == startedBefore) {
-        added = Math.min(threads, tasks.size());
-      } else if (started - startedBefore < queued) {
-        added = 1;
-      }
-      threads += added;
       isCheckScheduled = false;
       scheduleCheck();
+      if (started - startedBefore >= queued) {
+        return;
+      }
+      threads++;
     }
-    for (int i = 0; i < added; i++) {
-      scheduler.callbacks().execute(this::drain);
-    }
+    scheduler.callbacks().execute(this::drain);
   }
 }

@@ -12,7 +12,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * The JVM's monotonic clock, and real threads. All clients share the threads, which are daemons and
- * exit when idle.
+ * exit when idle. Their context class loader is the one that loaded the client.
  */
 public final class SystemScheduler implements Scheduler {
   private static final int IDLE_SECONDS = 10;
@@ -47,6 +47,8 @@ public final class SystemScheduler implements Scheduler {
     return task -> {
       Thread thread = new Thread(task, prefix + count.incrementAndGet());
       thread.setDaemon(true);
+      // The creating thread may belong to an embedded replica, whose class loader is private.
+      thread.setContextClassLoader(SystemScheduler.class.getClassLoader());
       return thread;
     };
   }

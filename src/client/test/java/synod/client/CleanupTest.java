@@ -1,0 +1,121 @@
+package synod.client;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
+import org.junit.jupiter.api.Test;
+import synod.client.internal.Worker;
+import synod.client.thread.Scheduler;
+import synod.model.Command;
+import synod.model.Query;
+import synod.model.Result;
+import synod.model.request.Operation;
+import synod.model.request.Outcome;
+
+/** Tests that nothing is left running when a caller gives up or a listener fails. */
+class CleanupTest {
+  private static final Duration TTL = Duration.ofMinutes(1);
+
+  private final Manual store = new Manual();
+  private final SynodClient client = new SynodClient(store, store);
+
+  private record Sent(Operation operation, Consumer<Outcome> whenDone) {}
+
+  /** Lets the test answer each operation, and runs callbacks on the test's thread. */
+  private static final class Manual implements Worker, Scheduler {
+    final Queue<Sent> sent = new ArrayDeque<>();
+    private final Queue<Runnable> tasks = new ArrayDeque<>();
+
+    void reply(Outcome outcome) {
+      sent.remove().whenDone().accept(outcome);
+      while (!tasks.isEmpty()) {
+        tasks.remove().run();
+      }
+    }
+
+    @Override
+    public void submit(Operation operation, Duration timeout, Consumer<Outcome> whenDone) {
+      sent.add(new Sent(operation, whenDone));
+    }
+
+    @Override
+    public void close() {}
+
+    @Override
+    public CompletionStage<?> stopped() {
+      return new CompletableFuture<>();
+    }
+
+    @Override
+    public long nanoTime() {
+      return 0;
+    }
+
+    @Override
+    public Future<?> later(Duration delay, Runnable task) {
+      return new CompletableFuture<>();
+    }
+
+    @Override
+    public Executor callbacks() {
+      return tasks::add;
+    }
+  }
+
+  @Test
+  void aLeaseThatIsGrantedAfterAnInterruptIsRevoked() {
+    Thread.currentThread().interrupt();
+    assertThatThrownBy(client.grantLease(TTL)::await)
+        .hasCauseInstanceOf(InterruptedException.class);
+    assertThat(Thread.interrupted()).isTrue();
+    store.reply(new Outcome.Written(new Result.LeaseGranted(7, TTL.toMillis()), 1));
+    assertThat(client.leases().size()).isZero();
+    assertThat(store.sent)
+        .extracting(Sent::operation)
+        .containsExactly(new Operation.Write(new Command.RevokeLease(7)));
+  }
+
+  @Test
+  void anExistingLeaseIsNeitherRenewedNorRevokedAfterATimeout() {
+    client.keepLease(7).completeExceptionally(new TimeoutException());
+    store.reply(new Outcome.Written(new Result.LeasesRenewed(List.of(TTL.toMillis())), 1));
+    assertThat(client.leases().size()).isZero();
+    assertThat(store.sent).isEmpty();
+  }
+
+  @Test
+  void closingTheClientEndsALeaseLocallyBeforeTheStoreRevokesIt() {
+    Pending<Lease> granted = client.grantLease(TTL);
+    store.reply(new Outcome.Written(new Result.LeaseGranted(7, TTL.toMillis()), 1));
+    assertThat(granted.join().isAlive()).isTrue();
+    client.closeAsync();
+    assertThat(granted.join().isAlive()).isFalse();
+    assertThat(store.sent).hasSize(1);
+  }
+
+  @Test
+  void anErrorInAListenerEndsTheWatch() {
+    Watch watch =
+        client.watch(
+            "a",
+            0,
+            (changes, revision) -> {
+              throw new NoClassDefFoundError();
+            });
+    store.reply(new Outcome.Answered(new Query.RevisionsAnswer(0, 1), 1));
+    assertThat(watch.ended())
+        .failsWithin(Duration.ZERO)
+        .withThrowableThat()
+        .withCauseInstanceOf(NoClassDefFoundError.class);
+  }
+}
