@@ -9,7 +9,7 @@ import synod.cli.io.AddedCommand;
 import synod.cli.kv.GetCommand;
 import synod.cli.node.NodeCommand;
 
-/** Groups the top-level commands by who uses them. Every command belongs to exactly one group. */
+/** Groups the top-level commands by audience. Every command belongs to exactly one group. */
 public final class CommandGroups {
   /** The groups, in the order in which they are listed. */
   public enum Group {

@@ -28,7 +28,7 @@ final class LeadingOptions implements IParameterPreprocessor {
       String word = stack.peek();
       CommandLine next = command.subcommands().get(word);
       if (next != null) {
-        // The launcher selects the JVM's flags for nodes and benchmarks by the first argument.
+        // The launcher script uses the first argument to select JVM flags for nodes and benchmarks.
         if (command.parent() == null && !moved.isEmpty() && !Main.isClient(next)) {
           throw new ParameterException(next, "write " + moved.get(0) + " after " + word);
         }
@@ -47,7 +47,7 @@ final class LeadingOptions implements IParameterPreprocessor {
         target.add(stack.pop());
       }
     }
-    // If the command is missing or misspelled, that error is more useful than "unknown option".
+    // An error about a missing or misspelled command is more useful than "unknown option".
     if (command.subcommands().isEmpty()) {
       ordered.addAll(moved);
     }
@@ -57,7 +57,7 @@ final class LeadingOptions implements IParameterPreprocessor {
     return false;
   }
 
-  /** Returns the options with this name of a command and, recursively, of its subcommands. */
+  /** Returns the options with the given name, searching the command and all of its subcommands. */
   private static Stream<OptionSpec> optionsNamed(String name, CommandSpec command) {
     return Stream.concat(
         Stream.ofNullable(command.optionsMap().get(name)),

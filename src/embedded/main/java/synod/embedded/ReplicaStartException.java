@@ -1,8 +1,8 @@
 package synod.embedded;
 
 /**
- * A replica with valid settings could not start, because a host is unknown, a port is in use, or
- * the data directory is in use, damaged or belongs to another node. The message says which.
+ * Thrown when a replica with valid settings cannot start: a host is unknown, a port is in use, or
+ * the data directory is in use, is damaged or belongs to another node. The message gives the cause.
  */
 public final class ReplicaStartException extends RuntimeException {
   private static final long serialVersionUID = 1;

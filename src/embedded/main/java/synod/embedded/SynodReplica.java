@@ -69,7 +69,8 @@ public final class SynodReplica implements AutoCloseable {
   }
 
   /**
-   * Waits until the replica serves requests, which requires a majority of the members to run.
+   * Waits until the replica can serve requests, which requires a majority of the members to be
+   * running.
    *
    * @return false if the timeout elapsed or the replica stopped first
    * @throws InterruptedException if the thread is interrupted while it waits
@@ -117,8 +118,8 @@ public final class SynodReplica implements AutoCloseable {
     }
 
     /**
-     * Sets the directory for the data, which is required. The replica creates and uses a
-     * subdirectory with its own name.
+     * Sets the data directory, which is required. The replica stores its data in a subdirectory
+     * named after the replica.
      */
     public Builder dataDirectory(Path directory) {
       return setting("synod.data-directory", directory.toString());

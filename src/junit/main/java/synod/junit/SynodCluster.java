@@ -27,8 +27,9 @@ import synod.model.request.Operation;
 import synod.model.request.Outcome;
 
 /**
- * A cluster in the test JVM, with temporary data and free loopback ports. It does not depend on
- * JUnit. Start it by hand to share it between test classes, as a cached Spring context requires:
+ * A cluster in the test JVM, with temporary data and free loopback ports. This class does not
+ * depend on JUnit. Start a cluster manually to share it between test classes, as a cached Spring
+ * context requires:
  *
  * <pre>{@code
  * static final SynodCluster cluster = SynodCluster.start(1);
@@ -118,7 +119,7 @@ public final class SynodCluster implements AutoCloseable {
     return nodes().stream().map(SynodNode::endpoint).toList();
   }
 
-  /** Returns the settings for another client of all nodes. */
+  /** Returns the settings for creating an additional client that connects to all nodes. */
   public ClientSettings clientSettings() {
     ClientSettings.Builder settings = ClientSettings.builder();
     nodes.forEach((name, node) -> settings.node(name, "127.0.0.1", node.endpoint().getPort()));
@@ -185,7 +186,10 @@ public final class SynodCluster implements AutoCloseable {
     }
   }
 
-  /** Undoing changes to users, roles or members requires a new cluster. */
+  /**
+   * Deletes the data, or returns false if that fails. Changes to users, roles or members cannot be
+   * undone without creating a new cluster.
+   */
   private static boolean tryWipe(NodeHandle leader, Wipe wipe) {
     try (SynodClient store = leader.client()) {
       return wipe == Wipe.EVERYTHING
@@ -256,7 +260,7 @@ public final class SynodCluster implements AutoCloseable {
     try {
       Runtime.getRuntime().removeShutdownHook(closeAtExit);
     } catch (IllegalStateException exiting) {
-      // The JVM is already exiting, and the hook finds the cluster closed.
+      // The JVM is already exiting. The shutdown hook will find that the cluster is closed.
     }
   }
 

@@ -1,13 +1,15 @@
 package synod.junit;
 
-/** What is deleted from a cluster between tests. Deletions increase the revision. */
+/**
+ * Specifies which data is deleted from a cluster between tests. Deletions increase the revision.
+ */
 public enum Wipe {
-  /** All data stays. */
+  /** Keeps all data. */
   NOTHING,
 
   /**
-   * Deletes the keys that have no lease. Locks, leadership and ephemeral keys stay, so an
-   * application that keeps running between tests is not disturbed.
+   * Deletes the keys that have no lease. Locks, leadership and ephemeral keys are kept, so an
+   * application that keeps running between tests is not affected.
    */
   UNLEASED_KEYS,
 

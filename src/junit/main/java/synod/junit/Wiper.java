@@ -13,7 +13,10 @@ import synod.model.Transaction;
 import synod.model.request.Operation;
 import synod.model.request.Outcome;
 
-/** Deletes the data that tests have stored. Each method returns false if the store refuses. */
+/**
+ * Deletes the data that tests have stored. Each method returns false if the store rejects a
+ * request.
+ */
 final class Wiper {
   private static final int PAGE = 1000;
 
@@ -51,7 +54,7 @@ final class Wiper {
     return true;
   }
 
-  /** A running application may attach a lease to the key after it was listed. */
+  /** Guards against a running application attaching a lease to the key after the key was listed. */
   private static Transaction.Comparison hasNoLease(KeyRange key) {
     return new Transaction.Comparison(
         key, Transaction.Target.LEASE, Transaction.Relation.EQUAL, 0, new byte[0]);

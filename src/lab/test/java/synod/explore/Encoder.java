@@ -23,8 +23,8 @@ import synod.paxos.Configuration;
  */
 public final class Encoder {
   /**
-   * Fields that are not encoded, because they cannot affect behavior while the model's clock stands
-   * still.
+   * Fields that are not encoded, because they cannot affect behavior while the model's clock is
+   * stopped.
    */
   static final Set<String> LEFT_OUT =
       Set.of(

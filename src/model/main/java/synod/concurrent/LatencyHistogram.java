@@ -9,7 +9,10 @@ import java.util.concurrent.atomic.AtomicLongArray;
  * it can be done for every request. Thread-safe.
  */
 public final class LatencyHistogram {
-  /** Inclusive upper bounds, from a fast fsync to longer than typical client timeouts. */
+  /**
+   * Inclusive upper bounds of the buckets. They range from the duration of a fast fsync to beyond
+   * typical client timeouts.
+   */
   private static final long[] BOUNDS_MICROS = {
     250, 500, 1_000, 2_000, 5_000, 10_000, 25_000, 50_000, 100_000, 250_000, 500_000, 1_000_000,
     2_000_000, 5_000_000

@@ -24,10 +24,10 @@ import synod.store.ReadViews;
 import synod.store.Renumbering;
 
 /**
- * Takes a backup from the data directory of a stopped node, whose cluster has lost its quorum
- * permanently. The backup also contains the entries that the node has accepted without learning
- * whether they were chosen, because they may have been acknowledged. These entries are applied to a
- * copy of the state, so the node could still rejoin its cluster.
+ * Takes a backup from the data directory of a stopped node whose cluster has permanently lost its
+ * quorum. The backup includes entries that the node accepted but does not know to be chosen,
+ * because those writes may have been acknowledged to clients. These entries are applied to a copy
+ * of the state, so the node can still rejoin its cluster.
  */
 public final class StoppedNode {
   private static final int PART_BYTES = 1 << 20;
@@ -43,7 +43,7 @@ public final class StoppedNode {
    */
   public static Path backUp(Path data, Path scratch) throws IOException {
     Path file = scratch.resolve("snapshot.db");
-    // The open state holds the directory's lock.
+    // Keeping the state storage open holds the lock on the data directory.
     try (StateStorage original = DataDirectory.openStateReadOnly(data)) {
       Optional<String> damage = DamageMark.read(original);
       if (damage.isPresent()) {

@@ -101,7 +101,7 @@ final class InboundConnection extends SimpleChannelInboundHandler<byte[]> {
 
   /**
    * Redelivers the last heartbeat while a large frame is arriving. Newer heartbeats are queued
-   * behind that frame, and the leader must not be deposed for sending a large value. The protocol
+   * after that frame, and the leader must not be deposed for sending a large value. The protocol
    * tolerates the duplicates. Redelivery is time-limited, since the sender may have stepped down.
    */
   @Override

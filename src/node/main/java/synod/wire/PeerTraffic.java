@@ -31,7 +31,9 @@ public final class PeerTraffic {
     return heartbeats.get();
   }
 
-  /** The round-trip times of pings, which include the wait behind earlier messages. */
+  /**
+   * The round-trip times of pings, including the time spent in the queue after earlier messages.
+   */
   public LatencyHistogram roundTrips() {
     return roundTrips;
   }

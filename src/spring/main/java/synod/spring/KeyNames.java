@@ -7,7 +7,10 @@ import java.nio.charset.StandardCharsets;
 final class KeyNames {
   private KeyNames() {}
 
-  /** Escapes the name, because a lock named {@code a} would also wait for a lock {@code a/b}. */
+  /**
+   * Escapes the name, because a lock named {@code a} would otherwise also wait for a lock named
+   * {@code a/b}.
+   */
   static String key(String prefix, String name) {
     return prefix + URLEncoder.encode(name, StandardCharsets.UTF_8);
   }

@@ -11,14 +11,17 @@ import synod.client.recipe.LeaderElection;
 import synod.client.recipe.Ownership;
 
 /**
- * This application instance's part in a leader election. The instance is a candidate while its
- * application context runs, and stays a candidate through outages of the store. At shutdown it
- * hands leadership over after its scheduled tasks have finished.
+ * This application instance's participation in a leader election. The instance is a candidate while
+ * its application context is running, even during outages of the store. At shutdown it hands over
+ * leadership after its scheduled tasks have finished.
  *
  * <p>Thread-safe. Only {@link #stop} blocks.
  */
 public final class SynodLeadership implements SmartLifecycle {
-  /** The lifecycle phase: starts before Spring's schedulers and executors, and stops after them. */
+  /**
+   * The lifecycle phase. This bean starts before Spring's schedulers and executors, and stops after
+   * them.
+   */
   public static final int PHASE = ExecutorConfigurationSupport.DEFAULT_PHASE - 1024;
 
   private final SynodClient client;
@@ -57,19 +60,21 @@ public final class SynodLeadership implements SmartLifecycle {
   }
 
   /**
-   * Returns whether this instance leads now. A process can be paused right after this check, so
-   * writes to other systems should carry the fencing token of {@link #current}.
+   * Returns whether this instance is currently the leader. A process can be paused right after this
+   * check, so writes to other systems should carry the fencing token of {@link #current}.
    */
   public boolean isLeader() {
     return current().isPresent();
   }
 
-  /** Returns this instance's leadership with its fencing token, or empty if it does not lead. */
+  /**
+   * Returns this instance's leadership with its fencing token, or empty if it is not the leader.
+   */
   public Optional<Ownership> current() {
     return Optional.ofNullable(election).flatMap(LeaderElection::leadership);
   }
 
-  /** Gives up leadership, if this instance has it, and joins the end of the queue. */
+  /** Gives up leadership, if this instance has it, and moves to the end of the candidate queue. */
   public void resign() {
     Optional.ofNullable(election).ifPresent(LeaderElection::resign);
   }
@@ -77,7 +82,8 @@ public final class SynodLeadership implements SmartLifecycle {
   @Override
   public synchronized void start() {
     if (election == null) {
-      // The first listener delays the others until isLeader() can see the election.
+      // The first listener blocks the other listeners until the election field is set, which
+      // isLeader() reads.
       CountDownLatch started = new CountDownLatch(1);
       LeaderElection.Builder builder =
           LeaderElection.builder(client, KeyNames.key(prefix, name))
@@ -89,7 +95,10 @@ public final class SynodLeadership implements SmartLifecycle {
     }
   }
 
-  /** Notifies the listeners, leaves the election, and waits until the store has recorded that. */
+  /**
+   * Notifies the listeners, leaves the election, and waits until the store has recorded the
+   * departure.
+   */
   @Override
   public synchronized void stop() {
     LeaderElection running = election;

@@ -15,9 +15,10 @@ import synod.client.WriteResult;
 import synod.model.KeyValue;
 
 /**
- * ShedLock's lock provider on Synod. A lock is one key whose value is the time at which the lock
- * expires. Every change is a compare-and-set, so a task that overran {@code lockAtMostFor} cannot
- * release its successor's lock. As ShedLock requires, the instances' clocks must be synchronized.
+ * A ShedLock lock provider backed by Synod. A lock is one key whose value is the time at which the
+ * lock expires. Every change is a compare-and-set, so a task that overran {@code lockAtMostFor}
+ * cannot release its successor's lock. As ShedLock requires, the instances' clocks must be
+ * synchronized.
  *
  * <p>Thread-safe. Calls block for at most two request timeouts. If the store is unavailable, they
  * throw the client's exception and the task does not run.
@@ -58,7 +59,7 @@ public final class SynodLockProvider implements ExtensibleLockProvider {
     return time.isAfter(ClockProvider.now());
   }
 
-  /** A lock that belongs to its holder for as long as its key keeps this revision. */
+  /** An acquired lock, which remains valid as long as the revision of its key is unchanged. */
   private final class Held extends AbstractSimpleLock {
     private final String key;
     private final long revision;

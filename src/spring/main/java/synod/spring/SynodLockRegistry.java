@@ -11,9 +11,9 @@ import synod.client.SynodClient;
 import synod.client.recipe.SynodLock;
 
 /**
- * Spring Integration's {@link LockRegistry} on Synod. Its locks behave like {@link SynodLock}: they
- * are fair and reentrant, and they are renewed while they are held. The registry keeps state only
- * for locks that a thread holds or waits for, so any number of names may be used.
+ * A Spring Integration {@link LockRegistry} backed by Synod. Its locks behave like {@link
+ * SynodLock}: they are fair and reentrant, and they are renewed while they are held. The registry
+ * keeps state only for locks that a thread holds or waits for, so any number of names may be used.
  *
  * <p>Thread-safe.
  */
@@ -23,7 +23,10 @@ public final class SynodLockRegistry implements LockRegistry {
   private final Duration ttl;
   private final ConcurrentMap<String, InUse> inUse = new ConcurrentHashMap<>();
 
-  /** A lock and the number of its holds and waiting calls, which is positive. */
+  /**
+   * A lock and its reference count: the number of holds plus waiting calls, which is always
+   * positive.
+   */
   private record InUse(SynodLock lock, int uses) {}
 
   /** One of the ways to acquire a lock. */

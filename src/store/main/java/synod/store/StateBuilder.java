@@ -59,7 +59,7 @@ public final class StateBuilder {
     commitIfLarge();
   }
 
-  /** Adds an earlier restore of the store that the backup was taken from. */
+  /** Records an earlier restore of the store from which the backup was taken. */
   public void add(Restores.Restore restore) {
     records.putNew(StoreKeys.restore(restore.base()), restore.encode());
   }

@@ -706,7 +706,7 @@ class GatewayTest {
     assertThat(output.outcomes(handle)).hasSize(1);
   }
 
-  // Helpers that stand in for the gateway's actor
+  // Helpers that simulate the gateway's actor
 
   /** Brings the gateway into a state in which it knows the leader and has an open session. */
   private void serving() {

@@ -78,9 +78,7 @@ public final class PageCost {
     }
   }
 
-  /**
-   * Simulated viewers of the live page, which are idle until they are told to watch the cluster.
-   */
+  /** Simulated viewers of the live page, which are idle until {@link #look} is called. */
   private interface Viewers {
     void look() throws IOException;
 

@@ -35,7 +35,7 @@ final class ConfigurationFile {
           "socket-options", "socket-",
           "discovery-config", "");
 
-  /** Maps keys, with their group's prefix, to flags that have another name. */
+  /** Maps keys (including the group prefix) to flag names, where the two differ. */
   private static final Map<String, String> RENAMED =
       Map.of(
           "allowed-cn", "client-cert-allowed-cn",
@@ -66,7 +66,7 @@ final class ConfigurationFile {
     options.setMergeOnCompose(true);
     try {
       String text = Files.readString(file);
-      // JSON may be indented with tabs, and has no other literal tabs. YAML forbids them there.
+      // JSON may be indented with tabs, which YAML forbids. JSON has no literal tabs anywhere else.
       String yaml = text.stripLeading().startsWith("{") ? text.replace('\t', ' ') : text;
       Node root = new Yaml(options).compose(new StringReader(yaml));
       if (root != null) {
@@ -110,7 +110,7 @@ final class ConfigurationFile {
             ? list.getValue().stream().map(this::scalar).collect(Collectors.joining(","))
             : scalar(node);
     if (!value.isEmpty()) {
-      // In a file, etcd takes durations as numbers of nanoseconds.
+      // In a configuration file, etcd expects durations as numbers of nanoseconds.
       boolean isNanos = flag.value().equals("DURATION") && value.matches("\\d+");
       flags.accept(flag, isNanos ? value + "ns" : value);
     }

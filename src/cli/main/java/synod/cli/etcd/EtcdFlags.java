@@ -38,13 +38,13 @@ public final class EtcdFlags {
 
   private final Map<String, String> given = new HashMap<>();
 
-  /** The environment variables or keys of the configuration file that name no flag. */
+  /** The environment variables and configuration file keys that do not match any flag. */
   private final List<String> unknown = new ArrayList<>();
 
   private EtcdFlags() {}
 
   /**
-   * Reads the flags from all three sources.
+   * Reads the flags from the command line, the environment and the configuration file.
    *
    * @throws CommandFailedException if a flag is unknown, refused or malformed
    */
@@ -109,7 +109,7 @@ public final class EtcdFlags {
     given.put(flag.name(), flag.isSwitch() ? normalizedSwitch(flag, value) : value);
   }
 
-  /** Accepts the booleans of Go and of YAML. */
+  /** Normalizes a boolean value, which may use Go or YAML syntax. */
   private static String normalizedSwitch(Flag flag, String value) {
     return switch (value.toLowerCase(Locale.ROOT)) {
       case "1", "t", "true", "y", "yes", "on" -> "true";
@@ -131,7 +131,7 @@ public final class EtcdFlags {
     return flag.description().replace("`", "");
   }
 
-  /** Returns messages that name everything that was given but has no effect, with the reasons. */
+  /** Returns messages that list the options that were given but have no effect, and explain why. */
   public List<String> ignored() {
     List<String> messages = new ArrayList<>();
     for (List<Flag> row : FlagTable.ROWS) {
@@ -175,7 +175,10 @@ public final class EtcdFlags {
     return text(name).filter("true"::equals).isPresent();
   }
 
-  /** Returns an integer. Templates often render large integers as in 8e+09, which is accepted. */
+  /**
+   * Returns a flag's value as an integer. Scientific notation, such as 8e+09, is accepted because
+   * templates often render large integers that way.
+   */
   public Optional<Long> number(String name) {
     try {
       return text(name).map(value -> new BigDecimal(value).longValueExact());

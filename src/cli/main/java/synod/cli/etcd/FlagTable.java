@@ -12,7 +12,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 
-/** All flags of etcd and what Synod does with them, as listed in {@code synod/etcd-flags.txt}. */
+/** All of etcd's flags and how Synod handles each, as listed in {@code synod/etcd-flags.txt}. */
 public final class FlagTable {
   private static final String EXPERIMENTAL = "[experimental-]";
   private static final int HELP_WIDTH = 100;

@@ -14,7 +14,7 @@ public final class RetentionFlags {
   private RetentionFlags() {}
 
   /**
-   * Returns the settings below {@code synod.history}.
+   * Returns the settings under {@code synod.history}.
    *
    * @throws CommandFailedException if a flag is invalid
    */
@@ -27,7 +27,7 @@ public final class RetentionFlags {
         flags.choice("auto-compaction-mode", "periodic", "revision").equals("periodic");
     String text = flags.text(RETENTION).orElse("0");
     // A plain number means hours in periodic mode, and revisions otherwise. In revision mode, etcd
-    // treats a duration as a revision count equal to its length in nanoseconds.
+    // converts a duration to nanoseconds and uses that number as the revision count.
     String withUnit = text.matches("\\d+") ? text + (isPeriodic ? "h" : "ns") : text;
     long amount = EtcdFlags.duration(RETENTION, withUnit).toNanos();
     if (amount > 0 && isPeriodic) {

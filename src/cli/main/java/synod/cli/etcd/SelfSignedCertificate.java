@@ -30,8 +30,8 @@ final class SelfSignedCertificate {
   private SelfSignedCertificate() {}
 
   /**
-   * Writes a certificate and its key to the file, unless it has a certificate that is not yet due
-   * for renewal.
+   * Writes a certificate and its key to the file, unless the file already contains a certificate
+   * that is not yet due for renewal.
    *
    * @throws CommandFailedException if the certificate can't be generated
    */

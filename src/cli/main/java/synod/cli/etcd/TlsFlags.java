@@ -16,7 +16,7 @@ import synod.etcd.rpc.Listener;
 import synod.etcd.rpc.Listener.Service;
 import synod.node.security.SecretFile;
 
-/** Translates etcd's TLS flags into the settings below {@code synod.security}. */
+/** Translates etcd's TLS flags into the settings under {@code synod.security}. */
 public final class TlsFlags {
   private static final String PEERS = "synod.security.tls.";
   private static final String CLIENTS = "synod.security.client-tls.";
@@ -26,7 +26,8 @@ public final class TlsFlags {
   private final List<URI> peerUrls;
 
   /**
-   * @param peerUrls the URL on which this member listens for peers, and those of all members
+   * @param peerUrls the URL on which this member listens for peers, and the peer URLs of all
+   *     members
    */
   public TlsFlags(EtcdFlags flags, List<Listener> listeners, List<URI> peerUrls) {
     this.flags = flags;

@@ -25,8 +25,8 @@ public final class HostedLauncher implements ReplicaLauncher {
 
   @Override
   public NodeHandle start(NodeSpec spec) {
-    // The libraries find their resources through the context class loader, and new threads inherit
-    // it.
+    // The libraries load their resources through the context class loader, which new threads
+    // inherit.
     Thread thread = Thread.currentThread();
     ClassLoader application = thread.getContextClassLoader();
     thread.setContextClassLoader(HostedLauncher.class.getClassLoader());

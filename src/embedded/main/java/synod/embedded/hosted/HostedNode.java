@@ -10,7 +10,7 @@ import synod.node.Synod;
 import synod.node.status.NodeStatus;
 import synod.paxos.Ballot;
 
-/** Presents a node to the classes outside the private class loader. */
+/** Exposes a node to the classes outside the private class loader. */
 final class HostedNode implements NodeHandle {
   private final Synod node;
 

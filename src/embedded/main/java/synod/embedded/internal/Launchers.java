@@ -10,7 +10,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
-/** Creates the private class loader once, and provides the launcher inside it. Thread-safe. */
+/** Creates the private class loader once, and provides the launcher loaded by it. Thread-safe. */
 public final class Launchers {
   private static final String HOSTED = "synod.embedded.hosted.";
 
@@ -18,8 +18,9 @@ public final class Launchers {
   private static final String INDEX = "META-INF/synod/libraries.txt";
 
   /**
-   * The packages that the node takes from the application: the client and the model, the logging
-   * libraries, and RocksDB, whose jar the application may replace with one for a single platform.
+   * The packages that the node shares with the application: the client, the model, the logging
+   * libraries and RocksDB. The application may replace the RocksDB jar with a platform-specific
+   * jar.
    */
   private static final List<String> SHARED =
       List.of("synod.", "org.slf4j.", "ch.qos.logback.", "org.rocksdb.");
@@ -50,7 +51,10 @@ public final class Launchers {
     return launcher;
   }
 
-  /** An automatic module can't declare its requirements, so the application must declare them. */
+  /**
+   * Checks for required modules. An automatic module cannot declare its dependencies, so the
+   * application must declare them.
+   */
   private static void checkModules() {
     List<String> missing =
         Stream.of("java.logging", "java.naming", "jdk.management", "jdk.unsupported")

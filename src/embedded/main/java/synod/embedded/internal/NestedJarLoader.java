@@ -65,7 +65,10 @@ final class NestedJarLoader extends ClassLoader {
     return new NestedJarLoader(application, libraries, hosted, shared);
   }
 
-  /** The copy is deleted as soon as it is open, so even a killed process leaves no file behind. */
+  /**
+   * Opens a temporary copy of a nested jar. The copy is deleted as soon as it is open, so even a
+   * killed process leaves no file behind.
+   */
   private static JarFile unpack(ClassLoader application, String name) throws IOException {
     Path copy = Files.createTempFile("synod-embedded", ".jar");
     try {
@@ -124,7 +127,7 @@ final class NestedJarLoader extends ClassLoader {
       return application.loadClass(name);
     }
     Class<?> found = getParent().loadClass(name);
-    // The platform class loader also finds the application's libraries on the module path.
+    // The platform class loader can also return application classes from the module path.
     if (found.getClassLoader() != null && found.getClassLoader() != getParent()) {
       throw new ClassNotFoundException(name);
     }

@@ -5,7 +5,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.BiConsumer;
 import synod.client.SynodClient;
 
-/** A running node, in terms of types that the application's class loader knows. Thread-safe. */
+/** A handle to a running node that uses only types visible to the application. Thread-safe. */
 public interface NodeHandle {
   /**
    * The node's state at one moment.
@@ -34,8 +34,8 @@ public interface NodeHandle {
   /**
    * Intercepts the node's protocol messages to other nodes.
    *
-   * @param faults receives the destination's name and an action that sends the message. It must not
-   *     block, and may run the action later or never
+   * @param faults receives the destination's name and an action that sends the message. The
+   *     callback must not block; it may delay the action or never run it
    */
   void disturb(BiConsumer<String, Runnable> faults);
 

@@ -52,7 +52,7 @@ final class ElectionMutants {
     }
   }
 
-  /** A candidate starts a campaign even though its replica lags far behind the log. */
+  /** A candidate starts a campaign even though its replica has a large replication lag. */
   static final class CampaignsFarBehind implements Mutant {
     @Override
     public void deliver(

@@ -12,8 +12,8 @@ import synod.sim.client.Watcher;
 import synod.sim.node.SimNode;
 
 /**
- * Checks that a proposer does not campaign while it knows that its replica lags far behind the log.
- * Campaigning is allowed if the replica has made no progress for at least the minimum election
+ * Checks that a proposer does not campaign while it knows that its replica has a large replication
+ * lag. Campaigning is allowed if the replica has made no progress for at least the minimum election
  * timeout.
  */
 public final class LaggardsCatchUpFirst implements Watcher {

@@ -11,7 +11,7 @@ import javax.naming.InvalidNameException;
 import javax.naming.ldap.LdapName;
 
 /**
- * Restricts which certificates of a trusted CA are accepted. An empty list allows any name.
+ * Restricts which certificates issued by a trusted CA are accepted. An empty list allows any name.
  *
  * @param commonNames the subject's common name must be one of these
  * @param hosts the certificate must be valid for one of these host names or IP addresses

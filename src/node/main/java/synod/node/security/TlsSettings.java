@@ -11,10 +11,10 @@ import java.util.Optional;
  * The files and rules for TLS between nodes, as given in {@code synod.security.tls}.
  *
  * @param own the certificate that the node presents
- * @param client a separate certificate for the connections that the node opens
+ * @param client a separate certificate for outgoing connections
  * @param ca the trusted CAs
- * @param crl revocation lists for the certificates of peers
- * @param keyMayBeOpen whether key files that all users can access are accepted
+ * @param crl revocation lists for peer certificates
+ * @param keyMayBeOpen whether to accept key files that are accessible to all users
  */
 public record TlsSettings(
     Identity own,
@@ -31,9 +31,12 @@ public record TlsSettings(
 
   /** Which certificates identify a node of the cluster. */
   public enum Peers {
-    /** Certificates of a trusted CA that share a name with the node's own certificate. */
+    /**
+     * Certificates that are issued by a trusted CA and share a name with the node's own
+     * certificate.
+     */
     SHARED_NAME,
-    /** All node certificates of a trusted CA. */
+    /** All node certificates issued by a trusted CA. */
     CA,
     /** Any certificate. Connections are encrypted, but peers are not authenticated. */
     ANYONE

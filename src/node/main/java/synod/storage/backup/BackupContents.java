@@ -25,10 +25,10 @@ final class BackupContents {
   private final AccessControl access;
   private Extras extras = Extras.NONE;
 
-  /** Checks the records of sessions; null until the extras have been read. */
+  /** Validates session records; null until the {@link Extras} record has been read. */
   private SessionRecords sessions;
 
-  /** The state that receives the records; null if they are only checked. */
+  /** The builder that receives the records; null if the backup is only being verified. */
   private final StateBuilder state;
 
   private long revision = 1;
@@ -49,7 +49,8 @@ final class BackupContents {
     require(database.scan(EtcdSchema.META, this::readMeta), "it has no bucket meta");
     require(scan(EtcdSchema.KEYS, this::readChange), "it has no bucket key");
     scan(EtcdSchema.LEASES, this::readLease);
-    // etcd keeps the bucket without updating it, so it is outdated once etcd has used the file.
+    // etcd preserves Synod's bucket but does not update it, so the bucket is stale once etcd has
+    // used the file.
     if (database.isOriginal()) {
       scan(EtcdSchema.EXTRAS, this::readExtra);
     }
@@ -93,7 +94,7 @@ final class BackupContents {
   private void readChange(byte[] key, byte[] value) {
     long next = EtcdSchema.revision(key);
     if (next > revision + 1) {
-      // A watch must not cross missing revisions unnoticed.
+      // Treat a gap in the revisions as compacted, so that a watch cannot silently skip it.
       compacted = Math.max(compacted, next - 1);
     }
     revision = Math.max(revision, next);
@@ -136,7 +137,7 @@ final class BackupContents {
     }
   }
 
-  /** Completes the state that has received the contents. */
+  /** Finishes building the state into which the backup was loaded. */
   void finish() {
     extras.restores().forEach(state::add);
     state.finish(extras.slot(), revision, access);

@@ -22,10 +22,10 @@ import synod.store.mvcc.KeyVersion;
 import synod.store.mvcc.VersionCursor;
 
 /**
- * Streams a view of the store as a snapshot file of etcd: a bbolt database followed by its SHA-256.
- * It needs no disk space. The file starts with its own size, so the writer first {@linkplain
- * #measure measures} the file from the metadata of the keys. After that, each part is {@linkplain
- * #plan planned} and then {@linkplain #read read}.
+ * Streams a view of the store as an etcd snapshot file: a bbolt database followed by its SHA-256
+ * checksum. The writer needs no disk space. The file header contains the file size, so the writer
+ * first {@linkplain #measure computes the size} from the metadata of the keys. After that, each
+ * part is {@linkplain #plan planned} and then {@linkplain #read read}.
  *
  * <p>The view must stay open until the last part has been read. Not thread-safe; calls block on
  * disk I/O.
@@ -36,7 +36,10 @@ public final class BackupWriter {
 
   private static final int EXTENTS_PER_STEP = 64;
 
-  /** The heap size per version that is sorted at once. A batch uses about 3 % of the heap. */
+  /**
+   * The heap size is divided by this value to get the number of key versions in a sort batch. A
+   * batch uses about 3% of the heap.
+   */
   private static final int HEAP_PER_VERSION = 4096;
 
   private final ReadView view;
@@ -119,7 +122,7 @@ public final class BackupWriter {
     };
   }
 
-  /** etcd records the first revision that can be watched, not the last that was discarded. */
+  /** etcd records the first revision that can be watched, not the last discarded revision. */
   private List<Entry> compaction() {
     byte[] revision = EtcdSchema.revision(view.compacted() + 1, 0, false);
     return view.compacted() == 0
@@ -129,7 +132,7 @@ public final class BackupWriter {
             EtcdSchema.entry(EtcdSchema.SCHEDULED_COMPACTION, revision));
   }
 
-  /** Does one step of measuring the file, and returns whether its size is known. */
+  /** Performs one step of computing the file size, and returns true once the size is known. */
   public boolean measure() {
     for (int i = 0; i < EXTENTS_PER_STEP; i++) {
       if (trial.next() == null) {
@@ -165,7 +168,7 @@ public final class BackupWriter {
     offset += extent.bytes();
   }
 
-  /** Whether the planned part ends the file. */
+  /** Whether the planned part is the last part of the file. */
   public boolean isLast() {
     return offset > 0 && offset == trial.fileBytes();
   }

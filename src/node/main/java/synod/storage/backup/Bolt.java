@@ -37,8 +37,8 @@ final class Bolt {
   static final int IS_BUCKET = 1;
 
   /**
-   * The transaction number in the files that {@link BoltWriter} creates. Any write by bbolt results
-   * in a higher number.
+   * The transaction number in the files that {@link BoltWriter} creates. Any write by bbolt
+   * increases the number.
    */
   static final long FIRST_TRANSACTION = 1;
 

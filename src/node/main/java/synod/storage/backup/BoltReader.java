@@ -24,7 +24,7 @@ final class BoltReader {
 
   /** Random access to the bytes of a file. */
   interface Source {
-    /** Fills the buffer with the bytes from the given offset on, which are within the file. */
+    /** Fills the buffer, starting at the given offset. The range must lie within the file. */
     void read(long offset, ByteBuffer into);
   }
 
@@ -170,7 +170,7 @@ final class BoltReader {
     return buffer;
   }
 
-  /** Refuses the file as damaged unless the condition holds. */
+  /** Rejects the file as damaged unless the condition holds. */
   static void require(boolean condition, String problem) {
     if (!condition) {
       throw new SnapshotException("it is damaged: " + problem);

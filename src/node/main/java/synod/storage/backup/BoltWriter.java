@@ -13,10 +13,9 @@ import java.util.SortedMap;
 import java.util.function.Supplier;
 
 /**
- * Lays out a {@link Bolt} file from sorted records, one page at a time. Each tree is built from its
- * leaves upwards, so only one unfinished page for each level is in memory. No value is loaded until
- * its page is rendered, which makes it cheap to lay out a file once just to learn its {@link
- * #head}.
+ * Lays out a {@link Bolt} file from sorted records, one page at a time. Each tree is built
+ * bottom-up, so only one unfinished page per level is in memory. A value is not loaded until its
+ * page is rendered, so a dry run that only computes the {@link #head} is cheap.
  */
 final class BoltWriter {
   static final int PAGE_BYTES = 4096;
@@ -62,7 +61,8 @@ final class BoltWriter {
   private long root;
 
   /**
-   * @param buckets for each name, supplies the entries in the order of their keys, and then null
+   * @param buckets a supplier for each bucket name, which returns the entries in key order and then
+   *     null
    */
   BoltWriter(SortedMap<String, Supplier<Entry>> buckets) {
     remaining = buckets.entrySet().iterator();
@@ -104,7 +104,7 @@ final class BoltWriter {
     }
     List<Child> children = levels.get(level);
     children.add(child);
-    // Two children stay behind, because bbolt fails when it changes a branch with only one child.
+    // Keep two children for the next branch: bbolt fails when it modifies a branch with one child.
     if (children.size() == FANOUT + 2) {
       List<Child> full = children.subList(0, FANOUT);
       addChild(level + 1, addBranch(List.copyOf(full)));

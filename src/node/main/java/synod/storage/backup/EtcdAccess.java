@@ -116,7 +116,7 @@ final class EtcdAccess {
       require(type >= READ && type <= READ_WRITE, "a permission has an unknown type");
       byte[] from = permission.bytes(2);
       byte[] end = permission.bytes(3);
-      // The empty key cannot exist, so a range that starts there starts at the lowest real key.
+      // The empty key cannot exist, so a range from the empty key starts at the lowest valid key.
       if (from.length > 0 || end.length > 0) {
         KeyRange range = new KeyRange(from.length == 0 ? new byte[1] : from, end);
         grants.add(new Grant(range, type != WRITE, type != READ));
@@ -125,7 +125,7 @@ final class EtcdAccess {
     roles.put(name(key), new Role(grants));
   }
 
-  /** Reads a user. The settings and the roles must have been read. */
+  /** Reads a user. The authentication settings and the roles must be read first. */
   void readUser(byte[] key, byte[] value, Map<String, Long> since) {
     Protobuf user = parse(key, value);
     boolean hasPassword = new Protobuf(user.bytes(4)).number(1) == 0;
@@ -146,7 +146,7 @@ final class EtcdAccess {
 
   private Protobuf parse(byte[] key, byte[] value) {
     bytesRead += key.length + value.length;
-    // etcd's encoding repeats each name, so it may be larger than the store's.
+    // etcd's encoding repeats each name, so it may be larger than Synod's encoding.
     requireAtMost(bytesRead, 3L * AccessControl.MAX_BYTES);
     return new Protobuf(value);
   }

@@ -21,7 +21,10 @@ public final class EtcdDirectory {
 
   private static final String FIRST_LOG = "0000000000000000-0000000000000000.wal";
 
-  /** A restore logs one small record for each member, and a few others. */
+  /**
+   * Maximum size of a log record. A restore writes only small records: one per member and a few
+   * more.
+   */
   private static final int MAX_RECORD_BYTES = 64 << 10;
 
   private static final int MAX_MEMBERS = 256;
@@ -48,8 +51,8 @@ public final class EtcdDirectory {
   }
 
   /**
-   * Returns etcd's JSON description of each member for which etcdutl has restored the directory.
-   * The list is empty if etcd may have run there.
+   * Returns etcd's JSON description of each cluster member that etcdutl recorded when it restored
+   * the directory. The list is empty if etcd may have run since the restore.
    */
   public static List<byte[]> restoredMembers(Path directory) {
     Path logs = directory.resolve(MEMBER).resolve("wal");
@@ -61,7 +64,7 @@ public final class EtcdDirectory {
           ? members(in)
           : List.of();
     } catch (IOException | SnapshotException e) {
-      // A log that can't be read proves nothing.
+      // An unreadable log cannot prove that the directory is freshly restored.
       return List.of();
     }
   }

@@ -33,7 +33,10 @@ final class EtcdSchema {
   static final String STORAGE_VERSION = "storageVersion";
   static final String POSITION = "position";
 
-  /** The limit on revisions, versions and slots, which leaves room to count without overflow. */
+  /**
+   * Upper bound for revisions, versions and slots, which leaves room to increment them without
+   * overflow.
+   */
   static final long MAX_NUMBER = 1L << 61;
 
   private static final int REVISION_BYTES = 17;
@@ -83,7 +86,7 @@ final class EtcdSchema {
         });
   }
 
-  /** Encodes a version up to the content of its value, which is the last field. */
+  /** Encodes a key version except for the bytes of its value, which is the last field. */
   private static ByteWriter withoutValue(KeyVersion version) {
     ByteWriter to = Protobuf.bytes(new ByteWriter(version.key().length + 64), 1, version.key());
     if (version.isDeleted()) {
@@ -97,7 +100,7 @@ final class EtcdSchema {
   }
 
   /**
-   * Decodes a put or delete. Returns null for the record without a key that {@code etcdutl snapshot
+   * Decodes a put or delete. Returns null for the keyless record that {@code etcdutl snapshot
    * restore --bump-revision} adds.
    */
   static KeyChange change(byte[] key, byte[] value) {

@@ -11,20 +11,21 @@ import synod.store.ReadView;
 import synod.store.Restores.Restore;
 
 /**
- * The part of a backup for which etcd's buckets have no place, apart from the records of sessions.
- * With it, sessions continue in a restored store, and the store avoids all revisions and session
- * IDs of its predecessors even if the clock is wrong.
+ * Backup data, other than session records, that has no equivalent in etcd's buckets. This data lets
+ * sessions continue in a restored store. It also prevents that store from reusing the revisions and
+ * session IDs of its predecessors, even if the clock is wrong.
  *
- * @param slot the last applied slot; at least 1, so that the log of a restored cluster never starts
- *     at the beginning and a node without the backup must fetch the state
+ * @param slot the last applied slot. It is at least 1, so that the log of a restored cluster never
+ *     starts at the beginning, which forces a node without the backup to fetch the state
  * @param revision the store's revision
  * @param logTime the log time in milliseconds
  * @param restores the store's earlier restores, oldest first
- * @param since {@link synod.model.AccessControl.User#since} by user name, to which sessions refer
+ * @param since {@link synod.model.AccessControl.User#since} by user name; sessions refer to these
+ *     values
  */
 record Extras(
     long slot, long revision, long logTime, List<Restore> restores, Map<String, Long> since) {
-  /** The values for a snapshot of etcd. */
+  /** The defaults for a snapshot that was written by etcd. */
   static final Extras NONE = new Extras(1, 1, 0, List.of(), Map.of());
 
   private static final int VERSION = 1;

@@ -8,9 +8,9 @@ import java.util.List;
 import synod.bytes.ByteWriter;
 
 /**
- * One Protocol Buffers message in etcd's files. These messages have only a few fields, all of them
- * numbers or byte strings, so an embedded node needs no protobuf library for them. Unknown fields
- * are ignored. Reading throws {@link synod.storage.snapshot.SnapshotException} if the message is
+ * A Protocol Buffers message in etcd's files. These messages have only a few fields, all of them
+ * numbers or byte strings, so an embedded node does not need a protobuf library. Unknown fields are
+ * ignored. Reading throws {@link synod.storage.snapshot.SnapshotException} if the message is
  * malformed.
  */
 final class Protobuf {
@@ -39,7 +39,7 @@ final class Protobuf {
     return length(to, field, value.length).raw(value);
   }
 
-  /** Appends the start of a byte string, whose content must follow. */
+  /** Appends the tag and length of a byte string. The caller must append the content. */
   static ByteWriter length(ByteWriter to, int field, int length) {
     return to.varint((long) field << 3 | BYTES).varint(length);
   }

@@ -1,5 +1,5 @@
 /**
- * Writes and reads backups, which have the format of etcd's snapshot files.
+ * Writes and reads backups, which use etcd's snapshot file format.
  *
  * <p>Internal API: may change in any release.
  */

@@ -139,7 +139,7 @@ final class Flushes {
     durable = started;
   }
 
-  /** Blocks while compaction lags far behind the flushes. */
+  /** Blocks while too many flushed tables are waiting for compaction. */
   void awaitCompaction() {
     while (handle.options.compacts()
         && handle.call("read", this::level0Tables) >= MAX_LEVEL0_TABLES

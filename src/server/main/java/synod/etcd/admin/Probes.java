@@ -23,8 +23,8 @@ import synod.server.SharedResources;
 
 /**
  * Serves etcd's probes: {@code /livez}, {@code /readyz} and {@code /health}. Liveness depends only
- * on this node, so that a supervisor does not kill the survivors when the quorum is lost or the
- * quota is exceeded. Confined to the event loop.
+ * on this node, so that a supervisor does not kill the remaining nodes when the quorum is lost or
+ * the quota is exceeded. Confined to the event loop.
  */
 public final class Probes {
   /** Timeout of the linearizable read that checks for a quorum. */
@@ -51,8 +51,8 @@ public final class Probes {
   private final NodeStatus status;
 
   /**
-   * The probes that wait for the read in flight. They share one read, so that unauthenticated
-   * clients cannot flood the gateway.
+   * The probes that are waiting for the linearizable read in flight. Probes share one read, so that
+   * unauthenticated clients cannot flood the gateway.
    */
   private final Map<HttpServerResponse, Consumer<Boolean>> waiting = new LinkedHashMap<>();
 
@@ -79,7 +79,7 @@ public final class Probes {
     return path.equals("/health") || CHECKS.containsKey(path);
   }
 
-  /** Answers a probe with 200 or 503. Like etcd, it ignores unknown query parameters. */
+  /** Answers a probe with 200 or 503. As in etcd, unknown query parameters are ignored. */
   public void handle(HttpServerRequest request) {
     HttpServerResponse response = request.response();
     if (request.method() != HttpMethod.GET && request.method() != HttpMethod.HEAD) {
@@ -214,7 +214,10 @@ public final class Probes {
             });
   }
 
-  /** An overloaded node that has a leader is healthy, because it serves what it accepts. */
+  /**
+   * An overloaded node that has a leader counts as healthy, because it still serves the requests
+   * that it accepts.
+   */
   private boolean isServing(Outcome outcome) {
     return outcome instanceof Outcome.Answered
         || (outcome instanceof Outcome.Refused refused

@@ -37,7 +37,10 @@ final class ProcessMetrics {
     }
   }
 
-  /** Returns -1 if no file descriptor is left to count the others. */
+  /**
+   * Returns the number of open file descriptors, or -1 if counting fails because no descriptor is
+   * available.
+   */
   private static long openFiles(UnixOperatingSystemMXBean unix) {
     try {
       return unix.getOpenFileDescriptorCount();

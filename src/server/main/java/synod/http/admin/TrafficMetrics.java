@@ -58,8 +58,8 @@ final class TrafficMetrics {
   }
 
   /**
-   * Once a method has been called, it has a series for every status code, so that Prometheus sees
-   * the first error as an increase. Unused methods have only two series.
+   * Adds the gRPC metrics. Once a method has been called, it has a series for every status code, so
+   * that Prometheus sees the first error as an increase. Unused methods have only two series.
    */
   private static void addRpcs(Scrape scrape, List<ClientTraffic.Rpc> rpcs) {
     Map<Labels, Long> started = new HashMap<>();
@@ -74,7 +74,7 @@ final class TrafficMetrics {
       for (int code = 0; code < codes; code++) {
         handled.put(labels.add("grpc_code", CODES.get(code)), counts.handled(code));
       }
-      // Read last, so that a scrape never shows more ended calls than started calls.
+      // Read this counter last, so that a scrape never shows more finished than started calls.
       started.put(labels, counts.started());
       if (counts.latency().sumSeconds() > 0) {
         latencies.put(labels, counts.latency());

@@ -8,9 +8,9 @@ import java.util.List;
 import java.util.function.LongSupplier;
 
 /**
- * The requests and chosen slots in each second of the last two minutes. They are counted even
- * without readers, so that a new reader's charts start with this history. Seconds follow the wall
- * clock, so that the counts of several nodes can be added. Thread-safe.
+ * Per-second counts of requests and chosen slots for the last two minutes. Counting continues while
+ * nobody views the live page, so that a new viewer's charts start with this history. Seconds are
+ * aligned to the wall clock, so that the counts of several nodes can be summed. Thread-safe.
  */
 final class RecentLoad {
   static final int SECONDS = 120;
@@ -20,7 +20,10 @@ final class RecentLoad {
 
   private static final int BUCKETS = 30 * PER_DOUBLING;
 
-  /** Maximum size of the events of one call, which keeps a report below LiveView.MAX_BYTES. */
+  /**
+   * Maximum total size of the events that one call returns, which keeps a report below
+   * LiveView.MAX_BYTES.
+   */
   private static final int MAX_BYTES = 48 << 10;
 
   private static final class Counts {
@@ -29,7 +32,7 @@ final class RecentLoad {
     private int chosen;
   }
 
-  /** A ring indexed by second, with one more element for the current second. */
+  /** A ring buffer indexed by second, with an extra element for the current second. */
   private final Counts[] ring = new Counts[SECONDS + 1];
 
   private final LongSupplier clockMillis;
@@ -39,7 +42,7 @@ final class RecentLoad {
   private long unreported;
 
   /**
-   * @param clockMillis the time since 1970
+   * @param clockMillis returns the time in milliseconds since the Unix epoch
    */
   RecentLoad(LongSupplier clockMillis) {
     this.clockMillis = clockMillis;
@@ -47,7 +50,7 @@ final class RecentLoad {
     firstSecond = second();
   }
 
-  /** Counts operations that were answered after the given time. */
+  /** Records a number of completed operations that each had the given latency. */
   synchronized void answered(long nanos, int operations) {
     double doublings = Math.log(Math.max(1, nanos / 1000.0)) / Math.log(2);
     counts(second()).requests[Math.min(BUCKETS - 1, (int) (doublings * PER_DOUBLING))] +=

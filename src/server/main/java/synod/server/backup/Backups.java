@@ -14,14 +14,17 @@ import synod.server.read.ViewLostException;
 import synod.storage.backup.BackupWriter;
 
 /**
- * Sends backups for one interface, each from one view and only as fast as the client receives it.
- * Confined to the event loop.
+ * Streams backups to the clients of one API. Each backup is read from a single view of the store,
+ * and only as fast as the client receives it. Confined to the event loop.
  */
 public final class Backups {
   /** Maximum number of concurrent backups. Each one sorts keys in memory. */
   static final int MAX_CONCURRENT = 2;
 
-  /** A backup may keep its view much longer than other responses, because it can be very large. */
+  /**
+   * Maximum time for which a backup may hold its read view. The limit is much higher than for other
+   * responses, because a backup can be very large.
+   */
   private static final Duration MAX_AGE = Duration.ofHours(6);
 
   private final SharedResources resources;

@@ -1,5 +1,5 @@
 /**
- * Sends backups to the clients of both interfaces.
+ * Streams backups to clients of the HTTP API and of etcd's API.
  *
  * <p>Internal API: may change in any release.
  */

@@ -5,11 +5,11 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
 import synod.concurrent.LatencyHistogram;
 
-/** Counts what clients do at one node, through all network interfaces. Thread-safe. */
+/** Counts the client traffic of one node, across all network APIs. Thread-safe. */
 public final class ClientTraffic {
   /** Receives the durations of operations. */
   public interface Listener {
-    /** Reports operations on keys or leases that were answered after the same time. */
+    /** Reports a number of completed key or lease operations that each had the given latency. */
     void answered(long nanos, int operations);
   }
 
@@ -32,7 +32,7 @@ public final class ClientTraffic {
     this.listener = listener;
   }
 
-  /** Counts operations on keys or leases that were answered after the same time. */
+  /** Records a number of completed key or lease operations that each had the given latency. */
   public void answered(long nanos, int count) {
     operations.record(nanos, count);
     listener.answered(nanos, count);

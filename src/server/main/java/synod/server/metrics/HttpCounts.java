@@ -10,7 +10,7 @@ import synod.concurrent.LatencyHistogram;
  * combination allocates memory. Written by the event loop, and read by any thread.
  */
 public final class HttpCounts {
-  /** The groups of paths that are counted separately. Their small number bounds the series. */
+  /** The groups of paths that are counted separately. Grouping limits the number of time series. */
   public enum Resource {
     KEY("/v1/kv/", true),
     LIST("/v1/kv", true),
@@ -31,7 +31,7 @@ public final class HttpCounts {
       this.isOperation = isOperation;
     }
 
-    /** The resource of a percent-encoded path. */
+    /** Returns the resource to which a percent-encoded path belongs. */
     public static Resource of(String path) {
       int index = 0;
       while (!path.startsWith(ALL.get(index).prefix)) {
@@ -49,7 +49,7 @@ public final class HttpCounts {
   /** The requests with one combination of labels. */
   public record Series(Resource resource, String method, int status, LatencyHistogram latency) {}
 
-  /** The last element stands for all methods that no route has. */
+  /** The method labels. The last label covers all methods that no route uses. */
   private static final List<String> METHODS =
       List.of("GET", "PUT", "POST", "DELETE", "HEAD", "OTHER");
 

@@ -33,7 +33,7 @@ class IntegrationConfiguration {
     return new LeaderEvents(leadership, publisher);
   }
 
-  /** Publishes changes of leadership as events, and is the context that those events carry. */
+  /** Publishes leadership changes as events, and also serves as the context of those events. */
   record LeaderEvents(SynodLeadership leadership, ApplicationEventPublisher publisher)
       implements LeaderElection.Listener, Context {
     @Override

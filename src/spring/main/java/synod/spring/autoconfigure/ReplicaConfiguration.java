@@ -66,8 +66,8 @@ class ReplicaConfiguration {
   }
 
   /**
-   * Starts the replica. A member of a cluster does not wait for a quorum, because a deployment may
-   * start the next instance only after this instance has started.
+   * Starts the replica. A cluster member does not wait for a quorum, because a deployment might not
+   * start the next instance until this instance has started.
    */
   @Bean
   SynodReplica synodReplica(SynodProperties properties, Directory directory)
@@ -103,10 +103,11 @@ class ReplicaConfiguration {
     if (settings.clusterName() != null) {
       builder.clusterName(settings.clusterName());
     }
-    // All instances need the same order of members, whatever the source of their properties.
+    // All instances must list the members in the same order, regardless of the property source.
     new TreeMap<>(settings.members()).forEach((member, address) -> add(builder, member, address));
     if (settings.isAlone()) {
-      // No other node could take over the clients, and a developer's disk may be nearly full.
+      // A single node has no peer that clients could move to, and a developer's disk may be nearly
+      // full.
       builder.setting("synod.timing.drain-time", "1 ms").setting("synod.limits.low-space-bytes", 0);
     }
     settings.settings().forEach((key, value) -> builder.setting("synod." + key, value));

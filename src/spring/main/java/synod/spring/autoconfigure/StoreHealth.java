@@ -12,7 +12,7 @@ import synod.client.exception.RefusedException;
  * linearizable read succeeds, which requires a leader with a quorum. Thread-safe.
  */
 final class StoreHealth {
-  /** Below the one second after which Kubernetes abandons a probe by default. */
+  /** Shorter than the default timeout of a Kubernetes probe, which is one second. */
   private static final Duration TIMEOUT = Duration.ofMillis(900);
 
   /** Contributes details to the health report. */

@@ -15,8 +15,9 @@ import synod.client.recipe.LeaderElection;
 import synod.spring.SynodLeadership;
 
 /**
- * Creates the client and the election, and imports the optional parts. The beans' dependencies give
- * the order of shutdown: the election ends, then the client closes, then the replica stops.
+ * Creates the client and the election, and imports the optional configurations. The beans'
+ * dependencies determine the shutdown order: the election ends, then the client closes, then the
+ * replica stops.
  */
 @AutoConfiguration
 @EnableConfigurationProperties(SynodProperties.class)
@@ -52,7 +53,10 @@ public class SynodAutoConfiguration {
     return SynodClient.connect(settings.build());
   }
 
-  /** Looks the listeners up only at the start, so that a listener may depend on this bean. */
+  /**
+   * Looks up the listeners only when the election starts, so that a listener may depend on this
+   * bean.
+   */
   @Bean
   @ConditionalOnMissingBean
   @ConditionalOnProperty("synod.election.name")

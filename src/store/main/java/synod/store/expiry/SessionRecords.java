@@ -14,9 +14,9 @@ import synod.store.backend.StoreKeys;
 import synod.store.backend.StoreReader;
 
 /**
- * The stored records of sessions and their results, which a backup contains unchanged. An instance
- * checks the records of one backup, so that a state machine never loads a record that it could not
- * have written.
+ * The stored records of sessions and their results, which are copied into a backup unchanged. An
+ * instance validates the records of one backup, so that a state machine never loads a record that
+ * it could not have written.
  */
 public final class SessionRecords {
   private static final int PAGE_BYTES = 64 << 10;
@@ -39,7 +39,7 @@ public final class SessionRecords {
   }
 
   /**
-   * Returns the next few records in key order; none at the end.
+   * Returns the next page of records in key order, or an empty list at the end.
    *
    * @param after the key of the last record that was read; null to start with the first
    */
@@ -60,9 +60,9 @@ public final class SessionRecords {
   }
 
   /**
-   * Checks the next record in key order.
+   * Validates the next record in key order.
    *
-   * @throws CodecException if it is not a valid record of a session or of its results
+   * @throws CodecException if the record is not a valid session or result record
    */
   public void check(byte[] key, byte[] value) {
     boolean isSession = key.length == SESSION_KEY_BYTES && key[0] == StoreKeys.SESSIONS;

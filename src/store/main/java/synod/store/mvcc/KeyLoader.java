@@ -6,8 +6,8 @@ import synod.store.backend.StoreKeys;
 import synod.store.expiry.Leases;
 
 /**
- * Writes the keys and the history of a new store from the changes in a backup, which keep their
- * revisions and versions. Unlike {@link Keys}, it keeps no index in memory.
+ * Writes the keys and the history of a new store from the changes in a backup, preserving their
+ * revisions and versions. Unlike {@link Keys}, this class keeps no index in memory.
  */
 public final class KeyLoader {
   private final ChecksummedStore records;

@@ -41,7 +41,7 @@ public class Shop {
     }
   }
 
-  /** Takes a data directory, a peer port and a client port. */
+  /** The arguments are a data directory, a peer port and a client port. */
   public static void main(String[] arguments) throws InterruptedException {
     int clientPort = Integer.parseInt(arguments[2]);
     try (SynodReplica replica =

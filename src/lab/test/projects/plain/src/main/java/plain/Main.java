@@ -6,7 +6,7 @@ import synod.client.SynodClient;
 import synod.embedded.SynodReplica;
 
 public final class Main {
-  /** Takes a data directory. */
+  /** The only argument is a data directory. */
   public static void main(String[] arguments) throws InterruptedException {
     try (SynodReplica replica =
             SynodReplica.builder("n1")
