@@ -187,11 +187,11 @@ final class LockRequest {
     if (!waits || !Retries.isTransient(client, cause)) {
       granted.completeExceptionally(cause);
     } else if (!granted.isDone()) {
-      String format = "Still waiting for {} after a failure: {}";
+      String format = "The request for {} waits until the store is available: {}";
       if (hasFailed) {
         LOG.debug(format, queue.name(), cause.getMessage());
       } else {
-        LOG.warn(format, queue.name(), cause.getMessage());
+        LOG.info(format, queue.name(), cause.getMessage());
       }
       hasFailed = true;
       Retries.later(client, this::attempt);
