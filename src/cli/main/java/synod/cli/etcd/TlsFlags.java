@@ -146,6 +146,11 @@ public final class TlsFlags {
     }
     if (peersUseTls() && peersAreAnonymous()) {
       warnings.add("With --peer-auto-tls, anyone who can reach the peer URL can act as a member.");
+    } else if (peersUseTls()
+        && !anyOf("peer-cert-allowed-cn", "peer-cert-allowed-hostname")
+        && !flags.isOn("peer-skip-client-san-verification")) {
+      warnings.add(
+          "Unlike etcd, Synod does not compare a peer's certificate with its address, so any node certificate of --peer-trusted-ca-file can act as a member. Set --peer-cert-allowed-cn or --peer-cert-allowed-hostname, or accept this with --peer-skip-client-san-verification.");
     } else if (!peersUseTls() && (anyOf("peer-cert-file") || flags.isOn("peer-auto-tls"))) {
       warnings.add("Members communicate without TLS, because the peer URLs start with http.");
     }

@@ -91,11 +91,7 @@ final class EtcdCluster {
     if (isKept()) {
       return kept(settings);
     }
-    List<Member> founders = new ArrayList<>();
-    members.forEach(
-        (founder, url) ->
-            founders.add(new Member(founder, Hosts.bare(url.getHost()), url.getPort(), true)));
-    Config formed = config(settings, Optional.empty(), founders);
+    Config formed = formed(settings);
     if (!isRunning || Files.exists(data.resolve(name)) || new EtcdData(data).isRestored()) {
       return formed;
     }
@@ -103,20 +99,34 @@ final class EtcdCluster {
     return config(settings, Optional.of(running.joins()), running.members());
   }
 
+  /** Returns the configuration of a new cluster of the members that the flags name. */
+  Config formed(Map<String, String> settings) {
+    List<Member> founders = new ArrayList<>();
+    members.forEach(
+        (founder, url) ->
+            founders.add(new Member(founder, Hosts.bare(url.getHost()), url.getPort(), true)));
+    return config(settings, Optional.empty(), founders);
+  }
+
   /**
-   * Takes the stopped node out of its cluster, and keeps its data for a new cluster. Blocks. Can be
-   * repeated after an interruption.
+   * Refuses to form a cluster from restored data when the flags list no members. Each restored
+   * member would otherwise form its own cluster, and their data would diverge.
    */
-  void leave() {
-    new EtcdData(data)
-        .detach(isKept() ? ConfigFactory.parseFile(file.toFile()).getString("node") : name);
-    try {
-      if (Files.deleteIfExists(file)) {
-        DurableFiles.syncDirectory(data);
-      }
-    } catch (IOException e) {
-      throw new UncheckedIOException(file + " can't be deleted: " + e, e);
+  void refuseImplicitRestore() {
+    if (!isKept() && new EtcdData(data).isRestoredBySynod()) {
+      throw new CommandFailedException(
+          "--data-dir %s was restored, so --initial-cluster must list all members of the new cluster; for this member alone, add --initial-cluster %s=%s"
+              .formatted(data, name, members.get(name)));
     }
+  }
+
+  /**
+   * Takes the stopped node out of its cluster, and keeps its data for the given new cluster.
+   * Blocks. Can be repeated after an interruption.
+   */
+  void leave(Config alone) {
+    String old = isKept() ? ConfigFactory.parseFile(file.toFile()).getString("node") : name;
+    new EtcdData(data).detach(old, () -> store(alone));
   }
 
   /** Whether the cluster file has been stored. An empty file counts as missing. */
@@ -247,9 +257,12 @@ final class EtcdCluster {
 
   /** Stores the cluster's configuration for later starts. Called once the node has joined. */
   void keep(Config config) {
-    if (isKept()) {
-      return;
+    if (!isKept()) {
+      store(config);
     }
+  }
+
+  private void store(Config config) {
     String text =
         """
         # Written when this node had joined its cluster. --initial-cluster now has no effect, as with etcd.

@@ -29,6 +29,7 @@ import synod.storage.file.DurableFiles;
  * NAME/            the node's data directory
  * cluster.conf     the node's cluster: {@link EtcdCluster}
  * _restored/       restored data that no node has taken over yet
+ * _forced          exists while --force-new-cluster is set and has taken effect
  * _scratch/        temporary files of --force-new-cluster
  * member/          the data of etcd, or the result of etcdutl snapshot restore
  * member.imported/ the result of etcdutl snapshot restore, after it has been converted
@@ -56,6 +57,34 @@ record EtcdData(Path directory) {
   /** Whether the node will start from restored data that it has not taken over yet. */
   boolean isRestored() {
     return Files.exists(restored()) || EtcdDirectory.exists(directory);
+  }
+
+  /** Whether the restored data comes without a list of members, which only etcdutl records. */
+  boolean isRestoredBySynod() {
+    return Files.exists(restored()) && !EtcdDirectory.exists(directory);
+  }
+
+  Path forcedMarker() {
+    return directory.resolve("_forced");
+  }
+
+  /** Whether {@code --force-new-cluster} has taken effect since the last start without it. */
+  boolean wasForced() {
+    return Files.exists(forcedMarker());
+  }
+
+  /** Durably sets the result of {@link #wasForced}. */
+  void setForced(boolean isForced) {
+    try {
+      if (isForced) {
+        DurableFiles.replace(forcedMarker(), "--force-new-cluster has taken effect\n");
+      } else if (wasForced()) {
+        Files.delete(forcedMarker());
+        DurableFiles.syncDirectory(directory);
+      }
+    } catch (IOException e) {
+      throw failure(e);
+    }
   }
 
   /** Restores a backup into the directory, which must be missing or empty. Blocks. */
@@ -115,13 +144,18 @@ record EtcdData(Path directory) {
   /**
    * Replaces the data of a stopped node with a restore of that data, from which a new cluster can
    * form. The old data is deleted only after the restore is durable. Blocks.
+   *
+   * @param storeCluster stores the new cluster's configuration; runs before the old data is deleted
    */
-  void detach(String node) {
+  void detach(String node, Runnable storeCluster) {
     Path old = directory.resolve(node);
     Path scratch = directory.resolve("_scratch");
+    refuseMixedData(old);
     try {
       DurableFiles.deleteTree(scratch);
       if (!Files.exists(old)) {
+        DataDirectory.makeParent(old);
+        storeCluster.run();
         return;
       }
       DurableFiles.createDirectory(scratch);
@@ -130,11 +164,12 @@ record EtcdData(Path directory) {
         DurableFiles.deleteTree(restored());
         // Other members may have acknowledged later revisions, which must not be used again.
         Restore.unassigned(restored(), backup, Restore.Revisions.RAISE);
+        storeCluster.run();
         Files.move(old, scratch.resolve("old"));
         DurableFiles.syncDirectory(directory);
         LoggerFactory.getLogger(EtcdData.class)
             .warn(
-                "--force-new-cluster: this member forms a new cluster alone, from {}. Later writes are lost. Remove the flag before the next start.",
+                "--force-new-cluster: this member forms a new cluster alone, from {}. Later writes are lost.",
                 backup);
       } finally {
         DurableFiles.deleteTree(scratch);
@@ -146,16 +181,19 @@ record EtcdData(Path directory) {
 
   /** Gives restored data, if there is any, to the node. Call {@link #requireUsable} first. */
   void assignTo(NodeConfig node) {
-    boolean hasRun = Files.exists(node.dataDirectory());
+    refuseMixedData(node.dataDirectory());
     if (EtcdDirectory.exists(directory)) {
-      if (hasRun) {
-        throw new CommandFailedException(
-            "--data-dir " + directory + " contains data of both etcd and Synod; move one aside");
-      }
       convert();
     }
-    if (Files.exists(restored()) && !hasRun) {
+    if (Files.exists(restored()) && !Files.exists(node.dataDirectory())) {
       Restore.assign(restored(), node);
+    }
+  }
+
+  private void refuseMixedData(Path nodeData) {
+    if (Files.exists(nodeData) && EtcdDirectory.exists(directory)) {
+      throw new CommandFailedException(
+          "--data-dir " + directory + " contains data of both etcd and Synod; move one aside");
     }
   }
 

@@ -22,6 +22,7 @@ import synod.etcd.admin.EtcdOptions;
 import synod.etcd.rpc.Listener;
 import synod.etcd.rpc.Listener.Service;
 import synod.model.RequestLimits;
+import synod.node.config.ConfigReader;
 import synod.node.config.FreePorts;
 import synod.node.config.Hosts;
 
@@ -203,18 +204,27 @@ final class EtcdSettings {
     if (flags.number("auth-token-ttl").orElse(0L) > MAX_TOKEN_SECONDS) {
       warnings.add("--auth-token-ttl is lowered to its maximum, " + MAX_TOKEN_SECONDS + ".");
     }
+    if (isForced() && data().wasForced()) {
+      warnings.add(
+          "Ignoring --force-new-cluster, which has taken effect already. Remove the flag. To force another cluster, first delete "
+              + data().forcedMarker()
+              + ".");
+    }
     return warnings;
   }
 
   /**
-   * Returns the node's complete configuration. With {@code --force-new-cluster}, this first takes
-   * the node out of its old cluster, which blocks.
+   * Returns the node's complete configuration. At the first start with {@code --force-new-cluster},
+   * this also takes the node out of its old cluster, which blocks.
    *
    * @throws synod.node.config.ConfigurationException if it can't be read
    */
   Config config() {
     Path data = dataDirectory();
     data().requireUsable(members.keySet(), isForced());
+    if (!isForced() && flags.list("initial-cluster").isEmpty()) {
+      cluster.refuseImplicitRestore();
+    }
     Map<String, String> settings = new HashMap<>();
     settings.put("synod.data-directory", quoteString(data.toString()));
     settings.put("synod.listen.host", quoteString(Hosts.bare(peerUrl.getHost())));
@@ -228,8 +238,15 @@ final class EtcdSettings {
     addBrowserRules(settings);
     addLimits(settings);
     settings.putAll(RetentionFlags.settings(flags));
-    if (isForced()) {
-      cluster.leave();
+    if (!isForced()) {
+      data().setForced(false);
+    } else if (!data().wasForced()) {
+      Config alone = cluster.formed(settings);
+      // Report invalid flags and files before the old data is replaced.
+      ConfigReader.read(alone, name);
+      options();
+      cluster.leave(alone);
+      data().setForced(true);
     }
     return cluster.config(settings);
   }

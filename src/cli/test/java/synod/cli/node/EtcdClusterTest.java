@@ -8,6 +8,7 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -23,6 +24,7 @@ import synod.etcd.EtcdServer;
 import synod.http.HttpEndpoint;
 import synod.node.Synod;
 import synod.node.config.ConfigReader;
+import synod.node.config.ConfigurationException;
 import synod.node.config.NodeConfig;
 import synod.node.config.Ports;
 
@@ -82,6 +84,36 @@ class EtcdClusterTest {
       assertThat(System.nanoTime() - deadline).isNegative();
       LockSupport.parkNanos(10_000_000);
     }
+  }
+
+  @Test
+  void forcingIsValidatedFirstAndTakesEffectOnce() throws Exception {
+    String force = "--force-new-cluster";
+    // This is not a node's data, so an attempt to convert it fails.
+    Path old = directory.resolve("a/a");
+    Files.createDirectories(old);
+    EtcdSettings invalid = settings("a", a, force, "--heartbeat-interval=0");
+    assertThatThrownBy(invalid::config).isInstanceOf(ConfigurationException.class);
+    Files.delete(old);
+
+    settings("a", a, force).config();
+    Files.createDirectory(old);
+    EtcdSettings again = settings("a", a, force);
+    assertThat(again.warnings()).singleElement().asString().contains("has taken effect already");
+    again.config();
+    assertThat(old).isEmptyDirectory();
+
+    String both = "--initial-cluster=a=http://127.0.0.1:%d,b=http://b:1".formatted(a.akka());
+    assertThat(ConfigReader.read(settings("a", a, both).config(), "a").nodes()).hasSize(1);
+    assertThat(settings("a", a, force).warnings()).isEmpty();
+  }
+
+  @Test
+  void restoredDataNeedsAListOfMembers() throws Exception {
+    Files.createDirectories(directory.resolve("a/_restored"));
+    String alone = "a=http://127.0.0.1:" + a.akka();
+    assertThatThrownBy(settings("a", a)::config).hasMessageEndingWith("--initial-cluster " + alone);
+    settings("a", a, "--initial-cluster=" + alone).config();
   }
 
   @Tag("slow")

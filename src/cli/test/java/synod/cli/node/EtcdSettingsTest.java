@@ -148,12 +148,21 @@ class EtcdSettingsTest {
             "--initial-advertise-peer-urls=https://127.0.0.1:2380",
             "--peer-cert-file=" + lab.certificate("default"),
             "--peer-key-file=" + key,
+            "--experimental-peer-skip-client-san-verification",
             "--peer-trusted-ca-file=" + lab.ca());
     assertThat(node(flags).security().tls()).isPresent();
     assertThat(new EtcdSettings(flags).warnings())
         .singleElement()
         .asString()
         .contains("chmod 600 " + key);
+  }
+
+  @Test
+  void peersThatOnlyTheCaRestrictsGetAWarning() {
+    assertThat(new EtcdSettings(flags(Map.of(), "--listen-peer-urls=https://a:1")).warnings())
+        .singleElement()
+        .asString()
+        .contains("does not compare a peer's certificate with its address");
   }
 
   @Test

@@ -7,13 +7,15 @@ import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
-import javax.naming.InvalidNameException;
+import javax.naming.NamingException;
+import javax.naming.directory.Attribute;
 import javax.naming.ldap.LdapName;
+import javax.naming.ldap.Rdn;
 
 /**
  * Restricts which certificates issued by a trusted CA are accepted. An empty list allows any name.
  *
- * @param commonNames the subject's common name must be one of these
+ * @param commonNames the subject's last common name must be one of these
  * @param hosts the certificate must be valid for one of these host names or IP addresses
  */
 public record AllowedNames(List<String> commonNames, List<String> hosts) {
@@ -27,7 +29,7 @@ public record AllowedNames(List<String> commonNames, List<String> hosts) {
 
   void check(X509Certificate certificate) throws CertificateException {
     String subject = certificate.getSubjectX500Principal().getName();
-    if (!commonNames.isEmpty() && !hasCommonName(subject)) {
+    if (!commonNames.isEmpty() && !commonNames.contains(commonName(certificate))) {
       throw new CertificateException(
           "the common name of " + subject + " is not one of " + commonNames);
     }
@@ -38,14 +40,22 @@ public record AllowedNames(List<String> commonNames, List<String> hosts) {
     }
   }
 
-  private boolean hasCommonName(String subject) throws CertificateException {
+  /**
+   * Returns the common name of a certificate's subject; empty if it is missing or ambiguous. As in
+   * etcd, only the last of several common names counts.
+   */
+  public static String commonName(X509Certificate certificate) {
     try {
-      return new LdapName(subject)
-          .getRdns().stream()
-              .anyMatch(
-                  part -> part.getType().equals("CN") && commonNames.contains(part.getValue()));
-    } catch (InvalidNameException e) {
-      throw new CertificateException(e);
+      String last = "";
+      for (Rdn part : new LdapName(certificate.getSubjectX500Principal().getName()).getRdns()) {
+        Attribute names = part.toAttributes().get("CN");
+        if (names != null) {
+          last = names.size() == 1 && names.get() instanceof String name ? name : "";
+        }
+      }
+      return last;
+    } catch (NamingException e) {
+      return "";
     }
   }
 

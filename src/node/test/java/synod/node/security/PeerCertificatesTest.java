@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -128,6 +129,18 @@ class PeerCertificatesTest {
     }
     AllowedNames wildcard = new AllowedNames(List.of(), List.of("x.b.lab"));
     connect(node("b", Peers.CA), node(lab, "a", Peers.CA, wildcard));
+  }
+
+  @Test
+  void onlyTheLastCommonNameCounts() throws IOException {
+    // The name is both the end of the subject and the path of the files.
+    Files.createDirectory(lab.directory().resolve("peer"));
+    lab.issue("peer/CN=mallory", "ED25519", "extendedKeyUsage=serverAuth,clientAuth");
+    Tls twoNames = node("peer/CN=mallory", Peers.CA);
+    connect(
+        twoNames, node(lab, "a", Peers.CA, new AllowedNames(List.of("a", "mallory"), List.of())));
+    Tls strict = node(lab, "a", Peers.CA, new AllowedNames(List.of("a", "peer"), List.of()));
+    assertThatThrownBy(() -> connect(twoNames, strict)).hasMessageContaining("CN=mallory");
   }
 
   @Test

@@ -26,6 +26,7 @@ import synod.model.KeyRange;
 import synod.model.Principal;
 import synod.model.Query;
 import synod.model.Result;
+import synod.model.Selection;
 import synod.storage.file.Sha256;
 import synod.storage.snapshot.SnapshotException;
 import synod.store.Renumbering;
@@ -113,6 +114,12 @@ class BackupTest {
     assertThat(restored.keys()).hasSize(2).contains(Replica.keyValue("a", "3", 2, 7, 3));
     assertThat(restored.get("b").lease()).isEqualTo(7);
     assertThat(restored.changes("", 6, 10)).extracting(KeyChange::revision).containsExactly(6L, 7L);
+    Selection gone = Selection.all(KeyRange.of(Replica.bytes("gone")));
+    assertThat(restored.machine.read(new Query.Range(gone, 4)))
+        .as("etcd has dropped the version that revision 5 deleted")
+        .isEqualTo(new Query.Unreadable(5, 7));
+    assertThat(restored.machine.read(new Query.Range(gone, 5)))
+        .isInstanceOf(Query.RangeAnswer.class);
     assertThat(restored.machine.nextLeaseEnd()).isEqualTo(60_000);
     AccessControl access = restored.machine.access();
     Principal ann = new Principal("ann", access.users().get("ann").since());

@@ -5,11 +5,9 @@ import java.security.cert.X509Certificate;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
-import javax.naming.InvalidNameException;
-import javax.naming.ldap.LdapName;
-import javax.naming.ldap.Rdn;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
+import synod.node.security.AllowedNames;
 import synod.server.Authenticator;
 import synod.server.Caller;
 import synod.server.Requirement;
@@ -149,15 +147,10 @@ public final class CallAuthorization {
   private static String name(SSLSession session) {
     try {
       if (session != null) {
-        X509Certificate own = (X509Certificate) session.getPeerCertificates()[0];
-        for (Rdn part : new LdapName(own.getSubjectX500Principal().getName()).getRdns()) {
-          if (part.getType().equalsIgnoreCase("CN")) {
-            return part.getValue().toString();
-          }
-        }
+        return AllowedNames.commonName((X509Certificate) session.getPeerCertificates()[0]);
       }
-    } catch (SSLPeerUnverifiedException | InvalidNameException e) {
-      return ""; // The client sent no certificate, or its name is invalid.
+    } catch (SSLPeerUnverifiedException e) {
+      return ""; // The client sent no certificate.
     }
     return "";
   }

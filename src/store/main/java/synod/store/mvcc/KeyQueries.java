@@ -33,7 +33,7 @@ public final class KeyQueries {
 
   public static Query.Answer list(KeySpace keys, Query.ListKeys query) {
     long at = query.revision() == Query.Range.PRESENT ? keys.revision() : query.revision();
-    if (at < keys.oldestReadable() || at > keys.revision()) {
+    if (!isReadable(keys, at)) {
       return new Query.Unreadable(keys.oldestReadable(), keys.revision());
     }
     KeyRange prefixed = KeyRange.withPrefix(query.prefix());
@@ -55,6 +55,12 @@ public final class KeyQueries {
     return new Query.PageAnswer(entries, false, at, keys.revision());
   }
 
+  /** Reads from disk only for the compacted revision itself. */
+  private static boolean isReadable(KeySpace keys, long at) {
+    return at <= keys.revision()
+        && (at > keys.compacted() || (at == keys.compacted() && at >= keys.oldestReadable()));
+  }
+
   private static byte[] max(byte[] one, byte[] other) {
     return Arrays.compareUnsigned(one, other) < 0 ? other : one;
   }
@@ -64,9 +70,9 @@ public final class KeyQueries {
     long at = query.revision() == Query.Range.PRESENT ? keys.revision() : query.revision();
     // A read within a transaction needs the changes made in the transaction's revision. Those
     // changes are discarded when the revision is compacted.
-    long oldest = keys.oldestReadable() + (query.changes() == Query.Range.ALL_CHANGES ? 0 : 1);
-    if (at < oldest || at > keys.revision()) {
-      return new Query.Unreadable(oldest, keys.revision());
+    int earlier = query.changes() == Query.Range.ALL_CHANGES ? 0 : 1;
+    if (at > keys.revision() || !isReadable(keys, at - earlier)) {
+      return new Query.Unreadable(keys.oldestReadable() + earlier, keys.revision());
     }
     Selection selection = query.selection();
     boolean hasValues =

@@ -64,9 +64,30 @@ public final class KeySpace {
         : use.bytes();
   }
 
-  /** The oldest revision that a new request may read. */
+  /** The oldest revision that a new request may read. May block on disk I/O. */
   public long oldestReadable() {
-    return Math.max(compacted, 1);
+    return Math.max(lacksReplacedVersions(compacted + 1) ? compacted + 1 : compacted, 1);
+  }
+
+  /**
+   * Whether a revision replaced versions that are not stored. This happens in data from etcd, whose
+   * compaction keeps the changes of a revision but drops the versions that they replaced.
+   */
+  private boolean lacksReplacedVersions(long aRevision) {
+    if (!hasChanges(aRevision)) {
+      return false;
+    }
+    try (ChangeCursor cursor = changes(aRevision, 0)) {
+      for (Change change = cursor.next();
+          change != null && change.version().modRevision() == aRevision;
+          change = cursor.next()) {
+        KeyVersion made = change.version();
+        if (change.ended() == null && (made.isDeleted() || made.createRevision() < aRevision)) {
+          return true;
+        }
+      }
+    }
+    return false;
   }
 
   /**
