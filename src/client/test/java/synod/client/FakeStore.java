@@ -1,6 +1,8 @@
 package synod.client;
 
 import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Function;
 import synod.model.Command;
@@ -56,7 +58,18 @@ public final class FakeStore implements Function<Request, Outcome> {
   }
 
   private Query.Answer read(Query query) {
-    return new Query.KeyAnswer(keys.get(text(((Query.Get) query).key())), revision);
+    if (query instanceof Query.Get get) {
+      return new Query.KeyAnswer(keys.get(text(get.key())), revision);
+    }
+    Query.ListKeys list = (Query.ListKeys) query;
+    List<KeyValue> found =
+        keys.tailMap(text(list.after()), false).entrySet().stream()
+            .filter(entry -> entry.getKey().startsWith(text(list.prefix())))
+            .limit(list.limit() + 1L)
+            .map(Map.Entry::getValue)
+            .toList();
+    boolean more = found.size() > list.limit();
+    return new Query.PageAnswer(more ? found.subList(0, list.limit()) : found, more, revision);
   }
 
   private static String text(byte[] key) {
