@@ -78,9 +78,9 @@ def replace(path, old, new):
 def copy_stories():
     with subprocess.Popen([SYNOD, "sandbox", "--page"], stdout=subprocess.PIPE, text=True) as sandbox:
         try:
-            url = re.search(r"http\S+", sandbox.stdout.readline())[0]
+            url = re.search(r"http://[^/]+/", sandbox.stdout.readline())[0]
             for rule in re.findall(r'name="rule" value="(\w+)"', (OUT / "play/sandbox.html").read_text()):
-                write(f"play/{rule}.json", HTTP.open(f"{url}data?rule={rule}").read().decode())
+                write(f"play/{rule}.json", json.dumps(json.load(HTTP.open(f"{url}data?rule={rule}"))))
         finally:
             sandbox.terminate()
 
