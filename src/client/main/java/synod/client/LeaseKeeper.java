@@ -26,7 +26,7 @@ final class LeaseKeeper {
   /**
    * Executes a command whose result is a lease that renews itself.
    *
-   * @param abandon receives the lease if the caller has given up, as by cancelling the result
+   * @param abandon receives the lease if the caller has given up, for example by cancelling
    */
   static Pending<Lease> request(
       SynodClient client,

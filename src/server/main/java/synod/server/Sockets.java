@@ -164,7 +164,7 @@ public final class Sockets extends NioTransport {
 
     private int privilege = 1;
 
-    /** Heap size of the HTTP/1 requests that are not answered yet. */
+    /** Heap memory used by unanswered HTTP/1 requests. */
     private long unanswered;
 
     /** Length of the longest URI so far. The decoder keeps a line buffer at least this large. */

@@ -15,7 +15,7 @@ public final class Target implements AutoCloseable {
 
   /**
    * @param servers the cluster, which may be shared with other targets
-   * @param connecting creates the client with a given zero-based index, once the servers are
+   * @param connecting creates the client for a given zero-based number, once the servers are
    *     running
    */
   public Target(String name, Servers servers, IntFunction<Driver> connecting) {

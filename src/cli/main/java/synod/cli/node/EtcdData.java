@@ -197,7 +197,7 @@ record EtcdData(Path directory) {
     }
   }
 
-  /** As in etcd, revisions continue, unless etcdutl was told to raise them. */
+  /** Converts the database. Revisions continue from the snapshot, or from its --bump-revision. */
   private void convert() {
     BackupFile backup = EtcdDirectory.verifyDatabase(directory);
     Path imported = directory.resolve(EtcdDirectory.MEMBER + ".imported");

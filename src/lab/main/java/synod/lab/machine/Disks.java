@@ -72,7 +72,7 @@ public final class Disks implements AutoCloseable {
     mounted.put(node, directory);
   }
 
-  /** Removes a node's disk with its contents; the node must not be running. */
+  /** Removes a node's disk and its contents; the node must not be running. */
   void unmount(String node) {
     if (ext4) {
       loops.remove(node).remove();
