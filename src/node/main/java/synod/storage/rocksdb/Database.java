@@ -5,6 +5,8 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.function.Supplier;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.WriteBatch;
@@ -133,10 +135,22 @@ final class Database implements AutoCloseable {
     }
   }
 
-  /** RocksDB inserts keys faster in sorted order. Changes to the same key keep their order. */
+  /**
+   * Sorts the changes, because RocksDB inserts keys faster in order. Changes to the same key keep
+   * their order. Each key space is sorted separately: most are in order already, and then take
+   * linear time.
+   */
   private static List<Change> inKeyOrder(List<Change> changes) {
-    List<Change> sorted = new ArrayList<>(changes);
-    sorted.sort((one, other) -> Arrays.compareUnsigned(one.key(), other.key()));
+    Map<Integer, List<Change>> spaces = new TreeMap<>();
+    for (Change change : changes) {
+      int space = change.key().length == 0 ? -1 : Byte.toUnsignedInt(change.key()[0]);
+      spaces.computeIfAbsent(space, unused -> new ArrayList<>()).add(change);
+    }
+    List<Change> sorted = new ArrayList<>(changes.size());
+    for (List<Change> space : spaces.values()) {
+      space.sort((one, other) -> Arrays.compareUnsigned(one.key(), other.key()));
+      sorted.addAll(space);
+    }
     return sorted;
   }
 

@@ -2,7 +2,7 @@ package synod.store.backend;
 
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
-import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
@@ -18,7 +18,13 @@ public final class Changes implements StoreReader {
   private static final int OVERHEAD_BYTES = 160;
 
   private final OrderedStore store;
-  private Map<ByteBuffer, OrderedStore.Change> pending = new HashMap<>();
+
+  /**
+   * The changes in the order in which they were made. A large command makes them in key order
+   * within each key space, which saves the store from sorting them.
+   */
+  private Map<ByteBuffer, OrderedStore.Change> pending = new LinkedHashMap<>();
+
   private long pendingBytes;
   private long stagedBytes;
 
@@ -72,9 +78,8 @@ public final class Changes implements StoreReader {
 
   private List<OrderedStore.Change> takePending() {
     List<OrderedStore.Change> taken = new ArrayList<>(pending.values());
-    // Allocate a new map. A cleared map would keep its capacity, and every later commit would
-    // iterate over all its buckets.
-    pending = new HashMap<>();
+    // A cleared map would keep its capacity, and every later commit would clear all its buckets.
+    pending = new LinkedHashMap<>();
     stagedBytes += pendingBytes;
     pendingBytes = 0;
     return taken;

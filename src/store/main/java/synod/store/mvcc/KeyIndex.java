@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 import synod.model.KeyRange;
 
 /**
@@ -100,6 +101,36 @@ final class KeyIndex {
     List<Object> all = Arrays.asList(items);
     int half = items.length / 2;
     return new Object[] {of(all.subList(0, half)), of(all.subList(half, items.length))};
+  }
+
+  /**
+   * Returns an index in which each live version in {@code [from, to)} is replaced by a newer
+   * version of the same key. A null bound means unbounded. The function is called in key order.
+   * Each affected node is copied once, and all other nodes are shared.
+   */
+  KeyIndex replaceLive(byte[] from, byte[] to, UnaryOperator<KeyVersion> replacement) {
+    int low = from == null ? 0 : Math.max(floor(from), 0);
+    int high = to == null ? items.length - 1 : floor(to);
+    Object[] nextItems = items;
+    int nextLive = live;
+    long nextNewest = newest;
+    for (int i = low; i <= high; i++) {
+      byte[] lower = i == low ? from : null;
+      byte[] upper = i == high ? to : null;
+      Object next = items[i];
+      if (live(next) > 0 && next instanceof KeyIndex child) {
+        next = child.replaceLive(lower, upper, replacement);
+      } else if (live(next) > 0 && isWithin(next, lower, upper)) {
+        next = replacement.apply((KeyVersion) next);
+      }
+      if (next != items[i]) {
+        nextItems = nextItems == items ? items.clone() : nextItems;
+        nextItems[i] = next;
+        nextLive += live(next) - live(items[i]);
+        nextNewest = Math.max(nextNewest, newest(next));
+      }
+    }
+    return nextItems == items ? this : new KeyIndex(nextItems, keys, nextLive, nextNewest);
   }
 
   /** Returns a copy of this index without the given key, which must be present. */

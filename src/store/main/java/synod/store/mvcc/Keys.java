@@ -126,18 +126,14 @@ public final class Keys {
             keeps ? old.valuePosition() : changes,
             keeps ? old.valueHash() : records.putNew(StoreKeys.value(next, changes), value),
             RevisionSkipList.next(latest, next, history.compacted()));
-    replace(latest, created);
+    record(latest, created);
+    index = index.put(created);
     return created.version();
   }
 
   /** Deletes a key, given its current version, as part of the next revision. */
   public void delete(KeyVersion present) {
-    long next = revision + 1;
-    leases.move(present.key(), present.lease(), 0);
-    byte[] earlier = RevisionSkipList.next(present, next, history.compacted());
-    replace(
-        present,
-        KeyVersion.tombstone(present.key(), present.createRevision(), next, changes, earlier));
+    index = index.put(recordDeletion(present));
   }
 
   /**
@@ -146,22 +142,24 @@ public final class Keys {
    */
   int delete(KeyRange range) {
     int before = changes;
-    index.visit(
-        range.key(),
-        KeyIndex.end(range),
-        false,
-        Long.MAX_VALUE,
-        present -> {
-          delete(present);
-          return true;
-        });
+    index = index.replaceLive(range.key(), KeyIndex.end(range), this::recordDeletion);
     return changes - before;
   }
 
-  private void replace(KeyVersion latest, KeyVersion next) {
+  /** Stores a key's deletion, and returns the tombstone, which the caller puts into the index. */
+  private KeyVersion recordDeletion(KeyVersion present) {
+    long next = revision + 1;
+    leases.move(present.key(), present.lease(), 0);
+    byte[] earlier = RevisionSkipList.next(present, next, history.compacted());
+    KeyVersion tombstone =
+        KeyVersion.tombstone(present.key(), present.createRevision(), next, changes, earlier);
+    record(present, tombstone);
+    return tombstone;
+  }
+
+  private void record(KeyVersion latest, KeyVersion next) {
     records.put(StoreKeys.key(next.key()), latest == null ? null : latest.encode(), next.encode());
     history.add(new Change(next, latest));
-    index = index.put(next);
     indexBytes += latest == null ? next.key().length + INDEX_OVERHEAD_BYTES : 0;
     replacedBytes += latest == null ? 0 : INDEX_OVERHEAD_BYTES;
     changes++;
