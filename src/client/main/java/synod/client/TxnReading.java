@@ -19,6 +19,7 @@ import synod.model.ReadPart;
 import synod.model.Result;
 import synod.model.Transaction;
 import synod.model.Transaction.Step;
+import synod.model.TransactionAnalysis;
 import synod.model.request.Outcome;
 
 /**
@@ -52,7 +53,7 @@ final class TxnReading {
     slot = written.slot();
     succeeded = done.succeeded().iterator();
     deleted = done.deleted().iterator();
-    queries = transaction.reads(done).listIterator();
+    queries = TransactionAnalysis.reads(transaction, done).listIterator();
     List<KeyValue> entries = new ArrayList<>();
     for (ReadPart part : written.reads()) {
       entries.addAll(part.entries());

@@ -124,7 +124,7 @@ public sealed interface Command {
 
     @Override
     public int payloadBytes() {
-      return transaction.payloadBytes();
+      return TransactionAnalysis.payloadBytes(transaction);
     }
 
     @Override

@@ -5,7 +5,7 @@ import java.util.List;
 /**
  * Consecutive entries from one of a transaction's reads.
  *
- * @param read the index of the query in {@link Transaction#reads}
+ * @param read the index of the query in {@link TransactionAnalysis#reads}
  * @param isLast whether this is the final part of the read. A read that has no final part is
  *     incomplete
  */

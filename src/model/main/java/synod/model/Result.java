@@ -32,7 +32,7 @@ public sealed interface Result {
 
   /**
    * The outcome of a transaction. It does not contain the data that the transaction read. {@link
-   * Transaction#reads} returns the queries that retrieve this data, even after a retry.
+   * TransactionAnalysis#reads} returns the queries that retrieve this data, even after a retry.
    *
    * @param revision the revision that the transaction created, or the store's revision if it
    *     changed nothing

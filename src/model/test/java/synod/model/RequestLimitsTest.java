@@ -54,7 +54,9 @@ class RequestLimitsTest {
     Random random = new Random(1);
     for (int i = 0; i < 20_000; i++) {
       List<Step> steps = steps(random, 2);
-      assertThat(of(steps).changesKeyTwice()).as("transaction %d", i).isEqualTo(conflicts(steps));
+      assertThat(TransactionAnalysis.changesKeyTwice(of(steps)))
+          .as("transaction %d", i)
+          .isEqualTo(conflicts(steps));
     }
   }
 

@@ -15,6 +15,7 @@ import synod.model.Principal;
 import synod.model.Query;
 import synod.model.Result;
 import synod.model.Transaction;
+import synod.model.TransactionAnalysis;
 import synod.model.request.Outcome;
 import synod.node.runtime.ReaderThreads;
 import synod.node.service.NotPermittedException;
@@ -153,7 +154,7 @@ public final class ViewReader {
       Function<Outcome, Result.Transacted> result,
       BiFunction<Result.Transacted, KeySpace, Slices<T>> open,
       Receiver<T> receiver) {
-    if (!transaction.mayRead()) {
+    if (!TransactionAnalysis.mayRead(transaction)) {
       return submit
           .get()
           .thenCompose(done -> sendNow(open.apply(result.apply(done), null), receiver));
@@ -167,7 +168,7 @@ public final class ViewReader {
                   .thenApply(
                       done -> {
                         Result.Transacted applied = result.apply(done);
-                        List<Query.Range> reads = transaction.reads(applied);
+                        List<Query.Range> reads = TransactionAnalysis.reads(transaction, applied);
                         long slot = ((Outcome.Written) done).slot();
                         ReadView view = reads.isEmpty() ? null : reservation.pin(slot);
                         return view == null

@@ -7,6 +7,7 @@ import org.jspecify.annotations.Nullable;
 import synod.model.Command;
 import synod.model.KvLimits;
 import synod.model.Query;
+import synod.model.TransactionAnalysis;
 import synod.model.request.Operation;
 import synod.model.request.Outcome;
 import synod.model.request.Request;
@@ -161,7 +162,8 @@ public final class Gateway {
   private static boolean adds(Command command) {
     return command instanceof Command.Put
         || command instanceof Command.GrantLease
-        || (command instanceof Command.Transact transact && transact.transaction().mayPut());
+        || (command instanceof Command.Transact transact
+            && TransactionAnalysis.mayPut(transact.transaction()));
   }
 
   private Optional<String> problemWith(Request request) {

@@ -30,6 +30,7 @@ import synod.model.Query;
 import synod.model.Result;
 import synod.model.Selection;
 import synod.model.SessionId;
+import synod.model.TransactionAnalysis;
 import synod.store.Script.Part;
 import synod.store.backend.MemoryStore;
 import synod.store.backend.OrderedStore;
@@ -65,7 +66,7 @@ class KvStateMachinePropertiesTest {
     Replica replica = new Replica();
     replica.machine.apply(1, script.entries);
     for (Model.Seen seen : script.model.seen) {
-      List<Query.Range> queries = seen.transaction().reads(seen.outcome());
+      List<Query.Range> queries = TransactionAnalysis.reads(seen.transaction(), seen.outcome());
       assertThat(queries).hasSameSizeAs(seen.answers());
       for (int i = 0; i < queries.size(); i++) {
         Query.Answer answer = replica.read(queries.get(i));

@@ -22,6 +22,7 @@ import synod.model.Transaction.Comparison;
 import synod.model.Transaction.Relation;
 import synod.model.Transaction.Step;
 import synod.model.Transaction.Target;
+import synod.model.TransactionAnalysis;
 
 /** Tests that transactions follow etcd's semantics. */
 class TransactionTest {
@@ -148,7 +149,7 @@ class TransactionTest {
     client.put("a", "later");
 
     assertThat(
-            transaction.reads(outcome).stream()
+            TransactionAnalysis.reads(transaction, outcome).stream()
                 .map(query -> ((Query.RangeAnswer) replica.read(query)).entries())
                 .map(TransactionTest::values))
         .containsExactly("1,1", "1", "2,1", "1", "2");

@@ -11,6 +11,7 @@ import synod.model.Query;
 import synod.model.ReadPart;
 import synod.model.Result;
 import synod.model.Transaction;
+import synod.model.TransactionAnalysis;
 import synod.model.request.Operation;
 import synod.model.request.Outcome;
 import synod.node.runtime.ReaderThreads;
@@ -42,7 +43,7 @@ public final class LocalWorker implements Worker {
     CompletionStage<Outcome> outcome;
     if (operation instanceof Operation.Write write
         && write.command() instanceof Command.Transact transact
-        && transact.transaction().mayRead()) {
+        && TransactionAnalysis.mayRead(transact.transaction())) {
       ReadViews.Reservation reservation = views.reserve();
       outcome =
           gateway
@@ -66,7 +67,7 @@ public final class LocalWorker implements Worker {
         && written.result() instanceof Result.Transacted done)) {
       return CompletableFuture.completedFuture(outcome);
     }
-    List<Query.Range> queries = transaction.reads(done);
+    List<Query.Range> queries = TransactionAnalysis.reads(transaction, done);
     boolean isShort = queries.stream().allMatch(ReaderThreads::isShort);
     return CompletableFuture.supplyAsync(
         () -> written.with(read(queries, reservation, written.slot())),

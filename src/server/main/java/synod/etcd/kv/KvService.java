@@ -31,6 +31,7 @@ import synod.model.Query;
 import synod.model.RequestLimits;
 import synod.model.Result;
 import synod.model.Transaction;
+import synod.model.TransactionAnalysis;
 import synod.model.request.Operation;
 import synod.model.request.Outcome;
 import synod.server.Collector;
@@ -303,7 +304,7 @@ public final class KvService {
   private TransactionResponse response(
       Transaction transaction, Result.Transacted outcome, KeySpace keys) {
     List<FoundRange> found = new ArrayList<>();
-    for (Query.Range read : transaction.reads(outcome)) {
+    for (Query.Range read : TransactionAnalysis.reads(transaction, outcome)) {
       if (keys == null || !keys.has(read)) {
         // This replica installed a snapshot instead of applying the transaction. Report a timeout,
         // because any other error would imply that nothing changed.

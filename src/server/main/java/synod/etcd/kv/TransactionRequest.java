@@ -13,6 +13,7 @@ import synod.model.KeyRange;
 import synod.model.RequestLimits;
 import synod.model.Result;
 import synod.model.Transaction;
+import synod.model.TransactionAnalysis;
 
 /**
  * An etcd transaction request together with the equivalent store transaction. Each operation
@@ -33,7 +34,7 @@ final class TransactionRequest {
     if (transaction.size() > limits.maxSteps()) {
       throw EtcdError.TOO_MANY_OPERATIONS;
     }
-    if (transaction.changesKeyTwice()) {
+    if (TransactionAnalysis.changesKeyTwice(transaction)) {
       throw EtcdError.DUPLICATE_KEY;
     }
   }

@@ -34,7 +34,7 @@ final class TransactionResponse {
   private ResponseHeader revision;
 
   /**
-   * @param found the results of {@link synod.model.Transaction#reads}
+   * @param found the results of {@link synod.model.TransactionAnalysis#reads}
    */
   TransactionResponse(Result.Transacted outcome, List<FoundRange> found, ResponseHeader header) {
     this.header = header;

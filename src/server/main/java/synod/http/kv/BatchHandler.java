@@ -27,6 +27,7 @@ import synod.model.Command;
 import synod.model.Query;
 import synod.model.RequestLimits;
 import synod.model.Transaction;
+import synod.model.TransactionAnalysis;
 import synod.model.request.ClientCodec;
 import synod.model.request.Operation;
 import synod.model.request.Outcome;
@@ -207,7 +208,7 @@ public final class BatchHandler {
   private static Transaction reading(Request each) {
     return each.operation() instanceof Operation.Write write
             && write.command() instanceof Command.Transact transact
-            && transact.transaction().mayRead()
+            && TransactionAnalysis.mayRead(transact.transaction())
         ? transact.transaction()
         : null;
   }

@@ -9,6 +9,7 @@ import synod.http.io.Json;
 import synod.model.Query;
 import synod.model.Result;
 import synod.model.Transaction;
+import synod.model.TransactionAnalysis;
 import synod.server.read.SlicedJson;
 import synod.server.read.Slices;
 import synod.store.mvcc.KeySpace;
@@ -46,7 +47,7 @@ final class TransactionSlices implements Slices<byte[]> {
     boolean succeeded = done.succeeded().get(0);
     steps = (succeeded ? transaction.success() : transaction.failure()).iterator();
     deleted = done.deleted().iterator();
-    reads = transaction.reads(done).iterator();
+    reads = TransactionAnalysis.reads(transaction, done).iterator();
     planned.add(
         json -> {
           json.writeStartObject();

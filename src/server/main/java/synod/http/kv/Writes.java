@@ -13,6 +13,7 @@ import synod.model.Command;
 import synod.model.KvLimits;
 import synod.model.Result;
 import synod.model.Transaction;
+import synod.model.TransactionAnalysis;
 import synod.model.request.Operation;
 import synod.model.request.Outcome;
 import synod.model.request.Request;
@@ -68,7 +69,7 @@ public final class Writes {
   /** Returns the result of a transaction; throws a {@link Problem} for any other outcome. */
   static Written<Result.Transacted> transacted(Outcome outcome, Transaction transaction) {
     Written<Result.Transacted> written = written(outcome, Result.Transacted.class);
-    if (!transaction.mayHave(written.result())) {
+    if (!TransactionAnalysis.mayHave(transaction, written.result())) {
       throw new Problem(
           Problem.Type.CONFLICT, "the session used this sequence for another command");
     }

@@ -38,7 +38,7 @@ public final class TransactionReads {
   private record Planned(int read, List<KeyVersion> versions, boolean withValues, boolean isLast) {}
 
   /**
-   * @param queries from {@link synod.model.Transaction#reads}
+   * @param queries from {@link synod.model.TransactionAnalysis#reads}
    */
   public TransactionReads(KeySpace keys, List<Query.Range> queries) {
     this.keys = keys;

@@ -1,0 +1,153 @@
+package synod.model;
+
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import java.util.NoSuchElementException;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import synod.model.Transaction.Comparison;
+import synod.model.Transaction.Delete;
+import synod.model.Transaction.Nested;
+import synod.model.Transaction.Put;
+import synod.model.Transaction.Read;
+import synod.model.Transaction.Step;
+
+/** Determines what a {@link Transaction} may do, and what it read once it has been applied. */
+public final class TransactionAnalysis {
+  private TransactionAnalysis() {}
+
+  /** The total size of all keys and values in bytes. */
+  static int payloadBytes(Transaction transaction) {
+    int bytes = 0;
+    for (Comparison comparison : transaction.comparisons()) {
+      bytes += size(comparison.range()) + comparison.value().length;
+    }
+    return bytes + payloadBytes(transaction.success()) + payloadBytes(transaction.failure());
+  }
+
+  private static int payloadBytes(List<Step> steps) {
+    int bytes = 0;
+    for (Step step : steps) {
+      if (step instanceof Put put) {
+        bytes += put.key().length + (put.value() == null ? 0 : put.value().length);
+      } else if (step instanceof Delete delete) {
+        bytes += size(delete.range());
+      } else if (step instanceof Read read) {
+        bytes += size(read.selection().range());
+      } else if (step instanceof Nested nested) {
+        bytes += payloadBytes(nested.transaction());
+      }
+    }
+    return bytes;
+  }
+
+  private static int size(KeyRange range) {
+    return range.key().length + range.end().length;
+  }
+
+  /** Whether any branch puts a key. */
+  public static boolean mayPut(Transaction transaction) {
+    return mayTake(transaction, Put.class::isInstance);
+  }
+
+  /** Whether the response to any branch contains keys; see {@link #reads}. */
+  public static boolean mayRead(Transaction transaction) {
+    return mayTake(
+        transaction,
+        step ->
+            step instanceof Read
+                || (step instanceof Put put && put.wantPrevious())
+                || (step instanceof Delete delete && delete.wantPrevious()));
+  }
+
+  /** Whether any path through the transaction changes a key twice, which makes it invalid. */
+  public static boolean changesKeyTwice(Transaction transaction) {
+    return TransactionCheck.changesKeyTwice(transaction);
+  }
+
+  private static boolean mayTake(Transaction transaction, Predicate<Step> kind) {
+    return Stream.concat(transaction.success().stream(), transaction.failure().stream())
+        .anyMatch(
+            step ->
+                step instanceof Nested nested
+                    ? mayTake(nested.transaction(), kind)
+                    : kind.test(step));
+  }
+
+  /**
+   * Returns the queries for the data that the steps read, in step order: the {@link Read} steps,
+   * and the previous versions requested by puts and deletes. The queries can be answered until the
+   * revision is compacted, so the data does not have to be stored for retries.
+   *
+   * @param outcome the result of the transaction
+   */
+  public static List<Query.Range> reads(Transaction transaction, Result.Transacted outcome) {
+    List<Query.Range> queries = new ArrayList<>();
+    new Reads(outcome, queries).add(transaction);
+    return queries;
+  }
+
+  /**
+   * Whether a result matches the structure of the transaction. It may not match if a client reuses
+   * a sequence number, because the client then receives the result of its earlier command.
+   */
+  public static boolean mayHave(Transaction transaction, Result.Transacted outcome) {
+    Reads path = new Reads(outcome, new ArrayList<>());
+    try {
+      path.add(transaction);
+    } catch (NoSuchElementException tooShort) {
+      return false;
+    }
+    return !path.succeeded.hasNext()
+        && !path.deleted.hasNext()
+        && path.changes == outcome.changes();
+  }
+
+  /** Follows the branches that a transaction took, and counts its changes. */
+  private static final class Reads {
+    private final Result.Transacted outcome;
+    private final List<Query.Range> queries;
+    private final Iterator<Boolean> succeeded;
+    private final Iterator<Integer> deleted;
+    private int changes;
+
+    Reads(Result.Transacted outcome, List<Query.Range> queries) {
+      this.outcome = outcome;
+      this.queries = queries;
+      this.succeeded = outcome.succeeded().iterator();
+      this.deleted = outcome.deleted().iterator();
+    }
+
+    void add(Transaction transaction) {
+      for (Step step : succeeded.next() ? transaction.success() : transaction.failure()) {
+        if (step instanceof Put put) {
+          addPrevious(KeyRange.of(put.key()), put.wantPrevious());
+          changes++;
+        } else if (step instanceof Delete delete) {
+          addPrevious(delete.range(), delete.wantPrevious());
+          changes += deleted.next();
+        } else if (step instanceof Read read) {
+          queries.add(
+              read.revision() == 0
+                  ? now(read.selection())
+                  : new Query.Range(read.selection(), read.revision()));
+        } else if (step instanceof Nested nested) {
+          add(nested.transaction());
+        }
+      }
+    }
+
+    private void addPrevious(KeyRange range, boolean isWanted) {
+      if (isWanted) {
+        queries.add(now(Selection.all(range)));
+      }
+    }
+
+    private Query.Range now(Selection selection) {
+      return outcome.changes() == changes
+          ? new Query.Range(selection, outcome.revision())
+          : new Query.Range(selection, outcome.revision(), changes);
+    }
+  }
+}
