@@ -18,8 +18,8 @@ import synod.client.GetResult;
 import synod.client.InternalClient;
 import synod.client.SynodClient;
 import synod.concurrent.Causes;
-import synod.model.Command;
 import synod.model.KeyValue;
+import synod.model.internal.Command;
 import synod.model.request.Operation;
 
 /**

@@ -11,9 +11,9 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import synod.client.RemoteGateway;
 import synod.client.config.ClientSettings;
-import synod.model.Command;
-import synod.model.Query;
-import synod.model.Result;
+import synod.model.internal.Command;
+import synod.model.internal.Query;
+import synod.model.internal.Result;
 import synod.model.request.Operation;
 import synod.model.request.Outcome;
 

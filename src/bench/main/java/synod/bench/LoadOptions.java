@@ -24,7 +24,7 @@ import synod.bench.load.Size;
 import synod.bench.load.Workload;
 import synod.bench.load.Zipf;
 import synod.bench.scenario.Rounds;
-import synod.model.RequestLimits;
+import synod.model.internal.RequestLimits;
 
 /** Options that define the workload. The fields are recorded in the JSON results. */
 @JsonAutoDetect(fieldVisibility = Visibility.ANY)

@@ -23,7 +23,7 @@ import synod.bench.target.LocalSynodServers;
 import synod.bench.target.Machine;
 import synod.cli.io.CommandFailedException;
 import synod.cli.io.Durations;
-import synod.model.RequestLimits;
+import synod.model.internal.RequestLimits;
 
 /**
  * {@code synod bench recovery}: measures snapshots, restarts and recovery with a large data set.

@@ -24,7 +24,7 @@ import synod.bench.target.SynodServers;
 import synod.bench.target.Target;
 import synod.bench.target.TargetName;
 import synod.cli.io.Durations;
-import synod.model.RequestLimits;
+import synod.model.internal.RequestLimits;
 import synod.node.config.NodeConfig;
 
 /** {@code synod bench soak}: checks that a store's resource use doesn't grow over a long time. */

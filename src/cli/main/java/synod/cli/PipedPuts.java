@@ -19,7 +19,7 @@ import synod.client.TxnResult;
 import synod.client.exception.RefusedException;
 import synod.client.exception.UnknownOutcomeException;
 import synod.model.KeyRange;
-import synod.model.RequestLimits;
+import synod.model.internal.RequestLimits;
 
 /**
  * Batches consecutive {@code put} lines from a pipe into one transaction, which saves a round trip

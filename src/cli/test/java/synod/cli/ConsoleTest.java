@@ -39,8 +39,8 @@ import synod.cli.kv.FakeNode;
 import synod.cli.remote.ClusterAccess;
 import synod.client.RemoteGateway;
 import synod.model.KeyValue;
-import synod.model.Query;
-import synod.model.Result;
+import synod.model.internal.Query;
+import synod.model.internal.Result;
 import synod.model.request.Operation;
 import synod.model.request.Outcome;
 

@@ -6,7 +6,7 @@ import synod.client.internal.Operations;
 import synod.client.internal.Worker;
 import synod.client.thread.Scheduler;
 import synod.client.thread.SystemScheduler;
-import synod.model.Query;
+import synod.model.internal.Query;
 
 /**
  * Gives Synod's other packages access to the internals of a {@link SynodClient}.

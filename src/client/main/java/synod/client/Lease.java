@@ -11,8 +11,8 @@ import synod.client.exception.RefusedException;
 import synod.client.exception.UnknownOutcomeException;
 import synod.client.internal.Refusals;
 import synod.client.thread.Scheduler;
-import synod.model.Command;
-import synod.model.Result;
+import synod.model.internal.Command;
+import synod.model.internal.Result;
 import synod.model.request.Operation;
 import synod.model.request.Outcome;
 

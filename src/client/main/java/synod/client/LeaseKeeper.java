@@ -11,8 +11,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import synod.model.Command;
-import synod.model.Result;
+import synod.model.internal.Command;
+import synod.model.internal.Result;
 
 /** The leases that a client keeps alive, including a pool of spare leases without keys. */
 final class LeaseKeeper {

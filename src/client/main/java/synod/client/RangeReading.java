@@ -10,8 +10,8 @@ import synod.client.exception.CompactedException;
 import synod.client.exception.RefusedException;
 import synod.model.KeyRange;
 import synod.model.KeyValue;
-import synod.model.Query;
 import synod.model.Selection;
+import synod.model.internal.Query;
 import synod.model.request.Operation;
 import synod.model.request.Outcome.Reason;
 

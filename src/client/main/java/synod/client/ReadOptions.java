@@ -4,8 +4,8 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 import synod.client.exception.CompactedException;
 import synod.client.exception.RefusedException;
-import synod.model.Query;
-import synod.model.Query.Range;
+import synod.model.internal.Query;
+import synod.model.internal.Query.Range;
 import synod.model.request.Operation;
 
 /**

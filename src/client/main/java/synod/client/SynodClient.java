@@ -22,13 +22,13 @@ import synod.client.internal.Refusals;
 import synod.client.internal.Worker;
 import synod.client.thread.Scheduler;
 import synod.client.thread.SystemScheduler;
-import synod.model.Command;
 import synod.model.KeyChange;
 import synod.model.KeyRange;
-import synod.model.Query;
-import synod.model.Query.KeyAnswer;
-import synod.model.Result;
 import synod.model.Transaction;
+import synod.model.internal.Command;
+import synod.model.internal.Query;
+import synod.model.internal.Query.KeyAnswer;
+import synod.model.internal.Result;
 
 /**
  * The Java client. It handles sessions, retries and failover. Create one instance per process. It

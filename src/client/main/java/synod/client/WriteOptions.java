@@ -3,7 +3,7 @@ package synod.client;
 import java.time.Duration;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
-import synod.model.Command.Condition;
+import synod.model.internal.Command.Condition;
 
 /**
  * Options of a put or delete; {@link #DEFAULT} is unconditional.

@@ -16,9 +16,9 @@ import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import synod.client.internal.Worker;
 import synod.client.thread.Scheduler;
-import synod.model.Command;
-import synod.model.Query;
-import synod.model.Result;
+import synod.model.internal.Command;
+import synod.model.internal.Query;
+import synod.model.internal.Result;
 import synod.model.request.Operation;
 import synod.model.request.Outcome;
 

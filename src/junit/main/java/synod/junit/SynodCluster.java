@@ -22,7 +22,7 @@ import synod.client.config.ClientSettings;
 import synod.embedded.internal.Launchers;
 import synod.embedded.internal.NodeHandle;
 import synod.embedded.internal.NodeSpec;
-import synod.model.Query;
+import synod.model.internal.Query;
 import synod.model.request.Operation;
 import synod.model.request.Outcome;
 

@@ -5,11 +5,11 @@ import java.util.concurrent.CompletableFuture;
 import synod.client.InternalClient;
 import synod.client.RangeQuery;
 import synod.client.SynodClient;
-import synod.model.Command;
 import synod.model.KeyRange;
-import synod.model.Query;
-import synod.model.Result;
 import synod.model.Transaction;
+import synod.model.internal.Command;
+import synod.model.internal.Query;
+import synod.model.internal.Result;
 import synod.model.request.Operation;
 import synod.model.request.Outcome;
 

@@ -1,4 +1,4 @@
-/** The store's data model: commands, queries, results, permissions and limits. */
+/** The values that applications exchange with the store: keys, ranges, changes and transactions. */
 @NullMarked
 package synod.model;
 

@@ -21,7 +21,7 @@ import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import scala.concurrent.ExecutionContext;
-import synod.model.FormatVersion;
+import synod.model.internal.FormatVersion;
 import synod.node.cluster.AkkaMembershipListener;
 import synod.node.cluster.CredentialRenewal;
 import synod.node.cluster.LeaderTransferActor;

@@ -7,7 +7,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
-import synod.model.FormatVersion;
+import synod.model.internal.FormatVersion;
 import synod.node.config.ClusterId;
 import synod.paxos.Entry;
 import synod.storage.backup.BackupWriter;

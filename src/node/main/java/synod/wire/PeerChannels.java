@@ -12,7 +12,7 @@ import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import synod.bytes.ByteWriter;
-import synod.model.RequestLimits;
+import synod.model.internal.RequestLimits;
 import synod.paxos.Message;
 import synod.paxos.Role;
 

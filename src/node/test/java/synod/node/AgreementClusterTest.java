@@ -7,7 +7,7 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import synod.model.Result;
+import synod.model.internal.Result;
 import synod.model.request.Outcome;
 import synod.paxos.Role;
 import synod.storage.DataDirectory;

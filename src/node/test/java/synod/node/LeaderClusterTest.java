@@ -8,7 +8,7 @@ import java.time.Duration;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import synod.model.Result;
+import synod.model.internal.Result;
 import synod.model.request.Outcome;
 import synod.node.message.LeaderMessage;
 import synod.node.service.NodeServices;

@@ -17,7 +17,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import synod.model.Result;
+import synod.model.internal.Result;
 import synod.model.request.Outcome;
 import synod.node.config.NodeConfig;
 import synod.node.message.LearnerMessage;

@@ -5,7 +5,7 @@ import java.util.EnumMap;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.UnaryOperator;
-import synod.model.AccessControl;
+import synod.model.internal.AccessControl;
 import synod.node.cluster.RelayActor;
 import synod.node.config.Members;
 import synod.node.config.NodeConfig;

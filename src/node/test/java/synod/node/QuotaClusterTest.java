@@ -8,7 +8,7 @@ import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import synod.model.Command;
+import synod.model.internal.Command;
 import synod.model.request.Operation;
 import synod.model.request.Outcome;
 

@@ -10,7 +10,7 @@ import java.util.concurrent.TimeoutException;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import synod.model.Command;
+import synod.model.internal.Command;
 import synod.node.status.NodeEvent;
 import synod.storage.file.DirectoryLock;
 

@@ -15,7 +15,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
-import synod.model.FormatVersion;
+import synod.model.internal.FormatVersion;
 import synod.model.request.Request;
 import synod.node.config.NodeConfig;
 import synod.node.message.CborSerializable;

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import synod.bytes.ByteReader;
-import synod.model.Command;
+import synod.model.internal.Command;
 import synod.node.LongLog;
 import synod.storage.file.TransientStorageFailure;
 import synod.storage.snapshot.SnapshotStore;

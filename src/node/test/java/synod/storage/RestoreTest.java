@@ -10,7 +10,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import synod.model.KeyValue;
-import synod.model.Query;
+import synod.model.internal.Query;
 import synod.paxos.acceptor.Formation.Standing;
 import synod.storage.backup.BackupFile;
 import synod.storage.backup.TestBackups;

@@ -22,8 +22,8 @@ import java.util.function.Supplier;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 import org.springframework.security.crypto.bcrypt.BCrypt;
-import synod.model.AccessControl;
-import synod.model.Principal;
+import synod.model.internal.AccessControl;
+import synod.model.internal.Principal;
 
 /**
  * Hashes and checks passwords with bcrypt, on one worker thread. Confined to the event loop.

@@ -2,7 +2,7 @@ package synod.server;
 
 import io.vertx.core.http.HttpServerRequest;
 import java.util.function.Consumer;
-import synod.model.RequestLimits;
+import synod.model.internal.RequestLimits;
 import synod.node.service.ClientGateway;
 import synod.node.service.NodeServices;
 import synod.server.metrics.ClientTraffic;

@@ -16,8 +16,8 @@ import javax.crypto.spec.SecretKeySpec;
 import synod.bytes.ByteReader;
 import synod.bytes.ByteWriter;
 import synod.bytes.CodecException;
-import synod.model.AccessControl;
-import synod.model.Principal;
+import synod.model.internal.AccessControl;
+import synod.model.internal.Principal;
 
 /**
  * Issues and verifies the tokens that users get when they log in. Tokens are signed with a key from

@@ -21,7 +21,7 @@ import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.Map;
 import synod.etcd.rpc.GrpcFormat;
-import synod.model.RequestLimits;
+import synod.model.internal.RequestLimits;
 
 /** An HTTP/2 client that can misbehave: it never grants a flow control window for responses. */
 final class RawHttp2 implements AutoCloseable {

@@ -21,7 +21,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.slf4j.Logger;
 import synod.http.ServerFixture.Answer;
 import synod.http.io.Bodies;
-import synod.model.RequestLimits;
+import synod.model.internal.RequestLimits;
 
 /**
  * Each invalid request gets one clear error response. Nothing is proposed or logged, and the next

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
-import synod.model.RequestLimits;
+import synod.model.internal.RequestLimits;
 import synod.paxos.Role;
 
 /** Tests the HTTP API of a real single-node cluster, with disk, actors and sockets. */

@@ -28,7 +28,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import synod.http.admin.Metrics;
 import synod.http.io.Json;
-import synod.model.AccessControl;
+import synod.model.internal.AccessControl;
 import synod.node.NodeControls;
 import synod.node.config.ConfigFiles;
 import synod.node.config.NodeConfig;

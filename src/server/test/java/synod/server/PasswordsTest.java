@@ -18,8 +18,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.security.crypto.bcrypt.BCrypt;
-import synod.model.AccessControl;
-import synod.model.Principal;
+import synod.model.internal.AccessControl;
+import synod.model.internal.Principal;
 
 class PasswordsTest {
   /** The hash of "annpw", as stored by etcd 3.4. */

@@ -7,9 +7,9 @@ import java.util.List;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
-import synod.model.AccessControl;
-import synod.model.AccessControl.User;
-import synod.model.Principal;
+import synod.model.internal.AccessControl;
+import synod.model.internal.AccessControl.User;
+import synod.model.internal.Principal;
 
 class UserTokensTest {
   private static final Duration TTL = Duration.ofSeconds(40);

@@ -7,7 +7,7 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import synod.gateway.Gateway.LocalRead;
-import synod.model.Query;
+import synod.model.internal.Query;
 import synod.model.request.Outcome;
 import synod.paxos.Message;
 

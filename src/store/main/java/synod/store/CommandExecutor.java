@@ -1,12 +1,12 @@
 package synod.store;
 
 import java.util.List;
-import synod.model.AccessControl;
-import synod.model.Command;
-import synod.model.FormatVersion;
 import synod.model.KeyRange;
-import synod.model.Principal;
-import synod.model.Result;
+import synod.model.internal.AccessControl;
+import synod.model.internal.Command;
+import synod.model.internal.FormatVersion;
+import synod.model.internal.Principal;
+import synod.model.internal.Result;
 import synod.store.backend.ChecksummedStore;
 import synod.store.backend.StoreKeys;
 import synod.store.expiry.Leases;

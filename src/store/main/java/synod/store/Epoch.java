@@ -3,7 +3,7 @@ package synod.store;
 import java.util.Objects;
 import synod.bytes.ByteReader;
 import synod.bytes.ByteWriter;
-import synod.model.Command;
+import synod.model.internal.Command;
 import synod.store.backend.StoreKeys;
 import synod.store.backend.StoreReader;
 

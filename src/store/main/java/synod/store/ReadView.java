@@ -2,12 +2,12 @@ package synod.store;
 
 import java.util.List;
 import java.util.Optional;
-import synod.model.AccessControl;
 import synod.model.KeyValue;
-import synod.model.KvLimits;
-import synod.model.Query;
-import synod.model.Result;
 import synod.model.Transaction;
+import synod.model.internal.AccessControl;
+import synod.model.internal.KvLimits;
+import synod.model.internal.Query;
+import synod.model.internal.Result;
 import synod.store.backend.OrderedStore;
 import synod.store.expiry.ExpiryQueries;
 import synod.store.mvcc.KeyQueries;

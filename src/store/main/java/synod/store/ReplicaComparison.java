@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
-import synod.model.Command;
+import synod.model.internal.Command;
 
 /**
  * Compares this replica with the others, using the state fingerprints that they report through the

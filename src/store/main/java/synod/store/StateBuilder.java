@@ -1,8 +1,8 @@
 package synod.store;
 
-import synod.model.AccessControl;
-import synod.model.FormatVersion;
 import synod.model.KeyChange;
+import synod.model.internal.AccessControl;
+import synod.model.internal.FormatVersion;
 import synod.store.backend.Changes;
 import synod.store.backend.ChecksummedStore;
 import synod.store.backend.OrderedStore;

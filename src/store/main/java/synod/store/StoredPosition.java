@@ -1,7 +1,7 @@
 package synod.store;
 
 import synod.bytes.CodecException;
-import synod.model.FormatVersion;
+import synod.model.internal.FormatVersion;
 import synod.store.backend.OrderedStore;
 import synod.store.backend.StateRecord;
 

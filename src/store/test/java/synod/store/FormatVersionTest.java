@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import org.junit.jupiter.api.Test;
 import synod.bytes.CodecException;
-import synod.model.Command;
-import synod.model.FormatVersion;
-import synod.model.Result;
+import synod.model.internal.Command;
+import synod.model.internal.FormatVersion;
+import synod.model.internal.Result;
 import synod.store.log.SessionCommand;
 
 class FormatVersionTest {

@@ -8,18 +8,18 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import synod.model.AccessControl;
-import synod.model.Command;
-import synod.model.Command.Condition;
 import synod.model.KeyChange;
 import synod.model.KeyRange;
 import synod.model.KeyValue;
-import synod.model.Principal;
-import synod.model.Query;
-import synod.model.Result;
 import synod.model.Selection;
-import synod.model.SessionId;
 import synod.model.Transaction;
+import synod.model.internal.AccessControl;
+import synod.model.internal.Command;
+import synod.model.internal.Command.Condition;
+import synod.model.internal.Principal;
+import synod.model.internal.Query;
+import synod.model.internal.Result;
+import synod.model.internal.SessionId;
 import synod.store.log.SessionCommand;
 
 /**

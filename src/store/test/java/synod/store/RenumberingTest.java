@@ -10,9 +10,9 @@ import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import synod.model.Command;
-import synod.model.Result;
-import synod.model.SessionId;
+import synod.model.internal.Command;
+import synod.model.internal.Result;
+import synod.model.internal.SessionId;
 import synod.store.backend.MemoryStore;
 
 /**

@@ -5,8 +5,8 @@ import static synod.store.Replica.bytes;
 
 import java.util.List;
 import org.junit.jupiter.api.Test;
-import synod.model.Command;
-import synod.model.KvLimits;
+import synod.model.internal.Command;
+import synod.model.internal.KvLimits;
 import synod.store.backend.OrderedStore;
 import synod.store.backend.StoreKeys;
 import synod.store.log.CommandCodec;

@@ -9,20 +9,20 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import synod.model.Command;
 import synod.model.KeyChange;
 import synod.model.KeyRange;
 import synod.model.KeyValue;
-import synod.model.Query;
-import synod.model.RequestLimits;
-import synod.model.Result;
 import synod.model.Selection;
 import synod.model.Transaction;
 import synod.model.Transaction.Comparison;
 import synod.model.Transaction.Relation;
 import synod.model.Transaction.Step;
 import synod.model.Transaction.Target;
-import synod.model.TransactionAnalysis;
+import synod.model.internal.Command;
+import synod.model.internal.Query;
+import synod.model.internal.RequestLimits;
+import synod.model.internal.Result;
+import synod.model.internal.TransactionAnalysis;
 
 /** Tests that transactions follow etcd's semantics. */
 class TransactionTest {

@@ -9,15 +9,15 @@ import java.util.TreeSet;
 import net.jqwik.api.Arbitraries;
 import net.jqwik.api.Arbitrary;
 import net.jqwik.api.Combinators;
-import synod.model.AccessControl;
-import synod.model.AccessControl.Grant;
-import synod.model.AccessControl.Role;
-import synod.model.AccessControl.User;
-import synod.model.AccessControl.Verdict;
-import synod.model.Command;
 import synod.model.KeyRange;
-import synod.model.Principal;
 import synod.model.Transaction;
+import synod.model.internal.AccessControl;
+import synod.model.internal.AccessControl.Grant;
+import synod.model.internal.AccessControl.Role;
+import synod.model.internal.AccessControl.User;
+import synod.model.internal.AccessControl.Verdict;
+import synod.model.internal.Command;
+import synod.model.internal.Principal;
 
 /**
  * The users and roles of the reference {@link Model}. It checks a range permission by testing every

@@ -15,8 +15,8 @@ import synod.cli.io.Text;
 import synod.cli.remote.KeyPages;
 import synod.cli.remote.StoreCommand;
 import synod.model.KeyValue;
-import synod.model.KvLimits;
-import synod.model.Query.PageAnswer;
+import synod.model.internal.KvLimits;
+import synod.model.internal.Query.PageAnswer;
 import synod.storage.file.DurableFiles;
 
 /**

@@ -25,7 +25,7 @@ import synod.client.SynodClient;
 import synod.client.WriteOptions;
 import synod.client.WriteResult;
 import synod.model.KeyValue;
-import synod.model.KvLimits;
+import synod.model.internal.KvLimits;
 
 /** {@code import}: writes the keys from an export file to the store, in batches. */
 @Command(

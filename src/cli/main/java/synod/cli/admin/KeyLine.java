@@ -7,8 +7,8 @@ import java.util.Base64;
 import java.util.Optional;
 import synod.cli.io.JsonOutput;
 import synod.cli.io.Text;
-import synod.model.Command;
-import synod.model.RequestLimits;
+import synod.model.internal.Command;
+import synod.model.internal.RequestLimits;
 
 /**
  * A line in the files of {@code export} and {@code import}: a JSON object with {@code key} and

@@ -8,7 +8,7 @@ import synod.cli.io.Text;
 import synod.cli.io.UsageException;
 import synod.cli.io.Waiting;
 import synod.client.WriteResult;
-import synod.model.Command.Condition;
+import synod.model.internal.Command.Condition;
 
 /** {@code delete}: deletes a key. */
 @Command(

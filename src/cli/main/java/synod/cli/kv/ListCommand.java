@@ -16,8 +16,8 @@ import synod.cli.remote.KeyPages;
 import synod.cli.remote.StoreCommand;
 import synod.client.InternalClient;
 import synod.model.KeyValue;
-import synod.model.Query;
-import synod.model.Query.PageAnswer;
+import synod.model.internal.Query;
+import synod.model.internal.Query.PageAnswer;
 
 /** {@code list}: prints one line per key, with the key and value separated by a tab. */
 @Command(

@@ -6,7 +6,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import synod.cli.io.Text;
 import synod.cli.io.UsageException;
-import synod.model.Command.Condition;
+import synod.model.internal.Command.Condition;
 
 /** {@code put}: sets a key. */
 @Command(

@@ -7,7 +7,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import synod.cli.io.CommandFailedException;
 import synod.cli.io.UsageException;
-import synod.model.RequestLimits;
+import synod.model.internal.RequestLimits;
 
 /** Reads a value from a file or the standard input. */
 final class ValueFile {

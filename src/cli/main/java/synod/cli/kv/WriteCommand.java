@@ -11,8 +11,8 @@ import synod.cli.io.Waiting;
 import synod.cli.remote.StoreCommand;
 import synod.client.WriteOptions;
 import synod.client.WriteResult;
-import synod.model.Command.Condition;
 import synod.model.KeyValue;
+import synod.model.internal.Command.Condition;
 
 /** Base class of the commands that change a key. Prints the outcome of the write. */
 public abstract class WriteCommand extends StoreCommand {

@@ -21,7 +21,7 @@ import synod.cli.io.CommandFailedException;
 import synod.etcd.admin.EtcdOptions;
 import synod.etcd.rpc.Listener;
 import synod.etcd.rpc.Listener.Service;
-import synod.model.RequestLimits;
+import synod.model.internal.RequestLimits;
 import synod.node.config.ConfigReader;
 import synod.node.config.FreePorts;
 import synod.node.config.Hosts;

@@ -6,7 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import synod.cli.io.JsonOutput;
 import synod.model.KeyValue;
-import synod.model.Query.PageAnswer;
+import synod.model.internal.Query.PageAnswer;
 
 /**
  * Reads keys over HTTP, one page at a time. Unlike the Java client's range reads, pages are limited

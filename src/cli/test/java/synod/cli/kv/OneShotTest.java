@@ -34,12 +34,12 @@ import synod.cli.Main;
 import synod.cli.io.Streams;
 import synod.cli.kv.FakeNode.Received;
 import synod.cli.kv.FakeNode.Reply;
-import synod.model.Command;
-import synod.model.Command.Condition;
 import synod.model.KeyValue;
-import synod.model.Query;
-import synod.model.RequestLimits;
-import synod.model.Result;
+import synod.model.internal.Command;
+import synod.model.internal.Command.Condition;
+import synod.model.internal.Query;
+import synod.model.internal.RequestLimits;
+import synod.model.internal.Result;
 import synod.model.request.Operation;
 import synod.model.request.Outcome;
 

@@ -22,7 +22,7 @@ import synod.cli.io.Streams;
 import synod.cli.kv.FakeNode.Received;
 import synod.cli.kv.FakeNode.Reply;
 import synod.model.KeyChange;
-import synod.model.Query;
+import synod.model.internal.Query;
 import synod.model.request.Operation;
 import synod.model.request.Outcome;
 

@@ -23,7 +23,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import synod.cli.etcd.EtcdFlags;
 import synod.cli.io.CommandFailedException;
 import synod.etcd.rpc.Listener;
-import synod.model.RequestLimits;
+import synod.model.internal.RequestLimits;
 import synod.node.config.ConfigReader;
 import synod.node.config.ConfigurationException;
 import synod.node.config.NodeConfig;

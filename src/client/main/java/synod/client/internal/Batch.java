@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import synod.model.ReadPart;
+import synod.model.internal.ReadPart;
 import synod.model.request.Outcome;
 
 /**

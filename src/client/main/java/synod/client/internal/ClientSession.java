@@ -1,8 +1,8 @@
 package synod.client.internal;
 
 import java.util.TreeSet;
-import synod.model.KvLimits;
-import synod.model.SessionId;
+import synod.model.internal.KvLimits;
+import synod.model.internal.SessionId;
 import synod.model.request.Request;
 
 /**

@@ -2,7 +2,7 @@ package synod.client.internal;
 
 import synod.client.exception.LeaseEndedException;
 import synod.client.exception.RefusedException;
-import synod.model.Result;
+import synod.model.internal.Result;
 import synod.model.request.Outcome.Reason;
 
 /**

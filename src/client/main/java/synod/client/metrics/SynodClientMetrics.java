@@ -14,8 +14,8 @@ import java.util.concurrent.TimeUnit;
 import synod.client.InternalClient;
 import synod.client.SynodClient;
 import synod.client.internal.Operations;
-import synod.model.Command;
-import synod.model.Query;
+import synod.model.internal.Command;
+import synod.model.internal.Query;
 import synod.model.request.Operation;
 import synod.model.request.Outcome;
 

@@ -8,7 +8,7 @@ import synod.client.InternalClient;
 import synod.client.SynodClient;
 import synod.client.thread.Scheduler;
 import synod.client.thread.SerialListener;
-import synod.model.Query;
+import synod.model.internal.Query;
 import synod.model.request.Operation;
 import synod.model.request.Outcome;
 

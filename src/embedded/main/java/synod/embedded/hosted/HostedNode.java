@@ -5,7 +5,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.BiConsumer;
 import synod.client.SynodClient;
 import synod.embedded.internal.NodeHandle;
-import synod.model.AccessControl;
+import synod.model.internal.AccessControl;
 import synod.node.Synod;
 import synod.node.status.NodeStatus;
 import synod.paxos.Ballot;

@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.stream.Stream;
 import synod.cli.local.LocalNode;
-import synod.model.Query;
+import synod.model.internal.Query;
 import synod.paxos.learner.ChosenLog;
 import synod.storage.DataDirectory;
 import synod.storage.file.DurableFiles;

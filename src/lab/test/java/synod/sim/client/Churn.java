@@ -3,10 +3,10 @@ package synod.sim.client;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.stream.IntStream;
-import synod.model.Command;
 import synod.model.KeyRange;
-import synod.model.KvLimits;
 import synod.model.Transaction;
+import synod.model.internal.Command;
+import synod.model.internal.KvLimits;
 
 /**
  * Generates commands that are applied in several steps: compactions, range deletes and lease

@@ -15,7 +15,7 @@ import synod.client.internal.Batch;
 import synod.client.internal.ClientCore;
 import synod.client.internal.Worker;
 import synod.client.thread.Scheduler;
-import synod.model.Command;
+import synod.model.internal.Command;
 import synod.model.request.ClientCodec;
 import synod.model.request.Operation;
 import synod.model.request.Outcome;

@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.TreeSet;
-import synod.model.Command;
+import synod.model.internal.Command;
 import synod.model.request.Operation;
 import synod.model.request.Request;
 import synod.paxos.Configuration;

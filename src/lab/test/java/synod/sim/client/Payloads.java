@@ -7,8 +7,8 @@ import java.util.List;
 import java.util.stream.Collectors;
 import synod.lab.history.Bytes;
 import synod.lab.history.Invocation;
-import synod.model.Command;
 import synod.model.Transaction;
+import synod.model.internal.Command;
 
 /** Helpers for the keys, values and commands of simulated clients. */
 public final class Payloads {

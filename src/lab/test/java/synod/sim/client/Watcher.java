@@ -1,8 +1,8 @@
 package synod.sim.client;
 
 import java.util.List;
-import synod.model.Command;
-import synod.model.Result;
+import synod.model.internal.Command;
+import synod.model.internal.Result;
 import synod.paxos.Ballot;
 import synod.paxos.DurableRecord;
 import synod.paxos.Effect;

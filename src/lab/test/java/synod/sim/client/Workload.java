@@ -3,14 +3,14 @@ package synod.sim.client;
 import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
-import synod.model.Command;
-import synod.model.Command.Condition;
-import synod.model.FormatVersion;
 import synod.model.KeyRange;
-import synod.model.Query;
 import synod.model.Transaction;
 import synod.model.Transaction.Comparison;
 import synod.model.Transaction.Step;
+import synod.model.internal.Command;
+import synod.model.internal.Command.Condition;
+import synod.model.internal.FormatVersion;
+import synod.model.internal.Query;
 import synod.model.request.Operation;
 
 /**

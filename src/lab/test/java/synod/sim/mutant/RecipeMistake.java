@@ -1,9 +1,9 @@
 package synod.sim.mutant;
 
 import java.util.List;
-import synod.model.Command;
 import synod.model.KeyChange;
-import synod.model.Query;
+import synod.model.internal.Command;
+import synod.model.internal.Query;
 import synod.model.request.Operation;
 import synod.model.request.Outcome;
 import synod.sim.rule.RecipeRules;

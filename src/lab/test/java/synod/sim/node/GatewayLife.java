@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 import synod.gateway.Gateway;
-import synod.model.Query;
+import synod.model.internal.Query;
 import synod.model.request.Outcome;
 import synod.model.request.Request;
 import synod.paxos.Effect;

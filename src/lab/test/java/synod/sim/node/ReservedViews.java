@@ -3,7 +3,7 @@ package synod.sim.node;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import synod.model.Result;
+import synod.model.internal.Result;
 import synod.sim.SimulationFailure;
 import synod.store.ReadView;
 import synod.store.ReadViews;

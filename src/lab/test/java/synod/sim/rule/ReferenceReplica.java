@@ -2,7 +2,7 @@ package synod.sim.rule;
 
 import java.util.List;
 import java.util.TreeMap;
-import synod.model.FormatVersion;
+import synod.model.internal.FormatVersion;
 import synod.paxos.Ballot;
 import synod.sim.Chronicle;
 import synod.sim.client.Watcher;

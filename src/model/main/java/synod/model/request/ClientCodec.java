@@ -5,11 +5,11 @@ import java.util.function.Function;
 import synod.bytes.ByteReader;
 import synod.bytes.ByteWriter;
 import synod.bytes.CodecException;
-import synod.model.Command;
 import synod.model.KeyRange;
-import synod.model.Query;
-import synod.model.ReadPart;
-import synod.model.RequestLimits;
+import synod.model.internal.Command;
+import synod.model.internal.Query;
+import synod.model.internal.ReadPart;
+import synod.model.internal.RequestLimits;
 
 /**
  * Encodes the messages between a client and a gateway: lists of requests and lists of replies.

@@ -5,9 +5,9 @@ import synod.bytes.ByteWriter;
 import synod.bytes.CodecException;
 import synod.model.KeyRange;
 import synod.model.KeyValue;
-import synod.model.KvLimits;
 import synod.model.Selection;
-import synod.model.SessionId;
+import synod.model.internal.KvLimits;
+import synod.model.internal.SessionId;
 
 /**
  * Encodes and decodes the fields that commands, results and queries have in common. The encoding

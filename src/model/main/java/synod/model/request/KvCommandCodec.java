@@ -3,12 +3,12 @@ package synod.model.request;
 import synod.bytes.ByteReader;
 import synod.bytes.ByteWriter;
 import synod.bytes.CodecException;
-import synod.model.AccessControl;
-import synod.model.Command;
-import synod.model.Command.Condition;
-import synod.model.KvLimits;
-import synod.model.Principal;
 import synod.model.Transaction;
+import synod.model.internal.AccessControl;
+import synod.model.internal.Command;
+import synod.model.internal.Command.Condition;
+import synod.model.internal.KvLimits;
+import synod.model.internal.Principal;
 
 /**
  * Encodes and decodes a {@link Command}. The encoding has no version byte; the enclosing record or

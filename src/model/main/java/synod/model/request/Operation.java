@@ -1,8 +1,8 @@
 package synod.model.request;
 
 import java.util.Objects;
-import synod.model.Command;
-import synod.model.Query;
+import synod.model.internal.Command;
+import synod.model.internal.Query;
 
 /** An operation that a client requests from a gateway. */
 public sealed interface Operation {

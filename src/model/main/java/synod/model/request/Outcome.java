@@ -1,9 +1,9 @@
 package synod.model.request;
 
 import java.util.List;
-import synod.model.Query;
-import synod.model.ReadPart;
-import synod.model.Result;
+import synod.model.internal.Query;
+import synod.model.internal.ReadPart;
+import synod.model.internal.Result;
 
 /** The outcome of a request. */
 public sealed interface Outcome {

@@ -4,7 +4,7 @@ import synod.bytes.ByteReader;
 import synod.bytes.ByteWriter;
 import synod.bytes.CodecException;
 import synod.model.KeyChange;
-import synod.model.Query;
+import synod.model.internal.Query;
 
 /**
  * Encodes and decodes a {@link Query} and its answer. The encoding has no version byte; the

@@ -2,7 +2,7 @@ package synod.model.request;
 
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
-import synod.model.SessionId;
+import synod.model.internal.SessionId;
 
 /**
  * One request to a gateway.

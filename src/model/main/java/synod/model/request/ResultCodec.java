@@ -8,8 +8,8 @@ import java.util.Objects;
 import synod.bytes.ByteReader;
 import synod.bytes.ByteWriter;
 import synod.bytes.CodecException;
-import synod.model.AccessControl;
-import synod.model.Result;
+import synod.model.internal.AccessControl;
+import synod.model.internal.Result;
 
 /**
  * Encodes and decodes a {@link Result}. The encoding has no version byte; the enclosing record or

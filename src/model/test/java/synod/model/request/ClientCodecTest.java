@@ -18,16 +18,16 @@ import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
 import synod.bytes.ByteWriter;
 import synod.bytes.CodecException;
-import synod.model.Command;
-import synod.model.Command.Condition;
 import synod.model.KeyRange;
 import synod.model.KeyValue;
-import synod.model.Query;
-import synod.model.RequestLimits;
-import synod.model.Result;
 import synod.model.Selection;
-import synod.model.SessionId;
 import synod.model.Transaction;
+import synod.model.internal.Command;
+import synod.model.internal.Command.Condition;
+import synod.model.internal.Query;
+import synod.model.internal.RequestLimits;
+import synod.model.internal.Result;
+import synod.model.internal.SessionId;
 import synod.testkit.Allocation;
 
 /**

@@ -2,8 +2,8 @@ package synod.node.actor;
 
 import java.util.Optional;
 import java.util.stream.Stream;
-import synod.model.Command;
 import synod.model.Transaction;
+import synod.model.internal.Command;
 import synod.model.request.Operation;
 import synod.model.request.Outcome;
 import synod.node.config.HeapBudget;

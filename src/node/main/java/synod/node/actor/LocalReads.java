@@ -7,7 +7,7 @@ import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import synod.gateway.Gateway;
-import synod.model.Query;
+import synod.model.internal.Query;
 import synod.node.message.GatewayMessage;
 import synod.node.runtime.LocalRoles;
 import synod.node.runtime.NodeContext;

@@ -3,7 +3,7 @@ package synod.node.cluster;
 import java.util.Optional;
 import java.util.SortedSet;
 import java.util.function.Supplier;
-import synod.model.Command;
+import synod.model.internal.Command;
 import synod.node.cluster.HousekeepingActor.ShortOfSpace;
 import synod.node.config.NodeConfig;
 import synod.node.message.LearnerMessage;

@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import synod.model.Command;
+import synod.model.internal.Command;
 import synod.node.config.NodeConfig;
 import synod.node.runtime.NodeContext;
 

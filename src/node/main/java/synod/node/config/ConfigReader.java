@@ -14,7 +14,7 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import synod.model.RequestLimits;
+import synod.model.internal.RequestLimits;
 import synod.node.security.LocalAccess;
 import synod.paxos.Role;
 

@@ -113,7 +113,7 @@ public record Members(
     return new Members(epoch.number(), epoch.from(), nodes, former, strangers, quorums, disks);
   }
 
-  /** Encodes the members for {@link synod.model.Command.Configure}. */
+  /** Encodes the members for {@link synod.model.internal.Command.Configure}. */
   public byte[] encode(String clusterId) {
     ByteWriter to = new ByteWriter();
     to.oneByte(VERSION).string(clusterId).varint(quorums.phase1()).varint(quorums.phase2());

@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
-import synod.model.RequestLimits;
+import synod.model.internal.RequestLimits;
 import synod.node.security.AccessTokens;
 import synod.node.security.ClientTls;
 import synod.node.security.OwnCertificate;

@@ -4,7 +4,7 @@ import akka.Done;
 import akka.actor.typed.ActorRef;
 import java.util.List;
 import synod.gateway.Gateway;
-import synod.model.Query;
+import synod.model.internal.Query;
 import synod.model.request.Reply;
 import synod.model.request.Request;
 import synod.store.log.AppliedCommand;

@@ -1,7 +1,7 @@
 package synod.node.message;
 
 import akka.actor.typed.ActorRef;
-import synod.model.Command;
+import synod.model.internal.Command;
 import synod.paxos.Snapshot;
 
 /** The protocol of the learner actor. Paxos messages arrive as a {@link RoleMessage}. */

@@ -2,7 +2,7 @@ package synod.node.runtime;
 
 import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
-import synod.model.FormatVersion;
+import synod.model.internal.FormatVersion;
 import synod.node.config.NodeConfig;
 import synod.node.status.NodeEvents;
 import synod.node.status.NodeStatus;

@@ -3,7 +3,7 @@ package synod.node.runtime;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.DispatcherSelector;
 import java.util.concurrent.Executor;
-import synod.model.Query;
+import synod.model.internal.Query;
 
 /**
  * The threads that read from views. Short and long reads have separate threads, so that a range

@@ -1,6 +1,6 @@
 package synod.node.service;
 
-import synod.model.AccessControl;
+import synod.model.internal.AccessControl;
 
 /**
  * Thrown if a client lacks permission for a request; nothing was changed. The exception has no

@@ -6,8 +6,8 @@ import java.util.Set;
 /**
  * A consistent view of a node's replica at one moment, excluding its progress through the log.
  *
- * @param programVersion the highest {@link synod.model.FormatVersion} that this node's software
- *     supports
+ * @param programVersion the highest {@link synod.model.internal.FormatVersion} that this node's
+ *     software supports
  * @param clusterVersion the cluster's format version, as of the last applied entry
  * @param compacted the last compacted revision
  * @param historyBytes the size of the history, including compacted changes that aren't deleted yet

@@ -11,7 +11,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import synod.model.Query;
+import synod.model.internal.Query;
 import synod.storage.backup.BoltWriter.Entry;
 import synod.storage.backup.BoltWriter.Extent;
 import synod.storage.file.Sha256;

@@ -5,7 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.function.BiConsumer;
-import synod.model.RequestLimits;
+import synod.model.internal.RequestLimits;
 import synod.storage.snapshot.SnapshotException;
 
 /**

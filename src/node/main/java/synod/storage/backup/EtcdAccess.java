@@ -14,11 +14,11 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BiFunction;
 import synod.bytes.ByteWriter;
-import synod.model.AccessControl;
-import synod.model.AccessControl.Grant;
-import synod.model.AccessControl.Role;
-import synod.model.AccessControl.User;
 import synod.model.KeyRange;
+import synod.model.internal.AccessControl;
+import synod.model.internal.AccessControl.Grant;
+import synod.model.internal.AccessControl.Role;
+import synod.model.internal.AccessControl.User;
 import synod.storage.backup.BoltWriter.Entry;
 import synod.storage.snapshot.SnapshotException;
 

@@ -20,8 +20,8 @@ import synod.store.Restores.Restore;
  * @param revision the store's revision
  * @param logTime the log time in milliseconds
  * @param restores the store's earlier restores, oldest first
- * @param since {@link synod.model.AccessControl.User#since} by user name; sessions refer to these
- *     values
+ * @param since {@link synod.model.internal.AccessControl.User#since} by user name; sessions refer
+ *     to these values
  */
 record Extras(
     long slot, long revision, long logTime, List<Restore> restores, Map<String, Long> since) {

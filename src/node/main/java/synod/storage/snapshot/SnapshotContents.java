@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
-import synod.model.FormatVersion;
+import synod.model.internal.FormatVersion;
 import synod.paxos.Snapshot;
 import synod.storage.file.Identity;
 import synod.storage.file.Sha256;

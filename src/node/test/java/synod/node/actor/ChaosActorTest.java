@@ -15,7 +15,7 @@ import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import synod.model.FormatVersion;
+import synod.model.internal.FormatVersion;
 import synod.node.config.ConfigFiles;
 import synod.node.config.NodeConfig;
 import synod.node.message.AcceptorMessage;

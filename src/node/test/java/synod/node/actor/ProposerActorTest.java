@@ -9,7 +9,7 @@ import akka.actor.typed.ActorRef;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
-import synod.model.Command;
+import synod.model.internal.Command;
 import synod.node.message.AcceptorMessage;
 import synod.node.message.LearnerMessage;
 import synod.node.message.ProposerMessage;

@@ -14,7 +14,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.extension.AfterEachCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
-import synod.model.FormatVersion;
+import synod.model.internal.FormatVersion;
 import synod.node.NoTransport;
 import synod.node.TestCluster;
 import synod.node.config.ConfigFiles;

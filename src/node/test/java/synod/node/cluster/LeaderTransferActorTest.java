@@ -13,7 +13,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import synod.model.FormatVersion;
+import synod.model.internal.FormatVersion;
 import synod.node.NoTransport;
 import synod.node.NodeControls;
 import synod.node.actor.RoleActorTest;

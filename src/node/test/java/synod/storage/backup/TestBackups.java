@@ -1,7 +1,7 @@
 package synod.storage.backup;
 
 import java.io.ByteArrayOutputStream;
-import synod.model.FormatVersion;
+import synod.model.internal.FormatVersion;
 import synod.store.KvStateMachine;
 import synod.store.ReadView;
 import synod.store.ReadViews;

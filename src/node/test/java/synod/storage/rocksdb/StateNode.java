@@ -13,7 +13,7 @@ import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
-import synod.model.FormatVersion;
+import synod.model.internal.FormatVersion;
 import synod.paxos.Snapshot;
 import synod.paxos.acceptor.Formation.Standing;
 import synod.storage.DataDirectory;

@@ -13,11 +13,11 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import synod.etcd.rpc.EtcdError;
-import synod.model.AccessControl;
-import synod.model.AccessControl.Grant;
-import synod.model.AccessControl.Role;
-import synod.model.AccessControl.User;
 import synod.model.KeyRange;
+import synod.model.internal.AccessControl;
+import synod.model.internal.AccessControl.Grant;
+import synod.model.internal.AccessControl.Role;
+import synod.model.internal.AccessControl.User;
 
 /**
  * A change to users and roles that has not been proposed yet. Its methods throw an {@link

@@ -1,8 +1,8 @@
 package synod.etcd.kv;
 
 import synod.etcd.rpc.EtcdError;
-import synod.model.Query;
-import synod.model.Result;
+import synod.model.internal.Query;
+import synod.model.internal.Result;
 import synod.model.request.Outcome;
 
 /** Extracts results from the gateway's outcomes, and maps failures to etcd errors. */

@@ -10,9 +10,9 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 import synod.etcd.rpc.EtcdError;
-import synod.model.Command;
-import synod.model.KvLimits;
-import synod.model.Result;
+import synod.model.internal.Command;
+import synod.model.internal.KvLimits;
+import synod.model.internal.Result;
 
 /**
  * Batches the lease renewals of all clients into a small number of commands. The first renewal

@@ -10,10 +10,10 @@ import synod.etcd.messages.RequestOp;
 import synod.etcd.messages.TxnRequest;
 import synod.etcd.rpc.EtcdError;
 import synod.model.KeyRange;
-import synod.model.RequestLimits;
-import synod.model.Result;
 import synod.model.Transaction;
-import synod.model.TransactionAnalysis;
+import synod.model.internal.RequestLimits;
+import synod.model.internal.Result;
+import synod.model.internal.TransactionAnalysis;
 
 /**
  * An etcd transaction request together with the equivalent store transaction. Each operation

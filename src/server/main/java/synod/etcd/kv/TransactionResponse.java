@@ -14,7 +14,7 @@ import synod.etcd.messages.ResponseOp;
 import synod.etcd.messages.TxnRequest;
 import synod.etcd.messages.TxnResponse;
 import synod.etcd.stream.StreamedMessage;
-import synod.model.Result;
+import synod.model.internal.Result;
 
 /**
  * Builds the response to a transaction by following the branches that the transaction took. An
@@ -34,7 +34,7 @@ final class TransactionResponse {
   private ResponseHeader revision;
 
   /**
-   * @param found the results of {@link synod.model.TransactionAnalysis#reads}
+   * @param found the results of {@link synod.model.internal.TransactionAnalysis#reads}
    */
   TransactionResponse(Result.Transacted outcome, List<FoundRange> found, ResponseHeader header) {
     this.header = header;

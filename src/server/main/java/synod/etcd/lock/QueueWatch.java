@@ -9,7 +9,7 @@ import synod.etcd.messages.WatchResponse;
 import synod.etcd.rpc.Answers;
 import synod.etcd.rpc.EtcdError;
 import synod.etcd.rpc.Requests;
-import synod.model.Principal;
+import synod.model.internal.Principal;
 import synod.server.MemoryBudget;
 
 /**

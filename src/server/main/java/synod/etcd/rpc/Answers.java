@@ -4,7 +4,7 @@ import com.google.protobuf.Message;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
-import synod.model.Principal;
+import synod.model.internal.Principal;
 import synod.server.MemoryBudget;
 import synod.server.Receiver;
 

@@ -3,7 +3,7 @@ package synod.etcd.rpc;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import synod.concurrent.Causes;
-import synod.model.AccessControl;
+import synod.model.internal.AccessControl;
 import synod.node.service.NotPermittedException;
 import synod.node.status.NodeStatus;
 import synod.server.read.ViewLostException;

@@ -22,7 +22,7 @@ import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.zip.GZIPInputStream;
-import synod.model.RequestLimits;
+import synod.model.internal.RequestLimits;
 
 /**
  * gRPC over HTTP/2. Each message is prefixed with a compression flag and its length, and the status

@@ -6,7 +6,7 @@ import com.google.protobuf.Message;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.http.HttpServerResponse;
-import synod.model.RequestLimits;
+import synod.model.internal.RequestLimits;
 
 /**
  * The format of etcd's JSON gateway. The HTTP body contains a single request. Each streamed

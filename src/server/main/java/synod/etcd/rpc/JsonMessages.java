@@ -17,7 +17,7 @@ import java.io.UncheckedIOException;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
-import synod.model.RequestLimits;
+import synod.model.internal.RequestLimits;
 
 /**
  * The subset of protobuf's JSON mapping that etcd's messages need. Responses use the field names of

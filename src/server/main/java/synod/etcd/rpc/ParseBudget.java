@@ -3,7 +3,7 @@ package synod.etcd.rpc;
 import com.google.protobuf.Message;
 import synod.etcd.messages.RequestOp;
 import synod.etcd.messages.TxnRequest;
-import synod.model.RequestLimits;
+import synod.model.internal.RequestLimits;
 
 /**
  * Limits the number of objects allocated when a request is parsed. A nested message or a list

@@ -8,7 +8,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import synod.model.Principal;
+import synod.model.internal.Principal;
 import synod.server.Caller;
 import synod.server.MemoryBudget;
 import synod.server.Receiver;

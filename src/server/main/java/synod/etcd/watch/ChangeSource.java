@@ -3,7 +3,7 @@ package synod.etcd.watch;
 import java.time.Duration;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
-import synod.model.Query;
+import synod.model.internal.Query;
 import synod.server.Collector;
 import synod.server.Receiver;
 import synod.server.read.Slices;

@@ -16,8 +16,8 @@ import synod.etcd.messages.WatchResponse;
 import synod.etcd.rpc.Answers;
 import synod.etcd.rpc.EtcdError;
 import synod.etcd.rpc.Requests;
-import synod.model.AccessControl;
 import synod.model.KeyRange;
+import synod.model.internal.AccessControl;
 import synod.server.MemoryBudget;
 
 /** A watch stream, which carries any number of one client's watches. Confined to the event loop. */

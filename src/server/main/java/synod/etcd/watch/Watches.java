@@ -12,7 +12,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicLong;
 import synod.etcd.messages.Event;
 import synod.etcd.rpc.Requests;
-import synod.model.Query;
+import synod.model.internal.Query;
 import synod.server.RequestMemory;
 
 /**

@@ -14,7 +14,7 @@ import synod.http.io.Problem;
 import synod.http.io.RequestOptions;
 import synod.http.io.RequestTarget;
 import synod.http.live.StatusJson;
-import synod.model.Principal;
+import synod.model.internal.Principal;
 import synod.node.service.NodeServices;
 import synod.server.MemoryBudget;
 import synod.server.SharedResources;

@@ -10,7 +10,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.function.ToLongFunction;
-import synod.model.RequestLimits;
+import synod.model.internal.RequestLimits;
 import synod.server.EventLoop;
 import synod.server.RequestMemory;
 

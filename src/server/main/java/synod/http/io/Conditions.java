@@ -1,7 +1,7 @@
 package synod.http.io;
 
 import java.util.Arrays;
-import synod.model.Command.Condition;
+import synod.model.internal.Command.Condition;
 
 /**
  * Maps revisions to ETags, and implements the conditional headers of RFC 9110 §13 in the forms that

@@ -13,7 +13,7 @@ import java.util.Objects;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import synod.model.Principal;
+import synod.model.internal.Principal;
 import synod.server.EventLoop;
 import synod.server.MemoryBudget;
 import synod.server.RequestMemory;

@@ -3,7 +3,7 @@ package synod.http.io;
 import io.vertx.core.MultiMap;
 import java.util.Map;
 import java.util.Optional;
-import synod.model.Principal;
+import synod.model.internal.Principal;
 import synod.server.Caller;
 
 /** A request, as handlers see it. Confined to the event loop. */

@@ -14,7 +14,7 @@ import com.fasterxml.jackson.databind.exc.UnrecognizedPropertyException;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import synod.model.RequestLimits;
+import synod.model.internal.RequestLimits;
 
 /**
  * Reads and writes the JSON of requests and responses. Reading is strict: an unknown or repeated

@@ -2,8 +2,8 @@ package synod.http.io;
 
 import java.util.List;
 import java.util.Locale;
-import synod.model.Query;
-import synod.model.Result;
+import synod.model.internal.Query;
+import synod.model.internal.Result;
 import synod.model.request.Outcome;
 import synod.node.status.NodeStatus;
 import synod.paxos.Ballot;

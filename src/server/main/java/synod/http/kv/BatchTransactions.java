@@ -11,7 +11,7 @@ import synod.concurrent.Causes;
 import synod.http.io.Problem;
 import synod.http.io.ResponseStream.Piece;
 import synod.model.Transaction;
-import synod.model.TransactionAnalysis;
+import synod.model.internal.TransactionAnalysis;
 import synod.model.request.Outcome;
 import synod.model.request.Reply;
 import synod.server.MemoryBudget;
@@ -67,7 +67,8 @@ final class BatchTransactions {
               return keys == null
                   ? Slices.single(0, () -> written)
                   : new Pages(
-                      written, new TransactionReads(keys, TransactionAnalysis.reads(transaction, done)));
+                      written,
+                      new TransactionReads(keys, TransactionAnalysis.reads(transaction, done)));
             },
             response)
         .exceptionally(response::failed);

@@ -8,8 +8,8 @@ import synod.http.io.Json;
 import synod.http.io.Problem;
 import synod.http.io.RequestOptions;
 import synod.http.io.RequestTarget;
-import synod.model.Command;
-import synod.model.Result;
+import synod.model.internal.Command;
+import synod.model.internal.Result;
 
 /** Deletes the history of changes up to a revision, on all nodes: {@code POST /v1/compact}. */
 public final class CompactHandler {

@@ -13,9 +13,9 @@ import synod.http.io.Problem;
 import synod.http.io.Problems;
 import synod.http.io.RequestOptions;
 import synod.http.io.RequestTarget;
-import synod.model.Command;
-import synod.model.Query;
-import synod.model.Result;
+import synod.model.internal.Command;
+import synod.model.internal.Query;
+import synod.model.internal.Result;
 import synod.model.request.Outcome;
 import synod.node.service.ClientGateway;
 

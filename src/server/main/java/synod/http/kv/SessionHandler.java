@@ -12,10 +12,10 @@ import synod.http.io.Problem;
 import synod.http.io.Problems;
 import synod.http.io.RequestOptions;
 import synod.http.io.RequestTarget;
-import synod.model.Command;
-import synod.model.Query;
-import synod.model.Result;
-import synod.model.SessionId;
+import synod.model.internal.Command;
+import synod.model.internal.Query;
+import synod.model.internal.Result;
+import synod.model.internal.SessionId;
 import synod.model.request.Request;
 
 /** Manages client sessions, in which a retried write is applied only once: {@code /v1/sessions}. */

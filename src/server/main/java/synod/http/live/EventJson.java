@@ -11,7 +11,7 @@ import java.util.Locale;
 import java.util.Set;
 import java.util.TreeSet;
 import synod.http.io.Json;
-import synod.model.Command;
+import synod.model.internal.Command;
 import synod.node.status.NodeEvent;
 import synod.paxos.Ballot;
 import synod.paxos.ProtocolEvent;

@@ -4,7 +4,7 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
-import synod.model.AccessControl;
+import synod.model.internal.AccessControl;
 import synod.server.MemoryBudget;
 import synod.server.Receiver;
 import synod.server.SharedResources;

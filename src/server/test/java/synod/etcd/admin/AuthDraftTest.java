@@ -6,9 +6,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import synod.etcd.rpc.EtcdError;
-import synod.model.AccessControl;
-import synod.model.AccessControl.Grant;
 import synod.model.KeyRange;
+import synod.model.internal.AccessControl;
+import synod.model.internal.AccessControl.Grant;
 
 /** Checks the exact error messages, because clients match on them. */
 class AuthDraftTest {

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
-import synod.model.Command;
+import synod.model.internal.Command;
 import synod.node.config.NodeConfig;
 import synod.paxos.Role;
 import synod.store.MemberAttributes;

@@ -10,9 +10,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.Test;
 import synod.etcd.rpc.EtcdError;
-import synod.model.Command;
-import synod.model.KvLimits;
-import synod.model.Result;
+import synod.model.internal.Command;
+import synod.model.internal.KvLimits;
+import synod.model.internal.Result;
 
 /** Renewals are batched into commands, and are delayed only when there are many. */
 class RenewalsTest {

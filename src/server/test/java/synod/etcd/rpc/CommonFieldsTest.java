@@ -9,7 +9,7 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import synod.etcd.messages.ResponseHeader;
 import synod.etcd.messages.WatchResponse;
-import synod.model.RequestLimits;
+import synod.model.internal.RequestLimits;
 
 /** Calls share encoded responses only if the responses are identical. */
 class CommonFieldsTest {

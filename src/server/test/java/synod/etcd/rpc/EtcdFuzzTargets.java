@@ -9,7 +9,7 @@ import synod.etcd.messages.ElectionsFile;
 import synod.etcd.messages.HealthFile;
 import synod.etcd.messages.LocksFile;
 import synod.etcd.messages.StoreFile;
-import synod.model.RequestLimits;
+import synod.model.internal.RequestLimits;
 import synod.testkit.FuzzTarget;
 
 /** The fuzz targets of the etcd API. The first byte of an input selects the method. */

@@ -19,7 +19,7 @@ import synod.etcd.messages.RequestOp;
 import synod.etcd.messages.TxnRequest;
 import synod.etcd.messages.WatchCreateRequest;
 import synod.etcd.messages.WatchRequest;
-import synod.model.RequestLimits;
+import synod.model.internal.RequestLimits;
 
 /**
  * A request within the size limit cannot expand into a large object graph, in either protobuf or

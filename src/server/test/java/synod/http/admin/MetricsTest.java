@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import synod.http.OneNode;
 import synod.http.ServerFixture;
-import synod.model.Query;
+import synod.model.internal.Query;
 import synod.model.request.ClientCodec;
 import synod.model.request.Operation;
 import synod.model.request.Request;

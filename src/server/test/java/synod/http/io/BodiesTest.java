@@ -11,7 +11,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
 import synod.http.ServerFixture;
-import synod.model.RequestLimits;
+import synod.model.internal.RequestLimits;
 import synod.server.EventLoop;
 import synod.server.RequestMemory;
 

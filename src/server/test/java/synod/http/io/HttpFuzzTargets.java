@@ -15,9 +15,9 @@ import synod.http.admin.MembersHandler;
 import synod.http.kv.LeaseId;
 import synod.http.kv.SessionHandler;
 import synod.http.kv.TransactionJson;
-import synod.model.AccessControl;
-import synod.model.Principal;
-import synod.model.Query;
+import synod.model.internal.AccessControl;
+import synod.model.internal.Principal;
+import synod.model.internal.Query;
 import synod.server.UserTokens;
 import synod.testkit.FuzzTarget;
 

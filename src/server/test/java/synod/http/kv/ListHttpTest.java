@@ -14,7 +14,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import synod.http.ServerFixture;
 import synod.http.ServerFixture.Answer;
-import synod.model.RequestLimits;
+import synod.model.internal.RequestLimits;
 
 /** Listing over HTTP: all keys with a prefix, in byte order, page by page. */
 class ListHttpTest {

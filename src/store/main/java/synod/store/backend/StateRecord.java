@@ -2,7 +2,7 @@ package synod.store.backend;
 
 import synod.bytes.ByteReader;
 import synod.bytes.ByteWriter;
-import synod.model.FormatVersion;
+import synod.model.internal.FormatVersion;
 
 /**
  * The record that holds the state machine's log position and counters. Every commit rewrites this

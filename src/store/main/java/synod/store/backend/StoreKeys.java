@@ -2,8 +2,8 @@ package synod.store.backend;
 
 import java.nio.ByteBuffer;
 import java.util.Arrays;
-import synod.model.AccessControl;
-import synod.model.SessionId;
+import synod.model.internal.AccessControl;
+import synod.model.internal.SessionId;
 
 /**
  * The layout of the replicated state in its {@link OrderedStore}: the first byte of a key is its

@@ -4,8 +4,8 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.Function;
-import synod.model.KvLimits;
-import synod.model.Query;
+import synod.model.internal.KvLimits;
+import synod.model.internal.Query;
 import synod.store.backend.StoreKeys;
 import synod.store.backend.StoreReader;
 

@@ -4,7 +4,7 @@ import java.util.BitSet;
 import java.util.Comparator;
 import java.util.Map;
 import java.util.TreeMap;
-import synod.model.SessionId;
+import synod.model.internal.SessionId;
 import synod.store.backend.ChecksummedStore;
 import synod.store.backend.StoreKeys;
 

@@ -4,13 +4,13 @@ import java.util.ArrayList;
 import java.util.List;
 import synod.bytes.ByteReader;
 import synod.bytes.ByteWriter;
-import synod.model.AccessControl;
-import synod.model.Command;
-import synod.model.KvLimits;
-import synod.model.Principal;
-import synod.model.Query;
-import synod.model.Result;
-import synod.model.SessionId;
+import synod.model.internal.AccessControl;
+import synod.model.internal.Command;
+import synod.model.internal.KvLimits;
+import synod.model.internal.Principal;
+import synod.model.internal.Query;
+import synod.model.internal.Result;
+import synod.model.internal.SessionId;
 
 /**
  * An open session, which tracks its last use, its acknowledged sequence number and its retained

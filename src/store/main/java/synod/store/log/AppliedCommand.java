@@ -2,7 +2,7 @@ package synod.store.log;
 
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
-import synod.model.Result;
+import synod.model.internal.Result;
 
 /**
  * The result of one command in the log, for the gateway that sent it.

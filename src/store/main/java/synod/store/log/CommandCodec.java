@@ -6,9 +6,9 @@ import org.jspecify.annotations.Nullable;
 import synod.bytes.ByteReader;
 import synod.bytes.ByteWriter;
 import synod.bytes.CodecException;
-import synod.model.Command;
-import synod.model.FormatVersion;
-import synod.model.SessionId;
+import synod.model.internal.Command;
+import synod.model.internal.FormatVersion;
+import synod.model.internal.SessionId;
 import synod.model.request.FieldCodec;
 import synod.model.request.KvCommandCodec;
 

@@ -4,7 +4,7 @@ import java.util.List;
 import synod.bytes.ByteReader;
 import synod.bytes.ByteWriter;
 import synod.bytes.CodecException;
-import synod.model.Command;
+import synod.model.internal.Command;
 
 /**
  * Encodes a log entry: a timestamp in log time, and batches of commands that are copied unchanged.

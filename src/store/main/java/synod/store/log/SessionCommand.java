@@ -2,8 +2,8 @@ package synod.store.log;
 
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
-import synod.model.Command;
-import synod.model.SessionId;
+import synod.model.internal.Command;
+import synod.model.internal.SessionId;
 
 /**
  * A command with its session data, as stored in the log.

@@ -7,9 +7,9 @@ import java.util.function.Function;
 import synod.model.KeyChange;
 import synod.model.KeyRange;
 import synod.model.KeyValue;
-import synod.model.KvLimits;
-import synod.model.Query;
 import synod.model.Selection;
+import synod.model.internal.KvLimits;
+import synod.model.internal.Query;
 
 /** Answers queries about keys, one page per query. Out-of-range limits are clamped. */
 public final class KeyQueries {

@@ -6,7 +6,7 @@ import java.util.function.Predicate;
 import synod.model.KeyChange;
 import synod.model.KeyRange;
 import synod.model.KeyValue;
-import synod.model.Query;
+import synod.model.internal.Query;
 import synod.store.backend.StoreKeys;
 import synod.store.backend.StoreReader;
 

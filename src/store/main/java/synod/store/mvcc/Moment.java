@@ -1,6 +1,6 @@
 package synod.store.mvcc;
 
-import synod.model.Query;
+import synod.model.internal.Query;
 
 /**
  * A point in the history of the keys, which may lie inside a transaction.

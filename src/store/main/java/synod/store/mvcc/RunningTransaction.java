@@ -2,8 +2,8 @@ package synod.store.mvcc;
 
 import java.util.ArrayList;
 import java.util.List;
-import synod.model.Result;
 import synod.model.Transaction;
+import synod.model.internal.Result;
 
 /**
  * Executes a transaction. The comparisons are evaluated first, and then all steps of the selected

@@ -4,8 +4,8 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.LongPredicate;
-import synod.model.Result;
 import synod.model.Transaction;
+import synod.model.internal.Result;
 
 /**
  * Determines which branches a transaction takes by evaluating its comparisons against one state of

@@ -5,9 +5,9 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.ListIterator;
 import synod.model.KeyValue;
-import synod.model.Query;
-import synod.model.ReadPart;
 import synod.model.Selection;
+import synod.model.internal.Query;
+import synod.model.internal.ReadPart;
 
 /**
  * Retrieves the data that the steps of an applied transaction read, one page at a time. The
@@ -38,7 +38,7 @@ public final class TransactionReads {
   private record Planned(int read, List<KeyVersion> versions, boolean withValues, boolean isLast) {}
 
   /**
-   * @param queries from {@link synod.model.TransactionAnalysis#reads}
+   * @param queries from {@link synod.model.internal.TransactionAnalysis#reads}
    */
   public TransactionReads(KeySpace keys, List<Query.Range> queries) {
     this.keys = keys;

@@ -7,8 +7,8 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
-import synod.model.Command;
-import synod.model.Result;
+import synod.model.internal.Command;
+import synod.model.internal.Result;
 import synod.store.Replica;
 import synod.testkit.Allocation;
 

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
-import synod.model.Result;
-import synod.model.SessionId;
+import synod.model.internal.Result;
+import synod.model.internal.SessionId;
 import synod.store.Replica;
 
 class LogClockTest {

@@ -8,14 +8,14 @@ import java.util.List;
 import java.util.Random;
 import java.util.function.ToLongFunction;
 import org.junit.jupiter.api.Test;
-import synod.model.Command;
 import synod.model.KeyRange;
 import synod.model.KeyValue;
-import synod.model.Result;
 import synod.model.Transaction;
 import synod.model.Transaction.Comparison;
 import synod.model.Transaction.Relation;
 import synod.model.Transaction.Target;
+import synod.model.internal.Command;
+import synod.model.internal.Result;
 import synod.store.ReadView;
 import synod.store.Replica;
 

@@ -8,13 +8,13 @@ import static synod.store.Replica.keyValue;
 import java.util.List;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
-import synod.model.Command;
-import synod.model.Command.Condition;
 import synod.model.KeyRange;
-import synod.model.KvLimits;
-import synod.model.Query;
-import synod.model.Result;
-import synod.model.SessionId;
+import synod.model.internal.Command;
+import synod.model.internal.Command.Condition;
+import synod.model.internal.KvLimits;
+import synod.model.internal.Query;
+import synod.model.internal.Result;
+import synod.model.internal.SessionId;
 import synod.store.Replica;
 
 class KeysTest {

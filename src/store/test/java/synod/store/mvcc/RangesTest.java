@@ -6,15 +6,15 @@ import static synod.store.Replica.bytes;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import synod.model.Command;
 import synod.model.KeyRange;
 import synod.model.KeyValue;
-import synod.model.KvLimits;
-import synod.model.Query;
 import synod.model.Selection;
 import synod.model.Selection.Bounds;
 import synod.model.Selection.Content;
 import synod.model.Selection.Order;
+import synod.model.internal.Command;
+import synod.model.internal.KvLimits;
+import synod.model.internal.Query;
 import synod.store.Replica;
 
 class RangesTest {

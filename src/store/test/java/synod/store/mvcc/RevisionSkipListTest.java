@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.Random;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
-import synod.model.Query;
+import synod.model.internal.Query;
 import synod.store.backend.StoreKeys;
 
 class RevisionSkipListTest {

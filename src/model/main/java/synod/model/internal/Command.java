@@ -1,7 +1,8 @@
-package synod.model;
+package synod.model.internal;
 
 import java.util.List;
 import java.util.Objects;
+import synod.model.Transaction;
 
 /**
  * A command to the replicated state machine. Key and value arrays are shared, not copied, and must

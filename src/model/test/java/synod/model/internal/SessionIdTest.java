@@ -1,4 +1,4 @@
-package synod.model;
+package synod.model.internal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;

@@ -1,11 +1,13 @@
-package synod.model;
+package synod.model.internal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.Collections;
 import java.util.List;
 import org.junit.jupiter.api.Test;
-import synod.model.Command.Condition;
+import synod.model.KeyRange;
+import synod.model.Selection;
+import synod.model.internal.Command.Condition;
 
 class KvLimitsTest {
   private static final byte[] KEY = {'k'};

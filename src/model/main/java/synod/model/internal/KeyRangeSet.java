@@ -1,4 +1,4 @@
-package synod.model;
+package synod.model.internal;
 
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -6,6 +6,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
+import synod.model.KeyRange;
 
 /**
  * A set of keys, represented by the smallest possible number of ranges. The ranges are sorted and

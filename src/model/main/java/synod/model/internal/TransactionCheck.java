@@ -1,4 +1,4 @@
-package synod.model;
+package synod.model.internal;
 
 import java.util.Arrays;
 import java.util.List;
@@ -8,6 +8,8 @@ import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import synod.model.KeyRange;
+import synod.model.Transaction;
 import synod.model.Transaction.Step;
 
 /**

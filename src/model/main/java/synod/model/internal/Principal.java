@@ -1,4 +1,4 @@
-package synod.model;
+package synod.model.internal;
 
 import java.util.Objects;
 

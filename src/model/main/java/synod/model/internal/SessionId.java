@@ -1,4 +1,4 @@
-package synod.model;
+package synod.model.internal;
 
 /**
  * A session's id. It is the log position of the command that opened the session, so it is unique

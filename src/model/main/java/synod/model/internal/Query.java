@@ -1,9 +1,13 @@
-package synod.model;
+package synod.model.internal;
 
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
+import synod.model.KeyChange;
+import synod.model.KeyRange;
+import synod.model.KeyValue;
+import synod.model.Selection;
 
 /** A client's read request. Reads are not written to the replicated log. */
 public sealed interface Query {

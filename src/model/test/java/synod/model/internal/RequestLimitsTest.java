@@ -1,4 +1,4 @@
-package synod.model;
+package synod.model.internal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -10,6 +10,8 @@ import java.util.Random;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import synod.model.KeyRange;
+import synod.model.Transaction;
 import synod.model.Transaction.Step;
 
 class RequestLimitsTest {

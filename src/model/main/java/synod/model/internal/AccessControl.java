@@ -1,4 +1,4 @@
-package synod.model;
+package synod.model.internal;
 
 import java.util.Arrays;
 import java.util.Collections;
@@ -13,6 +13,7 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import synod.bytes.ByteReader;
 import synod.bytes.ByteWriter;
+import synod.model.KeyRange;
 
 /**
  * The users, the roles and their permissions on keys. This is part of the replicated state, and

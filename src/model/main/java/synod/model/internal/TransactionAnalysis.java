@@ -1,4 +1,4 @@
-package synod.model;
+package synod.model.internal;
 
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -6,6 +6,9 @@ import java.util.List;
 import java.util.NoSuchElementException;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
+import synod.model.KeyRange;
+import synod.model.Selection;
+import synod.model.Transaction;
 import synod.model.Transaction.Comparison;
 import synod.model.Transaction.Delete;
 import synod.model.Transaction.Nested;

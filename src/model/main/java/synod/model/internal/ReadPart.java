@@ -1,6 +1,7 @@
-package synod.model;
+package synod.model.internal;
 
 import java.util.List;
+import synod.model.KeyValue;
 
 /**
  * Consecutive entries from one of a transaction's reads.

@@ -1,0 +1,9 @@
+/**
+ * The commands of the log, the queries of the store, their results, permissions and limits.
+ *
+ * <p>Internal API: may change in any release.
+ */
+@NullMarked
+package synod.model.internal;
+
+import org.jspecify.annotations.NullMarked;
