@@ -10,10 +10,10 @@ import synod.client.exception.CompactedException;
 import synod.client.exception.RefusedException;
 import synod.model.KeyRange;
 import synod.model.KeyValue;
+import synod.model.Reason;
 import synod.model.Selection;
 import synod.model.internal.Query;
 import synod.model.request.Operation;
-import synod.model.request.Outcome.Reason;
 
 /**
  * Reads a range page by page, because nodes limit the size of a response. All pages are read at the

@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Future;
 import java.util.function.Predicate;
+import synod.model.Reason;
 import synod.model.internal.Query;
 import synod.model.request.Operation;
 import synod.model.request.Outcome;
@@ -143,8 +144,7 @@ final class Revisions {
         known = Math.max(known, answered.answer().revision());
       }
       release(false);
-    } else if (outcome instanceof Outcome.Refused refused
-        && refused.reason() == Outcome.Reason.INVALID) {
+    } else if (outcome instanceof Outcome.Refused refused && refused.reason() == Reason.INVALID) {
       // Wake the waiting watch. Its own read will then fail with the same error as this poll.
       synchronized (this) {
         waiters.remove(first);

@@ -11,11 +11,11 @@ import org.slf4j.LoggerFactory;
 import synod.client.exception.CompactedException;
 import synod.client.exception.RefusedException;
 import synod.model.KeyChange;
+import synod.model.Reason;
 import synod.model.internal.KvLimits;
 import synod.model.internal.Query;
 import synod.model.request.Operation;
 import synod.model.request.Outcome;
-import synod.model.request.Outcome.Reason;
 
 /**
  * A watch on all keys with a prefix. Its listener receives every change exactly once, in revision

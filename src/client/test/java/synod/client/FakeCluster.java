@@ -17,6 +17,7 @@ import org.slf4j.LoggerFactory;
 import synod.client.config.ClientSettings;
 import synod.client.internal.Batch;
 import synod.client.internal.ClientCore;
+import synod.model.Reason;
 import synod.model.internal.Command;
 import synod.model.internal.Command.Condition;
 import synod.model.internal.Query;
@@ -170,7 +171,7 @@ public final class FakeCluster implements ClientCore.Shell {
     return new Reply(request.id(), new Outcome.Written(result, 1));
   }
 
-  public static Reply refused(Request request, Outcome.Reason reason) {
+  public static Reply refused(Request request, Reason reason) {
     return new Reply(request.id(), new Outcome.Refused(reason, "for a test"));
   }
 

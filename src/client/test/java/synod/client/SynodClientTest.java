@@ -30,8 +30,8 @@ import synod.client.config.ClientSettings.Failover;
 import synod.client.exception.RefusedException;
 import synod.client.exception.UnknownOutcomeException;
 import synod.model.KeyValue;
+import synod.model.Reason;
 import synod.model.internal.RequestLimits;
-import synod.model.request.Outcome.Reason;
 
 /** Tests the client against simulated nodes over real connections. */
 class SynodClientTest {

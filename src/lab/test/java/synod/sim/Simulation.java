@@ -3,6 +3,7 @@ package synod.sim;
 import java.util.EnumSet;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
+import synod.model.Reason;
 import synod.model.request.Outcome;
 import synod.model.request.Request;
 import synod.paxos.InvariantViolation;
@@ -117,7 +118,7 @@ public final class Simulation extends Schedule {
             () -> {
               boolean taken = ((SimNode) gateway).request(request, asker);
               if (!taken && random().nextBoolean()) {
-                asker.accept(new Outcome.Refused(Outcome.Reason.UNAVAILABLE, "connection refused"));
+                asker.accept(new Outcome.Refused(Reason.UNAVAILABLE, "connection refused"));
               }
             });
     return false;

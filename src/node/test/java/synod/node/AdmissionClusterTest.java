@@ -11,6 +11,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import synod.model.KeyRange;
+import synod.model.Reason;
 import synod.model.Transaction;
 import synod.model.internal.Command;
 import synod.model.request.Operation;
@@ -35,7 +36,7 @@ class AdmissionClusterTest {
       TestCluster.await(
           () ->
               cluster.put("n1", "new" + System.nanoTime(), "") instanceof Outcome.Refused refused
-                  && refused.reason() == Outcome.Reason.QUOTA_EXCEEDED,
+                  && refused.reason() == Reason.QUOTA_EXCEEDED,
           "new keys are refused");
       assertThat(cluster.put("n1", 0 + LONG, "overwritten")).isInstanceOf(Outcome.Written.class);
 
@@ -114,7 +115,7 @@ class AdmissionClusterTest {
       assertThat(cluster.send("n1", new Command.OpenSession(60_000, "client")).join())
           .isInstanceOfSatisfying(
               Outcome.Refused.class,
-              refused -> assertThat(refused.reason()).isEqualTo(Outcome.Reason.QUOTA_EXCEEDED));
+              refused -> assertThat(refused.reason()).isEqualTo(Reason.QUOTA_EXCEEDED));
     }
   }
 }

@@ -19,6 +19,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import synod.model.Reason;
 import synod.model.internal.Command;
 import synod.model.internal.FormatVersion;
 import synod.model.internal.Query;
@@ -229,7 +230,7 @@ class NodeClusterTest {
       assertThat(alone)
           .isInstanceOfSatisfying(
               Outcome.Refused.class,
-              refused -> assertThat(refused.reason()).isEqualTo(Outcome.Reason.UNAVAILABLE));
+              refused -> assertThat(refused.reason()).isEqualTo(Reason.UNAVAILABLE));
       cluster.start("n2");
       TestCluster.await(() -> cluster.status("n2").ready(), "n2 is back");
       TestCluster.await(() -> cluster.status("n3").ready(), "n3 serves again");

@@ -8,6 +8,7 @@ import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import synod.model.Reason;
 import synod.model.internal.Command;
 import synod.model.request.Operation;
 import synod.model.request.Outcome;
@@ -55,7 +56,7 @@ class QuotaClusterTest {
 
   private static boolean isRefused(TestCluster cluster, String name) {
     return cluster.put(name, "b", "1") instanceof Outcome.Refused refused
-        && refused.reason() == Outcome.Reason.QUOTA_EXCEEDED;
+        && refused.reason() == Reason.QUOTA_EXCEEDED;
   }
 
   private static Command.Delete delete(String key) {

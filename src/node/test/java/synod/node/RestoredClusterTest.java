@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import synod.model.Reason;
 import synod.model.internal.Command;
 import synod.model.internal.Query;
 import synod.model.internal.Result;
@@ -68,7 +69,7 @@ class RestoredClusterTest {
         assertThat(restored.ask(name, new Operation.StaleRead(get, lateRevision)))
             .isInstanceOfSatisfying(
                 Outcome.Refused.class,
-                refused -> assertThat(refused.reason()).isEqualTo(Outcome.Reason.INVALID));
+                refused -> assertThat(refused.reason()).isEqualTo(Reason.INVALID));
         assertThat(restored.ask(name, new Operation.StaleRead(get, revision)))
             .isInstanceOf(Outcome.Answered.class);
         TestCluster.await(() -> isLike(restored, "n1", name), name + " holds what n1 holds");

@@ -5,6 +5,7 @@ import akka.actor.typed.javadsl.Behaviors;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
+import synod.model.Reason;
 import synod.model.internal.Command;
 import synod.model.internal.FormatVersion;
 import synod.model.internal.Query;
@@ -83,7 +84,7 @@ public final class FakeGateway {
     if (request.operation() instanceof Operation.StaleRead read) {
       Query.Answer answer = machine.read(read.query());
       return answer.revision() < read.minRevision()
-          ? new Outcome.Refused(Outcome.Reason.UNAVAILABLE, "the replica lags behind")
+          ? new Outcome.Refused(Reason.UNAVAILABLE, "the replica lags behind")
           : new Outcome.Answered(answer, machine.applied());
     }
     Command command = ((Operation.Write) request.operation()).command();

@@ -23,7 +23,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import synod.http.ServerFixture.Answer;
 import synod.http.admin.Metrics;
-import synod.model.request.Outcome;
+import synod.model.Reason;
 import synod.node.NodeControls;
 import synod.node.message.ChaosMessage;
 import synod.node.service.NodeServices;
@@ -202,7 +202,7 @@ class NodeHttpTest {
     publish(new NodeEvent.LogFlushed("n1", 1, 250_000));
     publish(new NodeEvent.BatchSent("n1", true, 60));
     publish(new NodeEvent.BatchSent("n1", true, 4));
-    publish(new NodeEvent.RequestsUnserved("n1", Map.of(Outcome.Reason.OVERLOADED, 3), 2));
+    publish(new NodeEvent.RequestsUnserved("n1", Map.of(Reason.OVERLOADED, 3), 2));
     step(new ProtocolEvent.MessagesRepeated(5));
     server.get("/v1/kv/missing");
     server.get("/v1/kv/missing");

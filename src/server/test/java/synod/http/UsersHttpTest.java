@@ -16,6 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import synod.http.admin.Metrics;
 import synod.http.io.Authorization;
+import synod.model.Reason;
 import synod.model.internal.AccessControl;
 import synod.model.internal.AccessControl.User;
 import synod.model.internal.Command;
@@ -129,7 +130,7 @@ class UsersHttpTest {
     server.gateway.answer =
         request ->
             request.operation() instanceof Operation.LinearizableRead
-                ? new Outcome.Refused(Outcome.Reason.UNAVAILABLE, "no quorum")
+                ? new Outcome.Refused(Reason.UNAVAILABLE, "no quorum")
                 : server.gateway.serve(request);
     assertThat(server.get("/v1/kv/a?consistency=stale").problem()).isEqualTo("unavailable");
     assertThat(server.get("/v1/watch?from=1").problem()).isEqualTo("unavailable");

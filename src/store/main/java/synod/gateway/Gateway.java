@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
+import synod.model.Reason;
 import synod.model.internal.Command;
 import synod.model.internal.KvLimits;
 import synod.model.internal.Query;
@@ -135,14 +136,14 @@ public final class Gateway {
   private Optional<Outcome> refusal(Request request) {
     Optional<String> problem = problemWith(request);
     if (problem.isPresent()) {
-      return Optional.of(new Outcome.Refused(Outcome.Reason.INVALID, problem.get()));
+      return Optional.of(new Outcome.Refused(Reason.INVALID, problem.get()));
     }
     if (!overQuota.isEmpty()
         && request.operation() instanceof Operation.Write write
         && adds(write.command().bare())) {
       return Optional.of(
           new Outcome.Refused(
-              Outcome.Reason.QUOTA_EXCEEDED,
+              Reason.QUOTA_EXCEEDED,
               "the disk quota of "
                   + String.join(", ", overQuota)
                   + " is used up: nothing is added to the store until there is room again"));
@@ -150,7 +151,7 @@ public final class Gateway {
     if (inFlight() >= maxRequests) {
       return Optional.of(
           new Outcome.Refused(
-              Outcome.Reason.OVERLOADED, maxRequests + " requests are in flight at this node"));
+              Reason.OVERLOADED, maxRequests + " requests are in flight at this node"));
     }
     return Optional.empty();
   }

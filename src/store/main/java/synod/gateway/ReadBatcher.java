@@ -7,6 +7,7 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import synod.gateway.Gateway.LocalRead;
+import synod.model.Reason;
 import synod.model.internal.Query;
 import synod.model.request.Outcome;
 import synod.paxos.Message;
@@ -40,8 +41,7 @@ final class ReadBatcher {
       context.reply(
           this,
           new Outcome.Refused(
-              Outcome.Reason.UNAVAILABLE,
-              "no quorum confirmed the read, or the replica lags behind"));
+              Reason.UNAVAILABLE, "no quorum confirmed the read, or the replica lags behind"));
       queued.remove(this);
       rounds.values().removeIf(round -> round.reads.stream().noneMatch(context::isUnanswered));
     }
@@ -122,7 +122,7 @@ final class ReadBatcher {
   void refused(long id, String reason) {
     Round round = rounds.remove(id);
     if (round != null) {
-      Outcome refusal = new Outcome.Refused(Outcome.Reason.INVALID, reason);
+      Outcome refusal = new Outcome.Refused(Reason.INVALID, reason);
       round.reads.forEach(read -> context.reply(read, refusal));
     }
   }

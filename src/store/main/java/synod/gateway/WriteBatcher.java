@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
+import synod.model.Reason;
 import synod.model.internal.Command;
 import synod.model.internal.KvLimits;
 import synod.model.internal.Result;
@@ -96,8 +97,7 @@ final class WriteBatcher {
         context.reply(
             this,
             new Outcome.Refused(
-                Outcome.Reason.UNAVAILABLE,
-                "no leader took the request in time; it was not applied"));
+                Reason.UNAVAILABLE, "no leader took the request in time; it was not applied"));
         stamped.remove(this);
         unstamped.remove(this);
       } else {
@@ -258,8 +258,7 @@ final class WriteBatcher {
       while (!unstamped.isEmpty()) {
         context.reply(
             unstamped.remove(),
-            new Outcome.Refused(
-                Outcome.Reason.OVERLOADED, "the limit on open sessions is reached"));
+            new Outcome.Refused(Reason.OVERLOADED, "the limit on open sessions is reached"));
       }
     } else {
       context.reply(write, new Outcome.Written(result, applied.slot()));

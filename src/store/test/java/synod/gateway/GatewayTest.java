@@ -14,6 +14,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import synod.model.Reason;
 import synod.model.internal.Command;
 import synod.model.internal.KvLimits;
 import synod.model.internal.Query;
@@ -105,7 +106,7 @@ class GatewayTest {
     assertThat(output.outcomes(handle)).isEmpty();
     later(1);
 
-    assertThat(output.refusal(handle)).isEqualTo(Outcome.Reason.UNAVAILABLE);
+    assertThat(output.refusal(handle)).isEqualTo(Reason.UNAVAILABLE);
     leaderKnown(LEADER);
     assertThat(output.commands()).isEmpty();
   }
@@ -179,7 +180,7 @@ class GatewayTest {
         .hasOnlyElementsOfType(Command.OpenSession.class)
         .hasSize(1);
     later(millis(50));
-    assertThat(output.refusal(handle)).isEqualTo(Outcome.Reason.UNAVAILABLE);
+    assertThat(output.refusal(handle)).isEqualTo(Reason.UNAVAILABLE);
   }
 
   @Test
@@ -217,7 +218,7 @@ class GatewayTest {
     long far = Long.MAX_VALUE;
     long handle =
         request(write(new Command.KeepAlive()), new Request.Stamp(OWN, far, far - 1), 100);
-    assertThat(output.refusal(handle)).isEqualTo(Outcome.Reason.INVALID);
+    assertThat(output.refusal(handle)).isEqualTo(Reason.INVALID);
   }
 
   static Stream<Request> badRequests() {
@@ -243,7 +244,7 @@ class GatewayTest {
     gateway.request(++lastHandle, request, now);
     gateway.flush(now);
 
-    assertThat(output.refusal(lastHandle)).isEqualTo(Outcome.Reason.INVALID);
+    assertThat(output.refusal(lastHandle)).isEqualTo(Reason.INVALID);
     assertThat(output.sent).isEmpty();
     assertThat(output.localReads).isEmpty();
     assertThat(gateway.inFlight()).isZero();
@@ -257,7 +258,7 @@ class GatewayTest {
       handles.add(put("v", 1_000));
     }
     long refused = put("v", 1_000);
-    assertThat(output.refusal(refused)).isEqualTo(Outcome.Reason.OVERLOADED);
+    assertThat(output.refusal(refused)).isEqualTo(Reason.OVERLOADED);
 
     gateway.flush(now);
     applied(output.commands().get(0).tag(), DONE);
@@ -277,7 +278,7 @@ class GatewayTest {
     gateway.overQuota(Set.of());
     long taken = put("v", 1_000);
 
-    assertThat(output.refusal(refused)).isEqualTo(Outcome.Reason.QUOTA_EXCEEDED);
+    assertThat(output.refusal(refused)).isEqualTo(Reason.QUOTA_EXCEEDED);
     assertThat(output.outcomes(delete)).isEmpty();
     assertThat(output.outcomes(read)).isEmpty();
     assertThat(output.outcomes(taken)).isEmpty();
@@ -506,7 +507,7 @@ class GatewayTest {
     gateway.flush(now);
     applied(output.lastCommand().tag(), new Result.TooManySessions());
 
-    assertThat(output.refusal(handle)).isEqualTo(Outcome.Reason.OVERLOADED);
+    assertThat(output.refusal(handle)).isEqualTo(Reason.OVERLOADED);
     put("w", 1_000);
     gateway.flush(now);
     assertThat(output.lastCommand().command()).isInstanceOf(Command.OpenSession.class);
@@ -680,7 +681,7 @@ class GatewayTest {
     gateway.flush(now);
     later(millis(50));
 
-    assertThat(output.refusal(handle)).isEqualTo(Outcome.Reason.UNAVAILABLE);
+    assertThat(output.refusal(handle)).isEqualTo(Reason.UNAVAILABLE);
     readIndex(output.lastReadIndexRequest().id(), 12);
     assertThat(output.localReads).isEmpty();
   }
@@ -694,7 +695,7 @@ class GatewayTest {
     gateway.readRefused(id, "never");
 
     assertThat(output.outcomes(handle))
-        .containsExactly(new Outcome.Refused(Outcome.Reason.INVALID, "never"));
+        .containsExactly(new Outcome.Refused(Reason.INVALID, "never"));
   }
 
   @Test
@@ -804,7 +805,7 @@ class GatewayTest {
       return replies.getOrDefault(handle, List.of());
     }
 
-    Outcome.Reason refusal(long handle) {
+    Reason refusal(long handle) {
       assertThat(outcomes(handle)).hasSize(1).hasOnlyElementsOfType(Outcome.Refused.class);
       return ((Outcome.Refused) outcomes(handle).get(0)).reason();
     }

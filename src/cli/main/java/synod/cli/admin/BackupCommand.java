@@ -20,7 +20,7 @@ import synod.cli.io.JsonOutput;
 import synod.cli.remote.Address;
 import synod.cli.remote.StoreCommand;
 import synod.client.exception.RefusedException;
-import synod.model.request.Outcome.Reason;
+import synod.model.Reason;
 import synod.storage.backup.BackupFile;
 import synod.storage.file.DurableFiles;
 import synod.storage.snapshot.SnapshotException;

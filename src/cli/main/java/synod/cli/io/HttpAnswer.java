@@ -9,7 +9,7 @@ import java.net.URI;
 import java.net.http.HttpHeaders;
 import synod.client.exception.RefusedException;
 import synod.client.exception.UnknownOutcomeException;
-import synod.model.request.Outcome.Reason;
+import synod.model.Reason;
 
 /** A complete HTTP response, with any status. */
 public record HttpAnswer(URI uri, int status, HttpHeaders headers, byte[] body) {

@@ -19,7 +19,7 @@ import synod.client.SynodClient;
 import synod.client.exception.RefusedException;
 import synod.client.exception.UnknownOutcomeException;
 import synod.client.recipe.Ownership;
-import synod.model.request.Outcome;
+import synod.model.Reason;
 
 /**
  * Base class of the commands that hold a lock or leadership while a child process runs, or until
@@ -125,7 +125,7 @@ abstract class OwnerCommand extends StoreCommand {
   }
 
   static RefusedException lost(String why) {
-    return new RefusedException(Outcome.Reason.UNAVAILABLE, why);
+    return new RefusedException(Reason.UNAVAILABLE, why);
   }
 
   private void release(Ownership owned) {

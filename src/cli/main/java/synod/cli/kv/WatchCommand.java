@@ -23,7 +23,7 @@ import synod.client.Watch;
 import synod.client.config.ClientSettings;
 import synod.client.exception.RefusedException;
 import synod.model.KeyChange;
-import synod.model.request.Outcome.Reason;
+import synod.model.Reason;
 
 /**
  * {@code watch}: prints each change once, in revision order. If the connected node fails, the watch

@@ -12,7 +12,7 @@ import synod.cli.remote.HttpNodes;
 import synod.cli.remote.StoreCommand;
 import synod.client.exception.RefusedException;
 import synod.client.exception.UnknownOutcomeException;
-import synod.model.request.Outcome.Reason;
+import synod.model.Reason;
 
 /** Base class of the commands that change the cluster's membership. */
 abstract class MemberChange extends StoreCommand {

@@ -18,7 +18,7 @@ import synod.cli.local.LocalCluster;
 import synod.client.SynodClient;
 import synod.client.config.ClientSettings;
 import synod.client.exception.RefusedException;
-import synod.model.request.Outcome.Reason;
+import synod.model.Reason;
 import synod.node.config.ConfigFiles;
 import synod.node.config.ConfigReader;
 import synod.node.config.NodeConfig;

@@ -28,7 +28,7 @@ import synod.cli.io.JsonOutput;
 import synod.cli.io.Waiting;
 import synod.client.exception.RefusedException;
 import synod.client.exception.UnknownOutcomeException;
-import synod.model.request.Outcome.Reason;
+import synod.model.Reason;
 
 /**
  * Client for the nodes' HTTP API, with failover. Each request is sent to the nodes in turn,

@@ -8,7 +8,7 @@ import java.util.function.Supplier;
 import synod.cli.io.Http;
 import synod.cli.io.HttpAnswer;
 import synod.client.exception.RefusedException;
-import synod.model.request.Outcome.Reason;
+import synod.model.Reason;
 
 /**
  * Obtains tokens by logging in with a user's password. Logs in again periodically, because each

@@ -35,6 +35,7 @@ import synod.cli.io.Streams;
 import synod.cli.kv.FakeNode.Received;
 import synod.cli.kv.FakeNode.Reply;
 import synod.model.KeyValue;
+import synod.model.Reason;
 import synod.model.internal.Command;
 import synod.model.internal.Command.Condition;
 import synod.model.internal.Query;
@@ -309,8 +310,7 @@ class OneShotTest {
 
   @Test
   void aPutOverTheQuotaIsRefusedAndNotRetried() {
-    FakeNode node =
-        gateway(new Outcome.Refused(Outcome.Reason.QUOTA_EXCEEDED, "because of the test"));
+    FakeNode node = gateway(new Outcome.Refused(Reason.QUOTA_EXCEEDED, "because of the test"));
     assertThat(run("put", "k", "v")).isEqualTo(1);
     assertThat(complaint()).contains("because of the test");
     assertThat(node.commands()).hasSize(1);

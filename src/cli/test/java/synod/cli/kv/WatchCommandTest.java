@@ -22,6 +22,7 @@ import synod.cli.io.Streams;
 import synod.cli.kv.FakeNode.Received;
 import synod.cli.kv.FakeNode.Reply;
 import synod.model.KeyChange;
+import synod.model.Reason;
 import synod.model.internal.Query;
 import synod.model.request.Operation;
 import synod.model.request.Outcome;
@@ -108,7 +109,7 @@ class WatchCommandTest {
     LongFunction<Outcome> pages =
         from ->
             asked.incrementAndGet() == 2
-                ? new Outcome.Refused(Outcome.Reason.UNAVAILABLE, "because of the test")
+                ? new Outcome.Refused(Reason.UNAVAILABLE, "because of the test")
                 : page(from + 1, 0, put(from));
     history(pages);
     history(pages);

@@ -33,7 +33,7 @@ import javax.net.ssl.SSLContext;
  *     up to eightfold, each time a node was slow but alive
  * @param sessionTtl the time without a request after which the store closes the client's session
  * @param outstandingMax the maximum number of unfinished operations; further operations are refused
- *     as {@link synod.model.request.Outcome.Reason#OVERLOADED}
+ *     as {@link synod.model.Reason#OVERLOADED}
  * @param inFlightMax the maximum number of operations in flight; further operations queue in the
  *     client. The default matches the default of {@code synod.limits.max-requests-in-flight}. A
  *     node refuses operations above its limit, and the client then tries the next node

@@ -1,7 +1,7 @@
 package synod.client.exception;
 
 import org.jspecify.annotations.Nullable;
-import synod.model.request.Outcome;
+import synod.model.Reason;
 
 /**
  * Thrown when a revision has been compacted and can no longer be read or watched. To recover, read
@@ -24,7 +24,7 @@ public final class CompactedException extends RefusedException {
   }
 
   public CompactedException(String detail, long compacted, @Nullable Throwable cause) {
-    super(Outcome.Reason.INVALID, detail, cause);
+    super(Reason.INVALID, detail, cause);
     this.compacted = compacted;
   }
 

@@ -1,7 +1,7 @@
 package synod.client.exception;
 
 import org.jspecify.annotations.Nullable;
-import synod.model.request.Outcome;
+import synod.model.Reason;
 
 /**
  * Thrown when a lease has expired or was revoked, and its keys have been deleted. To recover, grant
@@ -11,6 +11,6 @@ public final class LeaseEndedException extends RefusedException {
   private static final long serialVersionUID = 1L;
 
   public LeaseEndedException(String detail, @Nullable Throwable cause) {
-    super(Outcome.Reason.INVALID, detail, cause);
+    super(Reason.INVALID, detail, cause);
   }
 }

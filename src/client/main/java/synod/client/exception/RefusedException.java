@@ -1,7 +1,7 @@
 package synod.client.exception;
 
 import org.jspecify.annotations.Nullable;
-import synod.model.request.Outcome;
+import synod.model.Reason;
 
 /**
  * Thrown when an operation was not applied and never will be. {@link #reason()} returns the cause.
@@ -9,18 +9,18 @@ import synod.model.request.Outcome;
 public class RefusedException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
-  private final Outcome.Reason reason;
+  private final Reason reason;
 
-  public RefusedException(Outcome.Reason reason, String detail) {
+  public RefusedException(Reason reason, String detail) {
     this(reason, detail, null);
   }
 
-  public RefusedException(Outcome.Reason reason, String detail, @Nullable Throwable cause) {
+  public RefusedException(Reason reason, String detail, @Nullable Throwable cause) {
     super(detail, cause);
     this.reason = reason;
   }
 
-  public Outcome.Reason reason() {
+  public Reason reason() {
     return reason;
   }
 }

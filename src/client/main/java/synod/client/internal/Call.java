@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import synod.client.config.ClientSettings.Node;
+import synod.model.Reason;
 import synod.model.internal.Command;
 import synod.model.internal.KvLimits;
 import synod.model.internal.Query;
@@ -205,7 +206,7 @@ final class Call {
   }
 
   /** Returns the outcome to report when the client stops retrying this call. */
-  Outcome givenUp(Outcome.Reason reason, String detail) {
+  Outcome givenUp(Reason reason, String detail) {
     boolean mayBeApplied =
         operation instanceof Operation.Write && (unknown || !unresolved.isEmpty());
     return mayBeApplied

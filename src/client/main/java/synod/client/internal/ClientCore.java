@@ -13,10 +13,10 @@ import org.slf4j.Logger;
 import synod.bytes.CodecException;
 import synod.client.config.ClientSettings;
 import synod.client.config.ClientSettings.Node;
+import synod.model.Reason;
 import synod.model.request.ClientCodec;
 import synod.model.request.Operation;
 import synod.model.request.Outcome;
-import synod.model.request.Outcome.Reason;
 import synod.model.request.Reply;
 
 /**

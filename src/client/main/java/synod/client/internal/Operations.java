@@ -11,6 +11,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import synod.client.exception.RefusedException;
 import synod.client.exception.UnknownOutcomeException;
+import synod.model.Reason;
 import synod.model.internal.Command;
 import synod.model.internal.Query;
 import synod.model.request.Operation;
@@ -132,7 +133,7 @@ public final class Operations {
   /** Refuses the operations that were never sent because the worker stopped first. */
   private void refuseWaiting() {
     isStopped = true;
-    Outcome refused = new Outcome.Refused(Outcome.Reason.UNAVAILABLE, "the client is closed");
+    Outcome refused = new Outcome.Refused(Reason.UNAVAILABLE, "the client is closed");
     waiting.forEach(caller -> caller.accept(refused));
   }
 

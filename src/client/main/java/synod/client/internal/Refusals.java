@@ -2,8 +2,8 @@ package synod.client.internal;
 
 import synod.client.exception.LeaseEndedException;
 import synod.client.exception.RefusedException;
+import synod.model.Reason;
 import synod.model.internal.Result;
-import synod.model.request.Outcome.Reason;
 
 /**
  * Converts the error results of writes to exceptions. A write with an error result has changed

@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import synod.model.Reason;
 import synod.model.internal.Command;
 import synod.model.internal.Result;
 import synod.model.request.Operation;
@@ -65,11 +66,10 @@ final class SessionKeeper {
         session = new ClientSession(opened.session(), clock.getAsLong());
       } else {
         String why = "the store has no room for another session: " + written.result();
-        refused.accept(new Outcome.Refused(Outcome.Reason.OVERLOADED, why));
+        refused.accept(new Outcome.Refused(Reason.OVERLOADED, why));
       }
     } else if (outcome instanceof Outcome.Refused refusal
-        && (refusal.reason() == Outcome.Reason.INVALID
-            || refusal.reason() == Outcome.Reason.QUOTA_EXCEEDED)) {
+        && (refusal.reason() == Reason.INVALID || refusal.reason() == Reason.QUOTA_EXCEEDED)) {
       refused.accept(refusal);
     }
     // Any other outcome means that no node responded in time. The next flush tries to open a
@@ -96,7 +96,7 @@ final class SessionKeeper {
     }
     if (result instanceof Result.OutsideWindow) {
       return new Outcome.Refused(
-          Outcome.Reason.INVALID, "the write didn't fit into the window of its session");
+          Reason.INVALID, "the write didn't fit into the window of its session");
     }
     return written;
   }

@@ -23,7 +23,7 @@ import synod.client.exception.RefusedException;
 import synod.client.thread.Scheduler;
 import synod.concurrent.Causes;
 import synod.model.KeyValue;
-import synod.model.request.Outcome.Reason;
+import synod.model.Reason;
 
 /**
  * A candidate in the election of one leader among several processes. The leader publishes a value,

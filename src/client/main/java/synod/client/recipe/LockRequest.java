@@ -15,7 +15,7 @@ import synod.client.exception.LeaseEndedException;
 import synod.client.exception.RefusedException;
 import synod.concurrent.Causes;
 import synod.model.KeyChange;
-import synod.model.request.Outcome.Reason;
+import synod.model.Reason;
 
 /**
  * One request for a lock or leadership. A waiting request that loses its place in the queue, as in

@@ -10,7 +10,7 @@ import synod.client.exception.LeaseEndedException;
 import synod.client.exception.RefusedException;
 import synod.client.exception.UnknownOutcomeException;
 import synod.concurrent.Causes;
-import synod.model.request.Outcome.Reason;
+import synod.model.Reason;
 
 /** How the recipes recover from failed operations. */
 final class Retries {

@@ -20,6 +20,7 @@ import org.junit.jupiter.api.Test;
 import synod.client.FakeCluster;
 import synod.client.FakeCluster.Message;
 import synod.client.config.ClientSettings.Failover;
+import synod.model.Reason;
 import synod.model.internal.Command;
 import synod.model.internal.KvLimits;
 import synod.model.internal.Query;
@@ -29,7 +30,6 @@ import synod.model.internal.Result;
 import synod.model.internal.SessionId;
 import synod.model.request.Operation;
 import synod.model.request.Outcome;
-import synod.model.request.Outcome.Reason;
 import synod.model.request.Reply;
 import synod.model.request.Request;
 
@@ -300,7 +300,7 @@ class ClientCoreTest {
     cluster.client("n1", "n2", "n3");
     cluster.leader = "n1";
     execute(get("a"));
-    cluster.reply(refused(cluster.receive("n1").only(), Outcome.Reason.UNAVAILABLE));
+    cluster.reply(refused(cluster.receive("n1").only(), Reason.UNAVAILABLE));
     cluster.reply(answered(cluster.receive("n2").only()));
     outcome();
     read("n2");

@@ -9,6 +9,7 @@ import java.util.function.Function;
 import synod.lab.history.Bytes;
 import synod.lab.history.Seen;
 import synod.model.KeyValue;
+import synod.model.Reason;
 import synod.model.Transaction;
 import synod.model.internal.Command;
 import synod.model.internal.Query;
@@ -233,8 +234,7 @@ public final class Client {
       written(written.result());
     } else if (outcome instanceof Outcome.Answered answered) {
       read((Query.KeyAnswer) answered.answer());
-    } else if (outcome instanceof Outcome.Refused refused
-        && refused.reason() == Outcome.Reason.INVALID) {
+    } else if (outcome instanceof Outcome.Refused refused && refused.reason() == Reason.INVALID) {
 
       throw new SimulationFailure("valid requests are taken", "%s", refused.detail());
     } else if (request == lastRequest) {

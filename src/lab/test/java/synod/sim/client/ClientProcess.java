@@ -15,6 +15,7 @@ import synod.client.internal.Batch;
 import synod.client.internal.ClientCore;
 import synod.client.internal.Worker;
 import synod.client.thread.Scheduler;
+import synod.model.Reason;
 import synod.model.internal.Command;
 import synod.model.request.ClientCodec;
 import synod.model.request.Operation;
@@ -216,7 +217,7 @@ public final class ClientProcess implements Worker, ClientCore.Shell, Scheduler 
             sim.network().carryForClient(() -> whenAwake(() -> answered(reply)));
           };
       if (!node.request(withClient(request), asker)) {
-        asker.accept(new Outcome.Refused(Outcome.Reason.UNAVAILABLE, "connection refused"));
+        asker.accept(new Outcome.Refused(Reason.UNAVAILABLE, "connection refused"));
       }
     }
 

@@ -6,6 +6,7 @@ import synod.bytes.ByteReader;
 import synod.bytes.ByteWriter;
 import synod.bytes.CodecException;
 import synod.model.KeyRange;
+import synod.model.Reason;
 import synod.model.internal.Command;
 import synod.model.internal.Query;
 import synod.model.internal.ReadPart;
@@ -39,7 +40,7 @@ public final class ClientCodec {
   private static final int UNKNOWN = 4;
   private static final int PARTIAL = 5;
 
-  private static final Outcome.Reason[] REASONS = Outcome.Reason.values();
+  private static final Reason[] REASONS = Reason.values();
 
   /** Upper bound on the encoded size of the numeric fields in a request or reply. */
   private static final int NUMBERS_BYTES = 96;

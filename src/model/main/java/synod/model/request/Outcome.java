@@ -1,6 +1,7 @@
 package synod.model.request;
 
 import java.util.List;
+import synod.model.Reason;
 import synod.model.internal.Query;
 import synod.model.internal.ReadPart;
 import synod.model.internal.Result;
@@ -50,18 +51,4 @@ public sealed interface Outcome {
 
   /** The write may have been applied, or may still be applied later. */
   record Unknown(String detail) implements Outcome {}
-
-  /** The reason for refusing a request. The ordinals are part of the binary format. */
-  enum Reason {
-    /**
-     * The request is invalid: for example, it exceeds a limit or has inconsistent sequence numbers.
-     */
-    INVALID,
-    /** The gateway has reached its limit on requests in flight. */
-    OVERLOADED,
-    /** The request would grow the store, and a node has exceeded its disk quota. */
-    QUOTA_EXCEEDED,
-    /** The gateway is down, there is no leader, or no quorum answers. */
-    UNAVAILABLE
-  }
 }

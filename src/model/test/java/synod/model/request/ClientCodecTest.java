@@ -20,6 +20,7 @@ import synod.bytes.ByteWriter;
 import synod.bytes.CodecException;
 import synod.model.KeyRange;
 import synod.model.KeyValue;
+import synod.model.Reason;
 import synod.model.Selection;
 import synod.model.Transaction;
 import synod.model.internal.Command;
@@ -236,8 +237,7 @@ class ClientCodecTest {
     Arbitrary<Outcome> answered =
         Combinators.combine(answers(), numbers()).as(Outcome.Answered::new);
     Arbitrary<Outcome> refused =
-        Combinators.combine(Arbitraries.of(Outcome.Reason.class), details())
-            .as(Outcome.Refused::new);
+        Combinators.combine(Arbitraries.of(Reason.class), details()).as(Outcome.Refused::new);
     Arbitrary<Outcome> unknown = details().map(Outcome.Unknown::new);
     return Arbitraries.oneOf(written, answered, refused, unknown);
   }

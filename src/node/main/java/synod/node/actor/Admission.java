@@ -2,6 +2,7 @@ package synod.node.actor;
 
 import java.util.Optional;
 import java.util.stream.Stream;
+import synod.model.Reason;
 import synod.model.Transaction;
 import synod.model.internal.Command;
 import synod.model.request.Operation;
@@ -40,7 +41,7 @@ final class Admission {
         : heaps.isIndexFull() && growsIndex(command)) {
       return Optional.of(
           new Outcome.Refused(
-              Outcome.Reason.QUOTA_EXCEEDED,
+              Reason.QUOTA_EXCEEDED,
               "the key index fills its share of the heap of "
                   + smallest.member()
                   + ": new keys, leases and sessions are refused until keys are deleted and compacted, or"
@@ -51,7 +52,7 @@ final class Admission {
         .requests()
         .within(HeapBudget.largestRequest(smallest.bytes()))
         .checkSize(write.command())
-        .map(problem -> new Outcome.Refused(Outcome.Reason.INVALID, problem));
+        .map(problem -> new Outcome.Refused(Reason.INVALID, problem));
   }
 
   private boolean growsIndex(Command command) {

@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import synod.gateway.Gateway;
+import synod.model.Reason;
 import synod.model.request.Outcome;
 import synod.model.request.Reply;
 import synod.model.request.Request;
@@ -39,8 +40,7 @@ import synod.storage.file.StorageFailure;
 public final class GatewayActor implements RoleHandler<GatewayMessage>, Gateway.Output {
 
   private static final Outcome.Refused STOPPING =
-      new Outcome.Refused(
-          Outcome.Reason.UNAVAILABLE, "this node is stopping; the request was not sent on");
+      new Outcome.Refused(Reason.UNAVAILABLE, "this node is stopping; the request was not sent on");
 
   private final NodeContext node;
   private final LocalReads reads;
@@ -74,7 +74,7 @@ public final class GatewayActor implements RoleHandler<GatewayMessage>, Gateway.
   private final Map<ActorRef<GatewayMessage.Replies>, List<Reply>> replies = new LinkedHashMap<>();
 
   /** The number of refusals in {@link #replies}, by reason. */
-  private final Map<Outcome.Reason, Integer> refused = new EnumMap<>(Outcome.Reason.class);
+  private final Map<Reason, Integer> refused = new EnumMap<>(Reason.class);
 
   /** The number of writes with an unknown outcome in {@link #replies}. */
   private int unknown;
@@ -169,8 +169,7 @@ public final class GatewayActor implements RoleHandler<GatewayMessage>, Gateway.
       if (stopped.isPresent()) {
         reply(
             caller,
-            new Reply(
-                request.id(), new Outcome.Refused(Outcome.Reason.UNAVAILABLE, stopped.get())));
+            new Reply(request.id(), new Outcome.Refused(Reason.UNAVAILABLE, stopped.get())));
       } else if (!awaitingDrain.isEmpty()) {
         reply(caller, new Reply(request.id(), STOPPING));
       } else if (refusal.isPresent()) {

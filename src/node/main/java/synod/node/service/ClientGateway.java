@@ -8,6 +8,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import synod.model.KeyRange;
+import synod.model.Reason;
 import synod.model.internal.AccessControl;
 import synod.model.internal.Command;
 import synod.model.internal.KvLimits;
@@ -111,8 +112,7 @@ public final class ClientGateway {
       return CompletableFuture.failedFuture(new NotPermittedException(verdict));
     }
     if (problem.isPresent()) {
-      return CompletableFuture.completedFuture(
-          new Outcome.Refused(Outcome.Reason.INVALID, problem.get()));
+      return CompletableFuture.completedFuture(new Outcome.Refused(Reason.INVALID, problem.get()));
     }
     return gateway
         .submit(barrier, null, timeout)
@@ -173,7 +173,7 @@ public final class ClientGateway {
     } else if (left.toMillis() < 1) {
       refusal.complete(
           new Outcome.Refused(
-              Outcome.Reason.UNAVAILABLE,
+              Reason.UNAVAILABLE,
               "the permissions for the leases were not checked within the timeout"));
     } else {
       Query keys = new Query.GetLease(leases.next().id(), new byte[0], KEYS_CHECKED);

@@ -20,6 +20,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import synod.model.Reason;
 import synod.model.request.Operation;
 import synod.model.request.Outcome;
 import synod.model.request.Reply;
@@ -137,7 +138,7 @@ final class GatewayBridge extends AbstractBehavior<GatewayBridge.Message> {
           view.cluster().isForming() && view.live()
               ? view.cluster().whyForming()
               : "the gateway of this node is down; nothing was sent";
-      Outcome down = new Outcome.Refused(Outcome.Reason.UNAVAILABLE, why);
+      Outcome down = new Outcome.Refused(Reason.UNAVAILABLE, why);
       answers.execute(() -> all.requests.forEach(submit -> submit.outcome.complete(down)));
       return this;
     }
@@ -226,7 +227,7 @@ final class GatewayBridge extends AbstractBehavior<GatewayBridge.Message> {
     Outcome outcome =
         request.operation instanceof Operation.Write
             ? new Outcome.Unknown(reason + "; the write may or may not be applied")
-            : new Outcome.Refused(Outcome.Reason.UNAVAILABLE, reason);
+            : new Outcome.Refused(Reason.UNAVAILABLE, reason);
     answers.execute(() -> request.outcome.complete(outcome));
   }
 }

@@ -9,6 +9,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
+import synod.model.Reason;
 import synod.model.internal.Principal;
 import synod.model.internal.Query;
 import synod.model.internal.Result;
@@ -140,7 +141,7 @@ public final class LocalGateway implements AutoCloseable {
                 return forward(read, session, Duration.ofMillis(Math.max(1, left)));
               }
               return outcome instanceof Outcome.Refused refusal
-                      && refusal.reason() == Outcome.Reason.UNAVAILABLE
+                      && refusal.reason() == Reason.UNAVAILABLE
                   ? refused("this node has not caught up since its start: " + refusal.detail())
                   : CompletableFuture.completedFuture(outcome);
             });
@@ -164,7 +165,7 @@ public final class LocalGateway implements AutoCloseable {
   }
 
   private static CompletionStage<Outcome> refused(String why) {
-    return CompletableFuture.completedFuture(new Outcome.Refused(Outcome.Reason.UNAVAILABLE, why));
+    return CompletableFuture.completedFuture(new Outcome.Refused(Reason.UNAVAILABLE, why));
   }
 
   private synchronized void gather(GatewayBridge.Submit request) {

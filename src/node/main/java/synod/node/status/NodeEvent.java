@@ -4,7 +4,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import synod.model.request.Outcome;
+import synod.model.Reason;
 import synod.node.config.Members;
 import synod.paxos.ProtocolEvent;
 import synod.paxos.Role;
@@ -32,7 +32,7 @@ public sealed interface NodeEvent {
    * @param refused the number of requests that definitely had no effect, by reason
    * @param unknown the number of writes whose outcome is unknown
    */
-  record RequestsUnserved(String node, Map<Outcome.Reason, Integer> refused, int unknown)
+  record RequestsUnserved(String node, Map<Reason, Integer> refused, int unknown)
       implements Tally {}
 
   /**

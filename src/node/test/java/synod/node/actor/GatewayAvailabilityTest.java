@@ -10,6 +10,7 @@ import java.util.Queue;
 import java.util.Random;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import synod.model.Reason;
 import synod.model.internal.FormatVersion;
 import synod.model.internal.Query;
 import synod.model.request.Operation;
@@ -105,7 +106,7 @@ class GatewayAvailabilityTest {
             new Reply(
                 1,
                 new Outcome.Refused(
-                    Outcome.Reason.UNAVAILABLE, "the learner of this node has to wait: no files")));
+                    Reason.UNAVAILABLE, "the learner of this node has to wait: no files")));
 
     roles.lifecycle(Role.LEARNER).resumed(2);
     read(2);
@@ -125,7 +126,7 @@ class GatewayAvailabilityTest {
     assertThat(refusal.outcome())
         .isEqualTo(
             new Outcome.Refused(
-                Outcome.Reason.UNAVAILABLE, "this node is stopping; the request was not sent on"));
+                Reason.UNAVAILABLE, "this node is stopping; the request was not sent on"));
     assertThat(leaving.hasMessages()).as("request 1 is still in flight").isFalse();
     answer();
     assertThat(leaving.hasMessages()).isTrue();

@@ -13,6 +13,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.function.Consumer;
 import synod.etcd.rpc.JsonFormat;
+import synod.model.Reason;
 import synod.model.internal.Principal;
 import synod.model.internal.Query;
 import synod.model.request.Operation;
@@ -221,7 +222,7 @@ public final class Probes {
   private boolean isServing(Outcome outcome) {
     return outcome instanceof Outcome.Answered
         || (outcome instanceof Outcome.Refused refused
-            && refused.reason() == Outcome.Reason.OVERLOADED
+            && refused.reason() == Reason.OVERLOADED
             && status.view().ready());
   }
 

@@ -13,7 +13,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import synod.concurrent.LatencyHistogram;
-import synod.model.request.Outcome;
+import synod.model.Reason;
 import synod.node.status.NodeEvent;
 import synod.paxos.Ballot;
 import synod.paxos.ProtocolEvent;
@@ -29,7 +29,7 @@ final class EventMetrics {
   private final Map<Role, Counter> failures;
   private final Map<Role, Counter> resumes;
   private final Map<Role, Counter> repeated;
-  private final Map<Outcome.Reason, Counter> refused;
+  private final Map<Reason, Counter> refused;
   private final Counter unknown;
   private final DistributionSummary writes;
   private final DistributionSummary reads;
@@ -65,7 +65,7 @@ final class EventMetrics {
             "synod.requests.refused",
             "Requests that the gateway refused: they certainly have no effect",
             "reason",
-            List.of(Outcome.Reason.values()),
+            List.of(Reason.values()),
             reason -> reason.name().toLowerCase(Locale.ROOT));
     unknown =
         counter("etcd.server.proposals.failed", "Writes that timed out with an unknown outcome");

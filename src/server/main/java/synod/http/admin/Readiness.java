@@ -6,6 +6,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.LongSupplier;
 import synod.http.io.Problems;
+import synod.model.Reason;
 import synod.model.internal.Query;
 import synod.model.request.Operation;
 import synod.model.request.Outcome;
@@ -66,8 +67,7 @@ public final class Readiness {
     // An overloaded node still counts as ready, because it serves the requests that it accepts.
     boolean isServing =
         outcome instanceof Outcome.Answered
-            || outcome instanceof Outcome.Refused refused
-                && refused.reason() == Outcome.Reason.OVERLOADED;
+            || outcome instanceof Outcome.Refused refused && refused.reason() == Reason.OVERLOADED;
     return isServing
         ? Optional.empty()
         : Optional.of(

@@ -12,6 +12,7 @@ import synod.http.io.HttpResponse;
 import synod.http.io.Problems;
 import synod.http.io.RequestOptions;
 import synod.http.io.RequestTarget;
+import synod.model.Reason;
 import synod.model.internal.Principal;
 import synod.model.internal.Query;
 import synod.model.request.Operation;
@@ -166,7 +167,7 @@ public final class Reads {
                   ? gateway.awaitView(client, read, timeout)
                   : CompletableFuture.completedFuture(
                       new Outcome.Refused(
-                          Outcome.Reason.UNAVAILABLE,
+                          Reason.UNAVAILABLE,
                           "this replica has not reached revision " + read.minRevision() + " yet"));
             });
   }

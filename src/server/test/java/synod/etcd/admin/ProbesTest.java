@@ -14,6 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import synod.http.OneNode;
 import synod.http.ServerFixture;
+import synod.model.Reason;
 import synod.model.request.Outcome;
 import synod.paxos.Role;
 import synod.server.EventLoop;
@@ -54,7 +55,7 @@ class ProbesTest {
 
   @Test
   void aNodeWithoutAQuorumIsLiveButNotReady() throws Exception {
-    node.gateway.answer = request -> new Outcome.Refused(Outcome.Reason.UNAVAILABLE, "no quorum");
+    node.gateway.answer = request -> new Outcome.Refused(Reason.UNAVAILABLE, "no quorum");
 
     assertThat(probe("/livez?verbose")).isEqualTo("200 [+]serializable_read ok\nok\n");
     assertThat(probe(OLD_LIVENESS)).startsWith("200 ");

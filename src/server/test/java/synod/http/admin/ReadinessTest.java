@@ -11,6 +11,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import synod.model.Reason;
 import synod.model.internal.Query;
 import synod.model.request.Operation;
 import synod.model.request.Outcome;
@@ -76,7 +77,7 @@ class ReadinessTest {
   void aNodeWhoseReadFailsIsNotReadyWhateverItsState() {
     assertThat(status.view().ready()).isTrue();
     CompletableFuture<Optional<String>> asked = ask();
-    reads.get(0).complete(new Outcome.Refused(Outcome.Reason.UNAVAILABLE, "no quorum"));
+    reads.get(0).complete(new Outcome.Refused(Reason.UNAVAILABLE, "no quorum"));
 
     assertThat(asked.join()).get().asString().contains("was not served within 1000 ms: no quorum");
     now += Readiness.FRESH.toNanos();
@@ -88,7 +89,7 @@ class ReadinessTest {
   @Test
   void anOverloadedNodeIsReady() {
     CompletableFuture<Optional<String>> asked = ask();
-    reads.get(0).complete(new Outcome.Refused(Outcome.Reason.OVERLOADED, "1000 in flight"));
+    reads.get(0).complete(new Outcome.Refused(Reason.OVERLOADED, "1000 in flight"));
     assertThat(asked.join()).isEmpty();
   }
 

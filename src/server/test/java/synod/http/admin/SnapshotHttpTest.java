@@ -15,6 +15,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import synod.http.ServerFixture;
+import synod.model.Reason;
 import synod.model.request.Outcome;
 import synod.storage.backup.BackupFile;
 
@@ -63,7 +64,7 @@ class SnapshotHttpTest {
   @Test
   void noBackupIsSentBeforeTheReplicaHasCaughtUp() {
     server.gateway.answer =
-        request -> new Outcome.Refused(Outcome.Reason.UNAVAILABLE, "no quorum in this test");
+        request -> new Outcome.Refused(Reason.UNAVAILABLE, "no quorum in this test");
 
     assertThat(server.get("/v1/snapshot").problem()).isEqualTo("unavailable");
     assertThat(server.get("/v1/snapshot").detail()).contains("no quorum");

@@ -31,6 +31,7 @@ import synod.client.WriteResult;
 import synod.client.config.ClientSettings;
 import synod.http.ServerFixture;
 import synod.model.KeyRange;
+import synod.model.Reason;
 import synod.model.Selection;
 import synod.model.Transaction;
 import synod.model.internal.Command;
@@ -178,7 +179,7 @@ class BatchHttpTest {
       assertThat(outcomes(List.of(write(command, null))))
           .containsExactly(
               new Outcome.Refused(
-                  Outcome.Reason.INVALID, "only the cluster's nodes may send this command"));
+                  Reason.INVALID, "only the cluster's nodes may send this command"));
     }
   }
 

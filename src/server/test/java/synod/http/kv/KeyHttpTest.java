@@ -25,6 +25,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import synod.http.ServerFixture;
 import synod.http.ServerFixture.Answer;
 import synod.http.io.PercentEncoding;
+import synod.model.Reason;
 import synod.model.internal.RequestLimits;
 import synod.model.internal.Result;
 import synod.model.request.Operation;
@@ -296,10 +297,10 @@ class KeyHttpTest {
   @Test
   void everyOutcomeHasItsStatus() {
     assertOutcome(new Outcome.Unknown("outcome unknown: who knows"), 504, "outcome-unknown");
-    assertOutcome(refused(Outcome.Reason.INVALID), 400, "invalid-request");
-    assertOutcome(refused(Outcome.Reason.OVERLOADED), 503, "overloaded");
-    assertOutcome(refused(Outcome.Reason.UNAVAILABLE), 503, "unavailable");
-    assertOutcome(refused(Outcome.Reason.QUOTA_EXCEEDED), 507, "quota-exceeded");
+    assertOutcome(refused(Reason.INVALID), 400, "invalid-request");
+    assertOutcome(refused(Reason.OVERLOADED), 503, "overloaded");
+    assertOutcome(refused(Reason.UNAVAILABLE), 503, "unavailable");
+    assertOutcome(refused(Reason.QUOTA_EXCEEDED), 507, "quota-exceeded");
     assertOutcome(new Outcome.Written(new Result.SessionExpired(), 7), 410, "session-expired");
     assertOutcome(
         new Outcome.Written(new Result.AlreadyAcknowledged(), 7), 409, "already-acknowledged");
@@ -328,7 +329,7 @@ class KeyHttpTest {
     assertThat(answer.header("Retry-After")).isEqualTo(status == 503 ? "1" : null);
   }
 
-  private static Outcome refused(Outcome.Reason reason) {
+  private static Outcome refused(Reason reason) {
     return new Outcome.Refused(reason, "no");
   }
 

@@ -1,0 +1,13 @@
+package synod.model;
+
+/** The reason why a request was refused. The ordinals are part of the binary format. */
+public enum Reason {
+  /** The request is invalid, for example because it exceeds a limit. A retry does not help. */
+  INVALID,
+  /** The client or the node has too many requests in flight. Retry after a pause. */
+  OVERLOADED,
+  /** The request would grow the store, and a node has exceeded its disk quota. */
+  QUOTA_EXCEEDED,
+  /** No node is reachable, there is no leader, or no quorum answers. Retry after a pause. */
+  UNAVAILABLE
+}
