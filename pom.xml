@@ -850,8 +850,6 @@ has passed). 2.8.6 is under the BSL until 2027-06-27, and from 2.8.8 on an actor
                 <include>synod/embedded/*.java</include>
                 <include>synod/junit/*.java</include>
                 <include>synod/model/*.java</include>
-                <include>synod/model/request/Operation.java</include>
-                <include>synod/model/request/Outcome.java</include>
                 <include>synod/spring/*.java</include>
               </sourceFileIncludes>
               <!-- The listed classes refer to internal classes of their own module. A source path would crash the Javadoc of JDK 17. -->

@@ -7,31 +7,47 @@ import akka.actor.typed.javadsl.AbstractBehavior;
 import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
 import akka.actor.typed.javadsl.Receive;
-import java.time.Duration;
-import org.jspecify.annotations.Nullable;
-import synod.client.InternalClient;
+import akka.pattern.StatusReply;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import synod.client.GetResult;
 import synod.client.SynodClient;
+import synod.client.WriteResult;
 import synod.client.config.ClientSettings;
-import synod.model.request.Operation;
-import synod.model.request.Outcome;
+import synod.concurrent.Causes;
 
 /**
- * The client as an actor. It accepts operations as messages and replies to each with an {@link
- * Outcome} by the operation's deadline. It runs in any actor system and needs neither remoting nor
- * a cluster.
+ * The client as an actor. It runs in any actor system and needs neither remoting nor a cluster. Its
+ * messages are not serializable, so send them from the same JVM.
  *
- * <p>Operations in flight at the same time are concurrent: the store may apply them in any order.
+ * <p>The actor replies to each operation by the operation's deadline, with the result or the
+ * exception that {@link SynodClient} describes. Operations in flight at the same time are
+ * concurrent: the store may apply them in any order. Strings are encoded as UTF-8.
  */
 public final class ClientActor extends AbstractBehavior<ClientActor.Command> {
   /** Messages to this actor. */
   public sealed interface Command {}
 
+  /** Reads a key, linearizably. */
+  public record Get(String key, ActorRef<StatusReply<GetResult>> replyTo) implements Command {}
+
+  /** Sets a key unconditionally. */
+  public record Put(String key, String value, ActorRef<StatusReply<WriteResult>> replyTo)
+      implements Command {}
+
+  /** Deletes a key unconditionally. */
+  public record Delete(String key, ActorRef<StatusReply<WriteResult>> replyTo) implements Command {}
+
   /**
-   * Executes one operation.
+   * Executes any operation of the client, such as a conditional write or a transaction.
    *
-   * @param timeout the operation's timeout, or null for the client's default
+   * @param operation starts the operation. The actor calls this function, so it must neither block
+   *     nor use the sender's mutable state
    */
-  public record Execute(Operation operation, @Nullable Duration timeout, ActorRef<Outcome> replyTo)
+  public record Execute<T>(
+      Function<SynodClient, CompletionStage<T>> operation, ActorRef<StatusReply<T>> replyTo)
       implements Command {}
 
   /** Aborts unfinished operations, closes the session and stops the actor. */
@@ -52,15 +68,28 @@ public final class ClientActor extends AbstractBehavior<ClientActor.Command> {
   @Override
   public Receive<Command> createReceive() {
     return newReceiveBuilder()
-        .onMessage(Execute.class, this::onExecute)
+        .onMessage(Get.class, get -> reply(get.replyTo(), () -> client.get(get.key())))
+        .onMessage(Put.class, put -> reply(put.replyTo(), () -> client.put(put.key(), put.value())))
+        .onMessage(
+            Delete.class, delete -> reply(delete.replyTo(), () -> client.delete(delete.key())))
+        .onMessage(Execute.class, execute -> onExecute((Execute<?>) execute))
         .onMessage(Close.class, close -> Behaviors.stopped())
         .onSignal(PostStop.class, stopped -> onPostStop())
         .build();
   }
 
-  private Behavior<Command> onExecute(Execute execute) {
-    InternalClient.operations(client)
-        .execute(execute.operation(), execute.timeout(), execute.replyTo()::tell);
+  private <T> Behavior<Command> onExecute(Execute<T> execute) {
+    return reply(execute.replyTo(), () -> execute.operation().apply(client));
+  }
+
+  /** Replies with an error if {@code operation} throws, so that it cannot stop the actor. */
+  private <T> Behavior<Command> reply(
+      ActorRef<StatusReply<T>> replyTo, Supplier<CompletionStage<T>> operation) {
+    CompletableFuture.completedFuture(operation)
+        .thenCompose(Supplier::get)
+        .thenApply(StatusReply::success)
+        .exceptionally(failure -> StatusReply.error(Causes.unwrap(failure)))
+        .thenAccept(replyTo::tell);
     return this;
   }
 

@@ -5,25 +5,25 @@ import static org.assertj.core.api.Assertions.assertThat;
 import akka.actor.testkit.typed.javadsl.ActorTestKit;
 import akka.actor.testkit.typed.javadsl.TestProbe;
 import akka.actor.typed.ActorRef;
-import java.nio.charset.StandardCharsets;
+import akka.pattern.StatusReply;
 import java.time.Duration;
+import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import synod.client.GetResult;
 import synod.client.RemoteGateway;
+import synod.client.WriteOptions;
+import synod.client.WriteResult;
 import synod.client.config.ClientSettings;
-import synod.model.internal.Command;
-import synod.model.internal.Query;
-import synod.model.internal.Result;
-import synod.model.request.Operation;
-import synod.model.request.Outcome;
+import synod.client.exception.RefusedException;
 
 /** Tests only the actor wrapper. {@link synod.client.internal.ClientCore} has its own tests. */
 class ClientActorTest {
-  private static final byte[] KEY = "a".getBytes(StandardCharsets.UTF_8);
   private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
   private final ActorTestKit kit = ActorTestKit.create();
-  private final TestProbe<Outcome> caller = kit.createTestProbe(Outcome.class);
+  private final TestProbe<StatusReply<GetResult>> reader = kit.createTestProbe();
+  private final TestProbe<StatusReply<WriteResult>> writer = kit.createTestProbe();
 
   @AfterEach
   void stop() {
@@ -37,17 +37,31 @@ class ClientActorTest {
   }
 
   @Test
-  void operationsAreAnsweredWithTheirOutcomes() {
+  void operationsAreAnsweredWithTheirResults() {
     try (RemoteGateway gateway = RemoteGateway.store()) {
       ActorRef<ClientActor.Command> client = client(gateway);
-      Command put = new Command.Put(KEY, KEY, Command.Condition.NONE, false);
-      client.tell(new ClientActor.Execute(new Operation.Write(put), null, caller.getRef()));
-      assertThat(caller.receiveMessage(TIMEOUT))
-          .isEqualTo(new Outcome.Written(new Result.Applied(1, 1, null), 17));
-      Query get = new Query.Get(KEY);
-      client.tell(
-          new ClientActor.Execute(new Operation.LinearizableRead(get), null, caller.getRef()));
-      assertThat(caller.receiveMessage(TIMEOUT)).isInstanceOf(Outcome.Answered.class);
+      client.tell(new ClientActor.Put("a", "b", writer.getRef()));
+      assertThat(writer.receiveMessage(TIMEOUT).getValue())
+          .isEqualTo(new WriteResult.Applied(1, 1, Optional.empty(), 17));
+      client.tell(new ClientActor.Get("a", reader.getRef()));
+      assertThat(reader.receiveMessage(TIMEOUT).getValue().text()).contains("b");
+      client.tell(new ClientActor.Delete("a", writer.getRef()));
+      assertThat(writer.receiveMessage(TIMEOUT).getValue().isApplied()).isTrue();
+      client.tell(new ClientActor.Execute<>(store -> store.get("a"), reader.getRef()));
+      assertThat(reader.receiveMessage(TIMEOUT).getValue().text()).isEmpty();
+    }
+  }
+
+  @Test
+  void anOperationThatThrowsDoesNotStopTheActor() {
+    try (RemoteGateway gateway = RemoteGateway.store()) {
+      ActorRef<ClientActor.Command> client = client(gateway);
+      WriteOptions leased = WriteOptions.DEFAULT.withLease(1);
+      client.tell(new ClientActor.Execute<>(store -> store.delete("a", leased), writer.getRef()));
+      assertThat(writer.receiveMessage(TIMEOUT).getError())
+          .isInstanceOf(IllegalArgumentException.class);
+      client.tell(new ClientActor.Get("a", reader.getRef()));
+      assertThat(reader.receiveMessage(TIMEOUT).isSuccess()).isTrue();
     }
   }
 
@@ -55,10 +69,9 @@ class ClientActorTest {
   void closingTheActorAnswersUnfinishedOperations() {
     try (RemoteGateway gateway = RemoteGateway.silent()) {
       ActorRef<ClientActor.Command> client = client(gateway);
-      Operation read = new Operation.LinearizableRead(new Query.Get(KEY));
-      client.tell(new ClientActor.Execute(read, null, caller.getRef()));
+      client.tell(new ClientActor.Get("a", reader.getRef()));
       client.tell(new ClientActor.Close());
-      assertThat(caller.receiveMessage(TIMEOUT)).isInstanceOf(Outcome.Refused.class);
+      assertThat(reader.receiveMessage(TIMEOUT).getError()).isInstanceOf(RefusedException.class);
       kit.createTestProbe().expectTerminated(client, TIMEOUT);
     }
   }

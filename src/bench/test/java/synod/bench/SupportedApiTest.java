@@ -17,7 +17,7 @@ import synod.client.InternalClient;
 class SupportedApiTest {
   private static final Pattern TABLE_ROW = Pattern.compile("\\| `(synod\\.[\\w.]+)` \\|");
   private static final Pattern JAVADOC_INCLUDE =
-      Pattern.compile("<include>(synod/[\\w/]+?)(?:/\\*)?\\.java</include>");
+      Pattern.compile("<include>(synod/[\\w/]+)/\\*\\.java</include>");
   private static final String INTERNAL = "<p>Internal API: may change in any release";
 
   @Test
@@ -29,7 +29,7 @@ class SupportedApiTest {
   }
 
   @Test
-  void everyListedPackageAndClassExists() throws IOException {
+  void everyListedPackageExists() throws IOException {
     List<Path> files = SourceFile.mainCode();
     for (String name : find(TABLE_ROW, "docs/api.md")) {
       assertThat(files.stream().anyMatch(file -> belongsTo(file, name)))
@@ -47,7 +47,7 @@ class SupportedApiTest {
         .isNotEmpty()
         .allSatisfy(
             file -> {
-              if (listed.stream().anyMatch(n -> file.getParent().endsWith(n.replace('.', '/')))) {
+              if (listed.stream().anyMatch(name -> belongsTo(file, name))) {
                 assertThat(file).content().doesNotContain(INTERNAL);
               } else {
                 assertThat(file).content().contains(INTERNAL);
@@ -56,13 +56,11 @@ class SupportedApiTest {
   }
 
   @Test
-  void theClientsPublicSignaturesNameOnlySupportedTypes() throws IOException {
+  void publicSignaturesNameOnlySupportedTypes() throws IOException {
     List<String> listed = find(TABLE_ROW, "docs/api.md");
     assertThat(
             new ClassFileImporter()
-                    .withImportOption(new ArchitectureTest.MainCode())
-                    .importPackages("synod.client")
-                    .stream()
+                .withImportOption(new ArchitectureTest.MainCode()).importPackages(listed).stream()
                     .filter(type -> isSupported(type, listed))
                     .flatMap(type -> type.getMembers().stream())
                     .filter(member -> member.getModifiers().contains(JavaModifier.PUBLIC)))
@@ -76,10 +74,9 @@ class SupportedApiTest {
   }
 
   private static boolean isSupported(JavaClass type, List<String> listed) {
-    String outermost = type.getName().replaceFirst("\\$.*", "");
     return type.getModifiers().contains(JavaModifier.PUBLIC)
         && !type.isEquivalentTo(InternalClient.class)
-        && (listed.contains(type.getPackageName()) || listed.contains(outermost));
+        && listed.contains(type.getPackageName());
   }
 
   /** Returns the source files of the supported API. */
@@ -91,9 +88,8 @@ class SupportedApiTest {
         .toList();
   }
 
-  private static boolean belongsTo(Path file, String packageOrClass) {
-    String path = packageOrClass.replace('.', '/');
-    return file.endsWith(path + ".java") || file.getParent().endsWith(path);
+  private static boolean belongsTo(Path file, String packageName) {
+    return file.getParent().endsWith(packageName.replace('.', '/'));
   }
 
   private static List<String> find(Pattern pattern, String file) throws IOException {

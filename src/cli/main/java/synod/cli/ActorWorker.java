@@ -8,7 +8,10 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import synod.akka.ClientActor;
+import synod.client.InternalClient;
+import synod.client.SynodClient;
 import synod.client.config.ClientSettings;
 import synod.client.internal.Worker;
 import synod.model.request.Operation;
@@ -56,11 +59,13 @@ final class ActorWorker implements Worker {
 
   @Override
   public void submit(Operation operation, Duration timeout, Consumer<Outcome> whenDone) {
+    Function<SynodClient, CompletionStage<Outcome>> execute =
+        client -> InternalClient.operations(client).outcome(operation, timeout);
     started.thenAccept(
         system ->
-            AskPattern.<ClientActor.Command, Outcome>ask(
+            AskPattern.<ClientActor.Command, Outcome>askWithStatus(
                     system,
-                    replyTo -> new ClientActor.Execute(operation, timeout, replyTo),
+                    replyTo -> new ClientActor.Execute<>(execute, replyTo),
                     LONGEST,
                     system.scheduler())
                 // Run the callback inline. Otherwise, on small machines, Scala's future would start

@@ -36,7 +36,7 @@ public final class InternalClient {
   public static <T> Pending<T> read(
       SynodClient client, Query query, ReadOptions options, Function<Query.Answer, T> reader) {
     return Pending.delivered(
-        client.operations().read(options.operation(query), options.timeout(), reader),
+        client.operations().read(options.operation(query), options.timeout, reader),
         client.scheduler().completions());
   }
 

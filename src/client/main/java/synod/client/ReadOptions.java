@@ -1,6 +1,7 @@
 package synod.client;
 
 import java.time.Duration;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import synod.client.exception.CompactedException;
 import synod.client.exception.RefusedException;
@@ -9,35 +10,41 @@ import synod.model.internal.Query.Range;
 import synod.model.request.Operation;
 
 /**
- * Consistency and timeout of a read. A {@link #LINEARIZABLE} read sees every write that was
- * acknowledged to any client before the read began.
- *
- * @param stale whether to read from one replica without contacting other nodes; the result may be
- *     outdated
- * @param minRevision the revision that the replica must reach before a stale read, or 0 not to
- *     wait; must be 0 unless {@code stale} is set
- * @param revision the revision to read at, or {@link Range#PRESENT} for the current revision
- * @param timeout the timeout, or null for the client's default
+ * The consistency, revision and timeout of a read. Start from a constant or from {@link
+ * #staleFrom}; each method returns a modified copy. Immutable.
  */
-public record ReadOptions(
-    boolean stale, long minRevision, long revision, @Nullable Duration timeout) {
+public final class ReadOptions {
+  /** Sees every write that was acknowledged to any client before the read began. */
   public static final ReadOptions LINEARIZABLE = new ReadOptions(false, 0, Range.PRESENT, null);
 
   /**
-   * Reads the current state of any replica. The response includes the revision of the replica that
-   * served the read.
+   * Reads the state of one replica without contacting other nodes, so the result may be outdated.
+   * The result includes the replica's revision.
    */
   public static final ReadOptions STALE = staleFrom(0);
 
-  public ReadOptions {
-    if (minRevision < 0 || (minRevision > 0 && !stale)) {
-      throw new IllegalArgumentException(
-          "minRevision is " + minRevision + "; it must be 0, or positive for a stale read");
-    }
+  private final boolean stale;
+  private final long minRevision;
+  final long revision;
+  final @Nullable Duration timeout;
+
+  private ReadOptions(boolean stale, long minRevision, long revision, @Nullable Duration timeout) {
+    this.stale = stale;
+    this.minRevision = minRevision;
+    this.revision = revision;
+    this.timeout = timeout;
   }
 
-  /** Reads from any replica that has reached {@code minRevision}. Use this for monotonic reads. */
+  /**
+   * Reads from any replica that has reached {@code minRevision}. Use this for monotonic reads.
+   *
+   * @throws IllegalArgumentException if {@code minRevision} is negative
+   */
   public static ReadOptions staleFrom(long minRevision) {
+    if (minRevision < 0) {
+      throw new IllegalArgumentException(
+          "minRevision is " + minRevision + "; it must be at least 0");
+    }
     return new ReadOptions(true, minRevision, Range.PRESENT, null);
   }
 
@@ -49,8 +56,9 @@ public record ReadOptions(
     return new ReadOptions(stale, minRevision, value, timeout);
   }
 
+  /** Overrides the client's default timeout, which covers all attempts. */
   public ReadOptions withTimeout(Duration value) {
-    return new ReadOptions(stale, minRevision, revision, value);
+    return new ReadOptions(stale, minRevision, revision, Objects.requireNonNull(value, "timeout"));
   }
 
   boolean isOfPast() {

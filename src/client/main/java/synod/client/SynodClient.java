@@ -86,8 +86,8 @@ public final class SynodClient implements AutoCloseable {
   /** Sets a key with a condition, a lease or a timeout. */
   public Pending<WriteResult> put(byte[] key, byte[] value, WriteOptions options) {
     return write(
-        new Command.Put(key, value, options.condition(), options.previous(), options.lease()),
-        options.timeout(),
+        new Command.Put(key, value, options.condition, options.wantsPrevious, options.lease),
+        options.timeout,
         SynodClient::writeResult);
   }
 
@@ -107,11 +107,7 @@ public final class SynodClient implements AutoCloseable {
    * @param expectedRevision the mod revision that was read; 0 if the key didn't exist
    */
   public Pending<WriteResult> compareAndSet(byte[] key, long expectedRevision, byte[] value) {
-    WriteOptions options = WriteOptions.DEFAULT;
-    return put(
-        key,
-        value,
-        expectedRevision == 0 ? options.ifAbsent() : options.ifRevision(expectedRevision));
+    return put(key, value, WriteOptions.DEFAULT.ifRevision(expectedRevision));
   }
 
   /** Like {@link #compareAndSet(byte[], long, byte[])}, for strings. */
@@ -126,12 +122,12 @@ public final class SynodClient implements AutoCloseable {
 
   /** Deletes a key with a condition or a timeout. */
   public Pending<WriteResult> delete(byte[] key, WriteOptions options) {
-    if (options.lease() != 0) {
+    if (options.lease != 0) {
       throw new IllegalArgumentException("a delete cannot have a lease");
     }
     return write(
-        new Command.Delete(key, options.condition(), options.previous()),
-        options.timeout(),
+        new Command.Delete(key, options.condition, options.wantsPrevious),
+        options.timeout,
         SynodClient::writeResult);
   }
 
@@ -162,7 +158,7 @@ public final class SynodClient implements AutoCloseable {
     return deliver(
         operations.read(
             options.operation(new Query.Get(key)),
-            options.timeout(),
+            options.timeout,
             answer ->
                 new GetResult(
                     Optional.ofNullable(((KeyAnswer) answer).found()), answer.revision())));
@@ -197,8 +193,8 @@ public final class SynodClient implements AutoCloseable {
   }
 
   private CompletionStage<RangeReading> reading(RangeQuery range, ReadOptions options) {
-    Query.Range query = new Query.Range(range.selection(), options.revision());
-    return new RangeReading(this, query, options.timeout()).run(options);
+    Query.Range query = new Query.Range(range.selection(), options.revision);
+    return new RangeReading(this, query, options.timeout).run(options);
   }
 
   /** Starts building a transaction, which {@link Txn#commit} executes. */

@@ -6,49 +6,64 @@ import org.jspecify.annotations.Nullable;
 import synod.model.internal.Command.Condition;
 
 /**
- * Options of a put or delete; {@link #DEFAULT} is unconditional.
- *
- * @param condition the condition under which the write is applied
- * @param previous whether to return the previous value
- * @param lease the id of the lease to attach the key to in a put; 0 for none
- * @param timeout the timeout, or null for the client's default
+ * The options of a put or delete. Start from {@link #DEFAULT}; each method returns a modified copy.
+ * A write has at most one condition, so a later condition replaces an earlier one. Immutable.
  */
-public record WriteOptions(
-    Condition condition, boolean previous, long lease, @Nullable Duration timeout) {
+public final class WriteOptions {
+  /** An unconditional write without a lease, with the client's default timeout. */
   public static final WriteOptions DEFAULT = new WriteOptions(Condition.NONE, false, 0, null);
 
-  public WriteOptions {
-    Objects.requireNonNull(condition, "condition");
+  final Condition condition;
+  final boolean wantsPrevious;
+  final long lease;
+  final @Nullable Duration timeout;
+
+  private WriteOptions(
+      Condition condition, boolean wantsPrevious, long lease, @Nullable Duration timeout) {
+    this.condition = condition;
+    this.wantsPrevious = wantsPrevious;
+    this.lease = lease;
+    this.timeout = timeout;
   }
 
   /** Requires that the key does not exist. */
   public WriteOptions ifAbsent() {
-    return new WriteOptions(Condition.ABSENT, previous, lease, timeout);
+    return new WriteOptions(Condition.ABSENT, wantsPrevious, lease, timeout);
   }
 
   /** Requires that the key exists. */
-  public WriteOptions ifPresent() {
-    return new WriteOptions(Condition.PRESENT, previous, lease, timeout);
+  public WriteOptions ifExists() {
+    return new WriteOptions(Condition.PRESENT, wantsPrevious, lease, timeout);
   }
 
-  /** Requires that the key has this mod revision. */
+  /** Requires that the key has this mod revision. Revision 0 requires that it does not exist. */
   public WriteOptions ifRevision(long modRevision) {
-    return new WriteOptions(new Condition.ModRevision(modRevision), previous, lease, timeout);
+    return modRevision == 0
+        ? ifAbsent()
+        : new WriteOptions(new Condition.ModRevision(modRevision), wantsPrevious, lease, timeout);
   }
 
+  /** Requests the key's previous value, which {@link WriteResult.Applied#previous} returns. */
   public WriteOptions withPrevious() {
     return new WriteOptions(condition, true, lease, timeout);
   }
 
   /**
    * Attaches the key to a lease, so that the key is deleted when the lease ends. A later put
-   * without a lease detaches the key.
+   * without a lease detaches the key. Only a put can have a lease.
    */
   public WriteOptions withLease(Lease owner) {
-    return new WriteOptions(condition, previous, owner.id(), timeout);
+    return withLease(owner.id());
   }
 
+  /** Like {@link #withLease(Lease)}, for a lease that another client may keep alive; 0 for none. */
+  public WriteOptions withLease(long id) {
+    return new WriteOptions(condition, wantsPrevious, id, timeout);
+  }
+
+  /** Overrides the client's default timeout, which covers all attempts. */
   public WriteOptions withTimeout(Duration value) {
-    return new WriteOptions(condition, previous, lease, value);
+    return new WriteOptions(
+        condition, wantsPrevious, lease, Objects.requireNonNull(value, "timeout"));
   }
 }

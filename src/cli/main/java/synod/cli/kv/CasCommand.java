@@ -30,6 +30,6 @@ public final class CasCommand extends WriteCommand {
 
   @Override
   public int run() {
-    return put(key, Text.utf8(value), ifRevision(revision), 0);
+    return put(key, Text.utf8(value), options().ifRevision(revision));
   }
 }

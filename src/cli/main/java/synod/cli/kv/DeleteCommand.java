@@ -7,8 +7,8 @@ import picocli.CommandLine.Parameters;
 import synod.cli.io.Text;
 import synod.cli.io.UsageException;
 import synod.cli.io.Waiting;
+import synod.client.WriteOptions;
 import synod.client.WriteResult;
-import synod.model.internal.Command.Condition;
 
 /** {@code delete}: deletes a key. */
 @Command(
@@ -43,8 +43,8 @@ public final class DeleteCommand extends WriteCommand {
     if (all) {
       return deleteAll();
     }
-    Condition condition = revision == null ? Condition.NONE : new Condition.ModRevision(revision);
-    WriteResult result = Waiting.result(client().delete(Text.utf8(key), options(condition, 0)));
+    WriteOptions options = revision == null ? options() : options().ifRevision(revision);
+    WriteResult result = Waiting.result(client().delete(Text.utf8(key), options));
     access().knownKeys().forget(key);
     return report(result);
   }

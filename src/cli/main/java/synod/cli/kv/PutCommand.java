@@ -6,7 +6,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import synod.cli.io.Text;
 import synod.cli.io.UsageException;
-import synod.model.internal.Command.Condition;
+import synod.client.WriteOptions;
 
 /** {@code put}: sets a key. */
 @Command(
@@ -57,11 +57,11 @@ public final class PutCommand extends WriteCommand {
     @Option(names = "--if-absent", description = "Only if the key does not exist.")
     private boolean absent;
 
-    Condition condition() {
+    WriteOptions addTo(WriteOptions options) {
       if (absent) {
-        return Condition.ABSENT;
+        return options.ifAbsent();
       }
-      return revision == null ? Condition.NONE : ifRevision(revision);
+      return revision == null ? options : options.ifRevision(revision);
     }
   }
 
@@ -74,7 +74,8 @@ public final class PutCommand extends WriteCommand {
         value != null
             ? Text.utf8(value)
             : file != null ? ValueFile.read(file, streams().in()) : piped();
-    return put(key, bytes, when.condition(), lease == null ? 0 : LeaseCommand.id(lease));
+    return put(
+        key, bytes, when.addTo(options()).withLease(lease == null ? 0 : LeaseCommand.id(lease)));
   }
 
   /**

@@ -12,7 +12,6 @@ import synod.cli.remote.StoreCommand;
 import synod.client.WriteOptions;
 import synod.client.WriteResult;
 import synod.model.KeyValue;
-import synod.model.internal.Command.Condition;
 
 /** Base class of the commands that change a key. Prints the outcome of the write. */
 public abstract class WriteCommand extends StoreCommand {
@@ -24,18 +23,15 @@ public abstract class WriteCommand extends StoreCommand {
     return previous;
   }
 
-  final WriteOptions options(Condition condition, long lease) {
-    return new WriteOptions(condition, previous, lease, timeout());
+  /** Returns the options that all writes share. */
+  final WriteOptions options() {
+    WriteOptions options = WriteOptions.DEFAULT.withTimeout(timeout());
+    return previous ? options.withPrevious() : options;
   }
 
-  /**
-   * Sets a key, prints the outcome and returns the exit code.
-   *
-   * @param lease the lease ID, or 0 for no lease
-   */
-  final int put(String key, byte[] value, Condition condition, long lease) {
-    WriteResult result =
-        Waiting.result(client().put(Text.utf8(key), value, options(condition, lease)));
+  /** Sets a key, prints the outcome and returns the exit code. */
+  final int put(String key, byte[] value, WriteOptions options) {
+    WriteResult result = Waiting.result(client().put(Text.utf8(key), value, options));
     access().knownKeys().remember(Text.utf8(key));
     return report(result);
   }
@@ -43,14 +39,6 @@ public abstract class WriteCommand extends StoreCommand {
   @Override
   public final String whenCancelled() {
     return ": the write may or may not be applied";
-  }
-
-  /**
-   * Returns a condition that holds if the key was last modified at the given revision. Revision 0
-   * means that the key must not exist.
-   */
-  static Condition ifRevision(long revision) {
-    return revision == 0 ? Condition.ABSENT : new Condition.ModRevision(revision);
   }
 
   /** Prints the outcome of a write and returns the exit code. */

@@ -59,6 +59,13 @@ public final class Operations {
         caller -> worker.submit(operation, timeout, caller));
   }
 
+  /** Like {@link #execute}, but returns a future, which never fails. */
+  public CompletableFuture<Outcome> outcome(Operation operation, @Nullable Duration timeout) {
+    CompletableFuture<Outcome> outcome = new CompletableFuture<>();
+    execute(operation, timeout, outcome::complete);
+    return outcome;
+  }
+
   private Consumer<Outcome> observed(Operation operation, Consumer<Outcome> whenDone) {
     long start = System.nanoTime();
     return outcome -> {

@@ -1,9 +1,7 @@
 package leases;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import akka.actor.typed.ActorSystem;
@@ -18,10 +16,8 @@ import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import synod.akka.ClientActor;
+import synod.client.GetResult;
 import synod.junit.SynodExtension;
-import synod.model.internal.Query;
-import synod.model.request.Operation;
-import synod.model.request.Outcome;
 
 class AkkaTest {
   private static final String LEASE = "akka.coordination.lease.synod";
@@ -39,14 +35,10 @@ class AkkaTest {
     try {
       assertEquals(
           System.getProperty("expected"), system.settings().config().getString("akka.version"));
-      Operation read = new Operation.LinearizableRead(new Query.Get("door".getBytes(UTF_8)));
-      CompletionStage<Outcome> outcome =
-          AskPattern.ask(
-              system,
-              replyTo -> new ClientActor.Execute(read, TIMEOUT, replyTo),
-              TIMEOUT,
-              system.scheduler());
-      assertInstanceOf(Outcome.Answered.class, done(outcome));
+      CompletionStage<GetResult> read =
+          AskPattern.askWithStatus(
+              system, replyTo -> new ClientActor.Get("door", replyTo), TIMEOUT, system.scheduler());
+      assertTrue(done(read).entry().isEmpty());
 
       Lease ann = LeaseProvider.get(system).getLease("door", LEASE, "ann");
       Lease bob = LeaseProvider.get(system).getLease("door", LEASE, "bob");
