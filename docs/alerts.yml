@@ -9,15 +9,15 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "{{ $labels.instance }} doesn't serve linearizable requests"
-          description: "Send clients to other nodes, and ask this one's /health/ready why. Don't restart it for this alone."
+          description: "Send clients to other nodes, and read the reason in /health/ready. This alert alone does not require a restart."
           runbook_url: docs/operations.md#synodnotready
 
       - alert: SynodNotLive
         expr: synod_live == 0
         labels: { severity: critical }
         annotations:
-          summary: "a role of {{ $labels.instance }} has stopped for good"
-          description: "Ask its /health/live why, and mend the cause before you restart it."
+          summary: "a role of {{ $labels.instance }} has failed permanently"
+          description: "Read the reason in /health/live, and fix the cause before you restart the node."
           runbook_url: docs/operations.md#synodnotlive
 
       - alert: SynodRoleFails
@@ -25,15 +25,15 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "the {{ $labels.role }} of {{ $labels.instance }} failed"
-          description: "Read the error in the node's log. The role restarts by itself unless SynodNotLive fires too."
+          description: "Read the error in the node's log. The role restarts automatically unless SynodNotLive fires too."
           runbook_url: docs/operations.md#synodrolefails
 
       - alert: SynodReplicasDiffer
         expr: synod_replicas_differing > 0
         labels: { severity: critical }
         annotations:
-          summary: "the replica of {{ $labels.instance }} differs from others"
-          description: "Take a backup from a sound node, then let the wrong replica fetch the state anew, one node at a time."
+          summary: "the replica of {{ $labels.instance }} differs from other replicas"
+          description: "Back up a healthy node, and then rebuild the faulty replica. Rebuild only one replica at a time."
           runbook_url: docs/operations.md#synodreplicasdiffer
 
       - alert: SynodSnapshotsFail
@@ -41,7 +41,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "{{ $labels.instance }} can't take snapshots of its state"
-          description: "Read the reason in its log; most often the disk needs room."
+          description: "Read the reason in the node's log. The usual cause is a full disk."
           runbook_url: docs/operations.md#synodsnapshotsfail
 
       - alert: SynodForgotten
@@ -57,8 +57,8 @@ groups:
         for: 1m
         labels: { severity: critical }
         annotations:
-          summary: "an acceptor runs without the disk that has its vote: the store bears one failure less"
-          description: "synod member list names it. Put its data directory back, or admit the new disk: synod member replace NAME."
+          summary: "an acceptor is running without its original disk, which reduces fault tolerance"
+          description: "Find the node with synod member list. Restore its data directory, or admit the new disk: synod member replace NAME."
           runbook_url: docs/operations.md#synoddiskmissing
 
       - alert: SynodAcceptorSilent
@@ -66,8 +66,8 @@ groups:
         for: 1m
         labels: { severity: warning }
         annotations:
-          summary: "the leader doesn't hear the acceptor {{ $labels.acceptor }}"
-          description: "Check its process, machine and network. Stop no other node meanwhile."
+          summary: "the leader cannot reach the acceptor {{ $labels.acceptor }}"
+          description: "Check the acceptor's process, machine and network. Do not stop any other node until the acceptor is back."
           runbook_url: docs/operations.md#synodacceptorsilent
 
       - alert: SynodReplicaBehind
@@ -77,7 +77,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "the replica of {{ $labels.instance }} is {{ $value | humanize }} slots behind"
-          description: "Check its disk, processor and network, and send clients to other nodes."
+          description: "Check the node's disk, CPU and network, and send clients to other nodes."
           runbook_url: docs/operations.md#synodreplicabehind
 
       - alert: SynodOverloaded
@@ -86,7 +86,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "{{ $labels.instance }} refuses requests because too many are in flight"
-          description: "Spread clients over all nodes, or let them send less. Refused requests have no effect and may be repeated."
+          description: "Spread clients over all nodes, or reduce the load. Refused requests have no effect and are safe to retry."
           runbook_url: docs/operations.md#synodoverloaded
 
       - alert: SynodQuotaExceeded
@@ -94,21 +94,21 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: "{{ $labels.instance }} has used up its disk quota: the cluster refuses puts"
-          description: "Delete keys, or raise synod.storage.quota by a rolling restart. Reads and deletes go on."
+          description: "Delete keys, or raise synod.storage.quota with a rolling restart. Reads and deletes still work."
           runbook_url: docs/operations.md#synodquotaexceeded
 
       - alert: SynodCertificateExpires
         expr: synod_certificate_valid_seconds < 30 * 24 * 3600
         labels: { severity: warning }
         annotations:
-          summary: "the certificate of {{ $labels.instance }} ends within 30 days"
-          description: "Renew it with scripts/certs --renew and copy the pair to the node. No restart is needed."
+          summary: "the certificate of {{ $labels.instance }} expires within 30 days"
+          description: "Run scripts/certs --renew, and copy the certificate and key to the node. No restart is needed."
           runbook_url: docs/operations.md#synodcertificateexpires
 
       - alert: SynodSpaceLow
         expr: synod_space_low == 1
         labels: { severity: critical }
         annotations:
-          summary: "the disk of {{ $labels.instance }} is nearly full: no new values are accepted there"
-          description: "Make room on that disk. Never delete single files of a data directory."
+          summary: "the disk of {{ $labels.instance }} is nearly full: its acceptor refuses new values"
+          description: "Free space on the disk. Never delete individual files from a data directory."
           runbook_url: docs/operations.md#synodspacelow

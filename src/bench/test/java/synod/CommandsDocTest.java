@@ -5,8 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -17,7 +21,6 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import synod.cli.CommandGroups;
 import synod.cli.Main;
-import synod.cli.remote.StoreCommand;
 
 /**
  * Checks that docs/commands.md matches the definitions of the commands. With {@code
@@ -35,19 +38,27 @@ class CommandsDocTest {
       Run a command as `scripts/synod COMMAND`, or as `synod COMMAND` if the Debian package is installed. `--help` after a command also lists its exit codes.
       Defaults are in parentheses.
 
-      ## Client options
+      ## Shared options
 
-      Commands marked with `[CLIENT OPTIONS]` connect to a running cluster. Their options can appear before or after the command.
+      The synopsis of a command names the groups of shared options that the command accepts. Client options can appear before or after the command.
       """;
 
+  /** Tools for Synod's developers. The reference only summarizes them and refers to --help. */
+  private static final Set<String> DEVELOPER_TOOLS = Set.of("bench", "torture");
+
   private final CommandLine synod = Main.commandLine();
-  private final CommandSpec status = synod.getSubcommands().get("status").getCommandSpec();
-  private final Set<String> clientRows = rows(status).collect(Collectors.toSet());
   private final StringBuilder text = new StringBuilder(INTRODUCTION);
+
+  /** The groups of options that are printed only once, by name. */
+  private final Map<String, List<ArgSpec>> shared = new LinkedHashMap<>();
 
   @Test
   void theReferenceMatchesTheCommands() throws IOException {
-    table(rows(status).toList());
+    share("Client", "status", "status");
+    share("Node", "node", "restore");
+    share("Cluster", "cluster start", "cluster restore");
+    share("Membership", "member remove", "member promote");
+    share("Address", "member add", "member update");
     CommandGroups.of(synod.getHelp())
         .forEach(
             (group, commands) -> {
@@ -62,39 +73,80 @@ class CommandsDocTest {
         .containsExactlyElementsOf(text.toString().lines().toList());
   }
 
+  /** Prints the options that two commands have in common and that are not in an earlier group. */
+  private void share(String group, String one, String other) {
+    List<ArgSpec> options = arguments(command(one));
+    options.removeIf(each -> !each.isOption() || !contains(arguments(command(other)), each));
+    shared.values().forEach(earlier -> options.removeIf(each -> contains(earlier, each)));
+    assertThat(options).as("options shared by %s and %s", one, other).isNotEmpty();
+    shared.put(group, options);
+    text.append("\n### ").append(group).append(" options\n");
+    list(options);
+  }
+
+  private CommandSpec command(String name) {
+    CommandLine command = synod;
+    for (String word : name.split(" ")) {
+      command = command.getSubcommands().get(word);
+    }
+    return command.getCommandSpec();
+  }
+
   private void describe(CommandSpec command) {
     String name = command.qualifiedName().substring("synod ".length());
+    String[] description = command.usageMessage().description();
     text.append("\n### ").append(name).append("\n\n");
-    text.append(prose(command.usageMessage().description()));
+    if (DEVELOPER_TOOLS.contains(name)) {
+      text.append(prose(description[0]));
+      text.append(" Run `synod %s --help` for details.\n".formatted(name));
+      return;
+    }
+    text.append(prose(description));
     for (String alias : command.aliases()) {
       text.append(" Alias: `").append(alias).append("`.");
     }
     text.append('\n');
-    boolean isClient = command.userObject() instanceof StoreCommand;
-    List<String> rows =
-        rows(command).filter(row -> !(isClient && clientRows.contains(row))).toList();
+    List<ArgSpec> own = arguments(command);
     if (command.subcommands().isEmpty()) {
-      text.append("\n`").append(command.qualifiedName());
-      text.append(isClient ? " [CLIENT OPTIONS]" : "");
-      text.append(rows.stream().anyMatch(row -> row.startsWith("| `-")) ? " [OPTIONS]" : "");
-      for (ArgSpec each : command.positionalParameters()) {
-        String label = each.paramLabel() + (each.isMultiValue() ? "..." : "");
-        text.append(' ').append(each.arity().min() == 0 ? "[" + label + "]" : label);
-      }
-      text.append("`\n");
+      synopsis(command, own);
     }
-    table(rows);
+    list(own);
     command.commandLine().getHelp().subcommands().values().forEach(h -> describe(h.commandSpec()));
   }
 
-  private void table(List<String> rows) {
-    if (!rows.isEmpty()) {
-      text.append("\n| Argument | Description |\n|---|---|\n");
-      rows.forEach(row -> text.append(row).append('\n'));
+  /** Prints the synopsis, and removes the shared options that it names from {@code own}. */
+  private void synopsis(CommandSpec command, List<ArgSpec> own) {
+    List<String> missing = new ArrayList<>();
+    text.append("\n`").append(command.qualifiedName());
+    shared.forEach(
+        (group, options) -> {
+          if (options.stream().filter(each -> contains(own, each)).count() * 2 > options.size()) {
+            text.append(" [").append(group.toUpperCase(Locale.ROOT)).append("-OPTIONS]");
+            own.removeIf(each -> contains(options, each));
+            options.stream()
+                .map(each -> ((OptionSpec) each).longestName())
+                .filter(option -> command.findOption(option) == null)
+                .forEach(option -> missing.add("`" + option + "`"));
+          }
+        });
+    text.append(own.stream().anyMatch(ArgSpec::isOption) ? " [OPTIONS]" : "");
+    for (ArgSpec each : command.positionalParameters()) {
+      String label = each.paramLabel() + (each.isMultiValue() ? "..." : "");
+      text.append(' ').append(each.arity().min() == 0 ? "[" + label + "]" : label);
+    }
+    text.append("`\n");
+    if (!missing.isEmpty()) {
+      text.append("\nThis command does not accept ").append(String.join(" or ", missing));
+      text.append(".\n");
     }
   }
 
-  private static Stream<String> rows(CommandSpec command) {
+  private void list(List<ArgSpec> arguments) {
+    text.append(arguments.isEmpty() ? "" : "\n");
+    arguments.forEach(each -> text.append(item(each)));
+  }
+
+  private static List<ArgSpec> arguments(CommandSpec command) {
     Stream<OptionSpec> options =
         command.options().stream()
             .filter(option -> !option.usageHelp() && !option.versionHelp() && !option.inherited());
@@ -102,22 +154,35 @@ class CommandsDocTest {
             command.positionalParameters().stream().filter(each -> each.description().length > 0),
             options.sorted(Comparator.comparing(OptionSpec::longestName)))
         .filter(argument -> !argument.hidden())
-        .map(each -> "| `%s` | %s |".formatted(label(each), prose(each.description())));
+        .collect(Collectors.toCollection(ArrayList::new));
+  }
+
+  private static boolean contains(List<ArgSpec> arguments, ArgSpec argument) {
+    return arguments.stream().map(CommandsDocTest::item).anyMatch(item(argument)::equals);
+  }
+
+  private static String item(ArgSpec argument) {
+    return "- `%s`: %s\n".formatted(label(argument), prose(argument.description()));
   }
 
   private static String label(ArgSpec argument) {
-    String value = argument.paramLabel().replace("|", "\\|");
+    String value = argument.paramLabel();
     return argument instanceof OptionSpec option
         ? String.join(", ", option.names()) + (option.arity().max() > 0 ? " " + value : "")
         : value;
   }
 
-  /** Joins the lines of a description, and escapes the characters that are markup in Markdown. */
-  private static String prose(String[] lines) {
-    return String.join(" ", lines)
-        .replace("%n", " ")
+  /**
+   * Joins the lines of a description, and escapes the characters that are markup in Markdown. A
+   * line that ends with an example instead of a full stop also ends its paragraph.
+   */
+  private static String prose(String... lines) {
+    return String.join("\n", lines)
+        .replace("%n", "\n")
         .replace("%%", "%")
+        .replaceAll("(?<![.:,])\n+(?=[A-Z])", "\0")
         .replaceAll("\\s+", " ")
+        .replace("\0", "\n\n")
         .replaceAll("[|<*\\[]", "\\\\$0")
         .strip();
   }

@@ -60,7 +60,7 @@ final class ClusterCommand {
       name = "start",
       description = {
         "Start all nodes that aren't running, and return once the cluster serves writes.",
-        "The first start in a directory creates the cluster; later ones keep its data."
+        "The first start in a directory creates the cluster; later starts keep its data."
       })
   void start(@Mixin NewClusterOptions options) {
     long begin = System.nanoTime();
@@ -81,11 +81,12 @@ final class ClusterCommand {
   @Command(
       name = "restore",
       description = {
-        "Restore a backup into a cluster without data, before its first start.",
-        "Creates the cluster, as start does, if the directory has none."
+        "Restore a backup into a new cluster, before its first start.",
+        "Creates the cluster if it does not exist."
       })
   void restore(
-      @Parameters(paramLabel = "FILE", description = "A backup, or a snapshot of etcd.") Path file,
+      @Parameters(paramLabel = "FILE", description = "A Synod backup or an etcd snapshot.")
+          Path file,
       @Mixin NewClusterOptions options) {
     BackupFile backup = BackupFile.verify(file);
     LocalCluster cluster = existingOrNew(options);
@@ -159,9 +160,7 @@ final class ClusterCommand {
         });
   }
 
-  @Command(
-      name = "pause",
-      description = "Freeze nodes (SIGSTOP), like a long pause of their machine.")
+  @Command(name = "pause", description = "Freeze nodes (SIGSTOP) to simulate a long pause.")
   void pause(@Parameters(paramLabel = "NODE", arity = "1..*") List<String> names) {
     each(
         names,
@@ -204,7 +203,7 @@ final class ClusterCommand {
       name = "rolling-restart",
       description = {
         "Restart all nodes one at a time, without downtime.",
-        "Applies changes to the files in --dir and to SYNOD_JAVA_OPTS. The leader is restarted last."
+        "The nodes pick up changes to the files in --dir and to SYNOD_JAVA_OPTS. The leader is restarted last."
       })
   void rollingRestart() {
     LocalCluster cluster = open();
@@ -223,7 +222,7 @@ final class ClusterCommand {
 
   @Command(
       name = "replace",
-      description = "Replace a node, which may be dead, with a new node, without downtime.")
+      description = "Replace a running or failed node with a new node, without downtime.")
   void replace(@Parameters(paramLabel = "NODE") String old) {
     changeMembers(members -> say("%s has taken the place of %s", members.replace(old), old));
   }

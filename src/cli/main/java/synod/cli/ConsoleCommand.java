@@ -37,8 +37,8 @@ import synod.client.exception.RefusedException;
     name = "console",
     sortOptions = false,
     description = {
-      "Run commands interactively until Ctrl-D. Type help to list them. Their names are not case-sensitive.",
-      "With piped input, each line is a command, and long runs of puts are batched into one revision."
+      "Run commands interactively until Ctrl-D. Type help to list the commands. Command names are not case-sensitive.",
+      "With piped input, each line is a command, and consecutive puts may be batched into one revision."
     },
     exitCodeListHeading = ExitCodes.HEADING,
     exitCodeList = {
@@ -54,7 +54,7 @@ public final class ConsoleCommand implements Callable<Integer> {
   @Option(
       names = "--history",
       paramLabel = "FILE",
-      description = "File for the history of typed lines (~/.synod_history).")
+      description = "File for the command history (~/.synod_history).")
   private Path history = Path.of(System.getProperty("user.home"), ".synod_history");
 
   @Option(

@@ -35,7 +35,7 @@ public final class AuditLog {
     this.timer = timer;
     failedLogins = new Category(registry, "synod.auth.failed.logins", "failed logins");
     refusals = new Category(registry, "synod.auth.refusals", "refused requests");
-    changes = counter(registry, "synod.auth.changes", "changes of users and roles");
+    changes = counter(registry, "synod.auth.changes", "changes to users and roles");
   }
 
   private static Counter counter(MeterRegistry registry, String name, String description) {

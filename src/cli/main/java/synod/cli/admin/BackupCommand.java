@@ -29,9 +29,9 @@ import synod.storage.snapshot.SnapshotException;
 @Command(
     name = "backup",
     description = {
-      "Write a backup of the whole store to a file, while it keeps serving.",
+      "Back up a running cluster to a file.",
       "The file is an etcd snapshot with keys, history, leases and users; synod restore or etcdutl creates a new cluster from it.",
-      "--timeout limits how long each node that is tried may take to start sending."
+      "--timeout limits the wait for each node to start sending."
     },
     defaultValueProvider = BackupCommand.DefaultTimeout.class,
     exitCodeList = {
@@ -59,9 +59,7 @@ public final class BackupCommand extends StoreCommand {
   @Option(names = "--force", description = "Replace the file if it exists.")
   private boolean force;
 
-  @Option(
-      names = "--stale",
-      description = "Copy one node's replica without contacting other nodes; may be outdated.")
+  @Option(names = "--stale", description = "Copy one node's local replica, which may be outdated.")
   private boolean stale;
 
   @Override

@@ -26,7 +26,7 @@ import synod.cli.remote.PresentMembers;
       ChaosCommand.Kill.class
     },
     synopsisSubcommandLabel = "on|off|status|kill",
-    description = "Stop random roles of the nodes, or one role now, to show that nothing is lost.")
+    description = "Inject failures by stopping roles, at random or on demand.")
 public final class ChaosCommand {
   private static final String SCHEDULE = "/v1/chaos";
   private static final String KILL = "/v1/chaos/kill";
@@ -60,7 +60,7 @@ public final class ChaosCommand {
   @Command(
       name = "on",
       description = {
-        "Stop random roles, on each node independently. Replaces the previous schedule.",
+        "Stop roles at random times, independently on each node. Replaces the previous schedule.",
         "For example: chaos on acceptors every 5s for 500ms..2s"
       })
   public static final class On extends Chaos {
@@ -68,7 +68,7 @@ public final class ChaosCommand {
         arity = "0..*",
         paramLabel = "WORDS",
         description =
-            "[ROLES|all] [every TIME] [for TIME[..TIME]]: acceptors if no role is named; the"
+            "[ROLES|all] [every TIME] [for TIME[..TIME]]: The default role is acceptor. The"
                 + " other defaults come from the node's configuration.")
     private List<String> words = List.of();
 
@@ -146,7 +146,7 @@ public final class ChaosCommand {
         arity = "1..*",
         paramLabel = "WORDS",
         description =
-            "ROLE on NODE [for TIME]: without a time, the node picks a random downtime from its"
+            "ROLE on NODE [for TIME]: Without TIME, the node picks a random downtime from its"
                 + " configured range.")
     private List<String> words;
 

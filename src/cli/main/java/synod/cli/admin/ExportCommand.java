@@ -26,7 +26,7 @@ import synod.storage.file.DurableFiles;
 @Command(
     name = "export",
     description = {
-      "Write keys and values to a file for import, as of one revision.",
+      "Export a consistent copy of keys and values to a file.",
       "Each key is a line of JSON. Keys with a lease, such as locks, are skipped because they would never expire after an import."
     },
     exitCodeList = {"0:the file is complete", "1:no file was written", "2:wrong usage"})
@@ -38,7 +38,7 @@ public final class ExportCommand extends StoreCommand {
       names = "--prefix",
       paramLabel = "KEY",
       defaultValue = "",
-      description = "Only keys with this prefix.")
+      description = "Export only keys with this prefix.")
   private String prefix;
 
   @Option(names = "--force", description = "Replace the file if it exists.")

@@ -31,9 +31,9 @@ import synod.model.internal.KvLimits;
 @Command(
     name = "import",
     description = {
-      "Put the keys of a file made by export.",
-      "Each line is like {\"key\":\"a\",\"value\":\"b\"}, or has key64 or value64 in Base64. The whole file is checked"
-          + " first. Keys appear one by one, and the command can be repeated."
+      "Import keys from a file created by export.",
+      "Each line has the form {\"key\":\"a\",\"value\":\"b\"}, or has key64 or value64 in Base64. The whole file is checked"
+          + " first. The import is not atomic, but it is safe to repeat."
     },
     exitCodeList = {
       "0:the store has all keys of the file",

@@ -16,9 +16,9 @@ import synod.cli.remote.NodeAnswers.NodeAnswer;
 @Command(
     name = "log-level",
     description = {
-      "Show the log levels set on each node, or set one until the node restarts.",
-      "For example: log-level synod.events trace (every step of the protocol), and back: log-level"
-          + " synod.events inherit"
+      "Show the log levels set on each node, or change a level until the node restarts.",
+      "For example: log-level synod.events trace logs every protocol step, and log-level"
+          + " synod.events inherit restores the default."
     },
     exitCodeList = {"0:done on every node", "1:failed on some node", "2:wrong usage"})
 public final class LogLevelCommand extends EveryNodeCommand {

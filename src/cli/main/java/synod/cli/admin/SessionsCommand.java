@@ -17,8 +17,8 @@ import synod.cli.remote.StoreCommand;
 @Command(
     name = "sessions",
     description = {
-      "List the open sessions and their clients, or close some.",
-      "A client whose session is closed can't retry its writes any more: it reports their"
+      "List the open sessions and their clients, or close sessions.",
+      "A client whose session is closed can no longer retry its writes. It reports their"
           + " outcome as unknown, and opens a new session."
     },
     exitCodeList = {"0:listed, or closed", "1:failed, or not all were closed", "2:wrong usage"})
@@ -35,12 +35,12 @@ public final class SessionsCommand extends StoreCommand {
   @Option(
       names = "--client",
       paramLabel = "ADDRESS",
-      description = "Only sessions of this client, as shown in the list.")
+      description = "Select only the sessions of this client.")
   private String client;
 
   @Option(
       names = "--close",
-      description = "Close the sessions with the given ids, or all of --client.")
+      description = "Close the sessions with the given ids, or all sessions of --client.")
   private boolean close;
 
   @Override

@@ -22,7 +22,7 @@ public final class CasCommand extends WriteCommand {
   @Parameters(
       index = "1",
       paramLabel = "REVISION",
-      description = "The key's revision; 0 if it must not exist.")
+      description = "The expected revision, or 0 if the key must not exist.")
   private long revision;
 
   @Parameters(index = "2", paramLabel = "VALUE")

@@ -14,7 +14,7 @@ import synod.client.WriteResult;
 @Command(
     name = "delete",
     aliases = "del",
-    description = "Delete a key, or with --prefix all keys that begin with it.",
+    description = "Delete a key, or all keys with a prefix.",
     exitCodeList = {
       "0:deleted",
       "1:definitely not deleted",
@@ -30,7 +30,7 @@ public final class DeleteCommand extends WriteCommand {
   @Option(
       names = "--if-revision",
       paramLabel = "N",
-      description = "Only if the key is at this revision.")
+      description = "Delete only if the key is at this revision.")
   private Long revision;
 
   @Option(

@@ -19,7 +19,7 @@ import synod.model.KeyValue;
 @Command(
     name = "elect",
     description = {
-      "Wait until elected, and lead until Ctrl-C or as long as a command runs: elect primary $(hostname)"
+      "Join an election, and stay leader until Ctrl-C or until a command exits: elect primary $(hostname)"
           + " -- ./serve.sh",
       "Without a VALUE, print the current leader's value. Compatible with etcdctl elect."
     },

@@ -117,14 +117,12 @@ public final class LeaseCommand {
   }
 
   /** {@code lease renew}: renews a lease. */
-  @Command(
-      name = "renew",
-      description = "Renew a lease, resetting its TTL. With --keep, renew it continuously.")
+  @Command(name = "renew", description = "Renew a lease, resetting its TTL.")
   static final class Renew extends StoreCommand {
     @Parameters(paramLabel = "ID")
     private String id;
 
-    @Option(names = "--keep", description = "Keep it alive until Ctrl-C.")
+    @Option(names = "--keep", description = "Keep renewing the lease until Ctrl-C.")
     private boolean keep;
 
     @Override

@@ -24,7 +24,7 @@ import synod.model.internal.Query.PageAnswer;
     name = "list",
     aliases = "ls",
     description = {
-      "Print the keys that begin with a prefix, or the keys of a range, in order, with their values.",
+      "List keys and their values, by prefix or by range.",
       "Bytes that aren't printable text are escaped as \\n, \\t, \\\\ or \\xNN."
     },
     exitCodeList = {"0:printed, even if no key matched", "1:could not be read", "2:wrong usage"})
@@ -43,31 +43,31 @@ public final class ListCommand extends StoreCommand {
       names = "--after",
       paramLabel = "KEY",
       defaultValue = "",
-      description = "Start after this key, the last one of the previous page.")
+      description = "Start after this key, to get the next page.")
   private String after;
 
   @Option(
       names = "--from",
       paramLabel = "KEY",
-      description = "Instead of PREFIX: start at this key.")
+      description = "Start at this key, instead of using PREFIX.")
   private String from;
 
   @Option(
       names = "--to",
       paramLabel = "KEY",
-      description = "Instead of PREFIX: stop before this key.")
+      description = "Stop before this key, instead of using PREFIX.")
   private String to;
 
-  @Option(names = "--keys-only", description = "Leave out the values.")
+  @Option(names = "--keys-only", description = "Omit the values.")
   private boolean keysOnly;
 
-  @Option(names = "--count", description = "Print only how many keys there are.")
+  @Option(names = "--count", description = "Print only the number of keys.")
   private boolean count;
 
   @Option(
       names = "--revision",
       paramLabel = "N",
-      description = "The keys as they were at this revision of the store.")
+      description = "List the keys as of this store revision.")
   private Long revision;
 
   @Mixin private ReadOption read;

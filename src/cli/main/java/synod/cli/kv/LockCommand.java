@@ -10,7 +10,7 @@ import synod.client.recipe.SynodLock;
     name = "lock",
     description = {
       "Wait for a lock, and run a command while holding it: lock backup -- ./backup.sh",
-      "Without a command, hold it until Ctrl-C. Compatible with etcdctl lock.",
+      "Without a command, hold the lock until Ctrl-C. Compatible with etcdctl lock.",
       "The command is terminated if the lock is lost. SYNOD_LOCK_REVISION is a fencing token that"
           + " increases with each holder: pass it to other systems so that they can reject late writes."
     },

@@ -35,7 +35,7 @@ abstract class OwnerCommand extends StoreCommand {
       defaultValue = "10s",
       converter = Durations.class,
       description =
-          "How long waiters are blocked if this machine dies or is cut off, at least 3s (${DEFAULT-VALUE}).")
+          "How long other clients must wait if this machine fails or is disconnected; at least 3s (${DEFAULT-VALUE}).")
   private Duration ttl;
 
   /** Waits for a lock or leadership. */

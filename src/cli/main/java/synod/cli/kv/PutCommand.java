@@ -12,8 +12,8 @@ import synod.client.WriteOptions;
 @Command(
     name = "put",
     description = {
-      "Set a key. Write -- before a value that begins with -, as in put k -- -1.",
-      "Without VALUE and --file, the value comes from a pipe: date | scripts/client put now"
+      "Set a key. If the value begins with a dash, put -- before it, as in put k -- -1.",
+      "Without VALUE and --file, the value is read from standard input: date | scripts/client put now"
     },
     exitCodeList = {
       "0:stored",
@@ -30,31 +30,29 @@ public final class PutCommand extends WriteCommand {
       index = "1",
       arity = "0..1",
       paramLabel = "VALUE",
-      description = "The value, unless --file is given or it is piped in.")
+      description = "The value to store.")
   private String value;
 
   @Option(
       names = "--file",
       paramLabel = "FILE",
-      description = "Take the value from a file; - is the standard input.")
+      description = "Read the value from a file, or from standard input if FILE is -.")
   private String file;
 
   @ArgGroup private When when = new When();
 
-  @Option(
-      names = "--lease",
-      paramLabel = "ID",
-      description = "Delete the key when this lease ends: see lease grant.")
+  @Option(names = "--lease", paramLabel = "ID", description = "Attach the key to this lease.")
   private String lease;
 
   private static final class When {
     @Option(
         names = "--if-revision",
         paramLabel = "N",
-        description = "Only if the key is at this revision; 0 if it must not exist.")
+        description =
+            "Write only if the key is at this revision; 0 means that the key must not exist.")
     private Long revision;
 
-    @Option(names = "--if-absent", description = "Only if the key does not exist.")
+    @Option(names = "--if-absent", description = "Write only if the key does not exist.")
     private boolean absent;
 
     WriteOptions addTo(WriteOptions options) {

@@ -6,10 +6,7 @@ import synod.client.ReadOptions;
 
 /** Options for the consistency of a read. */
 final class ReadOption {
-  @Option(
-      names = "--stale",
-      description =
-          "Read one node's replica without contacting other nodes: fast, but may be outdated.")
+  @Option(names = "--stale", description = "Read one node's local replica, which may be outdated.")
   private boolean stale;
 
   @Option(

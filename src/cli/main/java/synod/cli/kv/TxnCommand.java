@@ -15,7 +15,7 @@ import synod.cli.remote.StoreCommand;
 @Command(
     name = "txn",
     description = {
-      "Change several keys in one revision, or none of them.",
+      "Change several keys atomically.",
       "For example: txn if value stock = 4 absent order/7 then put stock 3 put order/7 ann else get stock",
       "CONDITION: exists KEY, absent KEY, or value, revision, created or version KEY with =, !=, '<' or"
           + " '>' and an operand.",
@@ -33,7 +33,7 @@ public final class TxnCommand extends StoreCommand {
       arity = "1..*",
       paramLabel = "WORDS",
       description =
-          "[if CONDITION...] then STEP... [else STEP...]. Write -- before them if one begins with -.")
+          "[if CONDITION...] then STEP... [else STEP...]. If any word begins with a dash, put -- before the words.")
   private List<String> words;
 
   @Override

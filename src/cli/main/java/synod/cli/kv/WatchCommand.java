@@ -32,9 +32,9 @@ import synod.model.Reason;
 @Command(
     name = "watch",
     description = {
-      "Print the changes of keys that begin with a prefix as they happen, until Ctrl-C.",
-      "One line per change: revision, put or delete, key and value, separated by tabs. With --json each"
-          + " is one JSON object."
+      "Stream changes to the keys with a prefix, until Ctrl-C.",
+      "Each line has the revision, operation, key and value, separated by tabs. With --json, each"
+          + " line is a JSON object."
     },
     exitCodeList = {
       "0:--count changes were printed, or Ctrl-C in the console",

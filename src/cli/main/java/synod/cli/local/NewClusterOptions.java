@@ -11,7 +11,7 @@ public final class NewClusterOptions {
   @Option(
       names = "--nodes",
       paramLabel = "N",
-      description = "Number of nodes, at the first start (5).")
+      description = "Number of nodes in a new cluster (5).")
   private Integer nodes;
 
   @Option(names = "--free-ports", description = "Use free ports instead of the default ports.")

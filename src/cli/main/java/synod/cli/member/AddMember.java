@@ -11,7 +11,7 @@ import picocli.CommandLine.Parameters;
     description = {
       "Add a non-voting learner that serves clients, and print the cluster.conf to"
           + " start it with.",
-      "member promote gives it a vote."
+      "Use member promote to make the learner a voter."
     })
 final class AddMember extends MemberChange {
   @Parameters(paramLabel = "NODE", description = "The new node's name.")

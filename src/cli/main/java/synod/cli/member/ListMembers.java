@@ -9,7 +9,9 @@ import synod.cli.remote.StoreCommand;
 import synod.node.status.MemberStates;
 
 /** {@code member list}: lists the members of the cluster. */
-@Command(name = "list", description = "List the members, whether they vote, and how far each lags.")
+@Command(
+    name = "list",
+    description = "List the members, whether they vote, and their replication lag.")
 final class ListMembers extends StoreCommand {
   @Override
   public int run() {

@@ -33,14 +33,14 @@ abstract class MemberChange extends StoreCommand {
       names = "--phase1",
       order = 46,
       paramLabel = "N",
-      description = "Size of a phase-1 quorum, if it isn't a majority.")
+      description = "Size of a phase-1 quorum (default: a majority).")
   private Integer phase1;
 
   @Option(
       names = "--phase2",
       order = 47,
       paramLabel = "N",
-      description = "Size of a phase-2 quorum, if it isn't a majority.")
+      description = "Size of a phase-2 quorum (default: a majority).")
   private Integer phase2;
 
   private final long began = System.nanoTime();

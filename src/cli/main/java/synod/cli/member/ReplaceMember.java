@@ -10,12 +10,12 @@ import synod.cli.io.UsageException;
 @Command(
     name = "replace",
     description = {
-      "Replace a node, which may be dead, with a new node once that has caught up.",
-      "Without NEW, readmit OLD after it has lost its disk. It must run with"
+      "Replace a running or failed node once the new node has caught up.",
+      "Without NEW, readmit OLD after it has lost its disk. In that case, OLD must run with"
           + " synod.storage.after-disk-loss = learn."
     })
 final class ReplaceMember extends MemberChange {
-  @Parameters(index = "0", paramLabel = "OLD", description = "The node that leaves.")
+  @Parameters(index = "0", paramLabel = "OLD", description = "The node to replace.")
   private String old;
 
   @Parameters(

@@ -36,8 +36,8 @@ public final class ConfigCommand {
       mixinStandardHelpOptions = true,
       sortOptions = false,
       description = {
-        "Print a node's effective settings with the source of each, and every error in them.",
-        "Takes the options of \"synod node\". Opens no port and no data directory."
+        "Print a node's effective settings, their sources, and any errors.",
+        "Takes the options of \"synod node\". Does not open ports or the data directory."
       },
       exitCodeListHeading = "Exit codes:%n",
       exitCodeList = {"0:the configuration is valid", "2:wrong command line or configuration"})
@@ -46,7 +46,7 @@ public final class ConfigCommand {
 
     @Mixin private NodeOptions node;
 
-    @Option(names = "--json", description = "Print one JSON object, errors included.")
+    @Option(names = "--json", description = "Print one JSON object that includes any errors.")
     private boolean json;
 
     private record Found(

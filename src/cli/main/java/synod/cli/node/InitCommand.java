@@ -27,9 +27,9 @@ import synod.storage.rocksdb.NativeLibrary;
     mixinStandardHelpOptions = true,
     sortOptions = false,
     description = {
-      "Mark a node that has never run as a cluster member, before its first start.",
-      "Needed only to form a cluster while some of its acceptors are unreachable. Give every acceptor the same cluster id.",
-      "Never use it for a node that has lost its data: its acceptor has forgotten its promises, and the store could lose writes."
+      "Mark a new node as a cluster member, before its first start.",
+      "This command is needed only to form a cluster while some of its acceptors are unreachable. Give every acceptor the same cluster id.",
+      "Never run init on a node that has lost its data: its acceptor has forgotten its promises, and the store could lose writes."
     })
 public final class InitCommand implements Runnable {
   @Spec private CommandSpec spec;

@@ -38,7 +38,7 @@ public final class NodeCommand implements Runnable {
       names = "--join",
       paramLabel = "ADDRESS",
       description =
-          "Instead of --cluster, after synod member add: the URL or HOST:PORT of any member, which is asked at the first start.")
+          "After synod member add, fetch the member list from this URL or HOST:PORT instead of using --cluster.")
   private String member;
 
   @Override

@@ -23,14 +23,14 @@ import synod.storage.backup.BackupFile;
     mixinStandardHelpOptions = true,
     sortOptions = false,
     description = {
-      "Restore a backup on a node that has never run, before its first start.",
+      "Restore a backup on a new node, before its first start.",
       "Restore every node of the new cluster from the same file; the cluster forms once all of them are running.",
-      "Give NAME for a node of scripts/node, or --data-dir for a member of scripts/etcd.",
-      "After an interrupted restore the node refuses to start: run restore again."
+      "Specify NAME if you use scripts/node, or --data-dir if you use scripts/etcd.",
+      "If a restore is interrupted, the node refuses to start until you repeat the restore."
     })
 public final class RestoreCommand implements Runnable {
   static final String FILE =
-      "A file made by synod backup or etcdctl snapshot save (etcd 3.4 to 3.6).";
+      "A file created by synod backup or etcdctl snapshot save (etcd 3.4 to 3.6).";
 
   @Spec private CommandSpec spec;
 
@@ -55,7 +55,7 @@ public final class RestoreCommand implements Runnable {
   @Option(
       names = "--keep-revisions",
       description =
-          "Continue at the backup's revision, so that watches resume. Use this only if nothing was written after the backup.")
+          "Continue at the backup's revision, so that watches resume. Use this option only if nothing was written after the backup.")
   private boolean keepsRevisions;
 
   @Override

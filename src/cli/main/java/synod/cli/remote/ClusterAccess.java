@@ -76,7 +76,7 @@ public final class ClusterAccess implements AutoCloseable {
       paramLabel = "NAME",
       defaultValue = "${env:SYNOD_USER}",
       description =
-          "Log in as this user of the store, instead of a token (or set SYNOD_USER). Asks for the"
+          "Log in as this user instead of using a token (or set SYNOD_USER). Prompts for the"
               + " password.")
   private String user;
 
@@ -86,7 +86,7 @@ public final class ClusterAccess implements AutoCloseable {
       paramLabel = "FILE",
       defaultValue = "${env:SYNOD_PASSWORD_FILE}",
       description =
-          "File with the user's password, instead of asking (or set SYNOD_PASSWORD_FILE).")
+          "Read the user's password from this file instead of prompting (or set SYNOD_PASSWORD_FILE).")
   private Path passwordFile;
 
   @Option(

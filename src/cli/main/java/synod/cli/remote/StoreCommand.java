@@ -39,7 +39,7 @@ public abstract class StoreCommand implements Callable<Integer> {
       paramLabel = "TIME",
       defaultValue = "5s",
       converter = Durations.class,
-      description = "Time limit for the cluster's answer, as in 500ms or 10s (${DEFAULT-VALUE}).")
+      description = "Request timeout, such as 500ms or 10s (${DEFAULT-VALUE}).")
   private Duration timeout;
 
   @Option(

@@ -30,7 +30,7 @@ import synod.storage.file.DurableFiles;
     mixinStandardHelpOptions = true,
     description = {
       "Run clients against a cluster while chaos stops roles, and check that nothing is lost.",
-      "Exit code 0 only if every acknowledged write is present, the history is linearizable, the replicas agree and chaos performed all planned stops."
+      "The exit code is 0 only if every acknowledged write is present, the history is linearizable, the replicas agree and chaos performed all planned stops."
     })
 public final class DemoCommand implements AddedCommand {
   /**

@@ -31,9 +31,9 @@ import synod.paxos.Quorums;
     mixinStandardHelpOptions = true,
     sortOptions = false,
     description = {
-      "Run concurrent clients against an existing cluster while some of its acceptors stop, check that nothing is lost, and explain why.",
+      "Stop acceptors of an existing cluster under load, and verify that no write is lost.",
       "Uses only its own keys, and deletes them at the end. A quorum of acceptors stays up, so other clients can keep using the cluster. Every node must allow chaos: synod.chaos.http = on.",
-      "Exit code 0 only if every replica has every acknowledged write, the history is linearizable and every acceptor was stopped."
+      "The exit code is 0 only if every replica has every acknowledged write, the history is linearizable and every acceptor was stopped."
     })
 public final class ExerciseCommand implements AddedCommand {
   private static final Duration AUDIT_TIMEOUT = Duration.ofSeconds(30);

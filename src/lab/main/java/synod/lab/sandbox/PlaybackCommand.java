@@ -17,7 +17,7 @@ import synod.cli.io.CommandFailedException;
 @Command(
     name = "playback",
     mixinStandardHelpOptions = true,
-    description = "Play a recorded run in the page, without a cluster.")
+    description = "Replay a recorded run in a browser, without a cluster.")
 public final class PlaybackCommand implements AddedCommand {
   /** The first line of a recording, as recorder.js writes it. */
   private static final byte[] HEADER = "{\"synodRecording\":1}".getBytes(UTF_8);
@@ -25,7 +25,7 @@ public final class PlaybackCommand implements AddedCommand {
   private static final String ADVICE =
       "; to make a recording, press Record at the top of a cluster's page";
 
-  @Parameters(paramLabel = "FILE", description = "A file saved by Record on a cluster's page.")
+  @Parameters(paramLabel = "FILE", description = "A recording saved from the live page.")
   private Path file;
 
   @Override

@@ -22,7 +22,7 @@ import synod.cli.io.AddedCommand;
     mixinStandardHelpOptions = true,
     sortOptions = false,
     description = {
-      "Break a rule of Paxos, watch an acknowledged write vanish, and see the same schedule with the rule.",
+      "Show how an acknowledged write is lost when a rule of Paxos is broken.",
       "Runs entirely in this process, with three acceptors in memory. No cluster is contacted."
     })
 public final class SandboxCommand implements AddedCommand {
@@ -60,12 +60,10 @@ public final class SandboxCommand implements AddedCommand {
     @Option(
         names = "--count",
         paramLabel = "N",
-        description = "Play the seeds from 1 to N, and print only which of them lose a write.")
+        description = "Run seeds 1 to N, and list the seeds that lose a write.")
     private int count;
 
-    @Option(
-        names = "--page",
-        description = "Choose and watch schedules in a browser: prints the page's address.")
+    @Option(names = "--page", description = "Serve a web page for choosing and watching schedules.")
     private boolean page;
   }
 

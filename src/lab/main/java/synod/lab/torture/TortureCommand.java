@@ -24,7 +24,7 @@ import synod.storage.file.DurableFiles;
     name = "torture",
     mixinStandardHelpOptions = true,
     description = {
-      "Test a cluster of real processes under real faults.",
+      "Test a cluster of real processes with injected faults.",
       "Starts five nodes (or three), isolated from each other like separate machines (network namespace, small disk, clock), and runs concurrent clients against all of them while injecting one fault after another. Then checks that the history is linearizable, that no lease expired early or late, that every acknowledged write is present, that the replicas agree, and that every node recovered by itself.",
       "With --interface etcd the clients use etcd's gRPC interface: transactions, multi-megabyte ranges, reads at past revisions, leases, compaction, and watches that resume at other nodes. Every response and every watch is checked against a model of all revisions.",
       "Most faults need root. Without root or a needed tool, the run reports this and skips them. The run verifies that each fault had an effect, and counts ineffective faults separately.",

@@ -63,7 +63,7 @@ final class EventMetrics {
     refused =
         counters(
             "synod.requests.refused",
-            "Requests that the gateway refused: they certainly have no effect",
+            "Requests that the gateway refused without executing them",
             "reason",
             List.of(Reason.values()),
             reason -> reason.name().toLowerCase(Locale.ROOT));
@@ -73,7 +73,7 @@ final class EventMetrics {
     reads = batches("read");
     slotBytes =
         DistributionSummary.builder("synod.slot.bytes")
-            .description("Sizes of the values chosen while this node led")
+            .description("Sizes of the values chosen while this node was the leader")
             .serviceLevelObjectives(0x1p8, 0x1p10, 0x1p12, 0x1p14, 0x1p16, 0x1p18, 0x1p20)
             .register(registry);
     flushRecords =
@@ -106,7 +106,7 @@ final class EventMetrics {
     countEach(
         ProtocolEvent.SteppedDown.class,
         "synod.step.downs",
-        "Leaderships and campaigns that this node gave up");
+        "Times that this node stepped down as leader or candidate");
     countEach(
         ProtocolEvent.BallotRejected.class,
         "synod.ballots.rejected",
@@ -208,17 +208,15 @@ final class EventMetrics {
         countLeader(knownLeader));
     scrape.histogram(
         "synod_slots_chosen_seconds",
-        "Time from a slot's first accept request to its quorum; only at the leader",
+        "Time from a slot's first accept request until a quorum has accepted; only at the leader",
         chosen);
     scrape.histogram(
-        "etcd_disk_wal_fsync_duration_seconds",
-        "Duration of the writes to the log, each with its fsync",
-        flushes);
+        "etcd_disk_wal_fsync_duration_seconds", "Duration of log writes, including fsync", flushes);
   }
 
   private DistributionSummary batches(String kind) {
     return DistributionSummary.builder("synod.batch.requests")
-        .description("Requests that the gateway sent to the leader together")
+        .description("Number of requests in each batch that the gateway sent to the leader")
         .tag("kind", kind)
         .serviceLevelObjectives(1, 4, 16, 64, 256, 1024)
         .register(registry);

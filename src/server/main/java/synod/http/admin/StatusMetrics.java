@@ -73,12 +73,12 @@ final class StatusMetrics {
   }
 
   private void leadership() {
-    scrape.gauge("etcd_server_is_leader", "1 if this node leads", view.leading());
+    scrape.gauge("etcd_server_is_leader", "1 if this node is the leader", view.leading());
     // Only a learner tracks the leader. A constant 0 would fire etcd's alert on other nodes.
     if (config.has(Role.LEARNER)) {
       scrape.gauge(
           "etcd_server_has_leader",
-          "1 if a leader with a quorum was heard within two election timeouts",
+          "1 if this node has heard from a leader with a quorum within two election timeouts",
           view.leadership().isHeard());
     }
     scrape.gauge("synod_leader_round", "Round of the leader's ballot", view.leader().round());
@@ -94,7 +94,9 @@ final class StatusMetrics {
 
   private void health(boolean isReady) {
     scrape.gauge(
-        "synod_ready", "1 if linearizable requests are served; each scrape is a probe", isReady);
+        "synod_ready",
+        "1 if linearizable requests are served; each scrape performs a test read",
+        isReady);
     scrape.gauge("synod_live", "1 unless a role has failed permanently", view.live());
     scrape.gauge(
         "synod_role_up",
@@ -102,7 +104,7 @@ final class StatusMetrics {
         by("role", config.self().roles(), Role::label, role -> view.isUp(role) ? 1 : 0));
     scrape.gauge(
         "etcd_server_is_learner",
-        "1 if this member neither votes nor leads",
+        "1 if this member is a non-voting learner",
         ClusterService.isLearner(services));
     scrape.gauge(
         "synod_removed",
@@ -150,7 +152,7 @@ final class StatusMetrics {
         load.requestsWaiting());
     scrape.gauge(
         "synod_proposer_queue",
-        "Batches that wait for a slot at this node's proposer",
+        "Batches waiting for a slot at this node's proposer",
         load.submissionsQueued());
     scrape.gauge(
         "etcd_server_proposals_pending",
@@ -195,7 +197,7 @@ final class StatusMetrics {
     long quota = config.limits().quotaBytes();
     scrape.gauge(
         "etcd_mvcc_db_total_size_in_bytes",
-        "Size of the keys, values and history, which the quota limits",
+        "Size of the keys, values and history, as counted against the quota",
         bytes);
     scrape.gauge(
         "etcd_mvcc_db_total_size_in_use_in_bytes",
@@ -203,7 +205,7 @@ final class StatusMetrics {
         bytes);
     scrape.gauge(
         "etcd_server_quota_backend_bytes",
-        "The quota. If there is none, the size of the data plus the free disk space",
+        "The quota or, without a quota, the size of the data plus the free disk space",
         quota > 0 ? quota : bytes + free);
     Map<String, Long> used = status.diskUse().usedBytes();
     scrape.gauge(
@@ -221,7 +223,7 @@ final class StatusMetrics {
         status.overQuota().contains(config.self().name()));
     scrape.gauge(
         "synod_puts_refused_for",
-        "Nodes whose quota or disk makes this gateway refuse puts",
+        "Nodes whose exceeded quota or full disk causes this gateway to refuse puts",
         status.overQuota().size());
   }
 

@@ -28,7 +28,7 @@ final class TrafficMetrics {
   static void addClients(Scrape scrape, ClientTraffic traffic) {
     scrape.histogram(
         "synod_operations_seconds",
-        "Duration of the operations on keys and leases that arrived through gRPC, JSON or HTTP. Each operation in a Java client's batch counts",
+        "Duration of the operations on keys and leases that arrived through gRPC, JSON or HTTP. Operations in a batch are counted separately",
         traffic.operations());
     Map<Labels, LatencyHistogram> http = new HashMap<>();
     for (HttpCounts.Series series : traffic.http().series()) {

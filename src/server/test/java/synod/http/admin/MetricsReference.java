@@ -24,8 +24,8 @@ final class MetricsReference {
       <!-- Generated from a running node: scripts/test -Dtest=OperationsDocTest -Ddocs.update -->
 
       Every node serves these metrics at `/metrics`, in Prometheus's text format. Counters start at 0 when the process starts.
-      [operations.md](operations.md) shows how to scrape them, and what to do about each alert.
-      Micrometer's standard `jvm_*`, `system_*` and `process_*` metrics are served too.
+      The [operations guide](operations.md) explains the alerts.
+      Micrometer's standard `jvm_*`, `system_*` and `process_*` metrics are also available.
       """;
 
   /** The types of the metrics, by name. */
