@@ -22,11 +22,15 @@ public record RangeQuery(Selection selection) {
     return of(KeyRange.withPrefix(utf8(prefix)));
   }
 
-  /** Selects the keys between {@code from} (inclusive) and {@code to} (exclusive). */
+  /**
+   * Selects the keys between {@code from} (inclusive) and {@code to} (exclusive). Neither bound may
+   * be empty.
+   */
   public static RangeQuery between(String from, String to) {
     return of(new KeyRange(utf8(from), utf8(to)));
   }
 
+  /** Selects the keys in a range, which may have binary bounds. */
   public static RangeQuery of(KeyRange keys) {
     return new RangeQuery(Selection.all(keys));
   }
@@ -41,6 +45,7 @@ public record RangeQuery(Selection selection) {
     return with(selection.limit(), order, selection.descending(), selection.content());
   }
 
+  /** Reverses the sort order. */
   public RangeQuery descending() {
     return with(selection.limit(), selection.order(), true, selection.content());
   }

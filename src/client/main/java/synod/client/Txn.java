@@ -87,6 +87,7 @@ public final class Txn {
     return this;
   }
 
+  /** Sets a key and detaches it from its lease, if it has one. */
   public Txn put(String key, String value) {
     return step(new Transaction.Put(key.getBytes(UTF_8), value.getBytes(UTF_8), false));
   }
@@ -96,6 +97,7 @@ public final class Txn {
     return step(new Transaction.Put(key.getBytes(UTF_8), value.getBytes(UTF_8), lease.id(), false));
   }
 
+  /** Deletes a key if it exists. */
   public Txn delete(String key) {
     return step(new Transaction.Delete(KeyRange.of(key.getBytes(UTF_8)), false));
   }
@@ -115,6 +117,7 @@ public final class Txn {
     return step(new Transaction.Read(range.selection(), 0));
   }
 
+  /** Adds a step to the current branch. A branch must not change a key twice. */
   public Txn step(Step step) {
     steps.add(Objects.requireNonNull(step, "step"));
     return this;

@@ -38,6 +38,7 @@ public record KeyChange(
         : Optional.of(new KeyValue(key, value, createRevision, revision, version, lease));
   }
 
+  /** Whether this change deleted the key. */
   public boolean isDelete() {
     return value == null;
   }

@@ -58,6 +58,7 @@ public record KeyRange(byte[] key, byte[] end) {
     return !isOneKey() && !isOpen() && Arrays.compareUnsigned(end, key) <= 0;
   }
 
+  /** Whether a key is in this range. */
   public boolean contains(byte[] other) {
     return isOneKey()
         ? Arrays.equals(key, other)

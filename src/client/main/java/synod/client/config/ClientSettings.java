@@ -218,6 +218,7 @@ public record ClientSettings(
       return this;
     }
 
+    /** Sets a fixed bearer token. By default, the client sends no token. */
     public Builder token(String value) {
       Objects.requireNonNull(value, "token");
       return token(() -> value);
@@ -235,41 +236,53 @@ public record ClientSettings(
       return this;
     }
 
+    /** Sets the default timeout of an operation: at least 1 ms, and 5 s by default. */
     public Builder requestTimeout(Duration value) {
       requestTimeout = value;
       return this;
     }
 
+    /** Sets the timeout of one attempt: at least 1 ms, and 600 ms by default. */
     public Builder attemptTimeout(Duration value) {
       attemptTimeout = value;
       return this;
     }
 
+    /** Sets how long an unused session stays open: 1 s to 1 day, and 1 minute by default. */
     public Builder sessionTtl(Duration value) {
       sessionTtl = value;
       return this;
     }
 
+    /** Sets the maximum number of unfinished operations: at least 1, and 4096 by default. */
     public Builder outstandingMax(int value) {
       outstandingMax = value;
       return this;
     }
 
+    /** Sets the maximum number of operations in flight: at least 1, and 1000 by default. */
     public Builder inFlightMax(int value) {
       inFlightMax = value;
       return this;
     }
 
+    /** Sets the maximum number of unanswered messages: at least 1, and 2 by default. */
     public Builder batchesInFlightMax(int value) {
       batchesInFlightMax = value;
       return this;
     }
 
+    /** Sets the listener for failovers. Its calls are sequential and run on callback threads. */
     public Builder failoverListener(Consumer<Failover> value) {
       failoverListener = value;
       return this;
     }
 
+    /**
+     * Returns the settings.
+     *
+     * @throws IllegalArgumentException if no node was added or a setting is invalid
+     */
     public ClientSettings build() {
       return new ClientSettings(
           nodes,

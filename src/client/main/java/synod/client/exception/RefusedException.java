@@ -3,9 +3,7 @@ package synod.client.exception;
 import org.jspecify.annotations.Nullable;
 import synod.model.Reason;
 
-/**
- * Thrown when an operation was not applied and never will be. {@link #reason()} returns the cause.
- */
+/** Thrown when an operation was not applied and never will be. */
 public class RefusedException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
@@ -20,6 +18,7 @@ public class RefusedException extends RuntimeException {
     this.reason = reason;
   }
 
+  /** Returns why the operation was refused, which determines whether a retry can succeed. */
   public Reason reason() {
     return reason;
   }
