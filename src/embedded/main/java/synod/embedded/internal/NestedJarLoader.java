@@ -1,6 +1,7 @@
 package synod.embedded.internal;
 
 import java.io.FileNotFoundException;
+import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -14,6 +15,8 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Enumeration;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.jar.JarEntry;
 import java.util.jar.JarFile;
 import java.util.zip.ZipFile;
@@ -32,12 +35,17 @@ final class NestedJarLoader extends ClassLoader {
     registerAsParallelCapable();
   }
 
+  private static final int COPY_BUFFER_BYTES = 256 << 10;
+
   private record Library(String name, JarFile jar) {}
 
   private final ClassLoader application;
   private final List<Library> libraries;
   private final String hosted;
   private final List<String> shared;
+
+  /** The jar that last supplied a class of each package. Searching all jars every time is slow. */
+  private final Map<String, JarFile> jarOfPackage = new ConcurrentHashMap<>();
 
   private NestedJarLoader(
       ClassLoader application, List<Library> libraries, String hosted, List<String> shared) {
@@ -59,8 +67,9 @@ final class NestedJarLoader extends ClassLoader {
       ClassLoader application, List<String> jars, String hosted, List<String> shared)
       throws IOException {
     List<Library> libraries = new ArrayList<>();
+    byte[] buffer = new byte[COPY_BUFFER_BYTES];
     for (String name : jars) {
-      libraries.add(new Library(name, unpack(application, name)));
+      libraries.add(new Library(name, unpack(application, name, buffer)));
     }
     return new NestedJarLoader(application, libraries, hosted, shared);
   }
@@ -69,15 +78,19 @@ final class NestedJarLoader extends ClassLoader {
    * Opens a temporary copy of a nested jar. The copy is deleted as soon as it is open, so even a
    * killed process leaves no file behind.
    */
-  private static JarFile unpack(ClassLoader application, String name) throws IOException {
+  private static JarFile unpack(ClassLoader application, String name, byte[] buffer)
+      throws IOException {
     Path copy = Files.createTempFile("synod-embedded", ".jar");
     try {
+      // Append to the empty file, because ext4 writes a truncated file to disk when it is closed.
       try (InputStream in = application.getResourceAsStream(name);
-          OutputStream out = Files.newOutputStream(copy)) {
+          OutputStream out = new FileOutputStream(copy.toFile(), true)) {
         if (in == null) {
           throw new FileNotFoundException(name + " is missing from the application");
         }
-        in.transferTo(out);
+        for (int count = in.read(buffer); count >= 0; count = in.read(buffer)) {
+          out.write(buffer, 0, count);
+        }
       }
       int mode = ZipFile.OPEN_READ | ZipFile.OPEN_DELETE;
       return new JarFile(copy.toFile(), false, mode, Runtime.version());
@@ -100,26 +113,42 @@ final class NestedJarLoader extends ClassLoader {
 
   private @Nullable Class<?> defineOwn(String name) throws ClassNotFoundException {
     String file = name.replace('.', '/') + ".class";
-    try (InputStream in =
-        name.startsWith(hosted) ? application.getResourceAsStream(file) : openNested(file)) {
-      if (in == null) {
-        return null;
-      }
-      byte[] bytes = in.readAllBytes();
-      return defineClass(name, bytes, 0, bytes.length);
+    try {
+      byte[] bytes = name.startsWith(hosted) ? readHosted(file) : readNested(file);
+      return bytes == null ? null : defineClass(name, bytes, 0, bytes.length);
     } catch (IOException e) {
       throw new ClassNotFoundException(name, e);
     }
   }
 
-  private @Nullable InputStream openNested(String file) throws IOException {
-    for (Library library : libraries) {
-      JarEntry entry = library.jar().getJarEntry(file);
-      if (entry != null) {
-        return library.jar().getInputStream(entry);
+  private byte @Nullable [] readHosted(String file) throws IOException {
+    try (InputStream in = application.getResourceAsStream(file)) {
+      return in == null ? null : in.readAllBytes();
+    }
+  }
+
+  private byte @Nullable [] readNested(String file) throws IOException {
+    String directory = file.substring(0, file.lastIndexOf('/') + 1);
+    JarFile likely = jarOfPackage.get(directory);
+    byte[] bytes = likely == null ? null : read(likely, file);
+    for (int i = 0; bytes == null && i < libraries.size(); i++) {
+      JarFile jar = libraries.get(i).jar();
+      bytes = read(jar, file);
+      if (bytes != null) {
+        jarOfPackage.put(directory, jar);
       }
     }
-    return null;
+    return bytes;
+  }
+
+  private static byte @Nullable [] read(JarFile jar, String file) throws IOException {
+    JarEntry entry = jar.getJarEntry(file);
+    if (entry == null) {
+      return null;
+    }
+    try (InputStream in = jar.getInputStream(entry)) {
+      return in.readNBytes((int) entry.getSize());
+    }
   }
 
   private Class<?> loadForeign(String name) throws ClassNotFoundException {

@@ -61,7 +61,7 @@ public final class ConfigReader {
   private final Settings settings;
 
   private ConfigReader(Config config) {
-    settings = new Settings(config);
+    settings = new Settings(config.withOnlyPath("synod").withFallback(config.withOnlyPath(BIND)));
   }
 
   /**
