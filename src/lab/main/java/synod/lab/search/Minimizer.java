@@ -47,7 +47,9 @@ public final class Minimizer<S, O> {
    */
   public record Core<O>(List<Interval<O>> needed, int free) {}
 
-  /** Reduces a non-linearizable list of operations to a minimal counterexample. */
+  /**
+   * Reduces operations for which the given search found a violation to a minimal counterexample.
+   */
   public static <S, O> Core<O> minimize(
       Model<S, O> model, List<Interval<O>> operations, Search<S, O> search) {
     Minimizer<S, O> whole = new Minimizer<>(model, model.initial(), search.steps());

@@ -2,6 +2,7 @@ package synod.lab.search;
 
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -32,7 +33,9 @@ final class OpenEffects<S, O> {
   private final Stepper<S, O> stepper;
   private final Model<S, O> model;
   private final List<Interval<O>> open;
-  private final boolean[] used;
+  private final BitSet used = new BitSet();
+
+  /** For each open operation, the index of the previous equal operation, or -1 if there is none. */
   private final int[] earlierTwin;
 
   /**
@@ -51,7 +54,7 @@ final class OpenEffects<S, O> {
     this.stepper = stepper;
     this.model = stepper.model();
     this.open = open;
-    this.used = new boolean[open.size()];
+
     this.earlierTwin = new int[open.size()];
     Map<O, Integer> latest = new HashMap<>();
     for (int i = 0; i < open.size(); i++) {
@@ -60,30 +63,16 @@ final class OpenEffects<S, O> {
     }
   }
 
-  void use(int[] chain) {
+  /** Marks the operations of a chain as having taken effect, or reverts the mark. */
+  void setUsed(int[] chain, boolean isUsed) {
     for (int link : chain) {
-      used[link] = true;
+      used.set(link, isUsed);
     }
   }
 
-  void giveBack(int[] chain) {
-    for (int link : chain) {
-      used[link] = false;
-    }
-  }
-
-  /**
-   * Returns the bit set of the open operations (operations with an unknown outcome) that have taken
-   * effect.
-   */
+  /** Returns the bit set of the open operations that have taken effect. */
   long[] used() {
-    long[] words = new long[(used.length + 63) >> 6];
-    for (int i = 0; i < used.length; i++) {
-      if (used[i]) {
-        words[i >> 6] |= 1L << i;
-      }
-    }
-    return words;
+    return used.toLongArray();
   }
 
   /**
@@ -148,9 +137,9 @@ final class OpenEffects<S, O> {
 
   private boolean available(int link, int[] chain) {
     int twin = earlierTwin[link];
-    return !used[link]
+    return !used.get(link)
         && !contains(chain, link)
-        && (twin == -1 || used[twin] || contains(chain, twin));
+        && (twin == -1 || used.get(twin) || contains(chain, twin));
   }
 
   private static boolean contains(int[] chain, int link) {

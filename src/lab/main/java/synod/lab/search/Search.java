@@ -2,10 +2,11 @@ package synod.lab.search;
 
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Arrays;
+import java.util.BitSet;
 import java.util.Comparator;
 import java.util.Deque;
 import java.util.List;
+import java.util.stream.IntStream;
 import synod.lab.search.OpenEffects.Step;
 
 /**
@@ -29,15 +30,30 @@ public final class Search<S, O> {
 
   private final Model<S, O> model;
   private final Stepper<S, O> stepper;
+
+  /** The operations with a known outcome, in the order of their calls. */
   private final List<Interval<O>> completed = new ArrayList<>();
-  private final EventList waiting;
+
   private final OpenEffects<S, O> openEffects;
-  private final long[] placed;
+
+  /** The indices of the completed operations that are linearized on the current path. */
+  private final BitSet placed = new BitSet();
+
   private final Visited<S> visited;
   private final Deque<Node> path = new ArrayDeque<>();
 
   private final S initial;
   private int furthest;
+
+  /**
+   * The operations that may come next in the linearization: the pending operations that were called
+   * before the earliest pending return.
+   *
+   * @param candidates the operations' indices, in call order
+   * @param limit the position of the earliest pending return, or {@link Interval#OPEN} if no
+   *     operation is pending
+   */
+  private record Window(int[] candidates, int limit) {}
 
   public Search(Model<S, O> model, List<Interval<O>> operations, Budget budget) {
     this(model, model.initial(), operations, budget);
@@ -54,9 +70,8 @@ public final class Search<S, O> {
     for (Interval<O> operation : inOrder) {
       (model.open(operation.operation()) ? open : completed).add(operation);
     }
-    waiting = new EventList(completed);
+
     openEffects = new OpenEffects<>(stepper, open);
-    placed = new long[(completed.size() + 63) >> 6];
   }
 
   /** The number of model steps taken so far. */
@@ -76,7 +91,7 @@ public final class Search<S, O> {
     if (completed.isEmpty()) {
       return Answer.LINEARIZABLE;
     }
-    path.push(new Node(initial, waiting.window()));
+    path.push(new Node(initial, window(0)));
     while (!path.isEmpty()) {
       Node node = path.peek();
       Step<S> step = node.next();
@@ -91,7 +106,7 @@ public final class Search<S, O> {
       } else {
         take(step);
         node.taken = step;
-        EventList.Window window = waiting.window();
+        Window window = window(node.window.candidates()[0]);
         furthest = Math.max(furthest, window.limit());
         if (window.candidates().length == 0) {
           return Answer.LINEARIZABLE;
@@ -107,18 +122,29 @@ public final class Search<S, O> {
   }
 
   private void take(Step<S> step) {
-    waiting.lift(step.operation());
-    placed[step.operation() >> 6] |= 1L << step.operation();
-    openEffects.use(step.chain());
+    placed.set(step.operation());
+    openEffects.setUsed(step.chain(), true);
   }
 
   private void undo(Step<S> step) {
-    openEffects.giveBack(step.chain());
-    placed[step.operation() >> 6] &= ~(1L << step.operation());
-    waiting.putBack(step.operation());
+    placed.clear(step.operation());
+    openEffects.setUsed(step.chain(), false);
   }
 
-  private boolean hopeless(S state, EventList.Window window) {
+  /** Computes the current window. All operations before the index {@code from} are linearized. */
+  private Window window(int from) {
+    IntStream.Builder candidates = IntStream.builder();
+    int limit = Interval.OPEN;
+    int next = placed.nextClearBit(from);
+    while (next < completed.size() && completed.get(next).call() < limit) {
+      candidates.add(next);
+      limit = Math.min(limit, completed.get(next).end());
+      next = placed.nextClearBit(next + 1);
+    }
+    return new Window(candidates.build().toArray(), limit);
+  }
+
+  private boolean hopeless(S state, Window window) {
     for (int candidate : window.candidates()) {
       if (model.lost(state, completed.get(candidate).operation())) {
         return true;
@@ -128,37 +154,20 @@ public final class Search<S, O> {
   }
 
   /**
-   * Returns whether the current search configuration has not been visited yet. All operations
-   * before the first pending operation are linearized, and all operations called after the earliest
-   * pending return are not. The part of the bit set between these two points therefore identifies
-   * the set of linearized operations, regardless of the history's length.
+   * Returns whether the current configuration has not been visited yet. All operations before the
+   * first pending operation are linearized, so only the rest of the bit set is stored. Its size
+   * does not depend on the history's length.
    */
-  private boolean worthTrying(S state, EventList.Window window) {
+  private boolean worthTrying(S state, Window window) {
     int first = window.candidates()[0];
-    int to = (calledBefore(window.limit()) + 63) >> 6;
-    long[] words = Arrays.copyOfRange(placed, first >> 6, to);
-    return visited.add(first, words, state, openEffects.used());
-  }
-
-  /** Returns the number of completed operations that were called before the given position. */
-  private int calledBefore(int limit) {
-    int low = 0;
-    int high = completed.size();
-    while (low < high) {
-      int middle = (low + high) >>> 1;
-      if (completed.get(middle).call() < limit) {
-        low = middle + 1;
-      } else {
-        high = middle;
-      }
-    }
-    return low;
+    BitSet later = placed.get(first, Math.max(first, placed.length()));
+    return visited.add(first, later, state, openEffects.used());
   }
 
   /** A point on the search path with its untried next steps. */
   private final class Node {
     private final S state;
-    private final EventList.Window window;
+    private final Window window;
     private int tried;
     private List<Step<S>> chains = List.of();
     private int chainsTried;
@@ -167,7 +176,7 @@ public final class Search<S, O> {
     /** The step being tried. */
     Step<S> taken;
 
-    Node(S state, EventList.Window window) {
+    Node(S state, Window window) {
       this.state = state;
       this.window = window;
     }

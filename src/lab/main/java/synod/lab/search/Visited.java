@@ -1,7 +1,7 @@
 package synod.lab.search;
 
 import java.util.ArrayList;
-import java.util.Arrays;
+import java.util.BitSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -30,18 +30,17 @@ final class Visited<S> {
   }
 
   /**
-   * Adds a configuration. The arrays must not be modified afterwards.
+   * Adds a configuration. The bit sets must not be modified afterwards.
    *
    * @param first the first completed operation that is not yet linearized
-   * @param words the bit set of linearized operations, starting at the word that contains {@code
-   *     first}
+   * @param later the linearized operations, numbered from {@code first}
    * @param used the bit set of open operations that have taken effect
    * @return false if the configuration is redundant
    */
-  boolean add(int first, long[] words, S state, long[] used) {
+  boolean add(int first, BitSet later, S state, long[] used) {
     List<Reached<S>> alike =
         reached.computeIfAbsent(
-            new Placed(first, words, model.shape(state)), key -> new ArrayList<>(1));
+            new Placed(first, later, model.shape(state)), key -> new ArrayList<>(1));
     for (Reached<S> earlier : alike) {
       if (contains(used, earlier.used()) && model.covers(earlier.state(), state)) {
         return false;
@@ -54,7 +53,7 @@ final class Visited<S> {
 
   private static boolean contains(long[] larger, long[] smaller) {
     for (int i = 0; i < smaller.length; i++) {
-      if ((smaller[i] & ~larger[i]) != 0) {
+      if (i == larger.length || (smaller[i] & ~larger[i]) != 0) {
         return false;
       }
     }
@@ -66,31 +65,5 @@ final class Visited<S> {
   /**
    * A cache key: a set of linearized operations and the {@link Model#shape} of the resulting state.
    */
-  private static final class Placed {
-    private final int first;
-    private final long[] words;
-    private final Object shape;
-    private final int hash;
-
-    Placed(int first, long[] words, Object shape) {
-      this.first = first;
-      this.words = words;
-      this.shape = shape;
-      this.hash = (first * 31 + Arrays.hashCode(words)) * 31 + shape.hashCode();
-    }
-
-    @Override
-    public boolean equals(Object other) {
-      return other instanceof Placed that
-          && hash == that.hash
-          && first == that.first
-          && Arrays.equals(words, that.words)
-          && shape.equals(that.shape);
-    }
-
-    @Override
-    public int hashCode() {
-      return hash;
-    }
-  }
+  private record Placed(int first, BitSet later, Object shape) {}
 }
