@@ -1,6 +1,7 @@
 package synod.lab.check;
 
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import synod.lab.history.Bytes;
 import synod.lab.history.Invocation;
@@ -66,6 +67,7 @@ final class KeyModel implements Model<KeyState, KeyModel.Op> {
     throw new IllegalArgumentException("not a step: " + op);
   }
 
+  /** Returns the state after a write with an unknown outcome, assuming that it took effect. */
   private static KeyState effect(KeyState state, Invocation operation) {
     KeyState before = holding(state, operation.condition());
     if (before == null) {
@@ -93,16 +95,12 @@ final class KeyModel implements Model<KeyState, KeyModel.Op> {
 
   /** Narrows the key's possible states to those in which the condition holds. */
   private static KeyState holding(KeyState state, Condition condition) {
-    if (condition instanceof Condition.ModRevision expected) {
-      return state.at(expected.revision());
-    }
-    if (condition instanceof Condition.Absent) {
-      return state.absent() ? state : null;
-    }
-    if (condition instanceof Condition.Present) {
-      return state.absent() ? null : state;
-    }
-    return state;
+    return switch (condition.kind()) {
+      case NONE -> state;
+      case ABSENT -> state.absent() ? state : null;
+      case PRESENT -> state.absent() ? null : state;
+      case MOD_REVISION -> state.at(condition.revision());
+    };
   }
 
   /**
@@ -110,14 +108,13 @@ final class KeyModel implements Model<KeyState, KeyModel.Op> {
    * reported mod revision.
    */
   private static KeyState failed(KeyState state, Condition condition, long reported) {
-    KeyState failing = null;
-    if (condition instanceof Condition.ModRevision expected) {
-      failing = state.notAt(expected.revision());
-    } else if (condition instanceof Condition.Absent) {
-      failing = state.absent() ? null : state;
-    } else if (condition instanceof Condition.Present) {
-      failing = state.absent() ? state : null;
-    }
+    KeyState failing =
+        switch (condition.kind()) {
+          case NONE -> null;
+          case ABSENT -> state.absent() ? null : state;
+          case PRESENT -> state.absent() ? state : null;
+          case MOD_REVISION -> state.notAt(condition.revision());
+        };
     if (failing == null || reported == Response.UNREPORTED) {
       return failing;
     }
@@ -128,7 +125,7 @@ final class KeyModel implements Model<KeyState, KeyModel.Op> {
     if (seen.absent()) {
       return state.absent() ? state : null;
     }
-    if (!state.holds(seen.value())) {
+    if (!seen.value().equals(state.value())) {
       return null;
     }
     return seen.modRevision() == Response.UNREPORTED ? state : state.at(seen.modRevision());
@@ -159,9 +156,10 @@ final class KeyModel implements Model<KeyState, KeyModel.Op> {
   @Override
   public boolean lost(KeyState state, Op op) {
     if (op.outcome() instanceof Response.Applied applied) {
+      Condition condition = op.operation().condition();
       return applied.revision() <= state.lowest()
-          || op.operation().condition() instanceof Condition.ModRevision expected
-              && expected.revision() < state.lowest()
+          || condition.kind() == Condition.Kind.MOD_REVISION
+              && condition.revision() < state.lowest()
           || applied.previous() != null && past(state, applied.previous().modRevision());
     }
     if (op.outcome() instanceof Response.Read read) {
@@ -178,7 +176,7 @@ final class KeyModel implements Model<KeyState, KeyModel.Op> {
 
   @Override
   public Object shape(KeyState state) {
-    return state.shape();
+    return Objects.requireNonNullElse(state.value(), KeyState.INITIAL);
   }
 
   @Override
@@ -217,6 +215,6 @@ final class KeyModel implements Model<KeyState, KeyModel.Op> {
 
   @Override
   public boolean blind(Op op) {
-    return op.outcome() == null && op.operation().condition() instanceof Condition.None;
+    return op.outcome() == null && op.operation().condition().equals(Condition.NONE);
   }
 }

@@ -25,10 +25,6 @@ record KeyState(Bytes value, long lowest, boolean exact, List<Long> ruledOut) {
     return value == null;
   }
 
-  boolean holds(Bytes content) {
-    return content.equals(value);
-  }
-
   /**
    * Returns the state after a put at the given revision, or after a deletion if the value is null.
    */
@@ -75,14 +71,6 @@ record KeyState(Bytes value, long lowest, boolean exact, List<Long> ruledOut) {
 
   private boolean mayBeAt(long revision) {
     return exact ? revision == lowest : revision >= lowest && !ruledOut.contains(revision);
-  }
-
-  /**
-   * Returns the key's value, which is used to group states: {@link #covers} applies only to states
-   * with the same value.
-   */
-  Object shape() {
-    return Objects.requireNonNullElse(value, INITIAL);
   }
 
   /**

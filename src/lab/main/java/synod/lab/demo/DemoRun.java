@@ -2,6 +2,8 @@ package synod.lab.demo;
 
 import java.io.IOException;
 import java.io.PrintStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,9 +22,7 @@ import java.util.stream.Collectors;
 import synod.cli.io.CommandFailedException;
 import synod.cli.io.Http;
 import synod.cli.io.HttpNode;
-import synod.lab.check.LinearizabilityChecker;
-import synod.lab.history.OperationHistory;
-import synod.lab.history.Recorder;
+import synod.lab.history.HistoryWriter;
 import synod.lab.workload.Acknowledged;
 import synod.lab.workload.Failover;
 import synod.lab.workload.NodeStatuses;
@@ -65,7 +65,8 @@ final class DemoRun {
   private final Quorums quorums;
   private final ExecutorService threads;
 
-  private final OperationHistory history = new OperationHistory();
+  private final Path historyFile;
+  private final HistoryWriter history;
   private final Acknowledged acknowledged = new Acknowledged();
   private final Tally tally = new Tally();
   private final Explanation explanation;
@@ -82,7 +83,8 @@ final class DemoRun {
    * @param nodes all nodes of the cluster, which must be available
    * @throws CommandFailedException if no node responds
    */
-  DemoRun(DemoOptions options, String prefix, List<? extends HttpNode> nodes, Http http) {
+  DemoRun(DemoOptions options, String prefix, List<? extends HttpNode> nodes, Http http)
+      throws IOException {
     this.options = options;
     this.prefix = prefix;
     this.nodes = nodes;
@@ -93,6 +95,11 @@ final class DemoRun {
     begin.stops().forEach((role, before) -> stops.put(role, -before));
     this.explanation = new Explanation(quorums);
     this.threads = Executors.newFixedThreadPool(options.clients());
+    Path directory = Files.createTempDirectory("synod-history-");
+    this.historyFile = directory.resolve("history.jsonl");
+    directory.toFile().deleteOnExit();
+    historyFile.toFile().deleteOnExit();
+    this.history = new HistoryWriter(historyFile, System::nanoTime);
   }
 
   Quorums quorums() {
@@ -182,8 +189,7 @@ final class DemoRun {
   private DemoClient client(String name, Tally counting, int number) {
     Random random = new Random(options.seed() + number);
     StoreClient client =
-        new StoreClient(
-            name, http, Recorder.of(history), acknowledged, counting, CLIENT_TIMEOUTS, random);
+        new StoreClient(name, http, history, acknowledged, counting, CLIENT_TIMEOUTS, random);
     return new DemoClient(name, prefix, gateways, client, random);
   }
 
@@ -202,7 +208,7 @@ final class DemoRun {
    * Checks the clients' success rate and the history, and verifies that all planned role stops were
    * performed.
    */
-  RunReport report(DemoChaos chaos) {
+  RunReport report(DemoChaos chaos) throws IOException {
     RunReport report = new RunReport(options);
     long gap = tally.longestGapWithQuorumMillis();
     report.operations(tally, perSecond);
@@ -223,8 +229,8 @@ final class DemoRun {
     report.line("stopped by chaos: " + describeStops());
     report.field("stops", stops);
     chaos.missed(stops).forEach(missed -> report.problem("chaos was incomplete: " + missed));
-    report.field("recordedOperations", history.size());
-    report.verdict(LinearizabilityChecker.check(history));
+    history.close();
+    report.checkHistory(historyFile);
     return report;
   }
 

@@ -1,8 +1,7 @@
 package synod.lab.history;
 
-import java.util.Base64;
-import java.util.LinkedHashMap;
-import java.util.Map;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import synod.lab.history.Invocation.Condition;
 
 /**
@@ -24,11 +23,8 @@ final class HistoryCodec {
 
   private HistoryCodec() {}
 
-  static Map<String, Object> header() {
-    Map<String, Object> fields = new LinkedHashMap<>();
-    fields.put("format", FORMAT);
-    fields.put("version", VERSION);
-    return fields;
+  static ObjectNode header() {
+    return JsonNodeFactory.instance.objectNode().put("format", FORMAT).put("version", VERSION);
   }
 
   static void checkHeader(Fields fields) {
@@ -44,42 +40,40 @@ final class HistoryCodec {
   }
 
   /**
+   * Encodes the call of an operation.
+   *
    * @param transaction the id of the first operation in the same transaction, or {@link
    *     OperationHistory#ALONE}
    */
-  static Map<String, Object> invocation(
+  static ObjectNode invocation(
       long id, long transaction, long time, String process, String node, Invocation operation) {
-    Map<String, Object> fields = event("invoke", id, time);
+    ObjectNode fields = event("invoke", id, time);
     if (transaction != OperationHistory.ALONE) {
       fields.put("with", transaction);
     }
-    fields.put("process", process);
-    fields.put("node", node);
+    fields.put("process", process).put("node", node);
     if (operation instanceof Invocation.Put put) {
-      fields.put("op", "put");
-      putBytes(fields, "key", put.key());
+      putBytes(fields.put("op", "put"), "key", put.key());
       putBytes(fields, "value", put.value());
-      putCondition(fields, put.condition());
-    } else if (operation instanceof Invocation.Delete delete) {
-      fields.put("op", "delete");
-      putBytes(fields, "key", delete.key());
-      putCondition(fields, delete.condition());
     } else if (operation instanceof Invocation.StaleGet get) {
-      fields.put("op", "stale-get");
-      putBytes(fields, "key", get.key());
+      putBytes(fields.put("op", "stale-get"), "key", get.key());
       fields.put("minRevision", get.minRevision());
     } else {
-      fields.put("op", "get");
+      fields.put("op", operation instanceof Invocation.Delete ? "delete" : "get");
       putBytes(fields, "key", operation.key());
     }
-    return fields;
+    return switch (operation.condition().kind()) {
+      case NONE -> fields;
+      case ABSENT -> fields.put("if", "absent");
+      case PRESENT -> fields.put("if", "present");
+      case MOD_REVISION -> fields.put("if", operation.condition().revision());
+    };
   }
 
-  static Map<String, Object> completion(long id, long time, Response outcome) {
-    Map<String, Object> fields = event("complete", id, time);
+  static ObjectNode completion(long id, long time, Response outcome) {
+    ObjectNode fields = event("complete", id, time);
     if (outcome instanceof Response.Applied applied) {
-      fields.put("result", "applied");
-      fields.put("revision", applied.revision());
+      fields.put("result", "applied").put("revision", applied.revision());
       if (applied.previous() != null) {
         putSeen(fields, "previous", "previousRevision", applied.previous());
       }
@@ -95,50 +89,36 @@ final class HistoryCodec {
       }
       putReported(fields, "storeRevision", read.storeRevision());
     } else if (outcome instanceof Response.Refused refused) {
-      fields.put("result", "refused");
-      fields.put("reason", refused.reason());
+      fields.put("result", "refused").put("reason", refused.reason());
     } else if (outcome instanceof Response.Unknown unknown) {
-      fields.put("result", "unknown");
-      fields.put("reason", unknown.reason());
+      fields.put("result", "unknown").put("reason", unknown.reason());
     }
     return fields;
   }
 
-  private static Map<String, Object> event(String event, long id, long time) {
-    Map<String, Object> fields = new LinkedHashMap<>();
-    fields.put("event", event);
-    fields.put("id", id);
-    fields.put("time", time);
-    return fields;
+  private static ObjectNode event(String event, long id, long time) {
+    return JsonNodeFactory.instance
+        .objectNode()
+        .put("event", event)
+        .put("id", id)
+        .put("time", time);
   }
 
-  private static void putBytes(Map<String, Object> fields, String name, Bytes bytes) {
+  private static void putBytes(ObjectNode fields, String name, Bytes bytes) {
     bytes
         .text()
         .ifPresentOrElse(
-            text -> fields.put(name, text),
-            () -> fields.put(name + "64", Base64.getEncoder().encodeToString(bytes.toArray())));
+            text -> fields.put(name, text), () -> fields.put(name + "64", bytes.toArray()));
   }
 
-  private static void putCondition(Map<String, Object> fields, Condition condition) {
-    if (condition instanceof Condition.Absent) {
-      fields.put("if", "absent");
-    } else if (condition instanceof Condition.Present) {
-      fields.put("if", "present");
-    } else if (condition instanceof Condition.ModRevision expected) {
-      fields.put("if", expected.revision());
-    }
-  }
-
-  private static void putSeen(
-      Map<String, Object> fields, String name, String revisionName, Seen seen) {
+  private static void putSeen(ObjectNode fields, String name, String revisionName, Seen seen) {
     if (!seen.absent()) {
       putBytes(fields, name, seen.value());
     }
     putReported(fields, revisionName, seen.modRevision());
   }
 
-  private static void putReported(Map<String, Object> fields, String name, long revision) {
+  private static void putReported(ObjectNode fields, String name, long revision) {
     if (revision != Response.UNREPORTED) {
       fields.put(name, revision);
     }

@@ -9,7 +9,10 @@ import java.util.Optional;
 /** Reads files written by {@link HistoryWriter}. */
 public final class HistoryReader {
   private final OperationHistory history = new OperationHistory();
+
+  /** Maps the file's id of each operation in flight to its id in {@link #history}. */
   private final Map<Long, Long> pending = new HashMap<>();
+
   private boolean headerSeen;
   private long lastId = -1;
 

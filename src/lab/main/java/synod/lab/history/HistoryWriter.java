@@ -1,10 +1,11 @@
 package synod.lab.history;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.io.UncheckedIOException;
-import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.HashMap;
@@ -17,27 +18,12 @@ import java.util.function.LongSupplier;
  * crash may lose more data, because the file is not synced. The writer assigns the timestamps
  * itself, so that the file is in real-time order. Thread-safe.
  */
-public final class HistoryWriter implements Recorder, AutoCloseable {
-  private static final ObjectMapper JSON = new ObjectMapper();
-
-  private final FileChannel file;
+public final class HistoryWriter implements AutoCloseable {
+  private final OutputStream file;
   private final LongSupplier nanoClock;
   private final Map<Long, Invocation> pending = new HashMap<>();
   private long nextId;
-
-  private HistoryWriter(FileChannel file, LongSupplier nanoClock) {
-    this.file = file;
-    this.nanoClock = nanoClock;
-  }
-
-  /**
-   * Creates a history file whose timestamps come from {@link System#nanoTime()}.
-   *
-   * @throws java.nio.file.FileAlreadyExistsException if the file exists
-   */
-  public static HistoryWriter create(Path file) throws IOException {
-    return create(file, System::nanoTime);
-  }
+  private boolean closed;
 
   /**
    * Creates a history file.
@@ -45,12 +31,10 @@ public final class HistoryWriter implements Recorder, AutoCloseable {
    * @param nanoClock a monotonic clock, in nanoseconds
    * @throws java.nio.file.FileAlreadyExistsException if the file exists
    */
-  public static HistoryWriter create(Path file, LongSupplier nanoClock) throws IOException {
-    FileChannel channel =
-        FileChannel.open(file, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE);
-    HistoryWriter writer = new HistoryWriter(channel, nanoClock);
-    writer.write(HistoryCodec.header());
-    return writer;
+  public HistoryWriter(Path file, LongSupplier nanoClock) throws IOException {
+    this.file = Files.newOutputStream(file, StandardOpenOption.CREATE_NEW);
+    this.nanoClock = nanoClock;
+    write(HistoryCodec.header());
   }
 
   /**
@@ -62,19 +46,19 @@ public final class HistoryWriter implements Recorder, AutoCloseable {
    * @throws IllegalStateException if the writer is closed
    * @throws UncheckedIOException if the file can't be written
    */
-  @Override
   public long invoke(String process, String node, Invocation operation) {
     return invoke(OperationHistory.ALONE, process, node, operation);
   }
 
-  @Override
-  public long invokeWith(long first, String process, String node, Invocation operation) {
-    return invoke(first, process, node, operation);
-  }
-
-  private synchronized long invoke(
+  /**
+   * Records the call of a later operation of a transaction; see {@link
+   * OperationHistory#invokeWith}.
+   *
+   * @param transaction the id of the transaction's first operation
+   */
+  public synchronized long invoke(
       long transaction, String process, String node, Invocation operation) {
-    if (!file.isOpen()) {
+    if (closed) {
       throw new IllegalStateException("the history is closed");
     }
     long id = nextId++;
@@ -92,7 +76,6 @@ public final class HistoryWriter implements Recorder, AutoCloseable {
    *     for the operation
    * @throws UncheckedIOException if the file cannot be written
    */
-  @Override
   public synchronized void complete(long id, Response outcome) {
     Invocation operation = pending.get(id);
     if (operation == null) {
@@ -102,23 +85,20 @@ public final class HistoryWriter implements Recorder, AutoCloseable {
       throw new IllegalArgumentException("'" + operation + "' can't end as '" + outcome + "'");
     }
     pending.remove(id);
-    if (file.isOpen()) {
+    if (!closed) {
       write(HistoryCodec.completion(id, nanoClock.getAsLong(), outcome));
     }
   }
 
   @Override
   public synchronized void close() throws IOException {
+    closed = true;
     file.close();
   }
 
-  private void write(Map<String, Object> fields) {
+  private void write(ObjectNode event) {
     try {
-      byte[] object = JSON.writeValueAsBytes(fields);
-      ByteBuffer line = ByteBuffer.allocate(object.length + 1).put(object).put((byte) '\n').flip();
-      while (line.hasRemaining()) {
-        file.write(line);
-      }
+      file.write((event + "\n").getBytes(StandardCharsets.UTF_8));
     } catch (IOException failed) {
       throw new UncheckedIOException("the history can't be written", failed);
     }

@@ -69,58 +69,43 @@ public sealed interface Invocation {
     }
   }
 
-  /** Condition of a write. If it doesn't hold, the write changes nothing. */
-  sealed interface Condition {
-    /** The write is unconditional. */
-    Condition NONE = new None();
+  /**
+   * The condition of a write. If the condition does not hold, the write changes nothing.
+   *
+   * @param revision the required mod revision, at least 1, for {@link Kind#MOD_REVISION}; otherwise
+   *     0
+   */
+  record Condition(Kind kind, long revision) {
+    public static final Condition NONE = new Condition(Kind.NONE, 0);
+    public static final Condition ABSENT = new Condition(Kind.ABSENT, 0);
+    public static final Condition PRESENT = new Condition(Kind.PRESENT, 0);
 
-    /** Requires that the key does not exist. */
-    Condition ABSENT = new Absent();
-
-    /** Requires that the key exists. */
-    Condition PRESENT = new Present();
-
-    /** Returns a condition that requires the key to have the given mod revision. */
-    static Condition modRevision(long revision) {
-      return new ModRevision(revision);
+    /** What the condition requires of the key. */
+    public enum Kind {
+      NONE,
+      ABSENT,
+      PRESENT,
+      MOD_REVISION
     }
 
-    /** The write is unconditional. */
-    record None() implements Condition {
-      @Override
-      public String toString() {
-        return "";
-      }
-    }
-
-    /** Requires that the key does not exist. */
-    record Absent() implements Condition {
-      @Override
-      public String toString() {
-        return " if absent";
+    public Condition {
+      if (kind == Kind.MOD_REVISION && revision < 1) {
+        throw new IllegalArgumentException("not a revision: " + revision);
       }
     }
 
-    /** Requires that the key exists. */
-    record Present() implements Condition {
-      @Override
-      public String toString() {
-        return " if present";
-      }
+    public static Condition modRevision(long revision) {
+      return new Condition(Kind.MOD_REVISION, revision);
     }
 
-    /** Requires that the key has the given mod revision, which must be at least 1. */
-    record ModRevision(long revision) implements Condition {
-      public ModRevision {
-        if (revision < 1) {
-          throw new IllegalArgumentException("not a revision: " + revision);
-        }
-      }
-
-      @Override
-      public String toString() {
-        return " if at revision " + revision;
-      }
+    @Override
+    public String toString() {
+      return switch (kind) {
+        case NONE -> "";
+        case ABSENT -> " if absent";
+        case PRESENT -> " if present";
+        case MOD_REVISION -> " if at revision " + revision;
+      };
     }
   }
 }

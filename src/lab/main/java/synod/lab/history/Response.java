@@ -70,7 +70,7 @@ public sealed interface Response {
 
     @Override
     public boolean fits(Invocation operation) {
-      return !(operation.condition() instanceof Invocation.Condition.None);
+      return !operation.condition().equals(Invocation.Condition.NONE);
     }
 
     @Override

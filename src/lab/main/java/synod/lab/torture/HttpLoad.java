@@ -7,8 +7,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import synod.cli.io.Http;
-import synod.lab.check.HistoryFiles;
-import synod.lab.check.Verdict;
 import synod.lab.history.HistoryWriter;
 import synod.lab.workload.Failover;
 import synod.lab.workload.Pace;
@@ -57,7 +55,7 @@ final class HttpLoad implements TortureLoad {
     this.shared = shared;
     this.seed = seed;
     historyFile = directory.resolve("history.jsonl");
-    history = HistoryWriter.create(historyFile);
+    history = new HistoryWriter(historyFile, System::nanoTime);
   }
 
   @Override
@@ -110,9 +108,7 @@ final class HttpLoad implements TortureLoad {
   public void check(RunReport report) throws IOException {
     leases.addTo(report);
     lock.addTo(report);
-    Verdict verdict = HistoryFiles.check(historyFile);
-    report.verdict(verdict);
-    report.field("recordedOperations", verdict.operations());
+    report.checkHistory(historyFile);
     report.auditDisks(shared.lab().nodes(), shared.acknowledged());
   }
 }

@@ -3,6 +3,7 @@ package synod.lab.workload;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -13,6 +14,7 @@ import java.util.stream.Stream;
 import synod.cli.io.JsonOutput;
 import synod.cli.io.Table;
 import synod.cli.local.LocalNode;
+import synod.lab.check.HistoryFiles;
 import synod.lab.check.Verdict;
 
 /** The result of a run: lines to print, fields for the JSON file, and the checks that failed. */
@@ -68,8 +70,10 @@ public final class RunReport {
     field("operationsPerSecond", perSecond);
   }
 
-  /** Adds the checker's verdict to the report. The run fails unless the history is linearizable. */
-  public void verdict(Verdict history) {
+  /** Checks a recorded history. The run fails unless the history is linearizable. */
+  public void checkHistory(Path file) throws IOException {
+    Verdict history = HistoryFiles.check(file);
+    field("recordedOperations", history.operations());
     line("history: " + (history.ok() ? history.summary() : history));
     field("unknownOutcomes", history.open());
     field("linearizable", history.ok());

@@ -16,8 +16,8 @@ import synod.cli.io.HttpAnswer;
 import synod.cli.io.HttpNode;
 import synod.cli.io.JsonOutput;
 import synod.lab.history.Bytes;
+import synod.lab.history.HistoryWriter;
 import synod.lab.history.Invocation;
-import synod.lab.history.Recorder;
 import synod.lab.history.Response;
 import synod.lab.history.Seen;
 import synod.lab.workload.Failover.Timeouts;
@@ -33,7 +33,7 @@ public final class StoreClient {
 
   private final String name;
   private final Http http;
-  private final Recorder recorder;
+  private final HistoryWriter history;
   private final Acknowledged acknowledged;
   private final Tally tally;
   private final StoreRequests requests;
@@ -69,14 +69,14 @@ public final class StoreClient {
   public StoreClient(
       String name,
       Http http,
-      Recorder recorder,
+      HistoryWriter history,
       Acknowledged acknowledged,
       Tally tally,
       Timeouts timeouts,
       Random random) {
     this.name = name;
     this.http = http;
-    this.recorder = recorder;
+    this.history = history;
     this.acknowledged = acknowledged;
     this.tally = tally;
     this.requests = new StoreRequests(timeouts);
@@ -184,7 +184,7 @@ public final class StoreClient {
             ? Collections.nCopies(operations.size(), otherwise.get())
             : reading.apply(response);
     for (int i = 0; i < ids.size(); i++) {
-      recorder.complete(ids.get(i), outcomes.get(i));
+      history.complete(ids.get(i), outcomes.get(i));
       if (outcomes.get(i) instanceof Response.Applied applied) {
         acknowledged.add(applied.revision(), operations.get(i));
       }
@@ -206,8 +206,8 @@ public final class StoreClient {
     for (Invocation operation : operations) {
       ids.add(
           ids.isEmpty()
-              ? recorder.invoke(process, node.name(), operation)
-              : recorder.invokeWith(ids.get(0), process, node.name(), operation));
+              ? history.invoke(process, node.name(), operation)
+              : history.invoke(ids.get(0), process, node.name(), operation));
     }
     return ids;
   }

@@ -18,12 +18,11 @@ record StoreRequests(Failover.Timeouts timeouts) {
   HttpRequest.Builder write(HttpNode node, Invocation write) {
     HttpRequest.Builder request = timeouts.request(node, path(write));
     Condition condition = write.condition();
-    if (condition instanceof Condition.Absent) {
-      request.header("If-None-Match", "*");
-    } else if (condition instanceof Condition.Present) {
-      request.header("If-Match", "*");
-    } else if (condition instanceof Condition.ModRevision expected) {
-      request.header("If-Match", "\"" + expected.revision() + "\"");
+    switch (condition.kind()) {
+      case NONE -> {}
+      case ABSENT -> request.header("If-None-Match", "*");
+      case PRESENT -> request.header("If-Match", "*");
+      case MOD_REVISION -> request.header("If-Match", "\"" + condition.revision() + "\"");
     }
     return write instanceof Invocation.Put put
         ? request.PUT(BodyPublishers.ofByteArray(put.value().toArray()))
@@ -67,13 +66,12 @@ record StoreRequests(Failover.Timeouts timeouts) {
   private static List<Map<String, Object>> comparisons(Invocation operation) {
     byte[] key = operation.key().toArray();
     Condition condition = operation.condition();
-    if (condition instanceof Condition.None) {
-      return List.of();
-    } else if (condition instanceof Condition.Present) {
-      return List.of(Map.of("key64", key, "is", "!=", "modRevision", 0));
-    }
-    long expected = condition instanceof Condition.ModRevision exactly ? exactly.revision() : 0;
-    return List.of(Map.of("key64", key, "modRevision", expected));
+    return switch (condition.kind()) {
+      case NONE -> List.of();
+      case PRESENT -> List.of(Map.of("key64", key, "is", "!=", "modRevision", 0));
+      case ABSENT, MOD_REVISION ->
+          List.of(Map.of("key64", key, "modRevision", condition.revision()));
+    };
   }
 
   private static Map<String, Object> step(Invocation operation) {

@@ -98,10 +98,7 @@ final class BruteForce {
   }
 
   private static long highestRevision(OperationHistory.Entry entry) {
-    long condition =
-        entry.operation().condition() instanceof Condition.ModRevision expected
-            ? expected.revision()
-            : 0;
+    long condition = entry.operation().condition().revision();
     if (entry.outcome() instanceof Response.Applied applied) {
       return Math.max(condition, applied.revision());
     }
@@ -165,13 +162,13 @@ final class BruteForce {
     }
 
     private boolean holds(Condition condition) {
-      if (condition instanceof Condition.ModRevision expected) {
-        return value != null && revision == expected.revision();
+      if (condition.kind() == Condition.Kind.MOD_REVISION) {
+        return value != null && revision == condition.revision();
       }
-      if (condition instanceof Condition.Absent) {
+      if (condition.equals(Condition.ABSENT)) {
         return value == null;
       }
-      return condition instanceof Condition.None || value != null;
+      return condition.equals(Condition.NONE) || value != null;
     }
   }
 }

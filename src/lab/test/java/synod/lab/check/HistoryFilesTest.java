@@ -71,7 +71,7 @@ class HistoryFilesTest {
             new Response.Unknown("timed out \u0001"));
     Path file = folder.resolve("history.jsonl");
     AtomicLong clock = new AtomicLong(-5);
-    try (HistoryWriter writer = HistoryWriter.create(file, clock::getAndIncrement)) {
+    try (HistoryWriter writer = new HistoryWriter(file, clock::getAndIncrement)) {
       List<Long> ids = new ArrayList<>();
       operations.forEach(operation -> ids.add(writer.invoke("c 1", "n\"2", operation)));
       for (int i = 0; i < outcomes.size(); i++) {
@@ -262,14 +262,15 @@ class HistoryFilesTest {
   @Test
   void theWriterDoesNotOverwriteAHistory() throws IOException {
     Path file = folder.resolve("history.jsonl");
-    HistoryWriter.create(file).close();
-    assertThatThrownBy(() -> HistoryWriter.create(file))
+    new HistoryWriter(file, System::nanoTime).close();
+    assertThatThrownBy(() -> new HistoryWriter(file, System::nanoTime))
         .isInstanceOf(FileAlreadyExistsException.class);
   }
 
   @Test
   void theWriterRejectsImpossibleEvents() throws IOException {
-    try (HistoryWriter writer = HistoryWriter.create(folder.resolve("history.jsonl"))) {
+    try (HistoryWriter writer =
+        new HistoryWriter(folder.resolve("history.jsonl"), System::nanoTime)) {
       long id = writer.invoke("c", "n", new Invocation.Get(KEY));
       assertThatIllegalArgumentException()
           .isThrownBy(() -> writer.complete(id, new Response.Applied(1)))
@@ -282,7 +283,7 @@ class HistoryFilesTest {
   @Test
   void anAnswerAfterTheEndLeavesTheOutcomeUnknown() throws IOException {
     Path file = folder.resolve("history.jsonl");
-    HistoryWriter writer = HistoryWriter.create(file);
+    HistoryWriter writer = new HistoryWriter(file, System::nanoTime);
     long id = writer.invoke("c", "n", new Invocation.Put(KEY, BINARY, Condition.NONE));
     writer.close();
     writer.complete(id, new Response.Applied(1));
@@ -296,7 +297,7 @@ class HistoryFilesTest {
   @Test
   void manyThreadsMayRecordAtOnce() throws Exception {
     Path file = folder.resolve("history.jsonl");
-    try (HistoryWriter writer = HistoryWriter.create(file)) {
+    try (HistoryWriter writer = new HistoryWriter(file, System::nanoTime)) {
       List<Thread> threads = new ArrayList<>();
       for (int i = 0; i < 4; i++) {
         String process = "c" + i;
@@ -325,7 +326,7 @@ class HistoryFilesTest {
     Path file = folder.resolve("recorded.jsonl");
     List<OperationHistory.Event> events = OperationHistory.events(history.entries());
     AtomicLong now = new AtomicLong();
-    try (HistoryWriter writer = HistoryWriter.create(file, now::get)) {
+    try (HistoryWriter writer = new HistoryWriter(file, now::get)) {
       for (OperationHistory.Event event : events) {
         OperationHistory.Entry entry = event.entry();
         now.set(event.invocation() ? entry.invokedAt() : entry.completedAt());

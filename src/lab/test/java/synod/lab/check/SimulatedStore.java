@@ -174,12 +174,12 @@ final class SimulatedStore {
   }
 
   private static boolean holds(Condition condition, Version version) {
-    if (condition instanceof Condition.ModRevision expected) {
-      return version != null && version.revision() == expected.revision();
+    if (condition.kind() == Condition.Kind.MOD_REVISION) {
+      return version != null && version.revision() == condition.revision();
     }
-    if (condition instanceof Condition.Absent) {
+    if (condition.equals(Condition.ABSENT)) {
       return version == null;
     }
-    return condition instanceof Condition.None || version != null;
+    return condition.equals(Condition.NONE) || version != null;
   }
 }

@@ -26,9 +26,10 @@ import synod.cli.local.LocalCluster;
 import synod.cli.local.LocalNode;
 import synod.cli.local.NodeLauncher;
 import synod.lab.history.Bytes;
+import synod.lab.history.HistoryReader;
+import synod.lab.history.HistoryWriter;
 import synod.lab.history.Invocation;
 import synod.lab.history.OperationHistory;
-import synod.lab.history.Recorder;
 import synod.lab.history.Response;
 import synod.lab.history.Seen;
 import synod.node.config.Ports;
@@ -42,7 +43,6 @@ class StoreClientTest {
 
   private record Answer(int status, String body) {}
 
-  private final OperationHistory history = new OperationHistory();
   private final Acknowledged acknowledged = new Acknowledged();
 
   /** The queued responses that are returned for transaction requests. */
@@ -51,6 +51,8 @@ class StoreClientTest {
   private final List<String> sequences = new ArrayList<>();
   private HttpServer server;
   private List<LocalNode> nodes;
+  private Path historyFile;
+  private HistoryWriter history;
   private StoreClient client;
 
   @BeforeEach
@@ -61,11 +63,13 @@ class StoreClientTest {
     server.start();
     Ports ports = new Ports(1, server.getAddress().getPort());
     nodes = LocalCluster.create(directory, List.of(ports), "", NodeLauncher.REAL).nodes();
+    historyFile = directory.resolve("history.jsonl");
+    history = new HistoryWriter(historyFile, System::nanoTime);
     client =
         new StoreClient(
             "c1",
             new Http(Duration.ofSeconds(5)),
-            Recorder.of(history),
+            history,
             acknowledged,
             new Tally(),
             new Failover.Timeouts(
@@ -77,7 +81,8 @@ class StoreClientTest {
   }
 
   @AfterEach
-  void stop() {
+  void stop() throws IOException {
+    history.close();
     server.stop(0);
   }
 
@@ -97,14 +102,16 @@ class StoreClientTest {
     return new Invocation.Put(key, Bytes.utf8("x"), condition);
   }
 
-  private List<Response> outcomes(String answer, Invocation... operations) {
+  private List<Response> outcomes(String answer, Invocation... operations) throws IOException {
     answers.add(new Answer(200, answer));
     client.transact(List.of(operations), nodes);
-    return history.entries().stream().map(OperationHistory.Entry::outcome).toList();
+    return HistoryReader.read(historyFile).entries().stream()
+        .map(OperationHistory.Entry::outcome)
+        .toList();
   }
 
   @Test
-  void allChangesHaveTheTransactionsRevision() {
+  void allChangesHaveTheTransactionsRevision() throws IOException {
     String answer =
         "{\"revision\":7,\"succeeded\":true,\"results\":[{},{\"deleted\":1},{\"deleted\":0}]}";
 
@@ -119,7 +126,7 @@ class StoreClientTest {
   }
 
   @Test
-  void aFailedConditionConstrainsOnlyItsOwnKey() {
+  void aFailedConditionConstrainsOnlyItsOwnKey() throws IOException {
     String answer =
         "{\"revision\":7,\"succeeded\":false,\"results\":[{\"entries\":[{\"modRevision\":3}],\"more\":false}]}";
 
@@ -131,7 +138,7 @@ class StoreClientTest {
   }
 
   @Test
-  void readsSawTheStoreAtOneRevision() {
+  void readsSawTheStoreAtOneRevision() throws IOException {
     String answer =
         "{\"revision\":7,\"succeeded\":true,\"results\":["
             + "{\"entries\":[{\"modRevision\":3,\"value64\":\"eA==\"}],\"more\":false},"
@@ -148,7 +155,7 @@ class StoreClientTest {
   }
 
   @Test
-  void aTransactionOfUnknownOutcomeIsRepeatedWithItsNumber() {
+  void aTransactionOfUnknownOutcomeIsRepeatedWithItsNumber() throws IOException {
     answers.add(new Answer(504, ""));
 
     assertThat(outcomes("{\"revision\":7,\"succeeded\":true,\"results\":[{},{}]}", PUT_A, PUT_B))
