@@ -1,14 +1,15 @@
 package synod.lab.check;
 
+import java.io.IOException;
+import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import synod.lab.check.TextModel.Op;
 import synod.lab.history.Lines;
+import synod.lab.search.Budget;
 import synod.lab.search.Interval;
-import synod.lab.search.Subject;
 
 /**
  * Base class for parsers of other checkers' logs. Each line is one event, in real-time order, and
@@ -18,7 +19,7 @@ abstract class EventLog implements Lines.Parser {
   private final TextModel model;
   private final Map<String, Started> running = new LinkedHashMap<>();
   private final Map<String, List<Interval<Op>>> parts = new LinkedHashMap<>();
-  private final Map<Integer, Subject.Line> lines = new HashMap<>();
+  private final List<HistoryTable.Row> rows = new ArrayList<>();
 
   /**
    * An operation that has started but not yet ended.
@@ -47,7 +48,11 @@ abstract class EventLog implements Lines.Parser {
    * @param operation the operation with its outcome, or null if it imposes no constraint
    */
   final void end(String process, String part, String what, Op operation, long line) {
-    Started started = started(process, part, what);
+    Started started = running.get(process);
+    if (started == null || !started.part().equals(part) || !started.what().equals(what)) {
+      throw new IllegalArgumentException(
+          "process " + process + " ends " + what + ", but had started " + what(process));
+    }
     running.remove(process);
     if (operation != null) {
       add(process, started, operation, line);
@@ -66,15 +71,6 @@ abstract class EventLog implements Lines.Parser {
     }
   }
 
-  private Started started(String process, String part, String what) {
-    Started started = running.get(process);
-    if (started == null || !started.part().equals(part) || !started.what().equals(what)) {
-      throw new IllegalArgumentException(
-          "process " + process + " ends " + what + ", but had started " + what(process));
-    }
-    return started;
-  }
-
   private String what(String process) {
     Started started = running.get(process);
     return started == null ? "nothing" : started.what();
@@ -83,30 +79,30 @@ abstract class EventLog implements Lines.Parser {
   private void add(String process, Started started, Op operation, long line) {
     boolean open = model.open(operation);
     int end = open ? Interval.OPEN : (int) line;
-    int source = lines.size();
+    int source = rows.size();
     String to = open ? "" : Long.toString(line);
-    lines.put(
-        source,
-        new Subject.Line(Long.toString(started.line()), to, process, "", operation.toString()));
+    rows.add(
+        new HistoryTable.Row(Long.toString(started.line()), to, process, "", operation.toString()));
     parts
         .computeIfAbsent(started.part(), part -> new ArrayList<>())
         .add(new Interval<>(operation, (int) started.line(), end, source));
   }
 
   /**
-   * Returns all operations that were parsed. An operation that never ends in the log may take
-   * effect at any time after its call.
+   * Parses and checks a log. An operation that never ends in the log may take effect at any time
+   * after its call.
    */
-  final Subject<String, Op> subject() {
+  final Verdict check(Path file) throws IOException {
+    List<String> notes = Lines.read(file, this).stream().toList();
     running.forEach(
         (process, started) -> {
           if (started.open() != null) {
             add(process, started, started.open(), 0);
           }
         });
-    running.clear();
-    List<Subject.Part<Op>> all = new ArrayList<>();
-    parts.forEach((part, operations) -> all.add(new Subject.Part<>(part, operations)));
-    return new Subject<>(model, all, lines::get, "line");
+
+    List<PartChecker.Part<Op>> all = new ArrayList<>();
+    parts.forEach((part, operations) -> all.add(new PartChecker.Part<>(part, operations)));
+    return new PartChecker<>(model, all, rows::get, "line").check(Budget.DEFAULT, List.of(), notes);
   }
 }

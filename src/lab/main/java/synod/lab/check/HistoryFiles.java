@@ -1,18 +1,13 @@
 package synod.lab.check;
 
-import java.io.BufferedReader;
 import java.io.IOException;
-import java.io.InputStreamReader;
+import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
-import java.util.Optional;
 import synod.lab.history.HistoryFormatException;
 import synod.lab.history.HistoryReader;
 import synod.lab.history.HistoryWriter;
-import synod.lab.history.Lines;
-import synod.lab.search.Budget;
 
 /**
  * Checks history files. Three formats are supported and are detected from the file's content:
@@ -31,39 +26,23 @@ public final class HistoryFiles {
    * @throws IOException if the file cannot be read
    */
   public static Verdict check(Path file) throws IOException {
-    return check(file, Budget.DEFAULT);
-  }
-
-  /** Checks a file. The budget applies to each key separately. */
-  public static Verdict check(Path file, Budget budget) throws IOException {
-    String beginning = beginning(file);
+    String beginning;
+    try (InputStream in = Files.newInputStream(file)) {
+      beginning =
+          new String(in.readNBytes(LONGEST_BEGINNING), StandardCharsets.ISO_8859_1).stripLeading();
+    }
     if (beginning.startsWith("{\"") || beginning.equals("{")) {
-      return LinearizabilityChecker.check(HistoryReader.read(file), budget);
+      return LinearizabilityChecker.check(HistoryReader.read(file));
     }
     if (beginning.startsWith("{:")) {
-      return check(new MapLog(), file, budget);
+      return new MapLog().check(file);
     }
     if (beginning.startsWith("INFO")) {
-      return check(new RegisterLog(), file, budget);
+      return new RegisterLog().check(file);
     }
     throw new HistoryFormatException(
         file,
         1,
         "neither a history of Synod nor a register log of Jepsen nor a map log of porcupine");
-  }
-
-  private static Verdict check(EventLog log, Path file, Budget budget) throws IOException {
-    Optional<String> note = Lines.read(file, log);
-    return PartChecker.check(log.subject(), budget, List.of(), note.stream().toList());
-  }
-
-  private static String beginning(Path file) throws IOException {
-    try (BufferedReader in =
-        new BufferedReader(
-            new InputStreamReader(Files.newInputStream(file), StandardCharsets.ISO_8859_1))) {
-      char[] beginning = new char[LONGEST_BEGINNING];
-      int length = Math.max(0, in.read(beginning));
-      return new String(beginning, 0, length).stripLeading();
-    }
   }
 }

@@ -4,17 +4,19 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import synod.lab.history.OperationHistory;
-import synod.lab.search.Subject;
 
 /** Formats operations as a table: times, process, node, operation and outcome. */
 final class HistoryTable {
+  /** One operation. {@code to} is empty if the operation never returned. */
+  record Row(String from, String to, String process, String node, String text) {}
+
   private HistoryTable() {}
 
   /** Formats the table with a header and one row per operation. Empty columns are omitted. */
-  static String of(List<Subject.Line> lines, String timeUnit) {
+  static String of(List<Row> lines, String timeUnit) {
     List<List<String>> rows = new ArrayList<>();
     rows.add(List.of("from (" + timeUnit + ")", "to", "process", "node", "operation"));
-    for (Subject.Line line : lines) {
+    for (Row line : lines) {
       rows.add(List.of(line.from(), line.to(), line.process(), line.node(), line.text()));
     }
     StringBuilder text = new StringBuilder();
@@ -39,19 +41,18 @@ final class HistoryTable {
     return String.format(Locale.ROOT, (" %" + (column < 2 ? "" : "-") + width + "s "), content);
   }
 
-  /**
-   * Formats a time in nanoseconds as seconds since the origin. Returns an empty string for {@link
-   * OperationHistory#NEVER}.
-   */
-  static String seconds(long nanos, long origin) {
+  private static String seconds(long nanos, long origin) {
     return nanos == OperationHistory.NEVER
         ? ""
         : String.format(Locale.ROOT, "%.6f", (nanos - origin) / 1e9);
   }
 
-  /** Returns the table row for an operation, with the given prefix before its description. */
-  static Subject.Line line(OperationHistory.Entry entry, long origin, String prefix) {
-    return new Subject.Line(
+  /**
+   * Returns an operation's row, with times in seconds since the origin and a prefix before its
+   * text.
+   */
+  static Row row(OperationHistory.Entry entry, long origin, String prefix) {
+    return new Row(
         seconds(entry.invokedAt(), origin),
         seconds(entry.completedAt(), origin),
         entry.process(),

@@ -13,7 +13,6 @@ import synod.lab.history.OperationHistory;
 import synod.lab.history.Response;
 import synod.lab.search.Budget;
 import synod.lab.search.Interval;
-import synod.lab.search.Subject;
 
 /**
  * Checks a history of a key-value store with revisions. Each key's operations must be linearizable.
@@ -44,10 +43,10 @@ public final class LinearizabilityChecker {
     List<String> conflicts = new ArrayList<>();
     RevisionCheck.firstConflict(events).ifPresent(c -> conflicts.add(describe(c, origin)));
     PrefixCheck.firstConflict(entries).ifPresent(c -> conflicts.add(describe(c, origin)));
-    return PartChecker.check(subject(entries, events, origin), budget, conflicts, history.notes());
+    return byKey(entries, events, origin).check(budget, conflicts, history.notes());
   }
 
-  private static Subject<KeyState, KeyModel.Op> subject(
+  private static PartChecker<KeyState, KeyModel.Op> byKey(
       List<OperationHistory.Entry> entries, List<OperationHistory.Event> events, long origin) {
     Map<Long, Integer> calls = new HashMap<>();
     Map<Long, Integer> ends = new HashMap<>();
@@ -65,12 +64,13 @@ public final class LinearizabilityChecker {
                     KeyModel.Op.of(entry), calls.get(entry.id()), end, (int) entry.id()));
       }
     }
-    List<Subject.Part<KeyModel.Op>> parts = new ArrayList<>();
-    keys.forEach((key, operations) -> parts.add(new Subject.Part<>("key " + key, operations)));
-    return new Subject<>(
-        new KeyModel(), parts, id -> HistoryTable.line(entries.get(id), origin, ""), "s");
+    List<PartChecker.Part<KeyModel.Op>> parts = new ArrayList<>();
+    keys.forEach((key, operations) -> parts.add(new PartChecker.Part<>("key " + key, operations)));
+    return new PartChecker<>(
+        new KeyModel(), parts, id -> HistoryTable.row(entries.get(id), origin, ""), "s");
   }
 
+  /** Returns whether the operation takes part in the linearization of its key. */
   private static boolean constrains(OperationHistory.Entry entry) {
     boolean lostRead = entry.open() && entry.operation() instanceof Invocation.Get;
     return !(entry.outcome() instanceof Response.Refused)
@@ -79,11 +79,11 @@ public final class LinearizabilityChecker {
   }
 
   private static String describe(RevisionCheck.Conflict conflict, long origin) {
-    List<Subject.Line> lines =
+    List<HistoryTable.Row> lines =
         Stream.of(conflict.one(), conflict.other())
             .distinct()
             .sorted(Comparator.comparingLong(OperationHistory.Entry::invokedAt))
-            .map(entry -> HistoryTable.line(entry, origin, "key " + entry.operation().key() + ": "))
+            .map(entry -> HistoryTable.row(entry, origin, "key " + entry.operation().key() + ": "))
             .toList();
     return conflict.what() + "\n" + HistoryTable.of(lines, "s");
   }

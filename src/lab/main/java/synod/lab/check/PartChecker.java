@@ -3,40 +3,46 @@ package synod.lab.check;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.function.IntFunction;
 import synod.lab.search.Budget;
 import synod.lab.search.Interval;
 import synod.lab.search.Minimizer;
+import synod.lab.search.Model;
 import synod.lab.search.Search;
-import synod.lab.search.Subject;
 
 /**
  * Checks the independent parts of a history, one per key, and explains the first part that is not
  * linearizable.
+ *
+ * @param parts the parts, in the order in which to check them
+ * @param rows maps an {@link Interval#source()} to the operation's row in a report
+ * @param timeUnit the unit of the times in the rows
  */
-final class PartChecker {
+record PartChecker<S, O>(
+    Model<S, O> model, List<Part<O>> parts, IntFunction<HistoryTable.Row> rows, String timeUnit) {
   private static final int SHOWN = 40;
 
-  private PartChecker() {}
+  /** The operations on one key, and the name under which they are reported. */
+  record Part<O>(String name, List<Interval<O>> operations) {}
 
   /**
    * Returns the verdict on a whole history.
    *
    * @param conflicts violations found by other checks of the same history
    */
-  static <S, O> Verdict check(
-      Subject<S, O> subject, Budget budget, List<String> conflicts, List<String> notes) {
+  Verdict check(Budget budget, List<String> conflicts, List<String> notes) {
     List<String> violations = new ArrayList<>(conflicts);
     List<String> undecided = new ArrayList<>();
     long steps = 0;
-    for (Subject.Part<O> part : subject.parts()) {
-      Search<S, O> search = new Search<>(subject.model(), part.operations(), budget);
+    for (Part<O> part : parts) {
+      Search<S, O> search = new Search<>(model, part.operations(), budget);
       Search.Answer answer = search.run();
       steps += search.steps();
       if (answer == Search.Answer.UNDECIDED) {
         undecided.add(part.name());
       } else if (answer == Search.Answer.VIOLATION) {
-        Minimizer.Core<O> core = Minimizer.minimize(subject.model(), part.operations(), search);
-        violations.add(0, explain(subject, part.name(), core));
+        Minimizer.Core<O> core = Minimizer.minimize(model, part.operations(), search);
+        violations.add(0, explain(part.name(), core));
         break;
       }
     }
@@ -54,17 +60,12 @@ final class PartChecker {
               budget.configurations(),
               String.join(", ", undecided));
     }
-    return new Verdict(
-        status,
-        explanation,
-        subject.operations(),
-        subject.openOperations(),
-        subject.parts().size(),
-        steps,
-        notes);
+    List<Interval<O>> all = parts.stream().flatMap(part -> part.operations().stream()).toList();
+    long open = all.stream().filter(each -> model.open(each.operation())).count();
+    return new Verdict(status, explanation, all.size(), open, parts.size(), steps, notes);
   }
 
-  private static <O> String explain(Subject<?, O> subject, String part, Minimizer.Core<O> core) {
+  private String explain(String part, Minimizer.Core<O> core) {
     List<Interval<O>> needed = core.needed();
     StringBuilder text = new StringBuilder(part).append(": no order explains ");
     text.append(needed.size() == 1 ? "this operation" : "these " + needed.size() + " operations");
@@ -72,19 +73,15 @@ final class PartChecker {
       String others = core.free() == 1 ? "1 more write" : "each of " + core.free() + " more writes";
       text.append(", even if " + others + " took effect at any time after its call, or never");
     }
-    List<Subject.Line> lines =
+    List<HistoryTable.Row> lines =
         needed.stream()
             .skip(Math.max(0, needed.size() - SHOWN))
-            .map(each -> subject.lines().apply(each.source()))
+            .map(each -> rows.apply(each.source()))
             .toList();
-    text.append('\n').append(HistoryTable.of(lines, subject.timeUnit()));
+    text.append('\n').append(HistoryTable.of(lines, timeUnit));
     if (needed.size() > SHOWN) {
-      text.append(
-          String.format(
-              Locale.ROOT,
-              "\n  (the last %d; %,d earlier ones are left out)",
-              SHOWN,
-              needed.size() - SHOWN));
+      String omitted = "\n  (the last %d; %,d earlier ones are left out)";
+      text.append(String.format(Locale.ROOT, omitted, SHOWN, needed.size() - SHOWN));
     }
     return text.toString();
   }

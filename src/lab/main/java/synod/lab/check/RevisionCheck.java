@@ -21,8 +21,13 @@ import synod.lab.history.Response;
  * linearizable read called later sees at least that revision.
  */
 final class RevisionCheck {
+  /**
+   * For each revision, the first operation which reported that its key changed at that revision.
+   */
   private final Map<Long, OperationHistory.Entry> witnesses = new HashMap<>();
-  private final Map<Long, OperationHistory.Entry> makers = new HashMap<>();
+
+  /** For each revision, the acknowledged write that created it. */
+  private final Map<Long, OperationHistory.Entry> writers = new HashMap<>();
 
   /** For each key, the ids of the transactions that access the key. */
   private final Map<Bytes, Set<Long>> transactions = new HashMap<>();
@@ -79,7 +84,7 @@ final class RevisionCheck {
     if (!(entry.outcome() instanceof Response.Applied applied)) {
       return Optional.empty();
     }
-    OperationHistory.Entry earlier = makers.putIfAbsent(applied.revision(), entry);
+    OperationHistory.Entry earlier = writers.putIfAbsent(applied.revision(), entry);
     if (earlier != null
         && (earlier.transaction() == OperationHistory.ALONE
             || earlier.transaction() != entry.transaction())) {
