@@ -1,15 +1,14 @@
 package synod.bench;
 
-import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import java.util.List;
+import java.util.Map;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 import synod.bench.load.Load;
 import synod.bench.load.Size;
 import synod.bench.report.BenchReport;
-import synod.bench.report.Report.Setting;
 import synod.bench.scenario.BenchRun;
-import synod.bench.target.Machine;
 import synod.bench.target.Target;
 import synod.cli.io.AddedCommand;
 
@@ -21,6 +20,7 @@ import synod.cli.io.AddedCommand;
       KubernetesCommand.class,
       RecoveryCommand.class,
       SoakCommand.class,
+      StartCommand.class,
       WatchBenchCommand.class
     },
     description = {
@@ -32,41 +32,39 @@ import synod.cli.io.AddedCommand;
     })
 public final class BenchCommand extends BenchmarkCommand<BenchReport> implements AddedCommand {
   @Mixin private TargetOptions targets;
-  @Mixin private LoadOptions loads;
 
-  private record Options(@JsonUnwrapped TargetOptions targets, @JsonUnwrapped LoadOptions loads) {}
+  @Option(
+      names = "--compare",
+      paramLabel = "TARGET",
+      description =
+          "Also measure this target, and print the other targets' results relative to it.")
+  private String base;
+
+  @Mixin private LoadOptions loads;
+  @Mixin private RoundOptions rounds;
+
+  public BenchCommand() {
+    super(new BenchReport(), Map.of());
+  }
 
   @Override
   void check() {
-    loads.check();
-    targets.check();
-    sizes().forEach(loads::workload);
-  }
-
-  private List<Size> sizes() {
-    return loads.sizes(targets.nodes());
-  }
-
-  @Override
-  BenchReport createReport(Machine machine) {
-    String description = targets.description() + "; " + loads.description();
-    return new BenchReport(
-        new Setting(machine, description, new Options(targets, loads)), targets.base());
+    if (base != null) {
+      targets.targets.add(base);
+      report.compareWith(base);
+    }
+    loads.check(nodeCounts);
+    rounds.check();
+    targets.check(nodeCounts);
   }
 
   @Override
   void play() throws InterruptedException {
-    for (Size size : sizes()) {
+    for (Size size : loads.sizes(nodeCounts)) {
       List<Load> all = loads.loads().stream().map(load -> load.at(size.varied())).toList();
       int outstanding = all.stream().mapToInt(Load::outstanding).max().orElseThrow();
       List<Target> made = targets.targets(directory, size.nodes(), outstanding, loads.stale());
-      try {
-        new BenchRun(made, all, loads.workload(size), report, progress).play(loads.rounds());
-      } finally {
-        // The version of some servers is available only after they have been started.
-        made.forEach(target -> report.addVersion(target.servers().version()));
-      }
-      made.forEach(Target::close);
+      new BenchRun(made, all, loads.workload(size), report, this::say).play(rounds.rounds());
       made.forEach(target -> target.servers().close());
     }
   }

@@ -3,8 +3,8 @@ package synod.bench;
 import static synod.bench.Checks.inRange;
 import static synod.bench.Checks.oneOf;
 
-import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -13,9 +13,7 @@ import synod.bench.kubernetes.KubernetesDriver;
 import synod.bench.kubernetes.KubernetesLoad;
 import synod.bench.load.Load;
 import synod.bench.report.BenchReport;
-import synod.bench.report.Report.Setting;
 import synod.bench.scenario.BenchRun;
-import synod.bench.target.Machine;
 import synod.bench.target.Servers;
 import synod.bench.target.Target;
 import synod.bench.target.TargetName;
@@ -31,7 +29,7 @@ import synod.bench.target.TargetName;
 final class KubernetesCommand extends BenchmarkCommand<BenchReport> {
   private static final int OBJECTS_MAX = 100_000;
 
-  @Mixin private GrpcTargetOptions stores;
+  @Mixin private StoreOptions stores;
 
   @Option(
       names = "--loads",
@@ -58,9 +56,9 @@ final class KubernetesCommand extends BenchmarkCommand<BenchReport> {
 
   @Mixin private RoundOptions rounds;
 
-  /** The command's options, as recorded in the JSON results. */
-  private record Options(
-      List<String> targets, int nodes, int objects, @JsonUnwrapped RoundOptions schedule) {}
+  KubernetesCommand() {
+    super(new BenchReport(), Map.of("--targets", "grpc,etcd"));
+  }
 
   @Override
   void check() {
@@ -70,18 +68,8 @@ final class KubernetesCommand extends BenchmarkCommand<BenchReport> {
     inRange("--objects", objects, 1, OBJECTS_MAX);
     outstanding.forEach(count -> inRange("--outstanding", count, 1, Checks.OUTSTANDING_MAX));
     rounds.check();
-    stores.check();
-    stores.requireInstalled();
-  }
-
-  @Override
-  BenchReport createReport(Machine machine) {
-    String description =
-        "%d nodes; %,d objects of 2 to 6 KiB; %s"
-            .formatted(stores.nodes, objects, rounds.description());
-    Options options = new Options(stores.targets, stores.nodes, objects, rounds);
-    String base = stores.targets.contains(TargetName.ETCD) ? TargetName.ETCD : null;
-    return new BenchReport(new Setting(machine, description, options), base);
+    checkNodes(1);
+    stores.check(true);
   }
 
   @Override
@@ -91,18 +79,14 @@ final class KubernetesCommand extends BenchmarkCommand<BenchReport> {
             .flatMap(label -> outstanding.stream().map(KubernetesLoad.of(label)::load))
             .distinct()
             .toList();
-    List<Target> targets = stores.targets.stream().distinct().map(this::target).toList();
-    try {
-      new BenchRun(targets, all, KubernetesDriver.workload(objects), report, progress)
-          .play(rounds.rounds());
-    } finally {
-      targets.forEach(target -> report.addVersion(target.servers().version()));
-      targets.forEach(Target::close);
-    }
+    report.compareWith(TargetName.ETCD);
+    List<Target> targets = stores.names().stream().map(this::target).toList();
+    new BenchRun(targets, all, KubernetesDriver.workload(objects), report, this::say)
+        .play(rounds.rounds());
   }
 
   private Target target(String name) {
-    Servers servers = stores.servers(name, directory);
+    Servers servers = stores.servers(name, nodes(), directory);
     return new Target(
         name,
         servers,

@@ -5,15 +5,10 @@ import static synod.bench.Checks.inRange;
 import static synod.bench.Checks.oneOf;
 import static synod.bench.Checks.require;
 
-import com.fasterxml.jackson.annotation.JsonAutoDetect;
-import com.fasterxml.jackson.annotation.JsonAutoDetect.Visibility;
-import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
-import java.util.stream.Collectors;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import synod.bench.load.Distribution;
 import synod.bench.load.KeyGenerator;
@@ -23,11 +18,9 @@ import synod.bench.load.OperationKind;
 import synod.bench.load.Size;
 import synod.bench.load.Workload;
 import synod.bench.load.Zipf;
-import synod.bench.scenario.Rounds;
 import synod.model.internal.RequestLimits;
 
-/** Options that define the workload. The fields are recorded in the JSON results. */
-@JsonAutoDetect(fieldVisibility = Visibility.ANY)
+/** Options that define the workload. */
 final class LoadOptions {
   private static final String MIX = "mix";
   private static final String ZIPF = "zipf";
@@ -126,8 +119,6 @@ final class LoadOptions {
       description = "Consistency of gets: linearizable or stale (${DEFAULT-VALUE}).")
   private String consistency;
 
-  @JsonUnwrapped @Mixin private RoundOptions rounds;
-
   @Option(
       names = "--seed",
       paramLabel = "N",
@@ -137,7 +128,7 @@ final class LoadOptions {
   /**
    * @throws IllegalArgumentException naming the invalid option
    */
-  void check() {
+  void check(List<Integer> nodes) {
     outstanding.forEach(count -> inRange("--outstanding", count, 1, Checks.OUTSTANDING_MAX));
     inRange("--outstanding-max", outstandingMax, 1, Checks.OUTSTANDING_MAX);
     clients.forEach(count -> inRange("--clients", count, 1, Checks.CLIENTS_MAX));
@@ -148,7 +139,7 @@ final class LoadOptions {
     oneOf("--distribution", distribution, "uniform", ZIPF);
     require(zipfExponent > 0 && zipfExponent <= 10, "--zipf-exponent: above 0 and up to 10");
     oneOf("--consistency", consistency, "linearizable", "stale");
-    rounds.check();
+    sizes(nodes).forEach(this::workload);
 
     List<Load> loads = loads();
     require(Set.copyOf(loads).size() == loads.size(), "a load is listed twice");
@@ -213,25 +204,5 @@ final class LoadOptions {
 
   boolean stale() {
     return consistency.equals("stale");
-  }
-
-  Rounds rounds() {
-    return rounds.rounds();
-  }
-
-  String description() {
-    return "%s keys of %d bytes, %s; values of %s bytes; %s gets; %s%s"
-        .formatted(
-            listed(keys),
-            keyBytes,
-            distribution.equals(ZIPF) ? "zipf " + zipfExponent : distribution,
-            listed(valueBytes),
-            consistency,
-            rounds.description(),
-            operations.contains(MIX) ? "; mix " + mix : "");
-  }
-
-  static String listed(List<Integer> numbers) {
-    return numbers.stream().map("%,d"::formatted).collect(Collectors.joining(" / "));
   }
 }

@@ -1,6 +1,5 @@
 package synod.bench;
 
-import static synod.bench.Checks.atLeast;
 import static synod.bench.Checks.inRange;
 import static synod.bench.Checks.require;
 
@@ -9,20 +8,17 @@ import com.typesafe.config.ConfigValueFactory;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
+import java.util.Map;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ITypeConverter;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.TypeConversionException;
-import synod.bench.load.LostException;
 import synod.bench.load.Workload;
-import synod.bench.report.RecoveryReport;
-import synod.bench.report.Report.Setting;
+import synod.bench.report.FigureReport;
 import synod.bench.scenario.Recovery;
 import synod.bench.target.LocalSynodServers;
-import synod.bench.target.Machine;
 import synod.cli.io.CommandFailedException;
-import synod.cli.io.Durations;
 import synod.model.internal.RequestLimits;
 
 /**
@@ -34,13 +30,8 @@ import synod.model.internal.RequestLimits;
       "Measure the cost of a large state for snapshots and recovery.",
       "Fills a cluster with a large state and measures how long puts stall while all nodes take a snapshot, how long a node takes from its start until it is ready, how fast a node whose data directory was deleted catches up, and how much of the cluster's throughput is left meanwhile. Prints the goals next to the results.",
       ""
-    },
-    exitCodeList = {
-      "0:all measurements are complete, whether or not the goals are met",
-      "1:the run failed or is incomplete; its measurements are printed",
-      "2:invalid command line"
     })
-final class RecoveryCommand extends BenchmarkCommand<RecoveryReport> {
+final class RecoveryCommand extends BenchmarkCommand<FigureReport> {
   private static final int KEY_BYTES = 16;
 
   private static final int SMALL_KEYS = 10_000;
@@ -75,28 +66,7 @@ final class RecoveryCommand extends BenchmarkCommand<RecoveryReport> {
       description = "Size of each value of the state (${DEFAULT-VALUE}).")
   private int valueBytes;
 
-  @Option(
-      names = "--nodes",
-      paramLabel = "N",
-      defaultValue = "3",
-      description = "Number of nodes (${DEFAULT-VALUE}).")
-  private int nodes;
-
-  @Option(
-      names = "--rounds",
-      paramLabel = "N",
-      defaultValue = "3",
-      description = "Number of rounds of each measurement (${DEFAULT-VALUE}).")
-  private int rounds;
-
-  @Option(
-      names = "--window",
-      paramLabel = "TIME",
-      converter = Durations.class,
-      defaultValue = "5s",
-      description =
-          "Length of each measured interval: with snapshots, without, and at full throughput (${DEFAULT-VALUE}).")
-  private Duration window;
+  @Mixin private RoundOptions rounds;
 
   @Option(
       names = "--rate",
@@ -112,6 +82,10 @@ final class RecoveryCommand extends BenchmarkCommand<RecoveryReport> {
       defaultValue = "64",
       description = "Puts of 100 bytes in flight while a node catches up (${DEFAULT-VALUE}).")
   private int outstanding;
+
+  RecoveryCommand() {
+    super(new FigureReport(), Map.of("--rounds", "3", "--warm-up", "2"));
+  }
 
   /** Parses sizes in the configuration file's syntax, such as 100MiB. */
   static final class Bytes implements ITypeConverter<Long> {
@@ -131,8 +105,8 @@ final class RecoveryCommand extends BenchmarkCommand<RecoveryReport> {
     require(
         keys() >= 1 && keys() <= Integer.MAX_VALUE,
         "--state-bytes: enough for 1 to 2^31 values, not " + stateBytes + " bytes");
-    inRange("--nodes", nodes, 3, Checks.NODES_MAX);
-    atLeast("--rounds", rounds, 1);
+    checkNodes(3);
+    rounds.check();
     inRange("--rate", rate, 1, 1_000_000);
     inRange("--outstanding", outstanding, 1, 4_096);
   }
@@ -142,36 +116,17 @@ final class RecoveryCommand extends BenchmarkCommand<RecoveryReport> {
   }
 
   @Override
-  RecoveryReport createReport(Machine machine) {
-    String description =
-        "%d nodes; a state of %,d MB: %,d values of %,d bytes; %,d puts per second of %d bytes during snapshots, %d in flight during a catch-up"
-            .formatted(
-                nodes,
-                stateBytes / 1_000_000,
-                keys(),
-                valueBytes,
-                rate,
-                SMALL_VALUE_BYTES,
-                outstanding);
-    return new RecoveryReport(new Setting(machine, description, null));
-  }
+  void play() throws InterruptedException {
+    requireSpace(directory.directory());
+    String settings = "synod.storage.after-disk-loss = learn";
+    LocalSynodServers servers =
+        directory.hold(LocalSynodServers.create(directory.next(), nodes(), settings, null));
+    servers.start();
+    report.addVersion(servers.version());
 
-  @Override
-  void play() throws LostException, InterruptedException {
-    try {
-      requireSpace(directory.directory());
-      String settings = "synod.storage.after-disk-loss = learn";
-      LocalSynodServers servers =
-          directory.hold(LocalSynodServers.create(directory.next(), nodes, settings, null));
-      progress.begin("starting");
-      servers.start(progress::step);
-      Recovery.Plan plan = new Recovery.Plan(rounds, window, rate, outstanding);
-      Workload small = Workload.uniform(SMALL_KEYS, SMALL_KEY_BYTES, SMALL_VALUE_BYTES);
-      new Recovery(servers, small, plan, report, progress)
-          .run(Workload.uniform((int) keys(), KEY_BYTES, valueBytes));
-    } catch (CommandFailedException e) {
-      report.markIncomplete(reason(e));
-    }
+    Workload small = Workload.uniform(SMALL_KEYS, SMALL_KEY_BYTES, SMALL_VALUE_BYTES);
+    new Recovery(servers, small, rounds.rounds(), rate, outstanding, report, this::say)
+        .run(Workload.uniform((int) keys(), KEY_BYTES, valueBytes));
   }
 
   /**
@@ -180,12 +135,12 @@ final class RecoveryCommand extends BenchmarkCommand<RecoveryReport> {
    */
   private void requireSpace(Path directory) {
     try {
-      long needed = stateBytes * nodes * SPACE_PER_BYTE;
+      long needed = stateBytes * nodes() * SPACE_PER_BYTE;
       long usable = Files.getFileStore(directory).getUsableSpace();
       if (usable < needed) {
         throw new CommandFailedException(
             "%s has room for %,d MB; %d nodes with this state may need %,d MB; choose another --dir or a smaller --state-bytes"
-                .formatted(directory, usable / 1_000_000, nodes, needed / 1_000_000));
+                .formatted(directory, usable / 1_000_000, nodes(), needed / 1_000_000));
       }
     } catch (IOException e) {
       throw new CommandFailedException(directory + " can't be used: " + e, e);

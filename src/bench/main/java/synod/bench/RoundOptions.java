@@ -3,15 +3,11 @@ package synod.bench;
 import static synod.bench.Checks.atLeast;
 import static synod.bench.Checks.require;
 
-import com.fasterxml.jackson.annotation.JsonAutoDetect;
-import com.fasterxml.jackson.annotation.JsonAutoDetect.Visibility;
-import java.math.BigDecimal;
 import java.time.Duration;
 import picocli.CommandLine.Option;
 import synod.bench.scenario.Rounds;
 
-/** Options for the number and length of rounds. The fields appear in the JSON results. */
-@JsonAutoDetect(fieldVisibility = Visibility.ANY)
+/** Options for the number and length of rounds. */
 final class RoundOptions {
   @Option(
       names = "--rounds",
@@ -31,7 +27,8 @@ final class RoundOptions {
       names = "--warm-up",
       paramLabel = "SECONDS",
       defaultValue = "20",
-      description = "Warm-up time of each target before the first round (${DEFAULT-VALUE}).")
+      description =
+          "Warm-up time of each target before the first round; in bench and bench kubernetes, etcd gets a quarter of it (${DEFAULT-VALUE}).")
   private double warmUpSeconds;
 
   void check() {
@@ -48,18 +45,5 @@ final class RoundOptions {
 
   private static Duration duration(double seconds) {
     return Duration.ofNanos((long) (seconds * 1e9));
-  }
-
-  String description() {
-    return rounds
-        + " rounds of "
-        + plain(seconds)
-        + " s after "
-        + plain(warmUpSeconds)
-        + " s of warm-up";
-  }
-
-  private static String plain(double value) {
-    return BigDecimal.valueOf(value).stripTrailingZeros().toPlainString();
   }
 }

@@ -3,17 +3,16 @@ package synod.bench;
 import static synod.bench.Checks.inRange;
 import static synod.bench.Checks.require;
 
-import com.fasterxml.jackson.annotation.JsonUnwrapped;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
-import synod.bench.report.Report.Setting;
-import synod.bench.report.WatchReport;
+import synod.bench.report.FigureReport;
 import synod.bench.scenario.WatchRun;
-import synod.bench.target.EtcdDriver;
-import synod.bench.target.Machine;
 import synod.bench.target.Servers;
+import synod.bench.target.Target;
 
 /** {@code synod bench watch}: measures the event latency and the memory use of watches. */
 @Command(
@@ -23,10 +22,10 @@ import synod.bench.target.Servers;
       "Opens many watches on one prefix at the leader, with the same gRPC client for every store, and measures the delay from a put to its event at each watch.",
       ""
     })
-final class WatchBenchCommand extends BenchmarkCommand<WatchReport> {
+final class WatchBenchCommand extends BenchmarkCommand<FigureReport> {
   private static final int WATCHES_MAX = 100_000;
 
-  @Mixin private GrpcTargetOptions stores;
+  @Mixin private StoreOptions stores;
 
   @Option(
       names = "--watches",
@@ -59,25 +58,19 @@ final class WatchBenchCommand extends BenchmarkCommand<WatchReport> {
 
   @Mixin private RoundOptions rounds;
 
-  /** The command's options, as recorded in the JSON results. */
-  private record Options(
-      List<String> targets,
-      int nodes,
-      int watches,
-      int idle,
-      int clients,
-      int rate,
-      @JsonUnwrapped RoundOptions schedule) {}
+  WatchBenchCommand() {
+    super(new FigureReport(), Map.of("--targets", "grpc,etcd"));
+  }
 
   @Override
   void check() {
-    stores.check();
+    checkNodes(1);
     inRange("--clients", clients, 1, Checks.CLIENTS_MAX);
     requireShared("--watches", watches);
     requireShared("--idle", idle);
     inRange("--rate", rate, 1, 10_000);
     rounds.check();
-    stores.requireInstalled();
+    stores.check(true);
   }
 
   private void requireShared(String option, int count) {
@@ -88,27 +81,15 @@ final class WatchBenchCommand extends BenchmarkCommand<WatchReport> {
   }
 
   @Override
-  WatchReport createReport(Machine machine) {
-    String description =
-        "%d nodes; %,d watches and %,d idle watches from %d clients, %d puts per second; %s"
-            .formatted(stores.nodes, watches, idle, clients, rate, rounds.description());
-    Options options =
-        new Options(stores.targets, stores.nodes, watches, idle, clients, rate, rounds);
-    return new WatchReport(new Setting(machine, description, options), watches, idle);
-  }
-
-  @Override
   void play() throws InterruptedException {
-    List<WatchRun.Store> started = stores.targets.stream().distinct().map(this::start).toList();
-    new WatchRun(watches, idle, clients, rate, report, progress).run(started, rounds.rounds());
-    started.forEach(store -> store.writer().close());
-  }
-
-  private WatchRun.Store start(String name) {
-    Servers servers = stores.servers(name, directory);
-    servers.start(progress::begin);
-    report.addVersion(servers.version());
-    Servers.Member leader = servers.leader();
-    return new WatchRun.Store(name, servers, leader, new EtcdDriver(leader.grpc(), false));
+    List<Target> started = new ArrayList<>();
+    for (String name : stores.names()) {
+      Servers servers = stores.servers(name, nodes(), directory);
+      servers.start();
+      report.addVersion(servers.version());
+      started.add(Target.atLeader(name, servers));
+    }
+    new WatchRun(watches, idle, clients, rate, report, this::say).run(started, rounds.rounds());
+    started.forEach(Target::close);
   }
 }

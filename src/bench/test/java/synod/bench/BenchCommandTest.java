@@ -113,7 +113,7 @@ class BenchCommandTest {
         .containsExactly("grpc", "http", "synod", "grpc", "http", "synod");
     assertThat(rounds.findValuesAsText("failed")).containsOnly("0.0");
     assertThat(out.toString())
-        .contains("1 / 2 nodes", "txn 4, 4 clients, 1 nodes", "txn 4, 4 clients, 2 nodes");
+        .contains("--nodes=1,2", "txn 4, 4 clients, 1 nodes", "txn 4, 4 clients, 2 nodes");
     assertThat(leftBehind()).isEmpty();
   }
 

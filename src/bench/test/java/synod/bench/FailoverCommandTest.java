@@ -54,28 +54,27 @@ class FailoverCommandTest {
         run(
             "--how=chaos,kill,cut,replace-follower",
             "--trials=1",
+            "--warm-up=1s",
             "--dir=" + directory,
             "--json=" + file);
 
     assertThat(exitCode).withFailMessage(() -> out + "\n" + err).isZero();
-    JsonNode faults = new ObjectMapper().readTree(file.toFile()).path("faults");
-    assertThat(faults.findValuesAsText("how")).containsExactly("chaos", "kill", "replace-follower");
-    for (JsonNode fault : faults) {
-      assertThat(fault.path("trials")).hasSize(1);
-      for (JsonNode trial : fault.path("trials")) {
-        // A failover takes a minimum amount of time, because the old leader's failure must be
-        // detected first.
-        double least = fault.path("how").asText().equals("replace-follower") ? 0 : 20;
-        assertThat(trial.path("gapMillis").asDouble()).isBetween(least, 60_000.0);
-        assertThat(trial.path("clientGapMillis").asDouble())
-            .isGreaterThanOrEqualTo(trial.path("gapMillis").asDouble());
-      }
+    JsonNode trials = new ObjectMapper().readTree(file.toFile()).path("rounds");
+    assertThat(trials.findValuesAsText("scenario"))
+        .containsExactly("chaos", "kill", "replace-follower");
+    for (JsonNode trial : trials) {
+      // A failover takes a minimum amount of time, because the old leader's failure must be
+      // detected first.
+      double least = trial.path("scenario").asText().equals("replace-follower") ? 0 : 20;
+      assertThat(trial.path("gapMillis").asDouble()).isBetween(least, 60_000.0);
+      assertThat(trial.path("clientGapMillis").asDouble())
+          .isGreaterThanOrEqualTo(trial.path("gapMillis").asDouble());
     }
     assertThat(out.toString()).contains("synod", "chaos", "kill", "MEDIAN");
     // An unsupported fault is reported before the trials start.
-    assertThat(out.toString()).contains("WITHOUT synod, cut: no machines here");
+    assertThat(out.toString()).contains("without synod, cut: no machines here");
     assertThat(err.toString())
-        .containsSubsequence("without synod, cut: no machines here", "trial 1 of 1");
+        .containsSubsequence("without synod, cut: no machines here", "synod, chaos");
     try (var files = Files.list(directory)) {
       assertThat(files.filter(Files::isDirectory)).isEmpty();
     }
@@ -94,11 +93,12 @@ class FailoverCommandTest {
   @CsvSource(
       delimiter = '|',
       value = {
-        "--targets=raft | --targets: one of synod, etcd, not \"raft\"",
+        "--targets=raft | unknown target \"raft\"",
         "--how=flood | --how",
-        "--targets=etcd --how=chaos | etcd's leader can only be killed",
+        "--targets=etcd --how=chaos | other than kill need the target synod",
         "--trials=0 | --trials",
         "--nodes=2 | --nodes",
+        "--nodes=3,5 | only one number",
         "--clients=0 | --clients",
         "--attempt=soon | soon"
       })

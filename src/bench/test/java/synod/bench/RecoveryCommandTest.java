@@ -8,6 +8,7 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.EnumSet;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -15,7 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import picocli.CommandLine;
-import synod.bench.report.RecoveryFigure;
+import synod.bench.report.Figure;
 import synod.cli.io.Failures;
 import synod.testkit.PackagedNodes;
 
@@ -47,7 +48,7 @@ class RecoveryCommandTest {
         run(
             "--state-bytes=1MiB",
             "--rounds=1",
-            "--window=1s",
+            "--seconds=1",
             "--rate=200",
             "--outstanding=8",
             "--dir=" + directory,
@@ -56,17 +57,18 @@ class RecoveryCommandTest {
     assertThat(exitCode).withFailMessage(() -> out + "\n" + err).isZero();
     JsonNode json = new ObjectMapper().readTree(file.toFile());
     assertThat(json.path("partial").asBoolean()).isFalse();
-    assertThat(json.path("figures")).hasSize(RecoveryFigure.values().length);
-    for (JsonNode figure : json.path("figures")) {
-      assertThat(figure.path("values")).hasSize(1);
-      String label = figure.path("figure").asText();
+    assertThat(json.path("rounds"))
+        .hasSize(EnumSet.range(Figure.CHECKPOINT_PAUSE, Figure.WIPED_TO_READY).size());
+    for (JsonNode round : json.path("rounds")) {
       // The data set is so small that its transfer may finish before any put completes.
-      boolean positive = !label.startsWith("throughput meanwhile");
-      assertThat(figure.path("median").asDouble())
-          .describedAs(label)
-          .isGreaterThanOrEqualTo(positive ? Double.MIN_VALUE : 0);
+      boolean positive = !round.has("meanwhilePerSecond") && !round.has("catchUpKeptPercent");
+      assertThat(round)
+          .filteredOn(JsonNode::isNumber)
+          .as(round.toString())
+          .singleElement()
+          .matches(value -> value.asDouble() >= (positive ? Double.MIN_VALUE : 0));
     }
-    assertThat(out.toString()).contains("at most 50", "at least 80", "WORST");
+    assertThat(out.toString()).contains("at most 50", "at least 80", "MOST");
     try (var files = Files.list(directory)) {
       assertThat(files.filter(Files::isDirectory)).isEmpty();
     }
@@ -92,7 +94,7 @@ class RecoveryCommandTest {
         "--rounds=0 | --rounds",
         "--rate=0 | --rate",
         "--outstanding=0 | --outstanding",
-        "--window=soon | soon",
+        "--seconds=soon | soon",
         "--json=/nowhere/r.json | /nowhere/r.json is a directory, or its parent directory doesn't exist"
       })
   void anInvalidOptionIsReportedAndNothingStarts(String options, String named) {

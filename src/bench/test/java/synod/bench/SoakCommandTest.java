@@ -72,7 +72,7 @@ class SoakCommandTest {
       }
       assertThat(sample.path("nodes").path("n1").path("snapshotsTaken").isNumber()).isTrue();
     }
-    assertThat(out.toString()).contains("1 nodes", "50 keys", "OPS/S", "HEAP MiB", "DRIFT");
+    assertThat(out.toString()).contains("--nodes=1", "--keys=50", "OPS/S", "HEAP MiB", "DRIFT");
     try (var files = Files.list(directory)) {
       assertThat(files.filter(Files::isDirectory)).isEmpty();
     }
@@ -89,6 +89,8 @@ class SoakCommandTest {
         "--value-bytes=2000000 | --value-bytes",
         "--outstanding=0 | --outstanding",
         "--rate=0 | --rate",
+        "--operations=put,get | one load",
+        "--targets=etcd | can't be etcd",
         "--json=/no/such/place/r.json | /no/such/place",
         "--cluster=/no/such/cluster.conf | /no/such/cluster.conf"
       })

@@ -54,15 +54,14 @@ class WatchBenchCommandTest {
 
     assertThat(exitCode).withFailMessage(() -> out + "\n" + err).isZero();
     JsonNode json = new ObjectMapper().readTree(file.toFile());
-    JsonNode rounds = json.path("delaysMillis").path("grpc");
-    assertThat(rounds.findValuesAsText("events")).containsExactly("1000", "1000");
-    assertThat(rounds.path(0).path("p50").asDouble()).isBetween(0.01, 10_000.0);
-    assertThat(rounds.path(0).path("cpu").asDouble()).isPositive();
-    JsonNode memory = json.path("memoryBytes").path("grpc");
-    assertThat(memory.path("with").path("live").asLong())
-        .isGreaterThan(memory.path("without").path("live").asLong());
-    assertThat(memory.path("with").path("resident").asLong()).isPositive();
-    assertThat(out.toString()).contains("each of 20 watches", "2,000 idle watches");
+    JsonNode rounds = json.path("rounds");
+    assertThat(rounds.findValuesAsText("events")).containsExactly("1000.0", "1000.0");
+    assertThat(rounds.at("/0/p50Micros").asDouble()).isBetween(10.0, 10_000_000.0);
+    assertThat(rounds.at("/0/serverCpuMillisPer1000").asDouble()).isPositive();
+    assertThat(rounds.at("/3/liveMiB").asDouble())
+        .isGreaterThan(rounds.at("/2/liveMiB").asDouble());
+    assertThat(rounds.at("/3/residentMiB").asDouble()).isPositive();
+    assertThat(out.toString()).contains("20 watches", "2000 idle watches");
   }
 
   @ParameterizedTest

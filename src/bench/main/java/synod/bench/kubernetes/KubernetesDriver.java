@@ -20,10 +20,10 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import synod.bench.load.Completion;
 import synod.bench.load.Driver;
 import synod.bench.load.KeyAccess;
 import synod.bench.load.Load;
-import synod.bench.load.LostException;
 import synod.bench.load.Workload;
 import synod.bench.target.EtcdDriver;
 
@@ -191,7 +191,7 @@ public final class KubernetesDriver implements Driver {
    * don't slow down the next.
    */
   @Override
-  public void end() throws LostException, InterruptedException {
+  public void end() throws InterruptedException {
     KubernetesLoad ended = load;
     synchronized (this) {
       load = KubernetesLoad.UPDATE;

@@ -2,7 +2,6 @@ package synod.bench.kubernetes;
 
 import io.etcd.jetcd.api.Event;
 import io.etcd.jetcd.api.WatchCreateRequest;
-import io.etcd.jetcd.api.WatchGrpc;
 import io.etcd.jetcd.api.WatchRequest;
 import io.etcd.jetcd.api.WatchResponse;
 import io.grpc.ManagedChannel;
@@ -13,8 +12,10 @@ import java.util.List;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongFunction;
+import synod.bench.load.Completion;
 import synod.bench.load.Driver.Reply;
 import synod.bench.load.LostException;
+import synod.bench.target.EtcdDriver;
 
 /**
  * Watches all objects on each node, including their previous values, and compacts the history
@@ -54,35 +55,15 @@ final class ObjectWatches {
             .setStartRevision(revision + 1)
             .setPrevKv(true);
     for (ManagedChannel node : nodes) {
-      StreamObserver<WatchRequest> call = WatchGrpc.newStub(node).watch(observer(calls.size()));
+      int watch = calls.size();
+      StreamObserver<WatchRequest> call =
+          EtcdDriver.watch(node, response -> receive(watch, response), this::fail);
       call.onNext(WatchRequest.newBuilder().setCreateRequest(create).build());
       calls.add(call);
     }
   }
 
-  private StreamObserver<WatchResponse> observer(int watch) {
-    return new StreamObserver<>() {
-      @Override
-      public void onNext(WatchResponse response) {
-        receive(watch, response);
-      }
-
-      @Override
-      public void onError(Throwable failure) {
-        fail("a watch ended: " + failure.getMessage());
-      }
-
-      @Override
-      public void onCompleted() {
-        fail("a watch ended");
-      }
-    };
-  }
-
   private synchronized void receive(int watch, WatchResponse response) {
-    if (response.getCanceled()) {
-      fail("a watch was canceled: " + response.getCancelReason());
-    }
     for (Event event : response.getEventsList()) {
       if (event.getKv().getModRevision() != ++received[watch] || !event.hasPrevKv()) {
         fail("a watch lacks the event or the previous value of revision " + received[watch]);
@@ -127,7 +108,7 @@ final class ObjectWatches {
    *
    * @throws LostException if a watch or a compaction has failed
    */
-  void end() throws LostException, InterruptedException {
+  void end() throws InterruptedException {
     Completion last;
     synchronized (this) {
       if (problem != null) {

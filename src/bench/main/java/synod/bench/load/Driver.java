@@ -1,5 +1,7 @@
 package synod.bench.load;
 
+import java.util.Objects;
+
 /** An asynchronous client through which the load generator accesses a store. Thread-safe. */
 public interface Driver extends AutoCloseable {
   /**
@@ -10,6 +12,15 @@ public interface Driver extends AutoCloseable {
     void succeeded();
 
     void failed(String why);
+
+    /** Reports the outcome of a future; the failure is null after a success. */
+    default void ended(Object answer, Throwable failure) {
+      if (failure == null) {
+        succeeded();
+      } else {
+        failed(Objects.toString(failure.getMessage(), failure.toString()));
+      }
+    }
   }
 
   /** Prepares for the next workload. Called while no operations are in flight. */
@@ -23,7 +34,7 @@ public interface Driver extends AutoCloseable {
    *
    * @throws LostException if the background activity has failed
    */
-  default void end() throws LostException, InterruptedException {}
+  default void end() throws InterruptedException {}
 
   /**
    * Sends an operation.

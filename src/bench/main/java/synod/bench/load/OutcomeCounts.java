@@ -9,7 +9,7 @@ import org.HdrHistogram.Recorder;
  * Counts the outcomes of a workload's operations, and records the latency of successful operations.
  * Thread-safe.
  */
-public final class OutcomeCounts {
+public final class OutcomeCounts implements Driver.Reply {
   private static final long LONGEST_NANOS = 3_600_000_000_000L;
   private static final int SIGNIFICANT_DIGITS = 3;
 
@@ -36,6 +36,13 @@ public final class OutcomeCounts {
     onSuccess.run();
   }
 
+  /** Counts a success whose latency is of no interest. */
+  @Override
+  public void succeeded() {
+    succeeded(0);
+  }
+
+  @Override
   public void failed(String why) {
     lastFailure.set(why);
     failures.increment();

@@ -1,9 +1,11 @@
 package synod.bench.load;
 
+import java.util.List;
 import java.util.Random;
 import java.util.SplittableRandom;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.stream.Stream;
 
 /**
  * Generates the operations of a benchmark run from its keys, values and key distribution.
@@ -43,6 +45,11 @@ public final class Workload {
   public static Workload uniform(int keys, int keyBytes, int valueBytes) {
     return new Workload(
         new KeyGenerator(keys, keyBytes), valueBytes, Distribution.uniform(keys), 1);
+  }
+
+  /** Returns the workload of 10,000 keys of 16 bytes with values of 100 bytes. */
+  public static Workload small() {
+    return uniform(10_000, 16, 100);
   }
 
   /** Like {@link #uniform}, for keys with a common prefix and a range of value sizes. */
@@ -87,6 +94,11 @@ public final class Workload {
       OperationKind kind = mix.pick(random);
       return operation(kind, distribution.next(random), random.nextInt(values.length));
     };
+  }
+
+  /** Returns several independent sequences. */
+  public List<Source> draw(Mix mix, int count) {
+    return Stream.generate(() -> draw(mix)).limit(count).toList();
   }
 
   /** Returns a thread-safe sequence that puts every key once. */

@@ -1,86 +1,54 @@
 package synod.bench.report;
 
 import java.io.PrintWriter;
-import java.util.ArrayList;
+import java.util.Collection;
+import java.util.EnumMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BiFunction;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import synod.bench.load.Load;
 
 /**
  * Results of {@code bench}: the metrics of each workload on each target, and their ratios to a
- * baseline target.
+ * baseline target. Prints one table row per workload and target.
  */
-public final class BenchReport extends Report {
+public final class BenchReport extends FigureReport {
   private static final List<Figure> COMPARED =
       List.of(Figure.RATE, Figure.P50, Figure.P99, Figure.CPU, Figure.FLUSHES, Figure.WRITTEN);
 
-  private final String base;
-  private final List<Measurement> measurements = new ArrayList<>();
+  private String base = "";
 
-  /** The measurements from all rounds of one workload on one target. */
-  public record Series(String target, Load load, List<Measurement> rounds) {
-    public Spread spread(Figure figure) {
-      return Spread.of(rounds, round -> round.get(figure));
+  /** Selects the baseline target. There is no comparison if that target has no results. */
+  public synchronized void compareWith(String target) {
+    base = target;
+  }
+
+  /** Adds the next round of a workload on a target. */
+  public void add(Load load, String target, Map<Figure, Double> known) {
+    Map<String, Object> fields = new LinkedHashMap<>();
+    fields.put("target", target);
+    fields.put("operation", load.operation());
+    fields.put(
+        load.isOpen() ? "rate" : "outstanding", load.isOpen() ? load.rate() : load.outstanding());
+    fields.put("clients", load.clients());
+    if (load.varied() != null) {
+      fields.put(load.varied().name(), load.varied().value());
     }
-
-    /** Returns a metric's value in one round, or NaN if the target didn't complete that round. */
-    private double get(int round, Figure figure) {
-      return rounds.stream()
-          .filter(each -> each.round() == round)
-          .mapToDouble(each -> each.get(figure))
-          .findAny()
-          .orElse(Double.NaN);
-    }
+    Map<Figure, Double> figures = new EnumMap<>(Figure.class);
+    Figure.OF_ROUNDS.forEach(figure -> figures.put(figure, known.getOrDefault(figure, Double.NaN)));
+    add(load.label(), target, fields, figures);
   }
 
-  /**
-   * @param base the baseline target; null for no comparison
-   */
-  public BenchReport(Setting setting, String base) {
-    super(setting, "loads");
-    this.base = base;
-  }
-
-  public synchronized void add(Measurement measurement) {
-    measurements.add(measurement);
-  }
-
-  public synchronized List<Measurement> measurements() {
-    return List.copyOf(measurements);
-  }
-
-  public Series series(String target, Load load) {
-    return new Series(
-        target,
-        load,
-        measurements().stream()
-            .filter(each -> each.target().equals(target) && each.load().equals(load))
-            .toList());
-  }
-
-  private List<String> targets() {
-    return measurements.stream().map(Measurement::target).distinct().toList();
-  }
-
-  /**
-   * Returns a series for each combination of workload and target, including series without any
-   * completed rounds.
-   */
-  private List<Series> all() {
-    return measurements.stream()
-        .map(Measurement::load)
-        .distinct()
-        .flatMap(load -> targets().stream().map(target -> series(target, load)))
-        .toList();
-  }
-
-  private List<Series> measured() {
-    return all().stream().filter(series -> !series.rounds().isEmpty()).toList();
-  }
-
+  /** Returns the series that have a counterpart on the baseline target. */
   private List<Series> compared() {
-    return all().stream().filter(series -> !series.target().equals(base)).toList();
+    return series.values().stream()
+        .filter(
+            each ->
+                !each.target().equals(base) && series.containsKey(List.of(each.scenario(), base)))
+        .toList();
   }
 
   /**
@@ -88,15 +56,17 @@ public final class BenchReport extends Report {
    * Pairing by round ensures that a temporary slowdown of the machine affects both sides of a
    * ratio.
    */
-  Spread ratio(Series series, Figure figure) {
-    Series baseline = series(base, series.load());
-    return Spread.of(
-        series.rounds(), each -> each.get(figure) / baseline.get(each.round(), figure));
+  private Spread ratio(Series of, Figure figure) {
+    List<Double> ours = of.values().get(figure);
+    List<Double> theirs = series.get(List.of(of.scenario(), base)).values().get(figure);
+    List<Integer> both = IntStream.range(0, Math.min(ours.size(), theirs.size())).boxed().toList();
+    return Spread.of(both, round -> ours.get(round) / theirs.get(round));
   }
 
   @Override
   void printResults(PrintWriter out) {
-    Columns<Series> medians = loadAndTarget().numeric("ROUNDS", row -> row.rounds().size());
+    Columns<Series> medians =
+        loadAndTarget().numeric("ROUNDS", row -> row.values().get(Figure.RATE).size());
     for (Figure figure : Figure.OF_ROUNDS) {
       // The table shows the CPU time of servers and clients separately.
       if (figure != Figure.CPU) {
@@ -106,22 +76,17 @@ public final class BenchReport extends Report {
         medians.numeric("LEAST TO MOST", row -> row.spread(figure).range(0));
       }
     }
-    medians.print(out, measured());
-    if (targets().stream().anyMatch(target -> target.equals(base))) {
-      Columns<Series> ratios = loadAndTarget();
-      for (Figure figure : COMPARED) {
-        String withoutUnit = figure.heading().replaceAll(" (us|ms/1000)", "");
-        ratios.numeric(withoutUnit, row -> format(ratio(row, figure)));
-      }
-      ratios.print(
-          out, compared(), "Against " + base + ", round by round (median, least to most):");
+    medians.print(out, series.values());
+    Columns<Series> ratios = loadAndTarget();
+    for (Figure figure : COMPARED) {
+      String withoutUnit = figure.heading().replaceAll(" (us|ms/1000)", "");
+      ratios.numeric(withoutUnit, row -> format(ratio(row, figure)));
     }
+    ratios.print(out, compared(), "Against " + base + ", round by round (median, least to most):");
   }
 
   private static Columns<Series> loadAndTarget() {
-    return new Columns<Series>()
-        .text("LOAD", row -> row.load().label())
-        .text("TARGET", Series::target);
+    return new Columns<Series>().text("LOAD", Series::scenario).text("TARGET", Series::target);
   }
 
   private static String format(Spread ratio) {
@@ -132,49 +97,23 @@ public final class BenchReport extends Report {
 
   @Override
   void putResults(Map<String, Object> json) {
-    json.put("medians", measured().stream().map(BenchReport::medianJson).toList());
-    if (base != null) {
-      json.put("ratios", compared().stream().map(this::ratioJson).toList());
-    }
-    json.put("rounds", measurements.stream().map(BenchReport::roundJson).toList());
-  }
-
-  private static Map<String, Object> medianJson(Series series) {
-    Map<String, Object> json = loadJson(series.target(), series.load());
-    json.put("rounds", series.rounds().size());
-    Figure.OF_ROUNDS.forEach(figure -> json.put(figure.field(), series.spread(figure).median()));
-    json.put("perSecondLeast", series.spread(Figure.RATE).least());
-    json.put("perSecondMost", series.spread(Figure.RATE).most());
-    return json;
-  }
-
-  private Map<String, Object> ratioJson(Series series) {
-    Map<String, Object> json = loadJson(series.target(), series.load());
-    json.put("to", base);
-    for (Figure figure : COMPARED) {
-      Spread ratio = ratio(series, figure);
-      json.put(figure.field(), Double.isNaN(ratio.median()) ? null : ratio);
-    }
-    return json;
-  }
-
-  private static Map<String, Object> roundJson(Measurement measurement) {
-    Map<String, Object> json = loadJson(measurement.target(), measurement.load());
-    json.put("round", measurement.round());
-    Figure.OF_ROUNDS.forEach(figure -> json.put(figure.field(), measurement.get(figure)));
-    return json;
-  }
-
-  private static Map<String, Object> loadJson(String target, Load load) {
-    Map<String, Object> json = new LinkedHashMap<>();
-    json.put("target", target);
-    json.put("operation", load.operation());
     json.put(
-        load.isOpen() ? "rate" : "outstanding", load.isOpen() ? load.rate() : load.outstanding());
-    json.put("clients", load.clients());
-    if (load.varied() != null) {
-      json.put(load.varied().name(), load.varied().value());
-    }
-    return json;
+        "medians",
+        summaries(series.values(), Figure.OF_ROUNDS, (of, figure) -> of.spread(figure).median()));
+    json.put("ratios", summaries(compared(), COMPARED, this::ratio));
+    super.putResults(json);
+  }
+
+  private static List<Map<Object, Object>> summaries(
+      Collection<Series> all, Collection<Figure> figures, BiFunction<Series, Figure, ?> value) {
+    return all.stream()
+        .map(
+            of ->
+                json(
+                    of.fields(),
+                    figures.stream()
+                        .collect(
+                            Collectors.toMap(figure -> figure, figure -> value.apply(of, figure)))))
+        .toList();
   }
 }

@@ -46,7 +46,26 @@ public enum Figure {
    */
   LIVE("liveMiB", "LIVE MiB", 1),
   /** Snapshots taken by a node since its start. */
-  SNAPSHOTS("snapshotsTaken", "SNAPSHOTS", 0);
+  SNAPSHOTS("snapshotsTaken", "SNAPSHOTS", 0),
+  /** Events that all watches together received. */
+  EVENTS("events", "EVENTS", 0),
+  FIRST_WRITE("firstWriteSeconds", "time to the first write, s", 2),
+  IDLE_CPU("idleCpuPercent", "CPU use of an idle node, % of a core", 1),
+  GAP("gapMillis", "longest time without a write, ms: all clients", 0),
+  CLIENT_GAP("clientGapMillis", "longest time without a write, ms: one client", 0),
+  CHECKPOINT_PAUSE("snapshotPauseMillis", "longest pause, ms: with snapshots", 1),
+  QUIET_PAUSE("quietPauseMillis", "longest pause, ms: without", 1),
+  CHECKPOINT_SLOWEST("snapshotSlowestMillis", "slowest request, ms: with snapshots", 1),
+  QUIET_SLOWEST("quietSlowestMillis", "slowest request, ms: without", 1),
+  CHECKPOINT_SECONDS("snapshotSeconds", "snapshots of all nodes taken, s", 1),
+  RESTART_STOPPED("restartStoppedSeconds", "restart to ready, s: after SIGTERM", 1),
+  RESTART_KILLED("restartKilledSeconds", "restart to ready, s: after kill -9", 1),
+  CATCH_UP_RATE("catchUpMBPerSecond", "catch-up of a wiped node, MB/s", 1),
+  CATCH_UP_KEPT("catchUpKeptPercent", "throughput meanwhile, % of whole cluster", 1),
+  THROUGHPUT_WHOLE("wholePerSecond", "throughput of the whole cluster, puts/s", 0),
+  THROUGHPUT_MEANWHILE("meanwhilePerSecond", "throughput meanwhile, puts/s", 0),
+  CATCH_UP_SECONDS("catchUpSeconds", "snapshot fetched and installed, s", 1),
+  WIPED_TO_READY("wipedToReadySeconds", "wiped node started to ready, s", 1);
 
   /** Number of bytes in a mebibyte, the unit in which sizes are reported. */
   public static final double MEBIBYTE = 1 << 20;

@@ -22,25 +22,20 @@ import synod.bench.target.Machine;
  * results; any thread may read them at any time.
  */
 public abstract class Report {
-  private final Setting setting;
-  private final String subject;
+  private Machine machine;
+  private Map<String, String> options = Map.of();
+
   private final Set<String> versions = new LinkedHashSet<>();
   private final List<String> shortfalls = new ArrayList<>();
 
   /**
-   * The conditions of a run.
+   * Records the conditions of the run, before any results.
    *
-   * @param description a human-readable summary of the options
-   * @param options the options, as an object that Jackson can write; null to omit them
+   * @param options the values of all options, including defaults, by their names
    */
-  public record Setting(Machine machine, String description, Object options) {}
-
-  /**
-   * @param subject the label that is printed before the description
-   */
-  Report(Setting setting, String subject) {
-    this.setting = setting;
-    this.subject = subject;
+  public final synchronized void begin(Machine machine, Map<String, String> options) {
+    this.machine = machine;
+    this.options = options;
   }
 
   /** Records the name and version of a measured store. Duplicates are ignored. */
@@ -64,11 +59,13 @@ public abstract class Report {
 
   /** Prints the results in human-readable form. */
   public final synchronized void print(PrintWriter out) {
-    out.println("machine  " + setting.machine());
+    out.println("machine  " + machine);
     if (!versions.isEmpty()) {
       out.println("stores   " + String.join(", ", versions));
     }
-    out.printf("%-9s%s%n", subject, setting.description());
+    out.print("options ");
+    options.forEach((name, value) -> out.print(" " + name + "=" + value));
+    out.println();
     printResults(out);
     shortfalls().forEach(line -> out.printf("%nPARTIAL: %s%n", line));
     out.flush();
@@ -80,12 +77,9 @@ public abstract class Report {
   /** Writes the results as JSON, replacing the file. */
   public final synchronized void writeJson(Path file) throws IOException {
     Map<String, Object> json = new LinkedHashMap<>();
-    json.put("machine", setting.machine());
+    json.put("machine", machine);
     json.put("versions", versions);
-    json.put("how", setting.description());
-    if (setting.options() != null) {
-      json.put("options", setting.options());
-    }
+    json.put("options", options);
     json.put("partial", !isComplete());
     json.put("shortfalls", shortfalls());
     putResults(json);

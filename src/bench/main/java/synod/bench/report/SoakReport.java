@@ -29,10 +29,6 @@ public final class SoakReport extends Report {
   private final List<SoakSample> samples = new ArrayList<>();
   private double elections = Double.NaN;
 
-  public SoakReport(Setting setting) {
-    super(setting, "load");
-  }
-
   public synchronized void add(SoakSample sample) {
     samples.add(sample);
   }

@@ -9,16 +9,18 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Consumer;
 import synod.bench.load.Load;
 import synod.bench.load.LostException;
 import synod.bench.load.OutcomeCounts;
 import synod.bench.load.Workload;
 import synod.bench.report.BenchReport;
 import synod.bench.report.Figure;
-import synod.bench.report.Measurement;
 import synod.bench.target.Processes;
 import synod.bench.target.Servers;
 import synod.bench.target.Target;
+import synod.bench.target.TargetName;
+import synod.cli.io.Waiting;
 
 /**
  * A benchmark run. Starts the servers, fills them with data and warms them up. Each round then runs
@@ -33,8 +35,8 @@ public record BenchRun(
     List<Load> loads,
     Workload workload,
     BenchReport report,
-    ProgressBar progress) {
-  private static final long DRAIN_NANOS = 200_000_000;
+    Consumer<String> progress) {
+
   private static final Duration RAMP_UP_MAX = Duration.ofSeconds(1);
   private static final Duration QUIET_TIME = Duration.ofMillis(200);
   private static final int QUIET_BYTES = 64 << 10;
@@ -44,27 +46,29 @@ public record BenchRun(
     targets = new ArrayList<>(targets);
   }
 
-  /** Runs all rounds, and leaves the servers running and the clients connected. */
+  /** Runs all rounds, closes the clients, and leaves the servers running. */
   public void play(Rounds rounds) throws InterruptedException {
-    targets.stream().map(Target::servers).distinct().forEach(each -> each.start(progress::begin));
-    fill();
-    long step = rounds.window().plus(rampUp(rounds.window())).toNanos() + DRAIN_NANOS;
-    progress.expect(
-        targets.size() * (rounds.warmUp().toNanos() + step * loads.size() * rounds.count()));
-    for (int round = rounds.first(); round <= rounds.count(); round++) {
-      Duration window = round == 0 ? rounds.warmUp().dividedBy(loads.size()) : rounds.window();
-      pass(round, rounds.name(round), window);
+    try {
+      fill();
+      for (int round = rounds.first(); round <= rounds.count(); round++) {
+        Duration window = round == 0 ? rounds.warmUp().dividedBy(loads.size()) : rounds.window();
+        pass(round, rounds.name(round), window);
+      }
+    } finally {
+      targets.forEach(Target::close);
     }
-    progress.clear();
   }
 
+  /** Starts each cluster, and writes every key once. */
   private void fill() throws InterruptedException {
     Set<Servers> filled = new HashSet<>();
     for (Target target : List.copyOf(targets)) {
       if (filled.add(target.servers())) {
-        progress.begin("putting %,d keys through %s".formatted(workload.keys(), target.name()));
+        target.servers().start();
+        report.addVersion(target.servers().version());
+        progress.accept("putting %,d keys through %s".formatted(workload.keys(), target.name()));
         try {
-          Meter.fill(target, workload, progress::show);
+          Meter.fill(target, workload);
         } catch (LostException e) {
           remove(target, "while it was filled: " + e.getMessage());
         }
@@ -74,14 +78,15 @@ public record BenchRun(
 
   /** Runs every workload once on every target. Results of the warm-up round are not recorded. */
   private void pass(int round, String name, Duration window) throws InterruptedException {
-    progress.begin(name);
+    progress.accept(name);
     for (Load load : loads) {
       for (Target target : List.copyOf(targets)) {
-        progress.step(load.label() + " on " + target.name());
+        // etcd has no JIT compiler, and its memory grows with every write.
+        boolean brief = round == 0 && target.name().equals(TargetName.ETCD);
         try {
-          Map<Figure, Double> figures = measure(target, load, window);
+          Map<Figure, Double> figures = measure(target, load, brief ? window.dividedBy(4) : window);
           if (round > 0) {
-            report.add(new Measurement(target.name(), load, round, figures));
+            report.add(load, target.name(), figures);
           }
         } catch (LostException e) {
           remove(target, "in " + name + " at " + load.label() + ": " + e.getMessage());
@@ -95,7 +100,7 @@ public record BenchRun(
    * in-flight operations to finish.
    */
   private Map<Figure, Double> measure(Target target, Load load, Duration window)
-      throws LostException, InterruptedException {
+      throws InterruptedException {
     Servers servers = target.servers();
     // Read the counters while the servers are idle, so that the difference covers exactly this
     // workload.
@@ -104,15 +109,13 @@ public record BenchRun(
     long putBefore = workload.bytesPut();
     OutcomeCounts outcomes = new OutcomeCounts();
     try (Meter meter = Meter.start(target, load, workload, outcomes)) {
-      progress.sleep(rampUp(window));
+      Waiting.pause(rampUp(window));
       meter.take();
-      progress.sleep(window);
+      Waiting.pause(window);
       Map<Figure, Double> figures = meter.take();
       figures.put(Figure.RESIDENT, Processes.residentBytes(servers.pids()) / MEBIBYTE);
       figures.put(Figure.PEAK_RESIDENT, Processes.peakResidentBytes(servers.pids()) / MEBIBYTE);
-      boolean drained = meter.drain();
-      meter.require(figures.get(Figure.RATE) > 0, "did nothing for " + window.toMillis() + " ms");
-      meter.require(drained, "left operations without an answer");
+      meter.finish();
       target.endLoad();
       long put = workload.bytesPut() - putBefore;
       if (put > 0 && !Double.isNaN(writtenBefore)) {
@@ -129,11 +132,11 @@ public record BenchRun(
    * Returns the bytes written to disk, after waiting for background writes such as storage file
    * compactions to finish.
    */
-  private double writtenWhenQuiet(Servers servers) throws InterruptedException {
+  private double writtenWhenQuiet(Servers servers) {
     double written = Processes.writtenBytes(servers.pids());
     for (int i = 0; i < QUIET_POLLS_MAX; i++) {
       double before = written;
-      progress.sleep(QUIET_TIME);
+      Waiting.pause(QUIET_TIME);
       written = Processes.writtenBytes(servers.pids());
       if (written - before < QUIET_BYTES) {
         break;
@@ -153,7 +156,7 @@ public record BenchRun(
   private void remove(Target target, String why) {
     targets.remove(target);
     report.markIncomplete(why + "; " + target.name() + " was skipped from then on");
-    progress.say(why);
+    progress.accept(why);
     target.close();
   }
 }

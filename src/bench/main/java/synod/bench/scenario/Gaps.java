@@ -9,6 +9,7 @@ import java.util.Arrays;
 final class Gaps {
   private final long[] lastOfClient;
   private final long[] counts;
+  private long first;
   private long last;
   private long longest;
   private long longestOfClient;
@@ -25,7 +26,9 @@ final class Gaps {
 
   /** Records a successful write of a client. */
   synchronized void succeeded(int client, long nanos) {
-    counts[client]++;
+    if (counts[client]++ == 0 && client == 0) {
+      first = nanos;
+    }
     longest = Math.max(longest, nanos - last);
     last = Math.max(last, nanos);
     longestOfClient = Math.max(longestOfClient, nanos - lastOfClient[client]);
@@ -55,6 +58,11 @@ final class Gaps {
   /** Returns the lowest number of successful writes among all clients. */
   synchronized long fewest() {
     return Arrays.stream(counts).min().orElse(0);
+  }
+
+  /** The time of the first client's first success, once there has been one. */
+  synchronized long firstNanos() {
+    return first;
   }
 
   /** The longest time between two consecutive successes, across all clients. */

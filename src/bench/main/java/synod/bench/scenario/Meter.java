@@ -5,7 +5,6 @@ import java.util.Collections;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
 import org.HdrHistogram.Histogram;
 import synod.bench.load.ClosedLoop;
 import synod.bench.load.Driver;
@@ -18,6 +17,7 @@ import synod.bench.load.Workload;
 import synod.bench.report.Figure;
 import synod.bench.target.Processes;
 import synod.bench.target.Target;
+import synod.cli.io.Waiting;
 
 /**
  * Runs a workload against a target until this meter is closed, and reports metrics per interval.
@@ -63,18 +63,20 @@ final class Meter implements AutoCloseable {
           outcomes,
           new OpenLoop(clients, source, outcomes, load.outstanding(), load.rate()));
     }
-    List<Workload.Source> sources =
-        Stream.generate(() -> workload.draw(load.mix())).limit(load.outstanding()).toList();
+    List<Workload.Source> sources = workload.draw(load.mix(), load.outstanding());
     return new Meter(target, outcomes, new ClosedLoop(clients, sources, outcomes));
   }
 
-  /**
-   * Writes every key once.
-   *
-   * @param meanwhile called periodically
-   */
-  static void fill(Target target, Workload workload, Runnable meanwhile)
-      throws LostException, InterruptedException {
+  /** Runs puts without measuring them, so that the JVMs of the client and the servers compile. */
+  static void warmUp(Target target, Duration time) throws InterruptedException {
+    try (Meter meter = start(target, Load.puts(64, 0), Workload.small(), new OutcomeCounts())) {
+      Waiting.pause(time);
+      meter.finish();
+    }
+  }
+
+  /** Writes every key once. */
+  static void fill(Target target, Workload workload) throws InterruptedException {
     OutcomeCounts outcomes = new OutcomeCounts();
     int fillers = Math.max(1, Math.min(FILLERS, FILL_BYTES / Math.max(1, workload.valueBytes())));
     List<Workload.Source> sources = Collections.nCopies(fillers, workload.fill());
@@ -84,7 +86,7 @@ final class Meter implements AutoCloseable {
       long changedAt = System.nanoTime();
       while (!loop.awaitIdle(POLL)) {
         long done = outcomes.successes();
-        meanwhile.run();
+
         if (done != before) {
           before = done;
           changedAt = System.nanoTime();
@@ -141,12 +143,22 @@ final class Meter implements AutoCloseable {
   }
 
   /**
+   * Stops the workload, and waits for the operations in flight.
+   *
+   * @throws LostException if no operation has succeeded, or an operation gets no answer
+   */
+  void finish() throws InterruptedException {
+    require(drain(), "left operations without an answer");
+    require(outcomes.successes() > 0, "did nothing");
+  }
+
+  /**
    * Checks that the target is still available.
    *
    * @param otherwise the symptom to report after the target's name
    * @throws LostException if the condition doesn't hold or a server has exited
    */
-  void require(boolean holds, String otherwise) throws LostException {
+  void require(boolean holds, String otherwise) {
     if (!holds || target.servers().problem().isPresent()) {
       throw lost(holds ? "is no longer healthy" : otherwise);
     }

@@ -5,23 +5,26 @@ import java.io.InputStream;
 import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import synod.bench.load.Load;
 import synod.bench.load.LostException;
 import synod.bench.load.Workload;
-import synod.bench.report.RecoveryFigure;
-import synod.bench.report.RecoveryReport;
+import synod.bench.report.Figure;
+import synod.bench.report.FigureReport;
 import synod.bench.scenario.RecoveryLoad.Stretch;
 import synod.bench.target.LocalSynodServers;
 import synod.bench.target.Retry;
 import synod.bench.target.Servers;
 import synod.bench.target.Servers.Member;
-import synod.bench.target.SynodDriver;
 import synod.bench.target.Target;
 import synod.bench.target.TargetName;
 import synod.cli.io.CommandFailedException;
 import synod.cli.io.Http;
+import synod.cli.io.Waiting;
 
 /**
  * Measures a cluster with a large data set: taking snapshots, restarting a node, and recovering a
@@ -30,47 +33,40 @@ import synod.cli.io.Http;
  * @param servers running servers without data
  * @param small the background writes during the measurements, which don't touch the keys of the
  *     data set
+ * @param rate puts per second while snapshots are taken
+ * @param outstanding puts in flight while a node catches up
  */
 public record Recovery(
     LocalSynodServers servers,
     Workload small,
-    Plan plan,
-    RecoveryReport report,
-    ProgressBar progress) {
+    Rounds rounds,
+    int rate,
+    int outstanding,
+    FigureReport report,
+    Consumer<String> progress) {
   private static final Duration TIMEOUT = Duration.ofSeconds(120);
 
   /** Timeout of a snapshot request. This is the maximum request timeout that a node accepts. */
   private static final Duration SNAPSHOT_TIMEOUT = Duration.ofSeconds(60);
 
-  private static final Duration SETTLING = Duration.ofSeconds(2);
   private static final int IN_FLIGHT_MAX = 4_096;
   private static final double MEGA = 1e6;
-
-  /**
-   * Parameters of the measurement.
-   *
-   * @param rounds the number of rounds of each measurement
-   * @param window the length of each measured interval, both with and without snapshots
-   * @param rate puts per second while snapshots are taken
-   * @param outstanding puts in flight while a node catches up
-   */
-  public record Plan(int rounds, Duration window, int rate, int outstanding) {}
 
   /**
    * Fills the cluster with the given data set and runs all measurements.
    *
    * @throws LostException if the cluster becomes unavailable
    */
-  public void run(Workload state) throws LostException, InterruptedException {
-    progress.begin("filling");
+  public void run(Workload state) throws InterruptedException {
+    progress.accept("filling");
     long start = System.nanoTime();
     try (Target target = target(servers.members())) {
-      Meter.fill(target, state, progress::show);
+      Meter.fill(target, state);
     }
     report.note("filled in %.1f s".formatted(secondsSince(start)));
     checkpoints();
     restarts();
-    for (int round = 1; round <= plan.rounds; round++) {
+    for (int round = 1; round <= rounds.count(); round++) {
       diskLoss(round);
     }
   }
@@ -79,23 +75,23 @@ public record Recovery(
 
   private void checkpoints() throws InterruptedException {
     try (RecoveryLoad load =
-        new RecoveryLoad(target(servers.members()), Load.puts(IN_FLIGHT_MAX, plan.rate), small)) {
-      progress.sleep(SETTLING);
+        new RecoveryLoad(target(servers.members()), Load.puts(IN_FLIGHT_MAX, rate), small)) {
+      Waiting.pause(rounds.warmUp());
       load.take();
-      for (int round = 1; round <= plan.rounds; round++) {
+      for (int round = 1; round <= rounds.count(); round++) {
         begin(round, "without snapshots");
-        progress.sleep(plan.window);
+        Waiting.pause(rounds.window());
         Stretch quiet = load.take();
-        report.add(RecoveryFigure.QUIET_PAUSE, quiet.pauseMillis());
-        report.add(RecoveryFigure.QUIET_SLOWEST, quiet.slowestMillis());
+        add(Figure.QUIET_PAUSE, quiet.pauseMillis());
+        add(Figure.QUIET_SLOWEST, quiet.slowestMillis());
         begin(round, "snapshots of all nodes");
         long start = System.nanoTime();
         takeSnapshots();
-        report.add(RecoveryFigure.CHECKPOINT_SECONDS, secondsSince(start));
-        progress.sleep(plan.window.minusNanos(System.nanoTime() - start));
+        add(Figure.CHECKPOINT_SECONDS, secondsSince(start));
+        TimeUnit.NANOSECONDS.sleep(start + rounds.window().toNanos() - System.nanoTime());
         Stretch busy = load.take();
-        report.add(RecoveryFigure.CHECKPOINT_PAUSE, busy.pauseMillis());
-        report.add(RecoveryFigure.CHECKPOINT_SLOWEST, busy.slowestMillis());
+        add(Figure.CHECKPOINT_PAUSE, busy.pauseMillis());
+        add(Figure.CHECKPOINT_SLOWEST, busy.slowestMillis());
         noteFailures(quiet.failures() + busy.failures(), load);
       }
     }
@@ -142,13 +138,13 @@ public record Recovery(
   // Restart measurements
 
   private void restarts() {
-    for (int round = 1; round <= plan.rounds; round++) {
+    for (int round = 1; round <= rounds.count(); round++) {
       Member node = servers.members().get(round % servers.members().size());
       begin(round, "restarts of " + node.name());
       servers.stop(node);
-      report.add(RecoveryFigure.RESTART_STOPPED, startedToReady(node));
+      add(Figure.RESTART_STOPPED, startedToReady(node));
       servers.kill(node);
-      report.add(RecoveryFigure.RESTART_KILLED, startedToReady(node));
+      add(Figure.RESTART_KILLED, startedToReady(node));
     }
   }
 
@@ -162,11 +158,11 @@ public record Recovery(
 
   // Catch-up after a disk loss
 
-  private void diskLoss(int round) throws InterruptedException {
+  private void diskLoss(int round) {
     List<Member> followers = servers.without(servers.leader());
     Member lost = followers.get(followers.size() - 1);
     long bytes = takeSnapshots();
-    Load puts = Load.puts(plan.outstanding, 0);
+    Load puts = Load.puts(outstanding, 0);
     try (RecoveryLoad load = new RecoveryLoad(target(servers.without(lost)), puts, small)) {
       begin(round, "throughput of the whole cluster");
       Stretch before = stretch(load);
@@ -175,9 +171,9 @@ public record Recovery(
       begin(round, "throughput of the whole cluster again");
       Stretch after = stretch(load);
       double whole = (before.perSecond() + after.perSecond()) / 2;
-      report.add(RecoveryFigure.THROUGHPUT_WHOLE, whole);
-      report.add(RecoveryFigure.THROUGHPUT_MEANWHILE, meanwhile.perSecond());
-      report.add(RecoveryFigure.CATCH_UP_KEPT, 100 * meanwhile.perSecond() / whole);
+      add(Figure.THROUGHPUT_WHOLE, whole);
+      add(Figure.THROUGHPUT_MEANWHILE, meanwhile.perSecond());
+      add(Figure.CATCH_UP_KEPT, 100 * meanwhile.perSecond() / whole);
       report.note(
           "%s fetched %,.0f MB; longest pause of puts before, meanwhile, after: %.0f, %.0f, %.0f ms"
               .formatted(
@@ -190,10 +186,10 @@ public record Recovery(
     }
   }
 
-  private Stretch stretch(RecoveryLoad load) throws InterruptedException {
-    progress.sleep(SETTLING);
+  private Stretch stretch(RecoveryLoad load) {
+    Waiting.pause(rounds.warmUp());
     load.take();
-    progress.sleep(plan.window);
+    Waiting.pause(rounds.window());
     return load.take();
   }
 
@@ -213,9 +209,9 @@ public record Recovery(
     Stretch meanwhile = load.take();
     double seconds = secondsSince(fetching);
     awaitReady(lost);
-    report.add(RecoveryFigure.WIPED_TO_READY, secondsSince(start));
-    report.add(RecoveryFigure.CATCH_UP_SECONDS, seconds);
-    report.add(RecoveryFigure.CATCH_UP_RATE, bytes / MEGA / seconds);
+    add(Figure.WIPED_TO_READY, secondsSince(start));
+    add(Figure.CATCH_UP_SECONDS, seconds);
+    add(Figure.CATCH_UP_RATE, bytes / MEGA / seconds);
     return meanwhile;
   }
 
@@ -238,18 +234,22 @@ public record Recovery(
         TIMEOUT,
         otherwise,
         () -> {
-          progress.show();
           servers.requireRunning();
           return condition.run();
         });
   }
 
   private Target target(List<Member> nodes) {
-    return new Target(TargetName.SYNOD, servers, number -> new SynodDriver(servers.nodes(nodes)));
+    return new Target(
+        TargetName.SYNOD, servers, number -> TargetName.of(TargetName.SYNOD).connect(nodes));
+  }
+
+  private void add(Figure figure, double value) {
+    report.add("recovery", TargetName.SYNOD, Map.of(figure, value));
   }
 
   private void begin(int round, String what) {
-    progress.begin("round " + round + " of " + plan.rounds + ": " + what);
+    progress.accept(rounds.name(round) + ": " + what);
   }
 
   private static double secondsSince(long nanos) {

@@ -2,6 +2,8 @@ package synod.bench.scenario;
 
 import java.time.Duration;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import synod.bench.load.Load;
 import synod.bench.load.LostException;
@@ -21,7 +23,7 @@ public record Soak(
     Target target,
     Supplier<Map<String, Map<Figure, Double>>> gauges,
     SoakReport report,
-    ProgressBar progress) {
+    Consumer<String> progress) {
   /**
    * Writes every key once, and then runs the workload.
    *
@@ -29,29 +31,28 @@ public record Soak(
    * @throws LostException if the store becomes unavailable or unhealthy
    */
   public void run(Load load, Workload workload, Duration duration, Duration every)
-      throws LostException, InterruptedException {
-    progress.begin("putting the keys");
-    Meter.fill(target, workload, progress::show);
+      throws InterruptedException {
+    progress.accept("putting the keys");
+    Meter.fill(target, workload);
     double elections = target.servers().counters().elections();
-    progress.begin(load.label());
-    progress.expect(duration.toNanos());
+    progress.accept(load.label());
+
     try (Meter meter = Meter.start(target, load, workload, new OutcomeCounts())) {
       sample(meter, duration, every);
-      meter.require(meter.drain(), "left operations without an answer");
+      meter.finish();
     } finally {
       report.elections(target.servers().counters().elections() - elections);
     }
   }
 
-  private void sample(Meter meter, Duration duration, Duration every)
-      throws LostException, InterruptedException {
+  private void sample(Meter meter, Duration duration, Duration every) throws InterruptedException {
     long start = System.nanoTime();
     long sampled = start;
     long succeeded = start;
     while (start + duration.toNanos() - sampled >= every.toNanos() / 2) {
       // Measure the interval from the previous sample, so that a late sample doesn't shorten the
       // next interval.
-      progress.sleep(every.minusNanos(System.nanoTime() - sampled));
+      TimeUnit.NANOSECONDS.sleep(sampled + every.toNanos() - System.nanoTime());
       sampled = System.nanoTime();
       double seconds = (sampled - start) / 1e9;
       Map<Figure, Double> store = meter.take();

@@ -3,11 +3,9 @@ package synod.bench.scenario;
 import com.google.protobuf.ByteString;
 import io.etcd.jetcd.api.Event;
 import io.etcd.jetcd.api.WatchCreateRequest;
-import io.etcd.jetcd.api.WatchGrpc;
 import io.etcd.jetcd.api.WatchRequest;
 import io.etcd.jetcd.api.WatchResponse;
 import io.grpc.ManagedChannel;
-import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.StreamObserver;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
@@ -23,6 +21,7 @@ import synod.bench.load.LostException;
 import synod.bench.load.OperationKind;
 import synod.bench.load.OutcomeCounts;
 import synod.bench.load.Schedule;
+import synod.bench.target.EtcdDriver;
 
 /**
  * A set of watches on one prefix at one server, using etcd's gRPC API. As in etcd's client library,
@@ -54,10 +53,9 @@ final class Watchers implements AutoCloseable {
     this.prefix = prefix;
     this.count = count;
     for (int i = 0; i < clients; i++) {
-      ManagedChannel client =
-          NettyChannelBuilder.forAddress(server).usePlaintext().directExecutor().build();
+      ManagedChannel client = EtcdDriver.connect(server);
       this.clients.add(client);
-      StreamObserver<WatchRequest> call = WatchGrpc.newStub(client).watch(new Answers());
+      StreamObserver<WatchRequest> call = EtcdDriver.watch(client, this::receive, begun::failed);
       for (int watch = 0; watch < count / clients; watch++) {
         call.onNext(request());
       }
@@ -75,29 +73,14 @@ final class Watchers implements AutoCloseable {
         .build();
   }
 
-  /** Receives the responses of a watch stream. Called on gRPC's network threads. */
-  private final class Answers implements StreamObserver<WatchResponse> {
-    @Override
-    public void onNext(WatchResponse answer) {
-      if (answer.getCanceled()) {
-        begun.failed("a watch was refused: " + answer.getCancelReason());
-      } else if (answer.getCreated()) {
-        begun.succeeded(0);
-      }
-      long now = System.nanoTime();
-      for (Event event : answer.getEventsList()) {
-        events.succeeded(now - event.getKv().getValue().asReadOnlyByteBuffer().getLong());
-      }
+  /** Receives a response of a watch stream. Called on gRPC's network threads. */
+  private void receive(WatchResponse answer) {
+    if (answer.getCreated()) {
+      begun.succeeded();
     }
-
-    @Override
-    public void onError(Throwable failure) {
-      begun.failed("a watch ended: " + failure.getMessage());
-    }
-
-    @Override
-    public void onCompleted() {
-      begun.failed("a watch ended");
+    long now = System.nanoTime();
+    for (Event event : answer.getEventsList()) {
+      events.succeeded(now - event.getKv().getValue().asReadOnlyByteBuffer().getLong());
     }
   }
 
@@ -106,7 +89,7 @@ final class Watchers implements AutoCloseable {
    *
    * @throws LostException if a watch is rejected or the wait times out
    */
-  void awaitBegun() throws LostException, InterruptedException {
+  void awaitBegun() throws InterruptedException {
     await(begun, count, "watches were created");
   }
 
@@ -118,8 +101,7 @@ final class Watchers implements AutoCloseable {
    *     watch
    * @throws LostException if a put fails, or events are missing
    */
-  Histogram measure(Driver writer, int rate, Duration window)
-      throws LostException, InterruptedException {
+  Histogram measure(Driver writer, int rate, Duration window) throws InterruptedException {
     events.take();
     long expected = events.successes();
     OutcomeCounts puts = new OutcomeCounts();
@@ -127,7 +109,7 @@ final class Watchers implements AutoCloseable {
     long number = Math.max(1, window.toMillis() * rate / 1_000);
     for (int i = 0; i < number; i++) {
       long due = schedule.await(i, () -> false);
-      writer.send(put(i % KEYS, due), new Counting(puts));
+      writer.send(put(i % KEYS, due), puts);
       expected += count;
     }
     await(puts, number, "puts were answered");
@@ -141,20 +123,8 @@ final class Watchers implements AutoCloseable {
         OperationKind.PUT, (prefix + key).getBytes(StandardCharsets.US_ASCII), null, value);
   }
 
-  private record Counting(OutcomeCounts outcomes) implements Driver.Reply {
-    @Override
-    public void succeeded() {
-      outcomes.succeeded(0);
-    }
-
-    @Override
-    public void failed(String why) {
-      outcomes.failed(why);
-    }
-  }
-
   private void await(OutcomeCounts outcomes, long expected, String what)
-      throws LostException, InterruptedException {
+      throws InterruptedException {
     long deadline = System.nanoTime() + TIMEOUT.toNanos();
     while (outcomes.successes() < expected) {
       for (OutcomeCounts each : List.of(outcomes, begun)) {

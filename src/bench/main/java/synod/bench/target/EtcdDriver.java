@@ -10,6 +10,9 @@ import io.etcd.jetcd.api.PutRequest;
 import io.etcd.jetcd.api.RangeRequest;
 import io.etcd.jetcd.api.RequestOp;
 import io.etcd.jetcd.api.TxnRequest;
+import io.etcd.jetcd.api.WatchGrpc;
+import io.etcd.jetcd.api.WatchRequest;
+import io.etcd.jetcd.api.WatchResponse;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.StreamObserver;
@@ -109,6 +112,37 @@ public final class EtcdDriver implements Driver {
         then.accept(response);
       }
     };
+  }
+
+  /**
+   * Opens a stream of watches.
+   *
+   * @param onFailure receives the reason if a watch is canceled or the stream ends
+   */
+  public static StreamObserver<WatchRequest> watch(
+      ManagedChannel channel, Consumer<WatchResponse> onResponse, Consumer<String> onFailure) {
+    return WatchGrpc.newStub(channel)
+        .watch(
+            new StreamObserver<>() {
+              @Override
+              public void onNext(WatchResponse response) {
+                if (response.getCanceled()) {
+                  onFailure.accept("a watch was canceled: " + response.getCancelReason());
+                } else {
+                  onResponse.accept(response);
+                }
+              }
+
+              @Override
+              public void onError(Throwable failure) {
+                onFailure.accept("a watch ended: " + failure.getMessage());
+              }
+
+              @Override
+              public void onCompleted() {
+                onFailure.accept("a watch ended");
+              }
+            });
   }
 
   @Override

@@ -13,10 +13,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import synod.bench.load.Driver;
+import synod.bench.target.Servers.Member;
 import synod.cli.io.CancelledException;
 import synod.cli.io.CommandFailedException;
 import synod.node.config.Ports;
@@ -84,9 +83,13 @@ public final class EtcdServers implements Servers {
   }
 
   @Override
-  public void start(Consumer<String> progress) {
+  public void launch() {
     members().stream().filter(member -> member.pid().isEmpty()).forEach(this::start);
-    progress.accept("waiting for etcd");
+  }
+
+  @Override
+  public void start() {
+    launch();
     try {
       Retry.await(START_TIMEOUT, "etcd isn't available", this::isHealthy);
       version = "etcd " + leader().get("/version").path("etcdserver").asText();
@@ -158,15 +161,11 @@ public final class EtcdServers implements Servers {
   }
 
   private Member member(String name) {
-    int port = ports.get(name).http();
+    InetSocketAddress address = new InetSocketAddress(LOOPBACK, ports.get(name).http());
     Process process = processes.get(name);
+    boolean running = process != null && process.isAlive();
     return new Member(
-        name,
-        "http://" + LOOPBACK + ":" + port,
-        new InetSocketAddress(LOOPBACK, port),
-        process != null && process.isAlive()
-            ? OptionalLong.of(process.pid())
-            : OptionalLong.empty());
+        name, address, address, running ? OptionalLong.of(process.pid()) : OptionalLong.empty());
   }
 
   @Override
@@ -181,11 +180,6 @@ public final class EtcdServers implements Servers {
       }
     }
     return null;
-  }
-
-  @Override
-  public Driver connect(Member member) {
-    return new EtcdDriver(member.grpc(), false);
   }
 
   /**
@@ -208,7 +202,7 @@ public final class EtcdServers implements Servers {
     throw new CommandFailedException("etcd did not run a garbage collection");
   }
 
-  /** Kills a member (SIGKILL) and waits until it has exited. */
+  @Override
   public synchronized void kill(Member member) {
     try {
       processes.get(member.name()).destroyForcibly().waitFor();
@@ -225,19 +219,8 @@ public final class EtcdServers implements Servers {
 
   @Override
   public Counters counters() {
-    double flushes = 0;
-    double elections = 0;
-    try {
-      for (Member member : members()) {
-        ServerMetrics metrics = member.metrics();
-        flushes += metrics.get("etcd_disk_wal_fsync_duration_seconds_count");
-        // Every member counts every leader change, so take the maximum.
-        elections = Math.max(elections, metrics.get("etcd_server_leader_changes_seen_total"));
-      }
-    } catch (IOException e) {
-      return Counters.UNKNOWN;
-    }
-    return new Counters(flushes, elections);
+    // Every member counts every leader change, so take the maximum.
+    return Counters.read(members(), "etcd_server_leader_changes_seen_total", Math::max);
   }
 
   private String logTails() {

@@ -5,6 +5,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import synod.bench.target.Servers.Member;
 import synod.cli.io.CommandFailedException;
 import synod.cli.local.LocalCluster;
 import synod.cli.local.NodeLauncher;

@@ -4,10 +4,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.List;
 import java.util.OptionalLong;
-import java.util.function.Consumer;
-import java.util.zip.ZipFile;
+import synod.bench.target.Servers.Member;
 import synod.cli.io.CommandFailedException;
 import synod.cli.local.LocalCluster;
 import synod.cli.local.LocalNode;
@@ -39,29 +37,19 @@ public class LocalSynodServers extends SynodServers {
    */
   public static LocalSynodServers create(Path directory, int nodes, String settings, Path build) {
     NodeLauncher launcher = build == null ? NodeLauncher.REAL : NodeLauncher.ofBuild(build);
-    List<Ports> ports = Ports.free(nodes);
-    if (build != null && !hasEtcdPort(build)) {
-      ports = ports.stream().map(free -> new Ports(free.akka(), free.http())).toList();
-    }
-    return new LocalSynodServers(LocalCluster.create(directory, ports, settings, launcher), build);
-  }
-
-  /**
-   * Whether a Synod build serves etcd's API. Builds that predate this API don't recognize the etcd
-   * port setting.
-   */
-  static boolean hasEtcdPort(Path build) {
-    try (ZipFile jar = new ZipFile(build.toFile())) {
-      return jar.getEntry("synod/etcd/EtcdServer.class") != null;
-    } catch (IOException e) {
-      throw new CommandFailedException(build + " can't be read: " + e.getMessage(), e);
-    }
+    return new LocalSynodServers(
+        LocalCluster.create(directory, Ports.free(nodes), settings, launcher), build);
   }
 
   @Override
-  public void start(Consumer<String> progress) {
+  public void launch() {
     members().forEach(this::start);
-    cluster.awaitServing(cluster.nodes(), START_TIMEOUT, progress);
+  }
+
+  @Override
+  public void start() {
+    launch();
+    cluster.awaitServing(cluster.nodes(), START_TIMEOUT, waiting -> {});
   }
 
   /** Starts a node unless it is running; doesn't wait until it is available. */
@@ -75,8 +63,8 @@ public class LocalSynodServers extends SynodServers {
 
   /** Starts the stopped nodes, and waits until every node is ready and all its roles are up. */
   @Override
-  public void recover(Consumer<String> progress) {
-    start(progress);
+  public void recover() {
+    start();
     for (Member member : members()) {
       Retry.await(START_TIMEOUT, "not all roles are up again", () -> isHealthy(member));
     }
@@ -88,7 +76,7 @@ public class LocalSynodServers extends SynodServers {
         && status.path("roles").findValuesAsText("state").stream().allMatch("up"::equals);
   }
 
-  /** Kills a node (SIGKILL) and waits until it has exited. */
+  @Override
   public void kill(Member member) {
     cluster.node(member.name()).kill();
   }

@@ -18,7 +18,7 @@ import synod.cli.io.HttpAnswer;
  * @param servers the voting nodes plus one spare node
  * @param ofLeader true to replace the leader, false to replace a follower
  */
-public record ReplacementFault(SynodServers servers, boolean ofLeader) implements ServerFault {
+public record ReplacementFault(Servers servers, boolean ofLeader) implements ServerFault {
   /** Time limit for a new cluster to accept membership changes. */
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
 

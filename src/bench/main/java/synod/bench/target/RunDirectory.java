@@ -66,20 +66,6 @@ public final class RunDirectory {
   }
 
   /**
-   * Prepares and registers a Synod cluster with the default settings, without starting it.
-   *
-   * @param clusterFile the cluster file of a running cluster to use for the current build, or null
-   *     to create a new cluster
-   * @param build the synod.jar of another build; null for the current build
-   */
-  public SynodServers synod(Path clusterFile, int nodes, Path build) {
-    return hold(
-        clusterFile != null && build == null
-            ? SynodServers.running(clusterFile)
-            : LocalSynodServers.create(next(), nodes, "", build));
-  }
-
-  /**
    * Runs the work, and then cleans up.
    *
    * @param onInterrupt called in an interrupted run, after the work has stopped and before the

@@ -7,10 +7,10 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.function.Consumer;
-import synod.bench.load.Driver;
+import java.util.function.DoubleBinaryOperator;
 import synod.cli.io.CommandFailedException;
 import synod.cli.io.Http;
+import synod.node.config.Hosts;
 
 /**
  * A cluster to be benchmarked. Closing it stops only the processes that it started, and is allowed
@@ -29,46 +29,75 @@ public interface Servers extends AutoCloseable {
    */
   record Counters(double flushes, double elections) {
     static final Counters UNKNOWN = new Counters(Double.NaN, Double.NaN);
+
+    /**
+     * Reads the members' counters, given the metric for elections and how to combine its values.
+     */
+    static Counters read(List<Member> members, String metric, DoubleBinaryOperator combine) {
+      double flushes = 0;
+      double elections = 0;
+      try {
+        for (Member member : members) {
+          ServerMetrics metrics = member.metrics();
+          flushes += metrics.get("etcd_disk_wal_fsync_duration_seconds_count");
+          elections = combine.applyAsDouble(elections, metrics.get(metric));
+        }
+      } catch (IOException e) {
+        return UNKNOWN;
+      }
+      return new Counters(flushes, elections);
+    }
   }
 
   /**
    * One server of the cluster.
    *
-   * @param url the base URL of its HTTP API
+   * @param http the address of its HTTP API
    * @param grpc its address for etcd clients
    * @param pid its process id; empty if it isn't running or this program didn't start it
    */
-  record Member(String name, String url, InetSocketAddress grpc, OptionalLong pid) {
+  record Member(String name, InetSocketAddress http, InetSocketAddress grpc, OptionalLong pid) {
+    /** The base URL of the HTTP API. */
+    public String url() {
+      return "http://" + Hosts.withPort(http.getHostString(), http.getPort());
+    }
+
     /**
      * @throws IOException if the server doesn't answer, or answers with an error
      */
     public JsonNode get(String path) throws IOException {
-      return HTTP.get(url + path).requireOk().json();
+      return HTTP.get(url() + path).requireOk().json();
     }
 
     public ServerMetrics metrics() throws IOException {
-      return new ServerMetrics(HTTP.get(url + "/metrics").requireOk().text());
+      return new ServerMetrics(HTTP.get(url() + "/metrics").requireOk().text());
     }
   }
 
-  /**
-   * Starts all members that aren't running, and waits until all members are available.
-   *
-   * @param progress receives progress messages, one line each
-   */
-  void start(Consumer<String> progress);
+  /** Starts all members that aren't running, without waiting for them. */
+  default void launch() {}
+
+  /** Starts all members that aren't running, and waits until all members are available. */
+  void start();
 
   /** Like {@link #start}, but waits until the cluster has fully recovered from a fault. */
-  default void recover(Consumer<String> progress) {
-    start(progress);
+  default void recover() {
+    start();
+  }
+
+  /** Kills a member (SIGKILL) and waits until it has exited. */
+  default void kill(Member member) {
+    throw new CommandFailedException(member.name() + " was not started by this program");
   }
 
   List<Member> members();
 
-  Member leader();
+  /** Returns all members except {@code excluded}. */
+  default List<Member> without(Member excluded) {
+    return members().stream().filter(member -> !member.name().equals(excluded.name())).toList();
+  }
 
-  /** Creates a driver that uses the store's native client and connects only to the given member. */
-  Driver connect(Member member);
+  Member leader();
 
   /**
    * Runs a garbage collection on a member, and returns the number of heap bytes in use afterwards.

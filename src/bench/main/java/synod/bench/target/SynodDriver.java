@@ -5,31 +5,27 @@ import java.util.List;
 import java.util.concurrent.CompletionStage;
 import synod.bench.load.Driver;
 import synod.bench.load.KeyAccess;
+import synod.bench.target.Servers.Member;
 import synod.client.RangeQuery;
 import synod.client.ReadOptions;
 import synod.client.SynodClient;
 import synod.client.config.ClientSettings;
 import synod.model.KeyRange;
 import synod.model.Transaction;
-import synod.node.config.NodeConfig;
 
 /** Driver that uses Synod's Java client in the same way as an application would. */
 public final class SynodDriver implements Driver {
   private final SynodClient client;
   private final ReadOptions reads;
 
-  /** Connects a client with linearizable reads and up to 4,096 operations in flight. */
-  public SynodDriver(List<NodeConfig.Node> nodes) {
-    this(nodes, 4_096, false);
-  }
-
   /**
    * @param nodes the gateways to use
    * @param outstandingMax the maximum number of operations in flight
    */
-  public SynodDriver(List<NodeConfig.Node> nodes, int outstandingMax, boolean stale) {
+  SynodDriver(List<Member> nodes, int outstandingMax, boolean stale) {
     ClientSettings.Builder settings = ClientSettings.builder();
-    nodes.forEach(node -> settings.node(node.name(), node.host(), node.httpPort()));
+    nodes.forEach(
+        node -> settings.node(node.name(), node.http().getHostString(), node.http().getPort()));
     if (outstandingMax > settings.build().outstandingMax()) {
       settings.outstandingMax(outstandingMax);
     }
@@ -53,14 +49,7 @@ public final class SynodDriver implements Driver {
                   .get(RangeQuery.of(KeyRange.of(operation.key())))
                   .commit();
         };
-    done.whenComplete(
-        (answer, failure) -> {
-          if (failure == null) {
-            reply.succeeded();
-          } else {
-            reply.failed(failure.getMessage());
-          }
-        });
+    done.whenComplete(reply::ended);
   }
 
   @Override

@@ -9,8 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.function.Consumer;
-import synod.bench.load.Driver;
+import synod.bench.target.Servers.Member;
 import synod.cli.io.Version;
 import synod.node.config.ConfigFiles;
 import synod.node.config.ConfigReader;
@@ -41,7 +40,7 @@ public abstract class SynodServers implements Servers {
             .toList();
     return new SynodServers(gateways) {
       @Override
-      public void start(Consumer<String> progress) {
+      public void start() {
         leader();
       }
 
@@ -67,18 +66,8 @@ public abstract class SynodServers implements Servers {
 
   private Member member(NodeConfig.Node node) {
     InetSocketAddress grpc = new InetSocketAddress(node.host(), node.etcdPort().number());
-    return new Member(node.name(), node.url(false), grpc, pid(node.name()));
-  }
-
-  /** The configurations of these members. */
-  public List<NodeConfig.Node> nodes(List<Member> members) {
-    List<String> names = members.stream().map(Member::name).toList();
-    return nodes.stream().filter(node -> names.contains(node.name())).toList();
-  }
-
-  /** Returns all members except {@code excluded}. */
-  public List<Member> without(Member excluded) {
-    return members().stream().filter(member -> !member.name().equals(excluded.name())).toList();
+    InetSocketAddress http = new InetSocketAddress(node.host(), node.httpPort());
+    return new Member(node.name(), http, grpc, pid(node.name()));
   }
 
   /**
@@ -109,11 +98,6 @@ public abstract class SynodServers implements Servers {
   }
 
   @Override
-  public Driver connect(Member member) {
-    return new SynodDriver(nodes(List.of(member)));
-  }
-
-  @Override
   public long liveHeapBytes(Member member) {
     return Processes.liveJavaHeapBytes(member.pid().orElseThrow());
   }
@@ -125,17 +109,6 @@ public abstract class SynodServers implements Servers {
 
   @Override
   public Counters counters() {
-    double flushes = 0;
-    double elections = 0;
-    try {
-      for (Member member : members()) {
-        ServerMetrics metrics = member.metrics();
-        flushes += metrics.get("etcd_disk_wal_fsync_duration_seconds_count");
-        elections += metrics.get("synod_elections_total");
-      }
-    } catch (IOException e) {
-      return Counters.UNKNOWN;
-    }
-    return new Counters(flushes, elections);
+    return Counters.read(members(), "synod_elections_total", Double::sum);
   }
 }

@@ -4,7 +4,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.IntFunction;
 import synod.bench.load.Driver;
-import synod.bench.load.LostException;
 
 /** A cluster under test, together with the clients that send requests to it. Not thread-safe. */
 public final class Target implements AutoCloseable {
@@ -22,6 +21,12 @@ public final class Target implements AutoCloseable {
     this.name = name;
     this.servers = servers;
     this.connecting = connecting;
+  }
+
+  /** Returns a target whose clients use the leader, and are of the kind that the name selects. */
+  public static Target atLeader(String name, Servers servers) {
+    return new Target(
+        name, servers, number -> TargetName.of(name).connect(List.of(servers.leader())));
   }
 
   public String name() {
@@ -46,7 +51,7 @@ public final class Target implements AutoCloseable {
   }
 
   /** Calls {@link Driver#end} on all clients. */
-  public void endLoad() throws LostException, InterruptedException {
+  public void endLoad() throws InterruptedException {
     for (Driver client : clients) {
       client.end();
     }

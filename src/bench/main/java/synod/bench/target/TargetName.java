@@ -3,6 +3,8 @@ package synod.bench.target;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import synod.bench.load.Driver;
+import synod.bench.target.Servers.Member;
 
 /**
  * A parsed target name. {@code synod}, {@code http}, {@code grpc} and {@code etcd} select a store
@@ -40,10 +42,25 @@ public record TargetName(String client, Path build) {
     if (!Files.isReadable(build)) {
       throw new IllegalArgumentException("the target " + name + " is not a readable file");
     }
-    if (client.equals(GRPC) && !LocalSynodServers.hasEtcdPort(build)) {
-      throw new IllegalArgumentException("the target " + name + " is a build without etcd's API");
-    }
     return new TargetName(client, build);
+  }
+
+  /**
+   * Connects this kind of client. A gRPC client uses only the first node.
+   *
+   * @param outstanding the maximum number of operations in flight
+   */
+  public Driver connect(List<Member> nodes, int outstanding, boolean stale) {
+    return switch (client) {
+      case SYNOD -> new SynodDriver(nodes, outstanding, stale);
+      case HTTP -> new HttpDriver(nodes.stream().map(Member::http).toList(), stale);
+      default -> new EtcdDriver(nodes.get(0).grpc(), stale);
+    };
+  }
+
+  /** Connects a client with linearizable reads and up to 4,096 operations in flight. */
+  public Driver connect(List<Member> nodes) {
+    return connect(nodes, 4_096, false);
   }
 
   /** Whether the client uses etcd's gRPC API. */

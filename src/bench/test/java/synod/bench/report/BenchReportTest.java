@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.within;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
@@ -23,9 +22,9 @@ class BenchReportTest {
   private static final Load PACED = Load.of("a<b", Mix.of(OperationKind.GET), 100, 2_000);
 
   @TempDir private Path directory;
-  private final List<Measurement> results = new ArrayList<>();
+  private final BenchReport results = Reports.begun(new BenchReport());
 
-  private void add(String target, Load load, int round, double rate, double p50) {
+  private void add(String target, Load load, double rate, double p50) {
     Map<Figure, Double> figures = new EnumMap<>(Figure.class);
     for (Figure figure : Figure.values()) {
       figures.put(figure, 1.0);
@@ -34,24 +33,23 @@ class BenchReportTest {
     figures.put(Figure.P50, p50);
     figures.put(Figure.P99, 10 * p50);
     figures.put(Figure.FLUSHES, Double.NaN);
-    results.add(new Measurement(target, load, round, figures));
+    results.add(load, target, figures);
   }
 
   private void threeRounds() {
-    add("synod", PUT_64, 1, 10_000, 500);
-    add("etcd", PUT_64, 1, 5_000, 1_000);
-    add("synod", PUT_64, 2, 30_000, 400);
-    add("etcd", PUT_64, 2, 6_000, 1_200);
-    add("synod", PUT_64, 3, 12_000, 450);
-    add("etcd", PUT_64, 3, 2_000, 900);
-    add("synod", PUT_1, 1, 1_000, 90);
+    add("synod", PUT_64, 10_000, 500);
+    add("etcd", PUT_64, 5_000, 1_000);
+    add("synod", PUT_64, 30_000, 400);
+    add("etcd", PUT_64, 6_000, 1_200);
+    add("synod", PUT_64, 12_000, 450);
+    add("etcd", PUT_64, 2_000, 900);
+    add("synod", PUT_1, 1_000, 90);
   }
 
   private BenchReport report(String base) {
-    BenchReport report = new BenchReport(Reports.SETTING, base);
-    report.addVersion("synod 1");
-    results.forEach(report::add);
-    return report;
+    results.compareWith(base);
+    results.addVersion("synod 1");
+    return results;
   }
 
   private List<String> printed(String base) {
@@ -61,9 +59,10 @@ class BenchReportTest {
   @Test
   void theTableHasTheMediansAndTheSpreadOfTheRounds() {
     threeRounds();
-    List<String> lines = printed(null);
+    List<String> lines = printed("");
 
     assertThat(lines.get(0)).contains("2 cores (a processor), 8.0 GiB", "112 µs", "ext4");
+    assertThat(lines).contains("options  --keys=5");
     String synod = lines.stream().filter(line -> line.startsWith("put 64  synod")).findAny().get();
     assertThat(synod.split("\\s{2,}"))
         .startsWith("put 64", "synod", "3", "12,000", "10,000 to 30,000", "450", "1");
@@ -73,7 +72,7 @@ class BenchReportTest {
   @Test
   void numericColumnsAreRightAligned() {
     threeRounds();
-    List<String> lines = printed(null);
+    List<String> lines = printed("");
     int end = lines.get(4).indexOf("OPS/S") + "OPS/S".length();
 
     assertThat(lines.subList(5, 8))
@@ -83,27 +82,25 @@ class BenchReportTest {
 
   @Test
   void loadsWithDifferentClientCountsAreDistinct() throws Exception {
-    add("synod", PUT_64, 1, 10_000, 500);
-    add("synod", PUT_64.by(16), 1, 5_000, 900);
+    add("synod", PUT_64, 10_000, 500);
+    add("synod", PUT_64.by(16), 5_000, 900);
 
-    assertThat(printed(null))
+    assertThat(printed(""))
         .anyMatch(line -> line.startsWith("put 64  "))
         .anyMatch(line -> line.startsWith("put 64, 16 clients  "));
-    Drawing drawing = Drawing.of(report(null), directory);
+    Drawing drawing = Drawing.of(report(""), directory);
     assertThat(drawing.texts()).contains("64", "64 by 16");
     assertThat(drawing.count("polyline")).isEqualTo(4);
   }
 
   @Test
-  void ratiosAreTakenRoundByRound() {
+  void ratiosAreTakenRoundByRound() throws Exception {
     threeRounds();
 
-    BenchReport report = report("etcd");
-    Spread ratio = report.ratio(report.series("synod", PUT_64), Figure.RATE);
-
-    assertThat(ratio).isEqualTo(new Spread(5, 2, 6));
-    assertThat(report.ratio(report.series("synod", PUT_64), Figure.P50).median()).isEqualTo(0.5);
-    assertThat(report.ratio(report.series("synod", PUT_1), Figure.RATE).median()).isNaN();
+    JsonNode ratios = Reports.json(report("etcd"), directory).path("ratios");
+    // The load that etcd didn't run has no ratio.
+    assertThat(ratios).hasSize(1);
+    assertThat(ratios.at("/0/p50Micros/median").asDouble()).isEqualTo(0.5);
     assertThat(printed("etcd"))
         .anyMatch(line -> line.matches("put 64 +synod +5\\.00x \\(2\\.00 to 6\\.00\\) .*"));
   }
@@ -118,8 +115,8 @@ class BenchReportTest {
   @Test
   void theJsonHasTheSameResults() throws Exception {
     threeRounds();
-    add("synod", PACED, 1, 2_000, 80);
-    add("synod", PUT_64.by(16), 1, 2_000, 80);
+    add("synod", PACED, 2_000, 80);
+    add("synod", PUT_64.by(16), 2_000, 80);
 
     JsonNode json = Reports.json(report("etcd"), directory);
     assertThat(json.path("machine").path("syncMicros").asDouble()).isEqualTo(112);
@@ -160,14 +157,14 @@ class BenchReportTest {
   void figuresOfSeveralSizesAreGroupedBySize() throws Exception {
     List<Size> sizes = Size.of(List.of(3, 5), List.of(10), List.of(100));
     for (Size size : sizes) {
-      add("synod", PUT_1.at(size.varied()), 1, 3_000 / size.nodes(), 300 * size.nodes());
-      add("synod", PUT_64.at(size.varied()), 1, 30_000 / size.nodes(), 900 * size.nodes());
+      add("synod", PUT_1.at(size.varied()), 3_000 / size.nodes(), 300 * size.nodes());
+      add("synod", PUT_64.at(size.varied()), 30_000 / size.nodes(), 900 * size.nodes());
     }
 
-    assertThat(printed(null)).anyMatch(line -> line.startsWith("put 64, 5 nodes  synod"));
-    JsonNode json = Reports.json(report(null), directory);
+    assertThat(printed("")).anyMatch(line -> line.startsWith("put 64, 5 nodes  synod"));
+    JsonNode json = Reports.json(report(""), directory);
     assertThat(json.path("medians").findValuesAsText("nodes")).containsExactly("3", "3", "5", "5");
-    Drawing drawing = Drawing.of(report(null), directory);
+    Drawing drawing = Drawing.of(report(""), directory);
     assertThat(drawing.texts()).contains("3", "5", "nodes", "synod put 1", "synod put 64");
     assertThat(drawing.count("polyline")).isEqualTo(6);
   }
@@ -185,9 +182,9 @@ class BenchReportTest {
   @Test
   void thePlotIsWellFormedAndHasAPanelForEachOperation() throws Exception {
     threeRounds();
-    add("synod", PACED, 1, 2_000, 80);
+    add("synod", PACED, 2_000, 80);
 
-    Drawing drawing = Drawing.of(report(null), directory);
+    Drawing drawing = Drawing.of(report(""), directory);
 
     assertThat(drawing.texts())
         .contains("put", "a<b", "synod", "etcd", "1", "64", "2,000/s", "1 ms");

@@ -10,15 +10,17 @@ import java.util.List;
 import java.util.Map;
 import synod.bench.target.Machine;
 
-/** Creates the settings of reports, and captures their output. */
+/** Captures the output of reports. */
 public final class Reports {
-  public static final Report.Setting SETTING =
-      new Report.Setting(
-          new Machine("a processor", 2, 8L << 30, "Linux 6", "JVM 17", "ext4", 112),
-          "description",
-          Map.of("keys", 5));
-
   private Reports() {}
+
+  /** Gives a report a machine and options. */
+  static <R extends Report> R begun(R report) {
+    report.begin(
+        new Machine("a processor", 2, 8L << 30, "Linux 6", "JVM 17", "ext4", 112),
+        Map.of("--keys", "5"));
+    return report;
+  }
 
   static List<String> printed(Report report) {
     StringWriter out = new StringWriter();
@@ -26,7 +28,7 @@ public final class Reports {
     return out.toString().lines().toList();
   }
 
-  static JsonNode json(Report report, Path directory) throws IOException {
+  public static JsonNode json(Report report, Path directory) throws IOException {
     Path file = directory.resolve("r.json");
     report.writeJson(file);
     return new ObjectMapper().readTree(file.toFile());

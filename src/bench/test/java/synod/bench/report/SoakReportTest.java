@@ -12,7 +12,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 class SoakReportTest {
   @TempDir private Path directory;
-  private final SoakReport report = new SoakReport(Reports.SETTING);
+  private final SoakReport report = Reports.begun(new SoakReport());
 
   /** Adds ten samples, one per minute. The log grows by 10% of its initial size each minute. */
   private void tenMinutes() {

@@ -2,8 +2,8 @@ package synod.bench.scenario;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.io.PrintWriter;
-import java.io.StringWriter;
+import com.fasterxml.jackson.databind.JsonNode;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.ExecutorService;
@@ -12,6 +12,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
 import synod.bench.load.Driver;
 import synod.bench.load.KeyAccess;
 import synod.bench.load.Load;
@@ -19,8 +20,6 @@ import synod.bench.load.Mix;
 import synod.bench.load.OperationKind;
 import synod.bench.load.Workload;
 import synod.bench.report.BenchReport;
-import synod.bench.report.Figure;
-import synod.bench.report.Measurement;
 import synod.bench.report.Reports;
 import synod.bench.target.NoServers;
 import synod.bench.target.Target;
@@ -31,8 +30,8 @@ class BenchRunTest {
   private static final Load GET = Load.of("get", Mix.of(OperationKind.GET), 3, 0);
 
   private final ExecutorService network = Executors.newSingleThreadExecutor();
-  private final BenchReport results = new BenchReport(Reports.SETTING, null);
-  private final StringWriter err = new StringWriter();
+  private final BenchReport results = new BenchReport();
+
   private final AtomicInteger gets = new AtomicInteger();
   private volatile boolean lost;
 
@@ -67,7 +66,8 @@ class BenchRunTest {
   }
 
   @Test
-  void anUnavailableTargetIsSkippedAndItsEarlierResultsAreKept() throws Exception {
+  void anUnavailableTargetIsSkippedAndItsEarlierResultsAreKept(@TempDir Path directory)
+      throws Exception {
     Target steady = new Target("steady", NoServers.of("a"), number -> new Dying(false));
     Target dying = new Target("dying", NoServers.of("b"), number -> new Dying(true));
     new BenchRun(
@@ -75,27 +75,28 @@ class BenchRunTest {
             List.of(PUT, GET),
             Workload.uniform(10, 16, 10),
             results,
-            new ProgressBar(new PrintWriter(err), false))
+            line -> {})
         .play(new Rounds(3, Duration.ofMillis(100), Duration.ofMillis(200)));
 
     // The first window of gets belongs to the warm-up, so the third belongs to round 2.
-    assertThat(results.series("dying", PUT).rounds())
-        .extracting(Measurement::round)
-        .containsExactly(1, 2);
-    assertThat(results.series("dying", GET).rounds())
-        .extracting(Measurement::round)
-        .containsExactly(1);
-    assertThat(results.series("steady", GET).rounds())
-        .extracting(Measurement::round)
-        .containsExactly(1, 2, 3);
+    JsonNode rounds = Reports.json(results, directory).path("rounds");
+    assertThat(rounds)
+        .map(round -> round.path("target").asText() + " " + round.path("operation").asText())
+        .containsExactly(
+            "dying put",
+            "steady put",
+            "dying get",
+            "steady get",
+            "dying put",
+            "steady put",
+            "steady get",
+            "steady put",
+            "steady get");
     assertThat(results.shortfalls())
         .singleElement()
         .asString()
         .contains("round 2 of 3 at get 3", "dying did nothing", "no quorum", "skipped");
-    assertThat(results.measurements().subList(0, 4))
-        .extracting(Measurement::target)
-        .containsExactly("dying", "steady", "dying", "steady");
-    assertThat(results.series("steady", PUT).spread(Figure.RATE).least()).isPositive();
-    assertThat(results.series("steady", PUT).spread(Figure.SERVER_CPU).median()).isNaN();
+    assertThat(rounds).allMatch(round -> round.path("perSecond").asDouble() > 0);
+    assertThat(rounds).allMatch(round -> round.path("serverCpuMillisPer1000").isNull());
   }
 }

@@ -31,7 +31,7 @@ class KubernetesLoadsTest {
     Workload workload = KubernetesDriver.workload(OBJECTS);
     try (Target writer = target();
         Target stranger = target()) {
-      Meter.fill(writer, workload, () -> {});
+      Meter.fill(writer, workload);
       assertThat(workload.bytesPut() / OBJECTS).isBetween(4_000L, 4_300L);
 
       for (KubernetesLoad load : KubernetesLoad.values()) {

@@ -2,8 +2,8 @@ package synod.bench.scenario;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -24,21 +24,26 @@ class MeterTest {
   @CsvSource({"100, 128", "65536, 64", "1048576, 4"})
   void fillingKeepsAtMostFourMebibytesInFlight(int valueBytes, int inFlight) throws Exception {
     HeldDriver driver = new HeldDriver();
-    List<Integer> seen = new ArrayList<>();
+
     Workload workload = Workload.uniform(KEYS, 16, valueBytes);
     try (Target target = new Target("held", NoServers.of("a"), number -> driver)) {
-      Meter.fill(
-          target,
-          workload,
-          () -> {
-            seen.add(driver.inFlight());
-            while (driver.inFlight() > 0) {
-              driver.succeedOne();
-            }
-          });
+      FutureTask<Void> filling =
+          new FutureTask<>(
+              () -> {
+                Meter.fill(target, workload);
+                return null;
+              });
+      Thread filler = new Thread(filling);
+      filler.start();
+      while (driver.inFlight() == 0 || filler.getState() != Thread.State.TIMED_WAITING) {
+        Thread.onSpinWait();
+      }
+      assertThat(driver.inFlight()).isEqualTo(inFlight);
+      while (driver.inFlight() > 0) {
+        driver.succeedOne();
+      }
+      filling.get();
     }
-
-    assertThat(seen).startsWith(inFlight);
     assertThat(driver.sent()).hasSize(KEYS);
   }
 

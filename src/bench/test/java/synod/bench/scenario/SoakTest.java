@@ -3,8 +3,6 @@ package synod.bench.scenario;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import java.io.PrintWriter;
-import java.io.StringWriter;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -21,7 +19,6 @@ import synod.bench.load.Load;
 import synod.bench.load.LostException;
 import synod.bench.load.Workload;
 import synod.bench.report.Figure;
-import synod.bench.report.Reports;
 import synod.bench.report.SoakReport;
 import synod.bench.report.SoakSample;
 import synod.bench.target.NoServers;
@@ -33,7 +30,7 @@ class SoakTest {
   private static final int DIES_AT = 3;
 
   private final ExecutorService network = Executors.newSingleThreadExecutor();
-  private final SoakReport report = new SoakReport(Reports.SETTING);
+  private final SoakReport report = new SoakReport();
   private final AtomicInteger asked = new AtomicInteger();
 
   /** A fake store that reports an exited process once the gauges have been read three times. */
@@ -76,7 +73,7 @@ class SoakTest {
             new Target("synod", store, number -> store),
             () -> Map.of("n1", Map.of(Figure.DISK, (double) asked.incrementAndGet())),
             report,
-            new ProgressBar(new PrintWriter(new StringWriter()), false))
+            line -> {})
         .run(
             Load.puts(2, 0),
             Workload.uniform(10, 16, 10),

@@ -1,8 +1,6 @@
 package synod.bench.target;
 
 import java.util.List;
-import java.util.function.Consumer;
-import synod.bench.load.Driver;
 
 /** A stub of {@link Servers} without any processes. */
 public interface NoServers extends Servers {
@@ -11,7 +9,7 @@ public interface NoServers extends Servers {
   }
 
   @Override
-  default void start(Consumer<String> progress) {}
+  default void start() {}
 
   @Override
   default Member leader() {
@@ -26,11 +24,6 @@ public interface NoServers extends Servers {
   @Override
   default List<Member> members() {
     return List.of();
-  }
-
-  @Override
-  default Driver connect(Member member) {
-    throw new UnsupportedOperationException();
   }
 
   @Override

@@ -48,7 +48,7 @@ class SynodServersTest {
                 + node.getAddress().getPort()
                 + ", roles = [acceptor, proposer, learner, gateway] }] }");
     try (SynodServers servers = SynodServers.running(file)) {
-      servers.start(progress -> {});
+      servers.start();
     }
     assertThat(asked).hasValue(3);
   }

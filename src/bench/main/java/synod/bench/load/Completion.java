@@ -1,13 +1,11 @@
-package synod.bench.kubernetes;
+package synod.bench.load;
 
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
-import synod.bench.load.Driver;
-import synod.bench.load.LostException;
 
-/** The outcome of a background call that runs during a workload but isn't measured. */
-final class Completion extends CompletableFuture<Void> implements Driver.Reply {
+/** The outcome of one operation, as a future. */
+public final class Completion extends CompletableFuture<Void> implements Driver.Reply {
   private static final long TIMEOUT_SECONDS = 60;
 
   @Override
@@ -21,9 +19,9 @@ final class Completion extends CompletableFuture<Void> implements Driver.Reply {
   }
 
   /**
-   * @throws LostException if the call fails or times out
+   * @throws LostException if the operation fails or times out
    */
-  void await(String what) throws LostException, InterruptedException {
+  public void await(String what) throws InterruptedException {
     try {
       orTimeout(TIMEOUT_SECONDS, TimeUnit.SECONDS).get();
     } catch (ExecutionException e) {
