@@ -24,19 +24,22 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
-import java.util.function.LongConsumer;
-import java.util.function.Supplier;
 import synod.cli.io.CommandFailedException;
+import synod.lab.machine.Poll;
+import synod.lab.workload.Acknowledged;
 import synod.lab.workload.Pace;
-import synod.lab.workload.Poll;
+import synod.lab.workload.RunReport;
 import synod.lab.workload.Tally;
+import synod.lab.workload.TortureLoad;
 
 /**
  * The clients of a torture run that uses the etcd API. The store must be empty at the start, and
- * automatic compaction must be disabled. A single thread must call the methods in the order in
- * which they are declared.
+ * automatic compaction must be disabled.
  */
-public final class EtcdWorkload {
+public final class EtcdWorkload implements TortureLoad {
+  /** Additional space on each disk, for the large values and their copies in logs and snapshots. */
+  public static final long DISK_BYTES = 384L << 20;
+
   private static final Duration SHORT_TIMEOUT = Duration.ofSeconds(2);
 
   /**
@@ -59,10 +62,10 @@ public final class EtcdWorkload {
 
   private final Path file;
   private final ObservationLog log;
-  private final RecordingClient.Shared shared;
+  private final Shared shared;
+  private final RecordingClient.Context context;
   private final Random seeds;
-  private final Tally tally;
-  private final LongConsumer acknowledged;
+
   private final Thread reference;
 
   /** The highest revision in any response. */
@@ -74,6 +77,7 @@ public final class EtcdWorkload {
    */
   private final AtomicLong referencePosition = new AtomicLong(1);
 
+  private final AtomicLong compacted = new AtomicLong(1);
   private final AtomicLong leaseIds = new AtomicLong();
   private volatile long recentLease;
   private volatile boolean ended;
@@ -84,34 +88,20 @@ public final class EtcdWorkload {
   }
 
   /**
-   * Creates the workload and starts the reference watch.
-   *
-   * @param nodes supplies the addresses of the current members; may be called from any thread
-   * @param ca the CA certificate file, if the nodes use TLS
-   * @param file the file to which the history is written
-   * @param acknowledged receives the {@link System#nanoTime} of each acknowledged put
+   * Creates the workload, whose history is stored in the directory, and starts the reference watch.
    */
-  public EtcdWorkload(
-      Supplier<List<InetSocketAddress>> nodes,
-      Optional<Path> ca,
-      Path file,
-      long seed,
-      Tally tally,
-      LongConsumer acknowledged)
-      throws IOException {
-    this.file = file;
-    this.tally = tally;
-    this.acknowledged = acknowledged;
+  public EtcdWorkload(Shared shared, Path directory, long seed) throws IOException {
+    this.shared = shared;
+    file = directory.resolve("history.bin");
     seeds = new Random(seed);
     log = new ObservationLog(file);
+    Optional<Path> ca = shared.lab().ca();
     ChannelCredentials credentials =
         ca.isEmpty()
             ? InsecureChannelCredentials.create()
             : TlsChannelCredentials.newBuilder().trustManager(ca.get().toFile()).build();
-    long start = System.nanoTime();
-    shared =
-        new RecordingClient.Shared(
-            nodes, credentials, this::record, () -> System.nanoTime() - start);
+    context =
+        new RecordingClient.Context(shared.lab(), credentials, this::record, System.nanoTime());
     reference =
         new Thread(repeat(EtcdChecker.REFERENCE, SHORT_TIMEOUT, () -> !ended, this::watchAll));
     reference.setDaemon(true);
@@ -130,24 +120,20 @@ public final class EtcdWorkload {
           default -> null;
         };
     if (kind != null && call.hasUnknownOutcome()) {
-      tally.failed(kind);
+      shared.tally().failed(kind);
     } else if (kind != null) {
       long now = System.nanoTime();
-      tally.succeeded(kind, now - (call.end() - call.start()), now);
+      shared.tally().succeeded(kind, now - (call.end() - call.start()), now);
     }
     if (call.response() instanceof PutResponse) {
-      acknowledged.accept(System.nanoTime());
+      shared.availability().acknowledged(System.nanoTime());
     }
   }
 
-  /**
-   * Returns the clients, each of which needs its own thread.
-   *
-   * @param count the number of clients that use the shared keys with small values; nine other
-   *     clients are added
-   * @param intervalNanos the interval at which each of the {@code count} clients starts operations
-   */
-  public List<Runnable> clients(int count, long intervalNanos, BooleanSupplier working) {
+  /** Returns {@code count} clients of the small shared keys, and nine clients with other tasks. */
+  @Override
+  public List<Runnable> clients(int count, long intervalNanos) {
+    BooleanSupplier working = shared.working();
     List<Runnable> clients = new ArrayList<>();
     for (int i = 1; i <= count; i++) {
       Pace pace = new Pace(intervalNanos);
@@ -156,9 +142,8 @@ public final class EtcdWorkload {
             useSmallKeys(client, requests, random);
             pace.await();
           };
-      clients.add(
-          repeat(
-              "c" + i, i % LONG_TIMEOUT_ONE_IN == 0 ? LONG_TIMEOUT : SHORT_TIMEOUT, working, step));
+      Duration timeout = i % LONG_TIMEOUT_ONE_IN == 0 ? LONG_TIMEOUT : SHORT_TIMEOUT;
+      clients.add(repeat("c" + i, timeout, working, step));
     }
     for (int i = 1; i <= LEASE_HOLDERS; i++) {
       clients.add(repeat("holder" + i, SHORT_TIMEOUT, working, this::holdLease));
@@ -168,13 +153,7 @@ public final class EtcdWorkload {
     }
     clients.add(repeat("large", LONG_TIMEOUT, working, EtcdWorkload::writeLargeKeys));
     clients.add(repeat("lister", LONG_TIMEOUT, working, EtcdWorkload::listThenWatch));
-    AtomicLong compacted = new AtomicLong(1);
-    clients.add(
-        repeat(
-            "compactor",
-            SHORT_TIMEOUT,
-            working,
-            (client, requests, random) -> compact(client, random, compacted)));
+    clients.add(repeat("compactor", SHORT_TIMEOUT, working, this::compact));
     return clients;
   }
 
@@ -182,7 +161,7 @@ public final class EtcdWorkload {
     Random random = new Random(seeds.nextLong());
     RandomRequests requests = new RandomRequests(name, random, revision::get, () -> recentLease);
     return () -> {
-      try (RecordingClient client = new RecordingClient(name, shared, random, timeout)) {
+      try (RecordingClient client = new RecordingClient(name, context, random, timeout)) {
         while (working.getAsBoolean()) {
           step.run(client, requests, random);
         }
@@ -209,10 +188,8 @@ public final class EtcdWorkload {
    */
   private void holdLease(RecordingClient client, RandomRequests requests, Random random) {
     long id = leaseIds.incrementAndGet();
-    if (client.call(
-            LeaseGrpc.getLeaseGrantMethod(),
-            LeaseGrantRequest.newBuilder().setID(id).setTTL(random.nextInt(2, 5)).build())
-        == null) {
+    var grant = LeaseGrantRequest.newBuilder().setID(id).setTTL(random.nextInt(2, 5));
+    if (client.call(LeaseGrpc.getLeaseGrantMethod(), grant.build()) == null) {
       return;
     }
     recentLease = id;
@@ -262,14 +239,8 @@ public final class EtcdWorkload {
    */
   private static void writeLargeKeys(
       RecordingClient client, RandomRequests requests, Random random) {
-    RangeResponse existing =
-        client.call(
-            KVGrpc.getRangeMethod(),
-            RangeRequest.newBuilder()
-                .setKey(largeKey(0))
-                .setRangeEnd(largeKey(LARGE_KEYS))
-                .setKeysOnly(true)
-                .build());
+    var largeKeys = listFrom(largeKey(0)).setRangeEnd(largeKey(LARGE_KEYS)).setKeysOnly(true);
+    RangeResponse existing = client.call(KVGrpc.getRangeMethod(), largeKeys.build());
     if (existing == null) {
       return;
     }
@@ -282,13 +253,9 @@ public final class EtcdWorkload {
       Poll.pause(1_000);
       number = random.nextInt(LARGE_KEYS);
       if (random.nextInt(20) == 0) {
-        client.call(
-            KVGrpc.getDeleteRangeMethod(),
-            requests
-                .delete(0)
-                .setKey(largeKey(LARGE_KEYS - 24))
-                .setRangeEnd(largeKey(LARGE_KEYS))
-                .build());
+        var delete =
+            requests.delete(0).setKey(largeKey(LARGE_KEYS - 24)).setRangeEnd(largeKey(LARGE_KEYS));
+        client.call(KVGrpc.getDeleteRangeMethod(), delete.build());
         return;
       }
     }
@@ -323,7 +290,7 @@ public final class EtcdWorkload {
     return RangeRequest.newBuilder().setKey(key).setRangeEnd(RandomRequests.PREFIX_END);
   }
 
-  private void compact(RecordingClient client, Random random, AtomicLong compacted) {
+  private void compact(RecordingClient client, RandomRequests requests, Random random) {
     Poll.pause(random.nextInt(1_000, 6_000));
     long target = referencePosition.get() - 1 - (random.nextBoolean() ? 0 : random.nextInt(300));
     if (target > compacted.get()) {
@@ -338,8 +305,9 @@ public final class EtcdWorkload {
    *
    * @throws CommandFailedException if these steps do not complete in time
    */
+  @Override
   public void readEverywhere() {
-    try (RecordingClient client = new RecordingClient("final", shared, seeds, LONG_TIMEOUT)) {
+    try (RecordingClient client = new RecordingClient("final", context, seeds, LONG_TIMEOUT)) {
       RangeRequest all = listFrom(RandomRequests.PREFIX).build();
       Poll.require(
           END_TIMEOUT,
@@ -349,7 +317,7 @@ public final class EtcdWorkload {
                 client.call(KVGrpc.getRangeMethod(), all.toBuilder().setKeysOnly(true).build());
             return keys != null && keys.getKvsList().stream().allMatch(kv -> kv.getLease() == 0);
           });
-      for (InetSocketAddress node : shared.nodes().get()) {
+      for (InetSocketAddress node : context.nodes()) {
         Poll.require(
             END_TIMEOUT,
             () -> node + " lists all keys",
@@ -364,6 +332,7 @@ public final class EtcdWorkload {
    *
    * @throws CommandFailedException if the watch does not catch up in time
    */
+  @Override
   public void finish() throws IOException, InterruptedException {
     try (log) {
       try {
@@ -378,8 +347,14 @@ public final class EtcdWorkload {
     }
   }
 
-  /** Checks the recorded history. The nodes do not need to be running. */
-  public Findings check() throws IOException {
-    return EtcdChecker.check(file);
+  @Override
+  public void check(RunReport report) throws IOException {
+    Findings findings = EtcdChecker.check(file);
+    findings.checked().forEach((what, count) -> report.line("checked %8d %s", count, what));
+    report.field("checked", findings.checked());
+    findings.problems().forEach(report::problem);
+    // The on-disk history is compacted, so writes are verified by the final range reads instead of
+    // being looked up individually.
+    report.auditDisks(shared.lab().nodes(), new Acknowledged());
   }
 }

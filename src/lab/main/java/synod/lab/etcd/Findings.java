@@ -11,12 +11,10 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /** The checker's result: what was checked and which rules were violated. */
-public final class Findings {
+final class Findings {
   private final Map<String, Long> checked = new TreeMap<>();
   private final Map<String, Long> broken = new LinkedHashMap<>();
   private final Map<String, String> examples = new HashMap<>();
-
-  Findings() {}
 
   void count(String what) {
     count(what, 1);
@@ -34,20 +32,19 @@ public final class Findings {
   boolean require(boolean condition, String violation, Object... evidence) {
     if (!condition && broken.merge(violation, 1L, Long::sum) == 1) {
       examples.put(
-          violation,
-          Arrays.stream(evidence)
-              .map(
-                  part ->
-                      part instanceof Message message
-                          ? Observation.show(message)
-                          : String.valueOf(part))
-              .collect(Collectors.joining(" ")));
+          violation, Arrays.stream(evidence).map(Findings::text).collect(Collectors.joining(" ")));
     }
     return condition;
   }
 
+  private static String text(Object evidence) {
+    return evidence instanceof Message message
+        ? Observation.show(message)
+        : String.valueOf(evidence);
+  }
+
   /** Returns the number of items checked in each category. */
-  public Map<String, Long> checked() {
+  Map<String, Long> checked() {
     return Collections.unmodifiableMap(checked);
   }
 
@@ -55,7 +52,7 @@ public final class Findings {
    * Returns one line for each violated rule, with the first example of the violation. The list is
    * empty if the history is correct.
    */
-  public List<String> problems() {
+  List<String> problems() {
     return broken.entrySet().stream()
         .map(
             rule ->

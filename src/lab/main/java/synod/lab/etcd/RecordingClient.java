@@ -30,9 +30,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
-import java.util.function.LongSupplier;
-import java.util.function.Supplier;
-import synod.lab.workload.Poll;
+import synod.lab.machine.Lab;
+import synod.lab.machine.Poll;
 
 /**
  * A client with a gRPC connection to each node. It records every response and never retries a
@@ -52,16 +51,17 @@ final class RecordingClient implements AutoCloseable {
    * State shared by all clients.
    *
    * @param recorder receives every observation, on the client's thread
-   * @param clock supplies the time in nanoseconds since the start of the run
+   * @param startNanos the start of the run, to which all recorded times are relative
    */
-  record Shared(
-      Supplier<List<InetSocketAddress>> nodes,
-      ChannelCredentials credentials,
-      Consumer<Observation> recorder,
-      LongSupplier clock) {}
+  record Context(
+      Lab lab, ChannelCredentials credentials, Consumer<Observation> recorder, long startNanos) {
+    List<InetSocketAddress> nodes() {
+      return lab.nodes().stream().map(Lab::etcdAddress).toList();
+    }
+  }
 
   private final String name;
-  private final Shared shared;
+  private final Context context;
   private final Random random;
   private final Duration timeout;
   private final Map<InetSocketAddress, ManagedChannel> channels = new HashMap<>();
@@ -69,9 +69,9 @@ final class RecordingClient implements AutoCloseable {
   private InetSocketAddress previous;
   private int watches;
 
-  RecordingClient(String name, Shared shared, Random random, Duration timeout) {
+  RecordingClient(String name, Context context, Random random, Duration timeout) {
     this.name = name;
-    this.shared = shared;
+    this.context = context;
     this.random = random;
     this.timeout = timeout;
   }
@@ -167,7 +167,7 @@ final class RecordingClient implements AutoCloseable {
   }
 
   private long now() {
-    return shared.clock().getAsLong();
+    return System.nanoTime() - context.startNanos();
   }
 
   private Observation record(
@@ -177,16 +177,9 @@ final class RecordingClient implements AutoCloseable {
       Message request,
       Message response,
       String error) {
-    Observation seen =
-        new Observation(
-            client,
-            node.getHostString() + ":" + node.getPort(),
-            start,
-            now(),
-            request,
-            response,
-            error);
-    shared.recorder().accept(seen);
+    String address = node.getHostString() + ":" + node.getPort();
+    Observation seen = new Observation(client, address, start, now(), request, response, error);
+    context.recorder().accept(seen);
     return seen;
   }
 
@@ -196,7 +189,7 @@ final class RecordingClient implements AutoCloseable {
   }
 
   private InetSocketAddress nextNode() {
-    List<InetSocketAddress> nodes = new ArrayList<>(shared.nodes().get());
+    List<InetSocketAddress> nodes = new ArrayList<>(context.nodes());
     Collections.shuffle(nodes, random);
     long now = now();
     previous =
@@ -212,7 +205,7 @@ final class RecordingClient implements AutoCloseable {
         channels.computeIfAbsent(
             node,
             address ->
-                NettyChannelBuilder.forAddress(address, shared.credentials())
+                NettyChannelBuilder.forAddress(address, context.credentials())
                     .maxInboundMessageSize(Integer.MAX_VALUE)
                     .disableRetry()
                     .build());

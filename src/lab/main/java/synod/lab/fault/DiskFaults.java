@@ -12,8 +12,8 @@ import synod.cli.local.LocalNode;
 import synod.lab.fault.Fault.Effect;
 import synod.lab.machine.Disks;
 import synod.lab.machine.Lab;
+import synod.lab.machine.Poll;
 import synod.lab.workload.NodeStatuses;
-import synod.lab.workload.Poll;
 
 /** Faults that simulate power loss or full disks. */
 record DiskFaults(Lab lab, Disks disks) {

@@ -20,8 +20,8 @@ import synod.cli.io.Http;
 import synod.cli.io.HttpAnswer;
 import synod.cli.local.LocalNode;
 import synod.lab.machine.Lab;
+import synod.lab.machine.Poll;
 import synod.lab.workload.NodeStatuses;
-import synod.lab.workload.Poll;
 
 /**
  * A single injection of a fault. Provides the fault's random choices, controls its duration and

@@ -11,8 +11,8 @@ import synod.cli.io.CommandFailedException;
 import synod.cli.local.LocalNode;
 import synod.lab.fault.Fault.Effect;
 import synod.lab.machine.Lab;
+import synod.lab.machine.Poll;
 import synod.lab.workload.NodeStatuses;
-import synod.lab.workload.Poll;
 
 /**
  * Changes the membership under load. Each fault lasts until the new members are available.

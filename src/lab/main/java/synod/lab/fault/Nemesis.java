@@ -15,9 +15,9 @@ import synod.cli.io.HttpAnswer;
 import synod.cli.local.LocalNode;
 import synod.lab.fault.Fault.Effect;
 import synod.lab.machine.Lab;
+import synod.lab.machine.Poll;
 import synod.lab.workload.Availability;
 import synod.lab.workload.NodeStatuses;
-import synod.lab.workload.Poll;
 
 /**
  * Injects faults one at a time, each after all nodes have recovered from the previous one. The seed

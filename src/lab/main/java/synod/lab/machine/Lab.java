@@ -22,7 +22,6 @@ import synod.cli.local.LocalCluster;
 import synod.cli.local.LocalNode;
 import synod.cli.local.NodeLauncher;
 import synod.client.config.ClientSettings;
-import synod.lab.workload.Poll;
 import synod.node.config.Hosts;
 import synod.node.config.Ports;
 

@@ -12,6 +12,7 @@ import synod.lab.workload.Failover;
 import synod.lab.workload.Pace;
 import synod.lab.workload.RunReport;
 import synod.lab.workload.StoreClient;
+import synod.lab.workload.TortureLoad;
 
 /**
  * The workload that uses Synod's own HTTP API: key-value clients, lease holders, and Java clients

@@ -7,9 +7,10 @@ import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import synod.lab.history.Bytes;
 import synod.lab.history.Invocation;
+import synod.lab.machine.Poll;
 import synod.lab.workload.Failover;
 import synod.lab.workload.Failover.Answer;
-import synod.lab.workload.Poll;
+import synod.lab.workload.TortureLoad;
 
 /**
  * A client that holds a series of leases, each with a few keys. It renews each lease for a while,

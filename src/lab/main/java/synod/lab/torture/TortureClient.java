@@ -10,6 +10,7 @@ import synod.lab.history.Invocation.Condition;
 import synod.lab.history.Response;
 import synod.lab.workload.Pace;
 import synod.lab.workload.StoreClient;
+import synod.lab.workload.TortureLoad;
 
 /**
  * A client that accesses the shared keys through all nodes. It performs linearizable and stale

@@ -19,6 +19,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import synod.cli.io.CommandFailedException;
 import synod.cli.local.LocalNode;
+import synod.lab.etcd.EtcdWorkload;
 import synod.lab.fault.Fault;
 import synod.lab.fault.Faults;
 import synod.lab.fault.Nemesis;
@@ -29,6 +30,7 @@ import synod.lab.workload.Availability;
 import synod.lab.workload.NodeStatuses;
 import synod.lab.workload.RunReport;
 import synod.lab.workload.Tally;
+import synod.lab.workload.TortureLoad;
 
 /** A single torture run, from starting the nodes to reporting the verdict. */
 final class TortureRun {
@@ -60,7 +62,10 @@ final class TortureRun {
 
   RunReport play() throws IOException, InterruptedException {
     lab.prepare(
-        options.tls, options.duration, options.isEtcd() ? EtcdLoad.DISK_BYTES : 0, options.seed());
+        options.tls,
+        options.duration,
+        options.isEtcd() ? EtcdWorkload.DISK_BYTES : 0,
+        options.seed());
     missing.putAll(lab.machines().missing());
     List<Fault> faults = Faults.of(lab, options.wanted(), missing);
     Map<String, Set<FaultKind>> without = new TreeMap<>();
@@ -79,7 +84,7 @@ final class TortureRun {
         new TortureLoad.Shared(lab, tally, availability, new Acknowledged(), working::get);
     TortureLoad load =
         options.isEtcd()
-            ? EtcdLoad.start(shared, directory, options.seed())
+            ? new EtcdWorkload(shared, directory, options.seed())
             : new HttpLoad(shared, directory, options.seed());
     torture(faults, load);
     settle(load);

@@ -17,6 +17,7 @@ import synod.cli.io.CommandFailedException;
 import synod.cli.io.Http;
 import synod.cli.io.HttpNode;
 import synod.cli.io.JsonOutput;
+import synod.lab.machine.Poll;
 import synod.paxos.Quorums;
 
 /** A snapshot of the status of all nodes. Nodes that do not respond are omitted. */

@@ -1,4 +1,4 @@
-package synod.lab.workload;
+package synod.lab.machine;
 
 import java.time.Duration;
 import java.util.function.BooleanSupplier;

@@ -1,19 +1,15 @@
-package synod.lab.torture;
+package synod.lab.workload;
 
 import java.io.IOException;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import synod.lab.machine.Lab;
-import synod.lab.workload.Acknowledged;
-import synod.lab.workload.Availability;
-import synod.lab.workload.RunReport;
-import synod.lab.workload.Tally;
 
 /**
  * The clients of one API, and the checks of their results. A single thread calls the methods in the
  * order in which they are declared.
  */
-interface TortureLoad {
+public interface TortureLoad {
   /**
    * State shared by all clients of a run.
    *
