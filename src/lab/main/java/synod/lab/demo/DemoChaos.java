@@ -39,7 +39,7 @@ final class DemoChaos {
    * Fraction of the run during which planned stops occur. The remainder lets the last roles restart
    * before the run ends.
    */
-  private static final double LAST_SHOT = 0.85;
+  private static final double PLANNED_SHARE = 0.85;
 
   private final Mode mode;
   private final boolean isShared;
@@ -47,7 +47,7 @@ final class DemoChaos {
   private final Quorums quorums;
   private final Http http;
   private final Random random;
-  private final Deque<Shot> plan = new ConcurrentLinkedDeque<>();
+  private final Deque<Stop> plan = new ConcurrentLinkedDeque<>();
   private long intervalNanos;
 
   /**
@@ -56,15 +56,15 @@ final class DemoChaos {
    */
   private long dueAt;
 
-  private long nextShotAt;
-  private boolean leaderHit;
-  private boolean togetherHit;
+  private long nextAttemptAt;
+  private boolean leaderStopped;
+  private boolean minorityStopped;
 
   /**
    * A planned stop of one role. The node is null if the choice of node depends on the current
    * leader or on which nodes are up.
    */
-  private record Shot(HttpNode node, String role) {}
+  private record Stop(HttpNode node, String role) {}
 
   /**
    * @param isShared whether other clients also use the cluster
@@ -101,25 +101,25 @@ final class DemoChaos {
     if (mode == Mode.OFF) {
       return;
     }
-    List<Shot> shots = new ArrayList<>();
+    List<Stop> everyRole = new ArrayList<>();
     for (HttpNode node : nodes) {
       for (String role : roles()) {
         if (isRunBy(node, role)) {
-          shots.add(new Shot(node, role));
+          everyRole.add(new Stop(node, role));
         }
       }
     }
-    Collections.shuffle(shots, random);
+    Collections.shuffle(everyRole, random);
     // Schedule the role stops that have a precondition first, which leaves the most time for the
     // precondition to be met.
-    plan.add(new Shot(null, "acceptor"));
+    plan.add(new Stop(null, "acceptor"));
     if (mode == Mode.ALL) {
-      plan.add(new Shot(null, "proposer"));
+      plan.add(new Stop(null, "proposer"));
     }
-    plan.addAll(shots);
-    intervalNanos = (long) (durationNanos * LAST_SHOT / (plan.size() + 1));
+    plan.addAll(everyRole);
+    intervalNanos = (long) (durationNanos * PLANNED_SHARE / (plan.size() + 1));
     dueAt = now + intervalNanos;
-    nextShotAt = dueAt;
+    nextAttemptAt = dueAt;
     if (!isShared) {
       schedule(roles());
     }
@@ -157,15 +157,15 @@ final class DemoChaos {
    * shortly, and later stops make up for the delay.
    */
   void proceed(long now, NodeStatuses statuses) {
-    if (plan.isEmpty() || now < nextShotAt) {
+    if (plan.isEmpty() || now < nextAttemptAt) {
       return;
     }
-    if (fire(plan.element(), statuses)) {
+    if (perform(plan.element(), statuses)) {
       plan.remove();
       dueAt += intervalNanos;
-      nextShotAt = Math.max(dueAt, now + intervalNanos / 2);
+      nextAttemptAt = Math.max(dueAt, now + intervalNanos / 2);
     } else {
-      nextShotAt = now + TimeUnit.MILLISECONDS.toNanos(100);
+      nextAttemptAt = now + TimeUnit.MILLISECONDS.toNanos(100);
     }
   }
 
@@ -174,11 +174,11 @@ final class DemoChaos {
     return plan.isEmpty();
   }
 
-  private boolean fire(Shot shot, NodeStatuses statuses) {
-    if (shot.node() != null) {
-      return (!isShared || canTolerate(1, statuses)) && kill(shot.node(), shot.role(), downtime());
+  private boolean perform(Stop stop, NodeStatuses statuses) {
+    if (stop.node() != null) {
+      return (!isShared || canTolerate(1, statuses)) && kill(stop.node(), stop.role(), downtime());
     }
-    return shot.role().equals("proposer") ? killLeader(statuses) : killTogether(statuses);
+    return stop.role().equals("proposer") ? killLeader(statuses) : killMinority(statuses);
   }
 
   /** Returns whether a quorum would remain if the given number of additional acceptors stopped. */
@@ -191,13 +191,13 @@ final class DemoChaos {
         statuses
             .leader()
             .flatMap(name -> nodes.stream().filter(node -> node.name().equals(name)).findAny());
-    boolean hit = leader.isPresent() && kill(leader.get(), "proposer", downtime());
-    leaderHit |= hit;
-    return hit;
+    boolean stopped = leader.isPresent() && kill(leader.get(), "proposer", downtime());
+    leaderStopped |= stopped;
+    return stopped;
   }
 
   /** Stops as many acceptors at once as the cluster tolerates. */
-  private boolean killTogether(NodeStatuses statuses) {
+  private boolean killMinority(NodeStatuses statuses) {
     int count = tolerable(quorums);
     if (!canTolerate(count, statuses)) {
       return false;
@@ -209,7 +209,7 @@ final class DemoChaos {
     for (HttpNode victim : victims.subList(0, count)) {
       all &= kill(victim, "acceptor", LONGEST_MILLIS + "ms");
     }
-    togetherHit |= all;
+    minorityStopped |= all;
     return all;
   }
 
@@ -241,10 +241,10 @@ final class DemoChaos {
         }
       }
     }
-    if (mode == Mode.ALL && !leaderHit) {
+    if (mode == Mode.ALL && !leaderStopped) {
       missed.add("the leader's proposer was never stopped");
     }
-    if (mode != Mode.OFF && !togetherHit) {
+    if (mode != Mode.OFF && !minorityStopped) {
       missed.add(tolerable(quorums) + " acceptors were never down at once");
     }
     return missed;

@@ -1,15 +1,24 @@
 package synod.lab.demo;
 
+import static java.util.Map.entry;
+import static synod.lab.workload.Tally.Kind.DELETE;
+import static synod.lab.workload.Tally.Kind.GET;
+import static synod.lab.workload.Tally.Kind.PUT;
+import static synod.lab.workload.Tally.Kind.TRANSACTION;
+
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
+import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import synod.cli.io.HttpNode;
 import synod.lab.history.Bytes;
 import synod.lab.history.Invocation;
+import synod.lab.history.Invocation.Condition;
 import synod.lab.workload.Pace;
 import synod.lab.workload.StoreClient;
 import synod.lab.workload.Tally;
@@ -19,19 +28,34 @@ import synod.lab.workload.Tally;
  * of keys in transactions.
  */
 final class DemoClient {
+  /** The demo's data set: the capital city of each country. */
+  private static final Map<String, String> CAPITALS =
+      new TreeMap<>(
+          Map.ofEntries(
+              entry("austria", "Vienna"),
+              entry("belgium", "Brussels"),
+              entry("denmark", "Copenhagen"),
+              entry("finland", "Helsinki"),
+              entry("france", "Paris"),
+              entry("germany", "Berlin"),
+              entry("greece", "Athens"),
+              entry("iceland", "Reykjavik"),
+              entry("ireland", "Dublin"),
+              entry("italy", "Rome"),
+              entry("netherlands", "Amsterdam"),
+              entry("norway", "Oslo"),
+              entry("poland", "Warsaw"),
+              entry("portugal", "Lisbon"),
+              entry("spain", "Madrid"),
+              entry("sweden", "Stockholm")));
+
+  private static final List<String> COUNTRIES = List.copyOf(CAPITALS.keySet());
+
   /** Minimum number of operations of each kind, regardless of the demo's duration. */
   private static final int AT_LEAST = 5;
 
-  private static final List<Tally.Kind> MIX =
-      List.of(
-          Tally.Kind.PUT,
-          Tally.Kind.PUT,
-          Tally.Kind.GET,
-          Tally.Kind.GET,
-          Tally.Kind.DELETE,
-          Tally.Kind.TRANSACTION);
+  private static final List<Tally.Kind> MIX = List.of(PUT, PUT, GET, GET, DELETE, TRANSACTION);
 
-  private final String name;
   private final String prefix;
   private final List<? extends HttpNode> nodes;
   private final StoreClient client;
@@ -42,16 +66,13 @@ final class DemoClient {
   record Sample(String client, String key, StoreClient.Done done) {}
 
   /**
+   * Creates a client.
+   *
    * @param prefix the prefix of all keys
    * @param random used only by this client
    */
-  DemoClient(
-      String name,
-      String prefix,
-      List<? extends HttpNode> nodes,
-      StoreClient client,
-      Random random) {
-    this.name = name;
+  DemoClient(String prefix, List<? extends HttpNode> nodes, StoreClient client, Random random) {
+
     this.prefix = prefix;
     this.nodes = nodes;
     this.client = client;
@@ -69,48 +90,50 @@ final class DemoClient {
     }
     Collections.shuffle(first, random);
     while (!first.isEmpty() || goesOn.getAsBoolean()) {
-      DataSet.Item item = any(DataSet.ITEMS);
-      StoreClient.Done done = perform(first.isEmpty() ? any(MIX) : first.remove(0), item);
+      String country = any(COUNTRIES);
+      StoreClient.Done done = perform(first.isEmpty() ? any(MIX) : first.remove(0), country);
       if (done.succeeded()) {
-        samples.accept(new Sample(name, item.key(), done));
+        samples.accept(new Sample(client.name(), "capital/" + country, done));
       }
       pace.await();
     }
   }
 
-  /** Writes the initial value of a key. */
-  void populate(DataSet.Item item) {
-    client.write(put(item, item.value()), nodes);
+  /** Writes the initial value of every key, and returns a description of the data. */
+  String populate() {
+    CAPITALS.forEach((country, capital) -> client.write(put(country, capital), nodes));
+    String first = COUNTRIES.get(0);
+    return "%d capitals; first: %scapital/%s = %s"
+        .formatted(CAPITALS.size(), prefix, first, CAPITALS.get(first));
   }
 
-  /** Reads a key through every node. */
-  void readEverywhere(DataSet.Item item) {
-    nodes.forEach(node -> client.read(new Invocation.Get(key(item)), List.of(node)));
+  /** Reads every key through every node. */
+  void readEverywhere() {
+    COUNTRIES.forEach(country -> client.readEverywhere(key(country), nodes));
   }
 
-  private StoreClient.Done perform(Tally.Kind kind, DataSet.Item item) {
+  private StoreClient.Done perform(Tally.Kind kind, String country) {
     return switch (kind) {
-      case PUT -> client.write(visit(item), nodes);
-      case DELETE ->
-          client.write(new Invocation.Delete(key(item), Invocation.Condition.NONE), nodes);
-      case GET -> client.read(new Invocation.Get(key(item)), nodes);
+      case PUT -> client.write(visit(country), nodes);
+      case DELETE -> client.write(new Invocation.Delete(key(country), Condition.NONE), nodes);
+      case GET -> client.read(new Invocation.Get(key(country)), nodes);
       case TRANSACTION ->
           client.transact(
-              Stream.of(item, any(DataSet.ITEMS)).distinct().map(this::visit).toList(), nodes);
+              Stream.of(country, any(COUNTRIES)).distinct().map(this::visit).toList(), nodes);
     };
   }
 
   /** Returns a put operation with a unique value. */
-  private Invocation visit(DataSet.Item item) {
-    return put(item, item.value() + ", visit " + ++visits + " of " + name);
+  private Invocation visit(String country) {
+    return put(country, CAPITALS.get(country) + ", visit " + ++visits + " of " + client.name());
   }
 
-  private Invocation put(DataSet.Item item, String value) {
-    return new Invocation.Put(key(item), Bytes.utf8(value), Invocation.Condition.NONE);
+  private Invocation put(String country, String value) {
+    return new Invocation.Put(key(country), Bytes.utf8(value), Condition.NONE);
   }
 
-  private Bytes key(DataSet.Item item) {
-    return Bytes.utf8(prefix + item.key());
+  private Bytes key(String country) {
+    return Bytes.utf8(prefix + "capital/" + country);
   }
 
   private <T> T any(List<T> choices) {

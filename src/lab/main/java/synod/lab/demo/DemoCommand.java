@@ -98,15 +98,12 @@ public final class DemoCommand implements AddedCommand {
   private int play(LocalCluster cluster, DemoChaos.Mode mode)
       throws IOException, InterruptedException {
     Http http = new Http(DemoRun.HTTP_TIMEOUT);
-    DemoRun run = new DemoRun(options, "", cluster.nodes(), http);
-    DemoChaos chaos =
-        new DemoChaos(mode, false, cluster.nodes(), run.quorums(), http, options.seed());
-    run.play(chaos);
-    run.finish(statuses -> statuses.atRest(nodes));
+    DemoRun run = new DemoRun(options, "", cluster.nodes(), http, mode);
+    run.play(statuses -> statuses.atRest(nodes));
     NodeStatuses.await(cluster.nodes(), http, statuses -> statuses.atRest(nodes));
     List<String> killed = cluster.stop(STOP_TIMEOUT);
 
-    RunReport report = run.report(chaos);
+    RunReport report = run.report();
     report.auditDisks(cluster.nodes(), run.acknowledged());
     killed.forEach(name -> report.problem(name + " did not stop when asked to"));
     return run.publish(report);

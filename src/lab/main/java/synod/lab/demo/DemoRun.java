@@ -7,7 +7,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
@@ -17,6 +16,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import synod.cli.io.CommandFailedException;
@@ -25,6 +25,7 @@ import synod.cli.io.HttpNode;
 import synod.lab.history.HistoryWriter;
 import synod.lab.machine.Poll;
 import synod.lab.workload.Acknowledged;
+import synod.lab.workload.Availability;
 import synod.lab.workload.Failover;
 import synod.lab.workload.NodeStatuses;
 import synod.lab.workload.Pace;
@@ -70,20 +71,30 @@ final class DemoRun {
   private final Acknowledged acknowledged = new Acknowledged();
   private final Tally tally = new Tally();
   private final Explanation explanation;
-  private double perSecond;
+  private final Availability availability = new Availability();
+  private final DemoChaos chaos;
+  private long startNanos;
+  private long endNanos;
 
   /**
    * The number of times that fault injection stopped each role during this run. Valid after {@link
-   * #finish}.
+   * #play}.
    */
   private final Map<String, Long> stops = new TreeMap<>();
 
   /**
-   * @param prefix the prefix of all keys used
+   * Prepares a run.
+   *
+   * @param prefix the prefix of all keys used; empty if no other clients use the cluster
    * @param nodes all nodes of the cluster, which must be available
    * @throws CommandFailedException if no node responds
    */
-  DemoRun(DemoOptions options, String prefix, List<? extends HttpNode> nodes, Http http)
+  DemoRun(
+      DemoOptions options,
+      String prefix,
+      List<? extends HttpNode> nodes,
+      Http http,
+      DemoChaos.Mode mode)
       throws IOException {
     this.options = options;
     this.prefix = prefix;
@@ -93,6 +104,7 @@ final class DemoRun {
     this.gateways = nodes.stream().filter(node -> begin.runs(node.name(), "gateway")).toList();
     this.quorums = begin.quorums();
     begin.stops().forEach((role, before) -> stops.put(role, -before));
+    this.chaos = new DemoChaos(mode, !prefix.isEmpty(), nodes, quorums, http, options.seed());
     this.explanation = new Explanation(quorums);
     this.threads = Executors.newFixedThreadPool(options.clients());
     Path directory = Files.createTempDirectory("synod-history-");
@@ -100,10 +112,6 @@ final class DemoRun {
     directory.toFile().deleteOnExit();
     historyFile.toFile().deleteOnExit();
     this.history = new HistoryWriter(historyFile, System::nanoTime);
-  }
-
-  Quorums quorums() {
-    return quorums;
   }
 
   /** The nodes that serve clients. */
@@ -115,41 +123,46 @@ final class DemoRun {
     return acknowledged;
   }
 
-  /** Populates the store, then runs the clients and injects faults for the configured duration. */
-  void play(DemoChaos chaos) throws IOException, InterruptedException {
-    DataSet.ITEMS.forEach(client("setup", new Tally(), 0)::populate);
-    out.printf(
-        "filled the store with %d capitals; first: %s%s = %s%n",
-        DataSet.ITEMS.size(), prefix, DataSet.ITEMS.get(0).key(), DataSet.ITEMS.get(0).value());
-    long start = System.nanoTime();
-    long end = start + options.duration().toNanos();
+  /**
+   * Populates the store, and runs the clients under faults for the configured duration. Then waits
+   * until the cluster has recovered, and reads every key through every node.
+   */
+  void play(Predicate<NodeStatuses> recovered) throws IOException, InterruptedException {
+    out.println("filled the store with " + client("setup", new Tally(), 0).populate());
+    startNanos = System.nanoTime();
+    long end = startNanos + options.duration().toNanos();
     // A planned stop may have to wait for other roles to restart, so the plan can take longer than
     // a short configured duration.
     BooleanSupplier goesOn =
         () ->
             System.nanoTime() - end < (chaos.isDone() ? 0 : NodeStatuses.HEALTH_TIMEOUT.toNanos());
-    tally.start(start);
-    chaos.start(start, options.duration().toNanos());
-    Narrator narrator = new Narrator(quorums, start, options.duration().toNanos());
+    chaos.start(startNanos, options.duration().toNanos());
+    Narrator narrator = new Narrator(quorums, startNanos, options.duration().toNanos());
+    Consumer<DemoClient.Sample> successes =
+        sample -> {
+          availability.acknowledged(sample.done().endNanos());
+          narrator.offer(sample);
+        };
     List<Future<?>> working = new ArrayList<>();
     for (int i = 1; i <= options.clients(); i++) {
       DemoClient client = client("c" + i, tally, i);
       working.add(
-          threads.submit(
-              () -> client.run(new Pace(options.intervalNanos()), goesOn, narrator::offer)));
+          threads.submit(() -> client.run(new Pace(options.intervalNanos()), goesOn, successes)));
     }
     try {
-      watch(working, chaos, narrator);
-      perSecond = tally.total() * 1e9 / (System.nanoTime() - start);
+      watch(working, narrator);
     } finally {
       end();
       narrator.clearBar();
       chaos.stop();
     }
+    NodeStatuses.await(nodes, http, recovered)
+        .stops()
+        .forEach((role, count) -> stops.merge(role, count, Long::sum));
+    client("reader", new Tally(), 0).readEverywhere();
   }
 
-  private void watch(List<Future<?>> working, DemoChaos chaos, Narrator narrator)
-      throws IOException, InterruptedException {
+  private void watch(List<Future<?>> working, Narrator narrator) throws InterruptedException {
     long lookedAt = System.nanoTime();
     boolean lacked = false;
     while (working.stream().anyMatch(client -> !client.isDone())) {
@@ -157,7 +170,7 @@ final class DemoRun {
       long now = System.nanoTime();
       boolean lacks = statuses.lacksQuorum(quorums);
       if (lacked && lacks) {
-        tally.withoutQuorum(lookedAt, now);
+        availability.withoutQuorum(lookedAt, now);
       }
       lacked = lacks;
       lookedAt = now;
@@ -166,7 +179,7 @@ final class DemoRun {
       chaos.proceed(now, statuses);
       Poll.pause(Poll.INTERVAL_MILLIS);
     }
-    tally.stop(System.nanoTime());
+    endNanos = System.nanoTime();
     for (Future<?> client : working) {
       try {
         client.get();
@@ -190,41 +203,30 @@ final class DemoRun {
     Random random = new Random(options.seed() + number);
     StoreClient client =
         new StoreClient(name, http, history, acknowledged, counting, CLIENT_TIMEOUTS, random);
-    return new DemoClient(name, prefix, gateways, client, random);
-  }
-
-  /**
-   * Waits until the cluster has recovered from the injected faults, then reads every key through
-   * every node.
-   */
-  void finish(Predicate<NodeStatuses> recovered) {
-    NodeStatuses.await(nodes, http, recovered)
-        .stops()
-        .forEach((role, count) -> stops.merge(role, count, Long::sum));
-    DataSet.ITEMS.forEach(client("reader", new Tally(), 0)::readEverywhere);
+    return new DemoClient(prefix, gateways, client, random);
   }
 
   /**
    * Checks the clients' success rate and the history, and verifies that all planned role stops were
    * performed.
    */
-  RunReport report(DemoChaos chaos) throws IOException {
+  RunReport report() throws IOException {
     RunReport report = new RunReport(options);
-    long gap = tally.longestGapWithQuorumMillis();
+    double perSecond = tally.total() * 1e9 / (endNanos - startNanos);
+    long anyGap = availability.longestGapNanos(startNanos, endNanos) / 1_000_000;
+    long gap = availability.longestGapWithQuorumNanos(startNanos, endNanos) / 1_000_000;
     report.operations(tally, perSecond);
     report.line(
         "%.0f operations per second; longest time without a success: %d ms; with a quorum of acceptors up: %d ms",
-        perSecond, tally.longestGapMillis(), gap);
-    report.field("longestGapMillis", tally.longestGapMillis());
+        perSecond, anyGap, gap);
+    report.field("longestGapMillis", anyGap);
     report.field("longestGapWithQuorumMillis", gap);
     if (tally.succeeded() < WANTED_SUCCESS * tally.total()) {
       double percent = 100.0 * tally.succeeded() / tally.total();
-      report.problem(
-          String.format(Locale.ROOT, "only %.1f %% of the operations succeeded", percent));
+      report.problem("only %.1f %% of the operations succeeded", percent);
     }
     if (gap > WANTED_GAP_MILLIS) {
-      report.problem(
-          "for " + gap + " ms no operation succeeded although a quorum of acceptors was up");
+      report.problem("for %d ms no operation succeeded although a quorum of acceptors was up", gap);
     }
     report.line("stopped by chaos: " + describeStops());
     report.field("stops", stops);

@@ -63,13 +63,14 @@ public final class ExerciseCommand implements AddedCommand {
     for (HttpNode given : access.endpoints()) {
       nodes.add(new Member(ask(given, "/v1/status", http).path("node").asText(), given.url()));
     }
-    requireFit(nodes, NodeStatuses.read(nodes, http));
+    NodeStatuses statuses = NodeStatuses.read(nodes, http);
+    requireFit(nodes, statuses);
     for (Member node : nodes) {
       ask(node, "/v1/chaos", http);
     }
     String prefix = "exercise-%08x/".formatted(new Random().nextInt());
-    DemoRun run = new DemoRun(options, prefix, nodes, http);
-    announce(prefix, nodes, run.quorums());
+    DemoRun run = new DemoRun(options, prefix, nodes, http, DemoChaos.Mode.ACCEPTORS);
+    announce(prefix, nodes, statuses.quorums());
     // Cleans up after Ctrl-C. After a normal exit the hook has nothing to do.
     Runtime.getRuntime().addShutdownHook(new Thread(() -> cleanUp(run, prefix, http)));
     try {
@@ -135,23 +136,21 @@ public final class ExerciseCommand implements AddedCommand {
 
   private int play(DemoRun run, String prefix, List<Member> nodes, Http http)
       throws IOException, InterruptedException {
-    DemoChaos chaos =
-        new DemoChaos(DemoChaos.Mode.ACCEPTORS, true, nodes, run.quorums(), http, options.seed());
-    run.play(chaos);
-    run.finish(statuses -> statuses.isWhole(nodes.size()));
+    run.play(statuses -> statuses.isWhole(nodes.size()));
     List<HistoryAudit> audits = new ArrayList<>();
     for (HttpNode node : run.gateways()) {
       audits.add(HistoryAudit.of(node, http, prefix, run.acknowledged(), AUDIT_TIMEOUT));
     }
 
-    RunReport report = run.report(chaos);
+    RunReport report = run.report();
     report.field("acknowledgedWrites", run.acknowledged().size());
     report.field("replicas", audits);
     for (HistoryAudit audit : audits) {
       report.line(audit.line());
       if (audit.missing() > 0) {
         report.problem(
-            audit.missing() + " acknowledged writes are missing in the replica of " + audit.node());
+            "%d acknowledged writes are missing in the replica of %s",
+            audit.missing(), audit.node());
       }
     }
     return run.publish(report);

@@ -7,6 +7,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import synod.cli.io.JsonOutput;
 import synod.lab.workload.NodeStatuses;
 import synod.paxos.Quorums;
 
@@ -60,8 +61,7 @@ final class Explanation {
   }
 
   private static Slot slot(JsonNode json) {
-    Set<String> voters = new TreeSet<>();
-    json.path("acceptedBy").forEach(voter -> voters.add(voter.asText()));
+    Set<String> voters = new TreeSet<>(JsonOutput.texts(json.path("acceptedBy")));
     return new Slot(json.path("slot").asText(), voters);
   }
 

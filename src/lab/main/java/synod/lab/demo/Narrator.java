@@ -8,6 +8,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
+import synod.cli.io.JsonOutput;
 import synod.lab.history.Response;
 import synod.lab.workload.NodeStatuses;
 import synod.lab.workload.StoreClient;
@@ -116,14 +117,13 @@ final class Narrator {
   }
 
   private static String vote(JsonNode slot) {
-    List<String> voters = new ArrayList<>();
-    slot.path("acceptedBy").forEach(voter -> voters.add(voter.asText()));
+
     return String.format(
         Locale.ROOT,
         "slot %s chosen at ballot %s by the votes of %s in %.1f ms",
         slot.path("slot").asText(),
         slot.path("ballot").asText(),
-        String.join(" ", voters),
+        String.join(" ", JsonOutput.texts(slot.path("acceptedBy"))),
         slot.path("micros").asLong() / 1e3);
   }
 

@@ -87,7 +87,7 @@ final class HttpLoad implements TortureLoad {
     StoreClient client =
         new StoreClient(
             name, newHttp(), history, shared.acknowledged(), shared.tally(), timeouts, random);
-    return new TortureClient(name, client, shared, registers, random);
+    return new TortureClient(client, shared, registers, random);
   }
 
   /** Creates a separate HTTP client, so that each test client has its own connections. */

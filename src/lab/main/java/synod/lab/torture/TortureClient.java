@@ -3,7 +3,6 @@ package synod.lab.torture;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
-import synod.cli.local.LocalNode;
 import synod.lab.history.Bytes;
 import synod.lab.history.Invocation;
 import synod.lab.history.Invocation.Condition;
@@ -19,7 +18,6 @@ import synod.lab.workload.TortureLoad;
 final class TortureClient {
   private static final int MOST_TOGETHER = 3;
 
-  private final String name;
   private final StoreClient client;
   private final TortureLoad.Shared shared;
   private final Registers keys;
@@ -32,9 +30,8 @@ final class TortureClient {
 
   private long knownRevision;
 
-  TortureClient(
-      String name, StoreClient client, TortureLoad.Shared shared, Registers keys, Random random) {
-    this.name = name;
+  TortureClient(StoreClient client, TortureLoad.Shared shared, Registers keys, Random random) {
+
     this.client = client;
     this.shared = shared;
     this.keys = keys;
@@ -79,7 +76,7 @@ final class TortureClient {
   }
 
   private Invocation put(Bytes key, Condition condition) {
-    return new Invocation.Put(key, Bytes.utf8(name + "." + ++writes), condition);
+    return new Invocation.Put(key, Bytes.utf8(client.name() + "." + ++writes), condition);
   }
 
   private void write(Registers.Register register, Invocation write) {
@@ -113,7 +110,7 @@ final class TortureClient {
   }
 
   /**
-   * @param registers the registers that were written; the first becomes {@link #known}
+   * Processes the outcome of a write to the registers. The first register becomes {@link #known}.
    */
   private void written(List<Registers.Register> registers, StoreClient.Done done) {
     Registers.Register register = registers.get(0);
@@ -121,12 +118,12 @@ final class TortureClient {
       shared.availability().acknowledged(done.endNanos());
       lastRevision = Math.max(lastRevision, applied.revision());
       know(register, applied.revision());
-    } else if (done.outcome() instanceof Response.Unknown) {
-      registers.forEach(keys::retire);
-      know(register, 0);
-    } else {
-      know(register, 0);
+      return;
     }
+    if (done.outcome() instanceof Response.Unknown) {
+      registers.forEach(keys::retire);
+    }
+    know(register, 0);
   }
 
   private void readTogether(List<Registers.Register> registers) {
@@ -144,11 +141,7 @@ final class TortureClient {
 
   /** Reads every key that is in use from every node. */
   void readEverywhere() {
-    for (Registers.Register register : keys.current()) {
-      for (LocalNode node : shared.lab().nodes()) {
-        client.read(new Invocation.Get(register.key()), List.of(node));
-      }
-    }
+    keys.current().forEach(register -> client.readEverywhere(register.key(), shared.lab().nodes()));
   }
 
   private void know(Registers.Register register, long modRevision) {

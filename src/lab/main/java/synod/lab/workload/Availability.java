@@ -1,18 +1,22 @@
 package synod.lab.workload;
 
 import java.util.Arrays;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+import java.util.function.LongBinaryOperator;
 
-/** Records the times of acknowledged writes. Thread-safe. */
+/**
+ * Measures the gaps between acknowledged operations. All times come from {@link System#nanoTime()}.
+ * Thread-safe.
+ */
 public final class Availability {
   private long[] times = new long[1 << 16];
   private int count;
   private long latest = System.nanoTime();
 
-  /**
-   * Records an acknowledged write.
-   *
-   * @param nanos the time, from {@link System#nanoTime()}
-   */
+  /** Maps the end of each period without a quorum to its start. */
+  private final NavigableMap<Long, Long> withoutQuorum = new TreeMap<>();
+
   public synchronized void acknowledged(long nanos) {
     if (count == times.length) {
       times = Arrays.copyOf(times, 2 * count);
@@ -21,19 +25,39 @@ public final class Availability {
     latest = nanos - latest > 0 ? nanos : latest;
   }
 
+  /** Records a period during which there was no quorum of acceptors. Periods must not overlap. */
+  public synchronized void withoutQuorum(long from, long to) {
+    withoutQuorum.put(to, from);
+  }
+
   /**
-   * The time of the latest acknowledged write, or the creation time of this object if there is
+   * The time of the latest acknowledged operation, or the creation time of this object if there is
    * none.
    */
   public synchronized long latest() {
     return latest;
   }
 
-  /**
-   * Returns the longest period between {@code from} and {@code to} during which no write was
-   * acknowledged.
-   */
-  public synchronized long longestGapNanos(long from, long to) {
+  /** Returns the longest period between {@code from} and {@code to} without an acknowledgment. */
+  public long longestGapNanos(long from, long to) {
+    return longestGap(from, to, (start, end) -> end - start);
+  }
+
+  /** Like {@link #longestGapNanos}, but excludes the time without a quorum from each gap. */
+  public long longestGapWithQuorumNanos(long from, long to) {
+    return longestGap(
+        from,
+        to,
+        (start, end) -> {
+          long gap = end - start;
+          for (var period : withoutQuorum.subMap(start, false, end, true).entrySet()) {
+            gap -= period.getKey() - Math.max(start, period.getValue());
+          }
+          return gap;
+        });
+  }
+
+  private synchronized long longestGap(long from, long to, LongBinaryOperator length) {
     long[] within =
         Arrays.stream(times, 0, count)
             .filter(time -> time - from >= 0 && to - time >= 0)
@@ -42,9 +66,9 @@ public final class Availability {
     long longest = 0;
     long last = from;
     for (long time : within) {
-      longest = Math.max(longest, time - last);
+      longest = Math.max(longest, length.applyAsLong(last, time));
       last = time;
     }
-    return Math.max(longest, to - last);
+    return Math.max(longest, length.applyAsLong(last, to));
   }
 }

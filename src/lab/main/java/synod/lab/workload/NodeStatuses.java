@@ -3,16 +3,16 @@ package synod.lab.workload;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import synod.cli.io.CommandFailedException;
 import synod.cli.io.Http;
 import synod.cli.io.HttpNode;
@@ -64,16 +64,9 @@ public record NodeStatuses(Map<String, JsonNode> nodes) {
 
   /** Returns the node that reports itself as leader with the highest ballot. */
   public Optional<String> leader() {
-    String leader = null;
-    long highest = -1;
-    for (Map.Entry<String, JsonNode> node : nodes.entrySet()) {
-      long round = node.getValue().path("leader").path("round").asLong();
-      if (node.getValue().path("leading").asBoolean() && round > highest) {
-        leader = node.getKey();
-        highest = round;
-      }
-    }
-    return Optional.ofNullable(leader);
+    return nodes.keySet().stream()
+        .filter(name -> nodes.get(name).path("leading").asBoolean())
+        .max(Comparator.comparingLong(name -> nodes.get(name).at("/leader/round").asLong()));
   }
 
   public String ballot(String node) {
@@ -113,14 +106,9 @@ public record NodeStatuses(Map<String, JsonNode> nodes) {
 
   /** The nodes whose acceptors are up. */
   public Set<String> upAcceptors() {
-    Set<String> up = new TreeSet<>();
-    nodes.forEach(
-        (name, status) -> {
-          if (status.at("/roles/acceptor/state").asText().equals("up")) {
-            up.add(name);
-          }
-        });
-    return up;
+    return nodes.keySet().stream()
+        .filter(name -> nodes.get(name).at("/roles/acceptor/state").asText().equals("up"))
+        .collect(Collectors.toSet());
   }
 
   /** The acceptors and their quorums, according to the first node that responded. */
@@ -130,8 +118,7 @@ public record NodeStatuses(Map<String, JsonNode> nodes) {
             .findFirst()
             .orElseThrow(() -> new CommandFailedException("no node answers"))
             .path("config");
-    List<String> acceptors = new ArrayList<>();
-    config.path("acceptors").forEach(name -> acceptors.add(name.asText()));
+    List<String> acceptors = JsonOutput.texts(config.path("acceptors"));
     JsonNode sizes = config.path("quorums");
     return new Quorums(acceptors, sizes.path("phase1").asInt(), sizes.path("phase2").asInt());
   }

@@ -33,6 +33,10 @@ public final class RunReport {
     problems.add(what);
   }
 
+  public void problem(String format, Object... arguments) {
+    problem(String.format(Locale.ROOT, format, arguments));
+  }
+
   public boolean ok() {
     return problems.isEmpty();
   }

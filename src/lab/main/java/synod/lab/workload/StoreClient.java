@@ -9,7 +9,6 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Random;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import synod.cli.io.CommandFailedException;
 import synod.cli.io.Http;
 import synod.cli.io.HttpAnswer;
@@ -83,19 +82,14 @@ public final class StoreClient {
     this.failover = new Failover(http, timeouts, random);
   }
 
-  /**
-   * Performs a put or a delete.
-   *
-   * @param at the nodes to choose from
-   */
+  public String name() {
+    return name;
+  }
+
+  /** Performs a put or a delete through one of the given nodes. */
   public Done write(Invocation write, List<? extends HttpNode> at) {
     Tally.Kind kind = write instanceof Invocation.Put ? Tally.Kind.PUT : Tally.Kind.DELETE;
-    return inSession(
-        kind,
-        List.of(write),
-        at,
-        node -> requests.write(node, write),
-        answer -> List.of(ofWrite(answer)));
+    return inSession(kind, List.of(write), at, node -> requests.write(node, write));
   }
 
   /**
@@ -107,11 +101,7 @@ public final class StoreClient {
    */
   public Done transact(List<Invocation> operations, List<? extends HttpNode> at) {
     return inSession(
-        Tally.Kind.TRANSACTION,
-        operations,
-        at,
-        node -> requests.transaction(node, operations),
-        answer -> ofTransaction(operations, answer));
+        Tally.Kind.TRANSACTION, operations, at, node -> requests.transaction(node, operations));
   }
 
   /** Performs a write, using the same session and sequence number for every attempt. */
@@ -119,8 +109,7 @@ public final class StoreClient {
       Tally.Kind kind,
       List<Invocation> operations,
       List<? extends HttpNode> at,
-      Function<HttpNode, HttpRequest.Builder> request,
-      Function<HttpAnswer, List<Response>> reading) {
+      Function<HttpNode, HttpRequest.Builder> request) {
     sequence = session == null ? 1 : sequence + 1;
     Failover.Attempt attempt =
         node -> {
@@ -135,12 +124,7 @@ public final class StoreClient {
                   .header("Synod-Sequence", Long.toString(sequence))
                   .header("Synod-Acknowledged", Long.toString(sequence - 1)));
         };
-    Supplier<Response> otherwise =
-        () ->
-            session == null
-                ? new Response.Refused("no session could be opened in time")
-                : new Response.Unknown(GAVE_UP);
-    Done done = perform(kind, operations, at, attempt, reading, otherwise);
+    Done done = perform(kind, operations, at, attempt);
     if (done.outcome() instanceof Response.Unknown) {
       incarnation++;
       session = null; // Abandon the session: its last write has an unknown outcome.
@@ -148,32 +132,21 @@ public final class StoreClient {
     return done;
   }
 
-  /**
-   * Performs a linearizable or stale read.
-   *
-   * @param at the nodes to choose from
-   */
+  /** Performs a linearizable or stale read through one of the given nodes. */
   public Done read(Invocation read, List<? extends HttpNode> at) {
-    return perform(
-        Tally.Kind.GET,
-        List.of(read),
-        at,
-        node -> http.ask(requests.read(node, read)),
-        answer -> List.of(ofRead(answer)),
-        () -> new Response.Refused(GAVE_UP));
+    return perform(Tally.Kind.GET, List.of(read), at, node -> http.ask(requests.read(node, read)));
   }
 
-  /**
-   * @param reading extracts each operation's outcome from the response
-   * @param otherwise the outcome of every operation if there is no response
-   */
+  /** Performs a linearizable read of a key through each of the nodes. */
+  public void readEverywhere(Bytes key, List<? extends HttpNode> nodes) {
+    nodes.forEach(node -> read(new Invocation.Get(key), List.of(node)));
+  }
+
   private Done perform(
       Tally.Kind kind,
       List<Invocation> operations,
       List<? extends HttpNode> at,
-      Failover.Attempt attempt,
-      Function<HttpAnswer, List<Response>> reading,
-      Supplier<Response> otherwise) {
+      Failover.Attempt attempt) {
     long start = System.nanoTime();
     HttpNode first = failover.choose(at);
     List<Long> ids = invoke(operations, first);
@@ -181,8 +154,8 @@ public final class StoreClient {
     HttpAnswer response = answer.response();
     List<Response> outcomes =
         response == null
-            ? Collections.nCopies(operations.size(), otherwise.get())
-            : reading.apply(response);
+            ? Collections.nCopies(operations.size(), withoutResponse(kind))
+            : outcomes(kind, operations, response);
     for (int i = 0; i < ids.size(); i++) {
       history.complete(ids.get(i), outcomes.get(i));
       if (outcomes.get(i) instanceof Response.Applied applied) {
@@ -212,6 +185,24 @@ public final class StoreClient {
     return ids;
   }
 
+  private Response withoutResponse(Tally.Kind kind) {
+    if (kind == Tally.Kind.GET) {
+      return new Response.Refused(GAVE_UP);
+    }
+    return session == null
+        ? new Response.Refused("no session could be opened in time")
+        : new Response.Unknown(GAVE_UP);
+  }
+
+  private static List<Response> outcomes(
+      Tally.Kind kind, List<Invocation> operations, HttpAnswer answer) {
+    return switch (kind) {
+      case GET -> List.of(ofRead(answer));
+      case PUT, DELETE -> List.of(ofWrite(answer));
+      case TRANSACTION -> ofTransaction(operations, answer);
+    };
+  }
+
   private static Response ofWrite(HttpAnswer answer) {
     return switch (answer.status()) {
       case 200, 201 -> new Response.Applied(header(answer, "Synod-Revision"));
@@ -239,7 +230,7 @@ public final class StoreClient {
               ? ofStep(operation, body, body.path("results").path(outcomes.size()))
               : outcomes.isEmpty()
                   ? new Response.ConditionFailed(modRevision(body.path("results").path(0)))
-                  : new Response.Refused("the first one's condition failed"));
+                  : new Response.Refused("the transaction's condition failed"));
     }
     return outcomes;
   }
@@ -257,8 +248,9 @@ public final class StoreClient {
     if (modRevision == Response.UNREPORTED) {
       return new Response.Unknown("the node could no longer read the key");
     }
+    Bytes value = Bytes.of(JsonOutput.bytes(result.at("/entries/0/value64")));
     return new Response.Read(
-        modRevision == 0 ? Seen.ABSENT : new Seen(value(result), modRevision), revision);
+        modRevision == 0 ? Seen.ABSENT : new Seen(value, modRevision), revision);
   }
 
   /** Returns the mod revision of the key in a transaction's read result. */
@@ -267,14 +259,6 @@ public final class StoreClient {
       return Response.UNREPORTED;
     }
     return read.path("entries").path(0).path("modRevision").asLong();
-  }
-
-  private static Bytes value(JsonNode read) {
-    try {
-      return Bytes.of(read.path("entries").path(0).path("value64").binaryValue());
-    } catch (IOException e) {
-      throw new IllegalStateException("not in base64: " + read, e);
-    }
   }
 
   private static Response ofRead(HttpAnswer answer) {

@@ -36,6 +36,18 @@ class AvailabilityTest {
   }
 
   @Test
+  void timeWithoutAQuorumIsExcluded() {
+    acknowledged(600, 900);
+    availability.withoutQuorum(0, 300);
+    availability.withoutQuorum(400, 600);
+    // This period without a quorum starts before the operation that is acknowledged at 900.
+    availability.withoutQuorum(850, 950);
+    assertThat(availability.longestGapNanos(0, 1_250)).isEqualTo(600);
+    assertThat(availability.longestGapWithQuorumNanos(0, 1_250)).isEqualTo(300);
+    assertThat(availability.longestGapWithQuorumNanos(900, 1_250)).isEqualTo(300);
+  }
+
+  @Test
   void manyAreKept() {
     for (int i = 0; i < 200_000; i++) {
       availability.acknowledged(i);

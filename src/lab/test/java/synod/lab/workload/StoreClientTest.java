@@ -133,7 +133,7 @@ class StoreClientTest {
     assertThat(outcomes(answer, put(A, Invocation.Condition.modRevision(2)), PUT_B))
         .containsExactly(
             new Response.ConditionFailed(3),
-            new Response.Refused("the first one's condition failed"));
+            new Response.Refused("the transaction's condition failed"));
     assertThat(acknowledged.size()).isZero();
   }
 
