@@ -2,21 +2,22 @@ package synod.lab.workload;
 
 import java.util.Arrays;
 import java.util.HashMap;
+import java.util.LongSummaryStatistics;
 import java.util.Map;
 import synod.lab.history.Bytes;
 import synod.lab.history.Invocation;
 import synod.model.KeyChange;
 
-/** The acknowledged writes of all clients. Thread-safe. */
+/**
+ * A set of acknowledged writes. An audit takes a {@link #copy} and removes each write that it finds
+ * in a replica's change history; the remaining writes are missing. Thread-safe.
+ */
 public final class Acknowledged {
   private final Map<Place, Invocation> writes = new HashMap<>();
 
   /** Identifies a write in the history. The writes of a transaction share a revision. */
-  record Place(long revision, Bytes key) {}
+  private record Place(long revision, Bytes key) {}
 
-  /**
-   * @param revision the write's revision, as acknowledged
-   */
   public synchronized void add(long revision, Invocation write) {
     writes.put(new Place(revision, write.key()), write);
   }
@@ -25,52 +26,26 @@ public final class Acknowledged {
     return writes.size();
   }
 
-  /**
-   * Returns a new collection of all writes acknowledged so far, for an audit to look up in a
-   * replica's history.
-   */
-  public synchronized Missing missing() {
-    return new Missing(new HashMap<>(writes));
+  synchronized Acknowledged copy() {
+    Acknowledged copy = new Acknowledged();
+    copy.writes.putAll(writes);
+    return copy;
   }
 
-  /**
-   * Acknowledged writes that have not yet been found in a replica's change history. Not
-   * thread-safe.
-   */
-  public static final class Missing {
-    private final Map<Place, Invocation> writes;
+  /** Removes the write that caused the given change. */
+  synchronized void remove(KeyChange change) {
+    writes.computeIfPresent(
+        new Place(change.revision(), Bytes.of(change.key())),
+        (any, write) -> isMadeBy(change, write) ? null : write);
+  }
 
-    private Missing(Map<Place, Invocation> writes) {
-      this.writes = writes;
-    }
+  /** Removes the writes up to and including the given revision. */
+  synchronized void removeUpTo(long revision) {
+    writes.keySet().removeIf(place -> place.revision() <= revision);
+  }
 
-    /** Marks the write that caused the given change as found. */
-    public void found(KeyChange change) {
-      writes.computeIfPresent(
-          new Place(change.revision(), Bytes.of(change.key())),
-          (any, write) -> isMadeBy(change, write) ? null : write);
-    }
-
-    /**
-     * Stops looking for writes up to the given revision, because their history has been compacted.
-     */
-    public void forget(long upTo) {
-      writes.keySet().removeIf(place -> place.revision() <= upTo);
-    }
-
-    public int size() {
-      return writes.size();
-    }
-
-    /** The lowest revision of a missing write; {@link Long#MAX_VALUE} if there is none. */
-    long first() {
-      return writes.keySet().stream().mapToLong(Place::revision).min().orElse(Long.MAX_VALUE);
-    }
-
-    /** The highest revision of a missing write; 0 if there is none. */
-    long last() {
-      return writes.keySet().stream().mapToLong(Place::revision).max().orElse(0);
-    }
+  synchronized LongSummaryStatistics revisions() {
+    return writes.keySet().stream().mapToLong(Place::revision).summaryStatistics();
   }
 
   private static boolean isMadeBy(KeyChange change, Invocation write) {

@@ -1,7 +1,6 @@
 package synod.lab.workload;
 
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -37,10 +36,11 @@ public record DiskAudit(String node, long slot, long revision, String sha256, in
    * a temporary copy of its state. Entries that a node missed during shutdown are applied too, so
    * that all nodes are compared at the same slot. Blocks until every state has been read in full.
    */
-  public static List<DiskAudit> of(List<LocalNode> nodes, Acknowledged acknowledged) {
+  public static List<DiskAudit> of(List<LocalNode> nodes, Acknowledged acknowledged)
+      throws IOException {
     List<StateStorage> states = new ArrayList<>();
     List<AcceptorStorage> logs = new ArrayList<>();
-    Path copies = temporaryDirectory();
+    Path copies = Files.createTempDirectory("synod-audit");
     try {
       List<KvStateMachine> machines = new ArrayList<>();
       for (LocalNode node : nodes) {
@@ -62,28 +62,12 @@ public record DiskAudit(String node, long slot, long revision, String sha256, in
     } finally {
       states.forEach(StateStorage::close);
       logs.forEach(AcceptorStorage::close);
-      delete(copies);
-    }
-  }
-
-  private static void delete(Path directory) {
-    try {
-      DurableFiles.deleteTree(directory);
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
-  }
-
-  private static Path temporaryDirectory() {
-    try {
-      return Files.createTempDirectory("synod-audit");
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
+      DurableFiles.deleteTree(copies);
     }
   }
 
   /** Copies a stopped node's state and log, and returns the directory of the copies. */
-  private static Path copy(Path data, Path copy) {
+  private static Path copy(Path data, Path copy) throws IOException {
     // Opening the original storage fails if the node is running, and prevents the node from
     // starting during the copy.
     StateStorage original = DataDirectory.openStateReadOnly(data);
@@ -96,8 +80,6 @@ public record DiskAudit(String node, long slot, long revision, String sha256, in
           }
         }
       }
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
     }
     return copy;
   }
@@ -120,11 +102,11 @@ public record DiskAudit(String node, long slot, long revision, String sha256, in
   }
 
   private static int missing(KvStateMachine machine, Acknowledged acknowledged) {
-    Acknowledged.Missing missing = acknowledged.missing();
+    Acknowledged missing = acknowledged.copy();
     Query.ListChanges query = new Query.ListChanges(new byte[0], 1, CHANGES_AT_ONCE);
     while (query.from() <= machine.revision()) {
       Query.ChangesAnswer page = (Query.ChangesAnswer) machine.read(query);
-      page.changes().forEach(missing::found);
+      page.changes().forEach(missing::remove);
       query =
           query.from() > page.compacted()
               ? query.after(page)

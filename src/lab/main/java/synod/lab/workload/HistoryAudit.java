@@ -1,5 +1,7 @@
 package synod.lab.workload;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -7,10 +9,8 @@ import java.io.InputStream;
 import java.io.InputStreamReader;
 import java.io.UncheckedIOException;
 import java.net.URLEncoder;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Iterator;
-import java.util.Locale;
 import synod.cli.io.Http;
 import synod.cli.io.HttpNode;
 import synod.cli.io.JsonOutput;
@@ -36,18 +36,15 @@ public record HistoryAudit(String node, int checked, int missing) {
   public static HistoryAudit of(
       HttpNode node, Http http, String prefix, Acknowledged acknowledged, Duration timeout)
       throws IOException {
-    Acknowledged.Missing missing = acknowledged.missing();
-    missing.forget(NodeStatuses.status(node, http).at("/history/compacted").asLong());
+    Acknowledged missing = acknowledged.copy();
+    missing.removeUpTo(NodeStatuses.status(node, http).at("/history/compacted").asLong());
     int checked = missing.size();
-    long last = missing.last();
+    long last = missing.revisions().getMax();
     long deadline = System.nanoTime() + timeout.toNanos();
-    String path =
-        "/v1/watch?from="
-            + missing.first()
-            + "&prefix="
-            + URLEncoder.encode(prefix, StandardCharsets.UTF_8);
-    InputStream stream = http.open(Http.request(node.url() + path)).body();
-    try (var reader = new BufferedReader(new InputStreamReader(stream, StandardCharsets.UTF_8))) {
+    String query =
+        "?from=" + missing.revisions().getMin() + "&prefix=" + URLEncoder.encode(prefix, UTF_8);
+    InputStream stream = http.open(Http.request(node.url() + "/v1/watch" + query)).body();
+    try (var reader = new BufferedReader(new InputStreamReader(stream, UTF_8))) {
       Iterator<String> lines = reader.lines().iterator();
       // The change stream never ends, but it delivers a line every few seconds even when idle, so
       // the deadline is checked regularly.
@@ -56,7 +53,7 @@ public record HistoryAudit(String node, int checked, int missing) {
         if (line.startsWith(DATA)) {
           JsonNode event = JsonOutput.parse(line.substring(DATA.length()));
           if (event.has("key64")) {
-            missing.found(change(event));
+            missing.remove(change(event));
           } else if (event.path("revision").asLong() >= last) {
             break;
           }
@@ -77,11 +74,12 @@ public record HistoryAudit(String node, int checked, int missing) {
 
   /** The audit as one human-readable line. */
   public String line() {
-    return String.format(
-        Locale.ROOT,
-        "replica of %s: %d of %d acknowledged writes",
-        node,
-        checked - missing,
-        checked);
+    return "replica of "
+        + node
+        + ": "
+        + (checked - missing)
+        + " of "
+        + checked
+        + " acknowledged writes";
   }
 }

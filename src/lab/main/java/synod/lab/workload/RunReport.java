@@ -87,7 +87,7 @@ public final class RunReport {
   }
 
   /** Audits the disks of stopped nodes, which must agree and hold every acknowledged write. */
-  public void auditDisks(List<LocalNode> nodes, Acknowledged acknowledged) {
+  public void auditDisks(List<LocalNode> nodes, Acknowledged acknowledged) throws IOException {
     List<DiskAudit> audits = DiskAudit.of(nodes, acknowledged);
     audits.forEach(audit -> line(audit.line(acknowledged.size())));
     field("acknowledgedWrites", acknowledged.size());
@@ -104,11 +104,11 @@ public final class RunReport {
     lines.forEach(out);
     problems.forEach(problem -> out.accept("FAILED: " + problem));
     out.accept(ok() ? success : "seed " + options.seed());
-    if (options.jsonFile().isPresent()) {
+    if (options.jsonFile != null) {
       ObjectNode result = JsonOutput.object().put("ok", ok()).put("seed", options.seed());
       result.set("problems", JsonOutput.tree(problems));
       fields.forEach((name, value) -> result.set(name, JsonOutput.tree(value)));
-      Files.writeString(options.jsonFile().get(), result.toPrettyString());
+      Files.writeString(options.jsonFile, result.toPrettyString());
     }
     return ok() ? 0 : 1;
   }

@@ -2,7 +2,6 @@ package synod.lab.workload;
 
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Optional;
 import java.util.Random;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -32,7 +31,7 @@ public abstract class WorkloadOptions {
       names = "--json",
       paramLabel = "FILE",
       description = "Also write the result to this JSON file.")
-  private Path jsonFile;
+  Path jsonFile;
 
   /** Creates the options with command-specific defaults. */
   protected WorkloadOptions(int clients, int rate) {
@@ -67,9 +66,5 @@ public abstract class WorkloadOptions {
   /** Returns the interval at which each client starts operations. */
   public final long intervalNanos() {
     return Duration.ofSeconds(clients).toNanos() / rate;
-  }
-
-  final Optional<Path> jsonFile() {
-    return Optional.ofNullable(jsonFile);
   }
 }
