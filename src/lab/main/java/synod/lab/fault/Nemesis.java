@@ -14,10 +14,12 @@ import synod.cli.io.Http;
 import synod.cli.io.HttpAnswer;
 import synod.cli.local.LocalNode;
 import synod.lab.fault.Fault.Effect;
+import synod.lab.fault.FaultSummary.Event;
 import synod.lab.machine.Lab;
 import synod.lab.machine.Poll;
 import synod.lab.workload.Availability;
 import synod.lab.workload.NodeStatuses;
+import synod.lab.workload.RunReport;
 
 /**
  * Injects faults one at a time, each after all nodes have recovered from the previous one. The seed
@@ -57,7 +59,8 @@ public final class Nemesis {
   }
 
   /**
-   * Injects faults until the deadline has passed and every kind of fault has occurred.
+   * Injects faults until the deadline has passed and every kind of fault has occurred. Then
+   * disables the random role stops.
    *
    * @throws CommandFailedException if a node doesn't recover
    */
@@ -75,6 +78,7 @@ public final class Nemesis {
         electionsWithoutFault.add("after " + fault.label() + ": " + line);
       }
     }
+    stopRoleChaos();
   }
 
   private void apply(Fault fault, Random draws) {
@@ -88,19 +92,19 @@ public final class Nemesis {
     Effect effect = fault.action().apply(new Injection(lab, draws, announce, problem));
     long healed = System.nanoTime();
     awaitHealthy(fault.label());
-    Event event =
-        new Event(
-            fault, effect, start, healed, System.nanoTime(), elections.readNew(lab.logs()).size());
-    events.add(event);
+    long back = System.nanoTime();
+    long backMillis = (back - healed) / 1_000_000;
+    int won = elections.readNew(lab.logs()).size();
+    events.add(new Event(fault.label(), effect.occurred(), start, backMillis, won));
     narration.accept(
         String.format(
             Locale.ROOT,
             "  %s: %s; no writes for %.1f s, all nodes back after %.1f s, elections: %d",
             effect.occurred() ? "had an effect" : "HAD NO EFFECT",
             effect.evidence(),
-            availability.longestGapNanos(start, event.backNanos()) / 1e9,
-            event.backMillis() / 1e3,
-            event.elections()));
+            availability.longestGapNanos(start, back) / 1e9,
+            backMillis / 1e3,
+            won));
   }
 
   private void awaitHealthy(String after) {
@@ -147,8 +151,7 @@ public final class Nemesis {
     countRoleStops();
   }
 
-  /** Disables random role stops. Roles that are down restart automatically. */
-  public void stopRoleChaos() {
+  private void stopRoleChaos() {
     countRoleStops();
     for (LocalNode node : lab.nodes()) {
       try {
@@ -159,33 +162,34 @@ public final class Nemesis {
     }
   }
 
-  public List<Event> events() {
-    return List.copyOf(events);
-  }
-
-  /** Returns a message for each time limit that the cluster missed during faults. */
-  public List<String> problems() {
-    return List.copyOf(problems);
-  }
-
-  /** Returns the number of elections that were won, including those before the first fault. */
-  public int leaderships() {
-    return electionsAtStart
-        + events.stream().mapToInt(Event::elections).sum()
-        + electionsWithoutFault.size();
-  }
-
   /**
-   * Returns a description of each election that occurred after the cluster had recovered from one
-   * fault and before the next fault started.
+   * Adds the faults, the elections and the missed time limits to the report. Every type of fault
+   * that was injected must have had an effect.
+   *
+   * @param endNanos the time when the clients were asked to stop
    */
-  public List<String> electionsWithoutFault() {
-    return List.copyOf(electionsWithoutFault);
-  }
-
-  /** Returns how many times fault injection has stopped a role. */
-  public long roleStops() {
-    return roleStops;
+  public void addTo(RunReport report, long endNanos) {
+    List<FaultSummary> faults = FaultSummary.of(events, availability, endNanos);
+    report.line("");
+    report.line(FaultSummary.table(faults));
+    report.field("faults", faults);
+    faults.stream()
+        .filter(line -> line.effective() == 0)
+        .forEach(line -> report.problem("\"%s\" never had an effect", line.fault()));
+    problems.forEach(report::problem);
+    int between = electionsWithoutFault.size();
+    int leaderships = electionsAtStart + events.stream().mapToInt(Event::elections).sum() + between;
+    report.line("leaderships: %d, of which %d began between faults", leaderships, between);
+    electionsWithoutFault.forEach(election -> report.line("  %s", election));
+    report.field("leaderships", leaderships);
+    report.field("electionsWithoutFault", electionsWithoutFault);
+    report.field("roleStops", roleStops);
+    if (!lab.roleDowntime().isZero()) {
+      report.line("roles: chaos stopped " + roleStops);
+      if (roleStops == 0) {
+        report.problem("chaos stopped no role");
+      }
+    }
   }
 
   /**

@@ -49,7 +49,7 @@ final class LeaseHolder implements Runnable {
       long ttlMillis = random.nextInt(SHORTEST_MILLIS, LONGEST_MILLIS);
       Answer granted = ask("POST", "/v1/leases?ttl=" + ttlMillis + "ms", "", 201);
       if (granted.isDefinite()) {
-        tally.granted();
+        tally.granted.incrementAndGet();
         new Held(granted.response().json().path("lease").asText(), ttlMillis, granted).live();
       }
     }
@@ -95,36 +95,30 @@ final class LeaseHolder implements Runnable {
       int renewals = random.nextInt(MOST_RENEWALS + 1);
       for (int i = 0; i < renewals && shared.working().getAsBoolean(); i++) {
         Poll.pause(ttlMillis / 3);
-        if (!renew() || !isOpen()) {
+        if (!renew() || !showsAlive(get(keys.get(random.nextInt(keys.size()))), "a get")) {
           return;
         }
       }
       if (lease.isProlongable() || random.nextBoolean()) {
         revoke();
       } else {
-        leave();
+        awaitExpiry();
       }
     }
 
     private boolean put(int count) {
       for (int i = 0; i < count; i++) {
         String key = prefix + i;
-        Answer put = ask("PUT", path(key) + "?lease=" + id, id, 200, 201, 404);
-        if (!isOpenBy(put, "a put")) {
+        Answer put = ask("PUT", "/v1/kv/" + key + "?lease=" + id, id, 200, 201, 404);
+        if (!showsAlive(put, "a put")) {
           return false;
         }
         keys.add(key);
-        shared
-            .acknowledged()
-            .add(
-                put.response().headers().firstValueAsLong("Synod-Revision").orElseThrow(),
-                new Invocation.Put(Bytes.utf8(key), Bytes.utf8(id), Invocation.Condition.NONE));
+        long revision = put.response().headers().firstValueAsLong("Synod-Revision").orElseThrow();
+        var write = new Invocation.Put(Bytes.utf8(key), Bytes.utf8(id), Invocation.Condition.NONE);
+        shared.acknowledged().add(revision, write);
       }
       return true;
-    }
-
-    private static String path(String key) {
-      return "/v1/kv/" + key;
     }
 
     private boolean renew() {
@@ -132,52 +126,51 @@ final class LeaseHolder implements Runnable {
       if (renewed.lost()) {
         lease.renewalLost();
       }
-      if (!isOpenBy(renewed, "a renewal")) {
+      if (!showsAlive(renewed, "a renewal")) {
         return false;
       }
       lease.renewed(renewed.sentNanos(), renewed.answeredNanos());
-      tally.renewed();
+      tally.renewals.incrementAndGet();
       return true;
     }
 
-    private boolean isOpen() {
-      return isOpenBy(get(keys.get(random.nextInt(keys.size()))), "a get");
-    }
-
     private Answer get(String key) {
-      return ask("GET", path(key), "", 200, 404);
+      return ask("GET", "/v1/kv/" + key, "", 200, 404);
     }
 
     /**
      * Returns whether the reply shows that the lease is alive. If the lease has expired, checks
      * that it did not expire early.
      */
-    private boolean isOpenBy(Answer reply, String what) {
-      if (reply.status() == 404) {
-        long early = lease.earlyNanos(reply.answeredNanos());
-        if (early > 0) {
-          problem(
-              "had expired according to %s at %s, %.3f s early",
-              what, reply.node().name(), early / 1e9);
-        } else {
-          tally.lapsed();
-        }
+    private boolean showsAlive(Answer reply, String what) {
+      if (reply.status() == 404 && checkExpiry(reply, what)) {
+        tally.lapsed.incrementAndGet();
       }
       return reply.isDefinite() && reply.status() != 404;
+    }
+
+    /** Reports a problem and returns false if the reply shows that the lease expired early. */
+    private boolean checkExpiry(Answer reply, String what) {
+      long early = lease.earlyNanos(reply.answeredNanos());
+      if (early > 0) {
+        problem(
+            "had expired according to %s at %s, %.3f s early",
+            what, reply.node().name(), early / 1e9);
+      }
+      return early <= 0;
     }
 
     private void revoke() {
       Answer revoked = ask("DELETE", "/v1/leases/" + id, "", 200, 404);
       // If the response to an earlier attempt was lost, that attempt may already have revoked the
       // lease.
-      if (revoked.lost() && revoked.isDefinite() || isOpenBy(revoked, "its revocation")) {
-        tally.revoked();
+      if (revoked.lost() && revoked.isDefinite() || showsAlive(revoked, "its revocation")) {
+        tally.revoked.incrementAndGet();
         requireGone("was revoked");
       }
     }
 
-    /** Waits until the lease expires. */
-    private void leave() {
+    private void awaitExpiry() {
       String key = keys.get(0);
       while (true) {
         long written = shared.availability().latest();
@@ -187,13 +180,8 @@ final class LeaseHolder implements Runnable {
         }
         long late = lease.lateNanos(seen.sentNanos(), written);
         if (seen.status() == 404) {
-          long early = lease.earlyNanos(seen.answeredNanos());
-          if (early > 0) {
-            problem(
-                "had expired according to a get at %s, %.3f s early",
-                seen.node().name(), early / 1e9);
-          }
-          tally.ended(late);
+          checkExpiry(seen, "a get");
+          tally.lateMillis.add(late / 1_000_000);
           requireGone("had expired");
           return;
         }
@@ -215,7 +203,7 @@ final class LeaseHolder implements Runnable {
     }
 
     private void problem(String format, Object... arguments) {
-      tally.problem(
+      tally.problems.add(
           String.format(Locale.ROOT, "lease %s (%.1f s) of %s ", id, ttlMillis / 1e3, name)
               + String.format(Locale.ROOT, format, arguments));
     }

@@ -1,62 +1,37 @@
 package synod.lab.torture;
 
-import java.util.ArrayList;
-import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicLong;
 import synod.lab.workload.RunReport;
 
 /** Counts the outcomes of the leases held by all clients. Thread-safe. */
 final class LeaseTally {
-  private final List<String> problems = new ArrayList<>();
-  private long granted;
-  private long renewals;
-  private long revoked;
-  private long ended;
-  private long lapsed;
-  private long latestNanos;
+  /** The violations of a lease guarantee. */
+  final Queue<String> problems = new ConcurrentLinkedQueue<>();
 
-  /**
-   * @param ended the number of leases that were deliberately allowed to expire
-   * @param latestEndMillis the longest time by which such a lease outlived its TTL
-   * @param lapsed the number of leases that expired while the cluster could not process renewals
-   */
-  record Counts(
+  final AtomicLong granted = new AtomicLong();
+  final AtomicLong renewals = new AtomicLong();
+  final AtomicLong revoked = new AtomicLong();
+
+  /** The number of leases that expired while the cluster could not process renewals. */
+  final AtomicLong lapsed = new AtomicLong();
+
+  /** For each lease that was deliberately left to expire, the time by which it outlived its TTL. */
+  final Queue<Long> lateMillis = new ConcurrentLinkedQueue<>();
+
+  private record Counts(
       long granted, long renewals, long revoked, long ended, long latestEndMillis, long lapsed) {}
 
-  synchronized void granted() {
-    granted++;
-  }
-
-  synchronized void renewed() {
-    renewals++;
-  }
-
-  synchronized void revoked() {
-    revoked++;
-  }
-
-  /**
-   * @param lateNanos the time since the lease should have expired
-   */
-  synchronized void ended(long lateNanos) {
-    ended++;
-    latestNanos = Math.max(latestNanos, lateNanos);
-  }
-
-  synchronized void lapsed() {
-    lapsed++;
-  }
-
-  /** Records a violation of a lease guarantee. */
-  synchronized void problem(String what) {
-    problems.add(what);
-  }
-
-  synchronized void addTo(RunReport report) {
-    long latestMillis = latestNanos / 1_000_000;
+  void addTo(RunReport report) {
+    int ended = lateMillis.size();
+    long latest = lateMillis.stream().reduce(0L, Math::max);
     report.line(
-        "leases: %d granted, %d renewals, %d revoked, %d left to expire (at most %.1f s late), %d expired while renewals failed",
-        granted, renewals, revoked, ended, latestMillis / 1e3, lapsed);
-    report.field("leases", new Counts(granted, renewals, revoked, ended, latestMillis, lapsed));
+        "leases: %s granted, %s renewals, %s revoked, %d left to expire (at most %.1f s late), %s expired while renewals failed",
+        granted, renewals, revoked, ended, latest / 1e3, lapsed);
+    report.field(
+        "leases",
+        new Counts(granted.get(), renewals.get(), revoked.get(), ended, latest, lapsed.get()));
     problems.forEach(report::problem);
   }
 }

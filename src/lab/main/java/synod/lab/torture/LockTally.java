@@ -20,11 +20,7 @@ final class LockTally {
    */
   record Term(String holder, long token, long from, long until) {}
 
-  /**
-   * @param acquired the number of times the lock was acquired
-   * @param lost the number of times a holder lost the lock
-   * @param failed the number of failed attempts to acquire the lock
-   */
+  /** How often the lock was acquired, how often a holder lost it, and how many attempts failed. */
   record Counts(long acquired, long lost, long failed) {}
 
   synchronized void held(Term term, boolean isLost) {

@@ -7,7 +7,6 @@ import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.EnumSet;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -117,7 +116,7 @@ final class TortureRun {
       load.clients(options.clients(), options.intervalNanos())
           .forEach(client -> clients.add(threads.submit(client)));
       nemesis.run(start + options.duration.toNanos());
-      nemesis.stopRoleChaos();
+
     } catch (CommandFailedException e) {
       progress.say("%s", e.getMessage());
       report.problem(e.getMessage());
@@ -133,54 +132,21 @@ final class TortureRun {
       threads.shutdownNow();
     }
     long end = System.nanoTime();
-    clients.forEach(this::requireSuccess);
-    reportFaults(nemesis, lastAsked);
-    reportOperations((end - start) / 1e9);
-  }
-
-  private void requireSuccess(Future<?> client) {
-    try {
-      if (client.isDone()) {
-        client.get();
-      }
-    } catch (ExecutionException e) {
-      report.problem("a client failed: " + e.getCause());
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new CommandFailedException("interrupted", e);
-    }
-  }
-
-  /**
-   * Adds the faults to the report. Every type of fault that was injected must have had an effect.
-   */
-  private void reportFaults(Nemesis nemesis, long end) {
-    List<FaultSummary> faults = FaultSummary.of(nemesis.events(), availability, end);
-    report.line("");
-    report.line(FaultSummary.table(faults));
-    report.field("faults", faults);
-    faults.stream()
-        .filter(line -> line.effective() == 0)
-        .forEach(line -> report.problem("\"" + line.fault() + "\" never had an effect"));
-    nemesis.problems().forEach(report::problem);
-    List<String> unprovoked = nemesis.electionsWithoutFault();
-    report.line(
-        "leaderships: %d, of which %d began between faults",
-        nemesis.leaderships(), unprovoked.size());
-    unprovoked.forEach(election -> report.line("  %s", election));
-    report.field("leaderships", nemesis.leaderships());
-    report.field("electionsWithoutFault", unprovoked);
-    report.field("roleStops", nemesis.roleStops());
-    if (options.wanted().contains(FaultKind.ROLES)) {
-      report.line("roles: chaos stopped " + nemesis.roleStops());
-      if (nemesis.roleStops() == 0) {
-        report.problem("chaos stopped no role");
+    for (Future<?> client : clients) {
+      try {
+        if (client.isDone()) {
+          client.get();
+        }
+      } catch (ExecutionException e) {
+        report.problem("a client failed: " + e.getCause());
       }
     }
+    nemesis.addTo(report, lastAsked);
     Map<String, String> leftOut = new TreeMap<>();
     missing.forEach((kind, why) -> leftOut.put(kind.label(), why));
     leftOut.forEach((kind, why) -> report.line(kind + ": left out, " + why));
     report.field("leftOut", leftOut);
+    reportOperations((end - start) / 1e9);
   }
 
   private void reportOperations(double seconds) {
@@ -189,12 +155,7 @@ final class TortureRun {
     report.line("%.0f operations per second over %.0f s", perSecond, seconds);
     report.field("seconds", seconds);
     if (perSecond < options.leastRate) {
-      report.problem(
-          String.format(
-              Locale.ROOT,
-              "only %.0f operations per second, less than %d",
-              perSecond,
-              options.leastRate));
+      report.problem("only %.0f operations per second, less than %d", perSecond, options.leastRate);
     }
   }
 

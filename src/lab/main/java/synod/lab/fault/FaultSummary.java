@@ -1,4 +1,4 @@
-package synod.lab.torture;
+package synod.lab.fault;
 
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -8,7 +8,6 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import synod.cli.io.Table;
-import synod.lab.fault.Event;
 import synod.lab.workload.Availability;
 
 /**
@@ -23,6 +22,14 @@ import synod.lab.workload.Availability;
  */
 record FaultSummary(
     String fault, int count, int effective, int elections, Millis unavailable, Millis back) {
+  /**
+   * A completed fault.
+   *
+   * @param backMillis the time from the end of the fault until all nodes were available again
+   * @param elections the number of elections that were won between the start and the recovery
+   */
+  record Event(String label, boolean effective, long startNanos, long backMillis, int elections) {}
+
   /**
    * The median and maximum of a set of durations, in milliseconds. Both are 0 if the set is empty.
    */
@@ -47,7 +54,7 @@ record FaultSummary(
       Event event = events.get(i);
       long until = i + 1 < events.size() ? events.get(i + 1).startNanos() : end;
       gaps.put(event, availability.longestGapNanos(event.startNanos(), until) / 1_000_000);
-      byLabel.computeIfAbsent(event.fault().label(), label -> new ArrayList<>()).add(event);
+      byLabel.computeIfAbsent(event.label(), label -> new ArrayList<>()).add(event);
     }
     return byLabel.entrySet().stream()
         .map(type -> of(type.getKey(), type.getValue(), gaps))
@@ -55,7 +62,7 @@ record FaultSummary(
   }
 
   private static FaultSummary of(String label, List<Event> events, Map<Event, Long> gaps) {
-    List<Event> effective = events.stream().filter(event -> event.effect().occurred()).toList();
+    List<Event> effective = events.stream().filter(Event::effective).toList();
     return new FaultSummary(
         label,
         events.size(),
