@@ -49,7 +49,7 @@ record DiskFaults(Lab lab, Disks disks) {
     victims.forEach(node -> disks.cutPower(node.name()));
     victims.parallelStream().forEach(LocalNode::kill);
     long lossy = victims.stream().filter(node -> disks.restorePower(node.name())).count();
-    fault.hold(Injection.names(victims), fault.random().nextInt(500, 3_000));
+    fault.holdDown(victims);
     victims.forEach(lab::start);
     return new Effect(
         lossy == count, "%d of %d disks lost data that was not synced".formatted(lossy, count));

@@ -89,15 +89,23 @@ public final class Faults {
     add(PARTITION, "clients", fault -> new DropFaults(fault, network).clients());
     add(LOSS, "", fault -> new DropFaults(fault, network).loss());
     String probed = lab.nodes().get(0).name();
-    add(BANDWIDTH, "", fault -> BandwidthFault.apply(fault, network));
+    add(BANDWIDTH, "", fault -> SlowFaults.bandwidth(fault, network));
     add(LATENCY, "steady", fault -> SlowFaults.latency(fault, network, false));
     add(LATENCY, "leader killed", fault -> SlowFaults.latency(fault, network, true));
     add(VANISH, "one node", fault -> VanishFault.apply(fault, network, false));
     add(VANISH, "all nodes", fault -> VanishFault.apply(fault, network, true));
+    Runnable limitBandwidth =
+        () -> {
+          network.shape(probed, SlowFaults.tokenBucket(1_000));
+          network.unshape(probed);
+        };
+    // Try these faults on one node, because the kernel may not support them.
     Map<FaultKind, Runnable> probes =
         Map.of(
-            BANDWIDTH, () -> BandwidthFault.probe(network, probed),
-            LATENCY, () -> new DelayLine(network, probed, List.of(), 0).end());
+            BANDWIDTH,
+            limitBandwidth,
+            LATENCY,
+            () -> new DelayLine(network, probed, List.of(), 0).end());
     for (FaultKind kind : wanted) {
       try {
         probes.getOrDefault(kind, () -> {}).run();

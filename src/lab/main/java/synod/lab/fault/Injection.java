@@ -77,10 +77,6 @@ record Injection(Lab lab, Random random, Consumer<String> narration, Consumer<St
     return lab.nodes().stream().filter(node -> node != excluded).toList();
   }
 
-  List<LocalNode> nodesExcept(List<LocalNode> excluded) {
-    return lab.nodes().stream().filter(node -> !excluded.contains(node)).toList();
-  }
-
   static String names(Collection<LocalNode> nodes) {
     return nodes.stream().map(LocalNode::name).sorted().collect(Collectors.joining(" "));
   }
@@ -93,23 +89,27 @@ record Injection(Lab lab, Random random, Consumer<String> narration, Consumer<St
    * @throws CommandFailedException if there is no result within {@link Lab#RECOVERY_TIMEOUT}
    */
   static <T> T ask(String what, List<LocalNode> nodes, Question<T> question) {
+    return ask(what, nodes, Lab.RECOVERY_TIMEOUT, question);
+  }
+
+  private static <T> T ask(
+      String what, List<LocalNode> nodes, Duration timeout, Question<T> question) {
     long start = System.nanoTime();
     String last = "";
-    while (System.nanoTime() - start < Lab.RECOVERY_TIMEOUT.toNanos()) {
-      for (LocalNode node : nodes) {
-        try {
-          T answer = question.ask(node);
-          if (answer != null) {
-            return answer;
-          }
-        } catch (IOException e) {
-          last = "; " + node.name() + ": " + e;
+    for (int i = 0; System.nanoTime() - start < timeout.toNanos(); i++) {
+      LocalNode node = nodes.get(i % nodes.size());
+      try {
+        T answer = question.ask(node);
+        if (answer != null) {
+          return answer;
         }
-        Poll.pause(Poll.INTERVAL_MILLIS);
+      } catch (IOException e) {
+        last = "; " + node.name() + ": " + e;
       }
+      Poll.pause(Poll.INTERVAL_MILLIS);
     }
     throw new CommandFailedException(
-        "not within %d s: %s%s".formatted(Lab.RECOVERY_TIMEOUT.toSeconds(), what, last));
+        "not within %d s: %s%s".formatted(timeout.toSeconds(), what, last));
   }
 
   /**
@@ -126,19 +126,17 @@ record Injection(Lab lab, Random random, Consumer<String> narration, Consumer<St
    */
   String requireWrite(List<LocalNode> nodes, Duration timeout) {
     long start = System.nanoTime();
-    String last = "";
-    for (int i = 0; System.nanoTime() - start < timeout.toNanos(); i++) {
-      try {
-        send(nodes.get(i % nodes.size()), "PUT", "/v1/kv/probe", WRITE_TIMEOUT).requireOk();
-        return String.format(Locale.ROOT, "a write took %.1f s", (System.nanoTime() - start) / 1e9);
-      } catch (IOException e) {
-        last = e.getMessage();
-        Poll.pause(Poll.INTERVAL_MILLIS);
-      }
+    try {
+      ask(
+          "a write succeeds",
+          nodes,
+          timeout,
+          node -> send(node, "PUT", "/v1/kv/probe", WRITE_TIMEOUT).requireOk());
+      return String.format(Locale.ROOT, "a write took %.1f s", (System.nanoTime() - start) / 1e9);
+    } catch (CommandFailedException e) {
+      problems.accept(e.getMessage());
+      return e.getMessage();
     }
-    String problem = "no write succeeded within %d s (%s)".formatted(timeout.toSeconds(), last);
-    problems.accept(problem);
-    return problem;
   }
 
   /** Transfers leadership to the given node. */
@@ -159,6 +157,11 @@ record Injection(Lab lab, Random random, Consumer<String> narration, Consumer<St
    */
   Optional<LocalNode> leader() {
     return NodeStatuses.read(lab.nodes(), lab.http()).leader().map(lab.cluster()::node);
+  }
+
+  /** Keeps the nodes down for a random time of up to three seconds. */
+  void holdDown(List<LocalNode> nodes) {
+    hold(names(nodes), random.nextInt(500, 3_000));
   }
 
   /** Like {@link #leader}, but waits for any election in progress to finish. */

@@ -1,5 +1,6 @@
 package synod.lab.fault;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -19,7 +20,9 @@ import synod.lab.workload.NodeStatuses;
  * Afterwards the cluster has its original size, and removed nodes must reject all requests.
  */
 final class MemberFaults {
-  private static final int FEW = 2;
+  /** The number of nodes by which the cluster grows or shrinks. */
+  private static final int STEP = 2;
+
   private static final Duration TIMEOUT = Duration.ofSeconds(1);
   private static final int LATEST_KILL_MILLIS = 150;
   private static final int SHORTEST_ABSENCE_MILLIS = 300;
@@ -66,9 +69,9 @@ final class MemberFaults {
 
   /** Adds members and then removes members, or vice versa. */
   Effect growAndShrink() {
-    List<LocalNode> leaving = fault.shuffledNodes().subList(0, FEW);
+    List<LocalNode> leaving = fault.shuffledNodes().subList(0, STEP);
     boolean growsFirst = fault.random().nextBoolean() || !mayShrink();
-    int between = lab.size() + (growsFirst ? FEW : -FEW);
+    int between = lab.size() + (growsFirst ? STEP : -STEP);
     String names = Injection.names(leaving);
     fault.hold("%d, %d, %d nodes, without %s".formatted(lab.size(), between, lab.size(), names), 0);
     resize(leaving, growsFirst);
@@ -81,7 +84,7 @@ final class MemberFaults {
    */
   Effect turnOver() {
     List<LocalNode> first = fault.shuffledNodes();
-    int between = lab.size() + (mayShrink() ? -FEW : FEW);
+    int between = lab.size() + (mayShrink() ? -STEP : STEP);
     fault.hold(
         "%s are replaced, then %d and %d nodes"
             .formatted(Injection.names(first), between, lab.size()),
@@ -90,7 +93,7 @@ final class MemberFaults {
       replace(old);
       lab.scrap(old);
     }
-    resize(lab.nodes().subList(0, FEW), !mayShrink());
+    resize(lab.nodes().subList(0, STEP), !mayShrink());
     return effect(first, "");
   }
 
@@ -99,7 +102,7 @@ final class MemberFaults {
    * single node cannot tolerate a failure.
    */
   private boolean mayShrink() {
-    return lab.size() > FEW + 1;
+    return lab.size() > STEP + 1;
   }
 
   private void replace(LocalNode old) {
@@ -118,7 +121,7 @@ final class MemberFaults {
   }
 
   private void grow() {
-    List<String> names = join(FEW).stream().map(LocalNode::name).toList();
+    List<String> names = join(STEP).stream().map(LocalNode::name).toList();
     change(members -> members.promote(names), names);
   }
 
@@ -178,14 +181,13 @@ final class MemberFaults {
     Injection.ask(
         former.name() + " knows that it is no longer a member",
         List.of(former),
-        node -> membership(node).equals("removed") ? node : null);
+        node -> {
+          JsonNode membership = NodeStatuses.status(node, lab.http()).at("/cluster/membership");
+          return membership.asText().equals("removed") ? node : null;
+        });
     requireRefusal(former, "PUT", "/v1/kv/former");
     requireRefusal(former, "GET", "/v1/kv/former");
     requireRefusal(former, "GET", "/v1/kv/former?consistency=stale");
-  }
-
-  private String membership(LocalNode node) throws IOException {
-    return NodeStatuses.status(node, lab.http()).at("/cluster/membership").asText();
   }
 
   private void requireRefusal(LocalNode former, String method, String path) {

@@ -40,7 +40,7 @@ final class ProcessFaults {
     long alive = victims.stream().filter(LocalNode::isAlive).count();
     victims.parallelStream().forEach(LocalNode::kill);
     long dead = victims.stream().filter(node -> !node.isAlive()).count();
-    fault.hold(Injection.names(victims), fault.random().nextInt(500, 3_000));
+    fault.holdDown(victims);
     victims.forEach(fault.lab()::start);
     return new Effect(
         alive == count && dead == count,
@@ -70,13 +70,10 @@ final class ProcessFaults {
     long paused = (System.nanoTime() - start) / 1_000_000;
     victim.resume();
     boolean replaced = successor.get() != null;
+    String outcome = replaced ? "successor: " + successor : "no successor";
     return new Effect(
         leader.isPresent() && throughout && paused >= SHORTEST_PAUSE_MILLIS && replaced,
-        String.format(
-            Locale.ROOT,
-            "paused for %.1f s, %s",
-            paused / 1e3,
-            replaced ? "successor: " + successor : "no successor"));
+        String.format(Locale.ROOT, "paused for %.1f s, %s", paused / 1e3, outcome));
   }
 
   /** Stops all nodes (SIGTERM) one after the other, and restarts each before stopping the next. */

@@ -3,6 +3,7 @@ package synod.lab.fault;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Pattern;
 import synod.cli.local.LocalNode;
 import synod.lab.fault.Fault.Effect;
 import synod.lab.machine.CpuLimits;
@@ -10,8 +11,8 @@ import synod.lab.machine.DelayLine;
 import synod.lab.machine.Network;
 
 /**
- * Faults that make the network or the processors slow. The cluster must acknowledge a write before
- * the fault ends.
+ * Faults that make the network or the processors slow. Under latency and CPU limits, the cluster
+ * must acknowledge a write before the fault ends.
  */
 final class SlowFaults {
   private static final int LONGEST_ROUND_TRIP_MILLIS = 500;
@@ -24,7 +25,29 @@ final class SlowFaults {
    */
   private static final Duration WRITE_TIMEOUT = Duration.ofSeconds(15);
 
+  private static final Pattern QUEUED_PACKETS = Pattern.compile("overlimits (\\d+)");
+
   private SlowFaults() {}
+
+  /** Limits the network bandwidth of all nodes, so that packets are queued. */
+  static Effect bandwidth(Injection fault, Network network) {
+    List<String> nodes = fault.lab().nodes().stream().map(LocalNode::name).toList();
+    String discipline = tokenBucket(fault.random().nextInt(250, 1_500));
+    nodes.forEach(node -> network.shape(node, discipline));
+    fault.hold(discipline + " at all nodes", fault.random().nextInt(3_500, 7_000));
+    List<Long> counts =
+        nodes.stream().map(node -> network.statistic(node, QUEUED_PACKETS)).toList();
+    nodes.forEach(network::unshape);
+    long affected = counts.stream().filter(count -> count > 0).count();
+    long total = counts.stream().mapToLong(Long::longValue).sum();
+    return new Effect(
+        affected > 0, "%d packets had to wait at %d nodes".formatted(total, affected));
+  }
+
+  /** Returns the queueing discipline that limits a node to the given kilobits per second. */
+  static String tokenBucket(int kilobits) {
+    return "tbf rate " + kilobits + "kbit burst 8kb latency 800ms";
+  }
 
   /**
    * Delays all packets between nodes.
@@ -53,7 +76,9 @@ final class SlowFaults {
     }
     String write = fault.requireWrite(running, WRITE_TIMEOUT);
     List<Long> delayed = lines.stream().map(DelayLine::end).toList();
-    fault.nodesExcept(running).forEach(fault.lab()::start);
+    fault.lab().nodes().stream()
+        .filter(node -> !running.contains(node))
+        .forEach(fault.lab()::start);
     return new Effect(
         !delayed.contains(0L),
         "%d packets were late, %s%s"

@@ -1,6 +1,5 @@
 package synod.lab.fault;
 
-import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
@@ -36,12 +35,13 @@ final class VanishFault {
     long abandoned = victims.stream().mapToLong(node -> network.connections(node.name())).sum();
     victims.forEach(node -> network.unplug(node.name()));
     victims.parallelStream().forEach(LocalNode::kill);
-    fault.hold(Injection.names(victims), fault.random().nextInt(500, 3_000));
+    fault.holdDown(victims);
     lab.move(victims);
     long started = System.nanoTime();
     victims.forEach(lab::start);
     for (LocalNode node : victims) {
-      Injection.ask(node.name() + " answers", List.of(node), asked -> answer(lab, asked));
+      String url = node.url() + "/health/live";
+      Injection.ask(node.name() + " answers", List.of(node), asked -> lab.http().get(url));
     }
     long answered = System.nanoTime();
     lab.awaitServing(victims);
@@ -56,9 +56,5 @@ final class VanishFault {
       fault.problems().accept(Injection.names(victims) + " " + times);
     }
     return new Effect(abandoned > 0, abandoned + " connections were abandoned, " + times);
-  }
-
-  private static Object answer(Lab lab, LocalNode node) throws IOException {
-    return lab.http().get(node.url() + "/health/live");
   }
 }

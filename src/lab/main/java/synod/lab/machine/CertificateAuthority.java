@@ -35,12 +35,6 @@ final class CertificateAuthority {
   private final Optional<Clocks> clocks;
   private final SSLContext trust;
 
-  private CertificateAuthority(Path directory, Optional<Clocks> clocks, SSLContext trust) {
-    this.directory = directory;
-    this.clocks = clocks;
-    this.trust = trust;
-  }
-
   /**
    * Creates the CA and a certificate for each node.
    *
@@ -48,26 +42,19 @@ final class CertificateAuthority {
    * @param clocks the nodes' clocks, if they can be set
    * @throws CommandFailedException with the reason for a failure
    */
-  static CertificateAuthority create(Path directory, List<String> nodes, Optional<Clocks> clocks) {
-    certify(directory, nodes, clocks);
+  CertificateAuthority(Path directory, List<String> nodes, Optional<Clocks> clocks) {
+    this.directory = directory;
+    this.clocks = clocks;
+    certify(nodes);
     try {
-      return new CertificateAuthority(directory, clocks, Tls.trusting(directory.resolve("ca.crt")));
+      trust = Tls.trusting(certificate());
     } catch (IOException e) {
       throw new CommandFailedException(e.getMessage(), e);
     }
   }
 
-  /**
-   * Creates a certificate for one more node.
-   *
-   * @param node a name and an address, such as {@code n1=10.0.0.1}
-   * @throws CommandFailedException with the reason for a failure
-   */
-  void certify(String node) {
-    certify(directory, List.of(node), clocks);
-  }
-
-  private static void certify(Path directory, List<String> nodes, Optional<Clocks> clocks) {
+  /** Creates certificates for more nodes, which are given as for the constructor. */
+  void certify(List<String> nodes) {
     List<String> command = new ArrayList<>();
     clocks.ifPresent(
         set -> {
@@ -108,15 +95,10 @@ final class CertificateAuthority {
    * @return the TLS socket; the JDK closes the connection when this socket is garbage collected
    */
   Socket encrypted(Socket connection, String... protocols) throws IOException {
+    String host = connection.getInetAddress().getHostAddress();
     SSLSocket socket =
         (SSLSocket)
-            trust
-                .getSocketFactory()
-                .createSocket(
-                    connection,
-                    connection.getInetAddress().getHostAddress(),
-                    connection.getPort(),
-                    true);
+            trust.getSocketFactory().createSocket(connection, host, connection.getPort(), true);
     // Use TLS 1.2, because a TLS 1.3 server sends session tickets after the handshake.
     socket.setEnabledProtocols(new String[] {"TLSv1.2"});
     SSLParameters parameters = socket.getSSLParameters();

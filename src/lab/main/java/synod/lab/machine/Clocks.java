@@ -3,14 +3,13 @@ package synod.lab.machine;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import synod.cli.io.CommandFailedException;
+import synod.storage.file.DurableFiles;
 
 /**
  * Gives each node its own wall clock through libfaketime. A clock can be set while its node is
@@ -25,33 +24,19 @@ public final class Clocks {
   /** The offset of each node's clock from the correct time, in seconds. */
   private final Map<String, Long> ahead = new HashMap<>();
 
-  private Clocks(String library, Path directory) {
-    this.library = library;
-    this.directory = directory;
-  }
-
   /**
    * Creates the clocks, all showing the correct time.
    *
    * @param directory the directory for the files that set the clocks
    * @throws CommandFailedException with the reason why clocks can't be set
    */
-  static Clocks create(Path directory, List<String> nodes) {
-    String library =
-        find()
-            .orElseThrow(
-                () ->
-                    new CommandFailedException(
-                        "libfaketime is not installed (Debian: apt install libfaketime)"));
-    Clocks clocks = new Clocks(library, directory);
-    try {
-      Files.createDirectories(directory);
-    } catch (IOException e) {
-      throw new CommandFailedException(directory + " can't be created: " + e, e);
-    }
-    nodes.forEach(node -> clocks.set(node, 0));
-    clocks.requireUnchangedWaits();
-    return clocks;
+  Clocks(Path directory, List<String> nodes) {
+    String absent = "libfaketime is not installed (Debian: apt install libfaketime)";
+    this.library = find().orElseThrow(() -> new CommandFailedException(absent));
+    this.directory = directory;
+    Shell.files(directory + " can't be created", () -> Files.createDirectories(directory));
+    nodes.forEach(node -> set(node, 0));
+    requireUnchangedWaits();
   }
 
   private static Optional<String> find() {
@@ -72,7 +57,7 @@ public final class Clocks {
     return List.of(
         "env",
         "LD_PRELOAD=" + library,
-        "FAKETIME_TIMESTAMP_FILE=" + file(node),
+        "FAKETIME_TIMESTAMP_FILE=" + directory.resolve(node),
         // Cache the offset for one second. Otherwise, every clock read would read the offset file.
         "FAKETIME_CACHE_DURATION=1",
         "FAKETIME_DONT_FAKE_MONOTONIC=1",
@@ -84,25 +69,16 @@ public final class Clocks {
 
   /** Sets a node's clock offset. The change takes effect within about a second. */
   public void set(String node, long secondsAhead) {
-    Path file = file(node);
-    Path temporary = file.resolveSibling(node + ".tmp");
-    try {
-      Files.writeString(temporary, (secondsAhead < 0 ? "" : "+") + secondsAhead + "\n");
-      Files.move(
-          temporary, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
-      ahead.put(node, secondsAhead);
-    } catch (IOException e) {
-      throw new CommandFailedException("the clock of " + node + " can't be set: " + e, e);
-    }
+    String offset = (secondsAhead < 0 ? "" : "+") + secondsAhead + "\n";
+    Shell.files(
+        "the clock of " + node + " can't be set",
+        () -> DurableFiles.replace(directory.resolve(node), offset));
+    ahead.put(node, secondsAhead);
   }
 
   /** The offset that was last set for a node's clock; negative if the clock is behind. */
   public long secondsAhead(String node) {
     return ahead.get(node);
-  }
-
-  private Path file(String node) {
-    return directory.resolve(node);
   }
 
   /**
@@ -120,13 +96,10 @@ public final class Clocks {
             System.getProperty("java.class.path"),
             ClockProbe.class.getName(),
             Long.toString(System.currentTimeMillis()));
-    Map<Boolean, List<String>> output =
-        Shell.run(Stream.concat(commandPrefix(probe).stream(), java.stream()).toList())
-            .lines()
-            .collect(Collectors.partitioningBy(ClockProbe.FINE::equals));
-    if (output.get(true).isEmpty()) {
+    String output = Shell.run(Stream.concat(commandPrefix(probe).stream(), java.stream()).toList());
+    if (output.lines().noneMatch(ClockProbe.FINE::equals)) {
       throw new CommandFailedException(
-          "libfaketime doesn't work here: " + String.join("; ", output.get(false)));
+          "libfaketime doesn't work here: " + output.replace("\n", "; "));
     }
   }
 }

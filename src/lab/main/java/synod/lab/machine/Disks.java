@@ -58,11 +58,7 @@ public final class Disks implements AutoCloseable {
    * @throws CommandFailedException with the reason for a failure
    */
   void mount(String node, Path directory) {
-    try {
-      Files.createDirectories(directory);
-    } catch (IOException e) {
-      throw new CommandFailedException(directory + " can't be created: " + e, e);
-    }
+    Shell.files(directory + " can't be created", () -> Files.createDirectories(directory));
     if (ext4) {
       loops.put(node, new LoopDisk(directory, bytes));
     } else {
@@ -84,11 +80,8 @@ public final class Disks implements AutoCloseable {
 
   /** Writes a file without syncing it, and cuts the disk's power. Only ext4 disks support this. */
   public synchronized void cutPower(String node) {
-    try {
-      Files.write(mounted.get(node).resolve(UNSYNCED), new byte[BLOCK]);
-    } catch (IOException e) {
-      throw new CommandFailedException("the disk of " + node + ": " + e, e);
-    }
+    Path unsynced = mounted.get(node).resolve(UNSYNCED);
+    Shell.files("the disk of " + node, () -> Files.write(unsynced, new byte[BLOCK]));
     loops.get(node).cutPower();
   }
 
@@ -140,11 +133,8 @@ public final class Disks implements AutoCloseable {
   }
 
   public void free(String node) {
-    try {
-      Files.deleteIfExists(mounted.get(node).resolve(FILLER));
-    } catch (IOException e) {
-      throw new CommandFailedException("the disk of " + node + " can't be freed: " + e, e);
-    }
+    Path filler = mounted.get(node).resolve(FILLER);
+    Shell.files("the disk of " + node + " can't be freed", () -> Files.deleteIfExists(filler));
   }
 
   /** Copies the disks' contents to a directory that remains after the disks are removed. */

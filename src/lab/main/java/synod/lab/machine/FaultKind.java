@@ -1,6 +1,5 @@
 package synod.lab.machine;
 
-import java.util.Arrays;
 import java.util.EnumSet;
 import java.util.Locale;
 import java.util.Set;
@@ -34,25 +33,26 @@ public enum FaultKind {
   }
 
   /**
-   * @param list comma-separated labels
+   * Parses comma-separated labels.
+   *
    * @throws IllegalArgumentException if a label is unknown; the message names it
    */
   public static Set<FaultKind> parse(String list) {
     Set<FaultKind> kinds = EnumSet.noneOf(FaultKind.class);
     for (String word : list.strip().split("\\s*,\\s*", -1)) {
-      kinds.add(
-          Arrays.stream(values())
-              .filter(kind -> kind.label().equals(word))
-              .findAny()
-              .orElseThrow(
-                  () ->
-                      new IllegalArgumentException(
-                          "unknown fault \""
-                              + word
-                              + "\": there are "
-                              + labels(EnumSet.allOf(FaultKind.class)))));
+      kinds.add(named(word));
     }
     return kinds;
+  }
+
+  private static FaultKind named(String label) {
+    for (FaultKind kind : values()) {
+      if (kind.label().equals(label)) {
+        return kind;
+      }
+    }
+    String known = labels(EnumSet.allOf(FaultKind.class));
+    throw new IllegalArgumentException("unknown fault \"" + label + "\": there are " + known);
   }
 
   public static String labels(Set<FaultKind> kinds) {

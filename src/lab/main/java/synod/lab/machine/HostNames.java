@@ -1,16 +1,14 @@
 package synod.lab.machine;
 
-import java.io.IOException;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.security.Security;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import synod.cli.io.CommandFailedException;
+import synod.storage.file.DurableFiles;
 
 /**
  * Host names for the nodes, in a hosts file that only this program and the nodes read. The nodes
@@ -61,11 +59,6 @@ final class HostNames {
         addresses.entrySet().stream()
             .map(entry -> entry.getValue() + " " + entry.getKey() + "\n")
             .collect(Collectors.joining());
-    try {
-      Path next = Files.writeString(Path.of(file + ".new"), lines);
-      Files.move(next, file, StandardCopyOption.ATOMIC_MOVE);
-    } catch (IOException e) {
-      throw new CommandFailedException(file + " can't be written: " + e, e);
-    }
+    Shell.files(file + " can't be written", () -> DurableFiles.replace(file, lines));
   }
 }

@@ -131,11 +131,10 @@ public final class Lab implements AutoCloseable {
     LocalMembers members =
         new LocalMembers(cluster.directory(), launcher(), RECOVERY_TIMEOUT, line -> {});
     long start = System.nanoTime();
-    boolean done = false;
-    while (!done) {
+    while (true) {
       try {
         change.accept(members);
-        done = true;
+        break;
       } catch (CommandFailedException e) {
         if (System.nanoTime() - start > RECOVERY_TIMEOUT.toNanos()) {
           throw e;

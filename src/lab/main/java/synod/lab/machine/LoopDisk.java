@@ -100,11 +100,7 @@ final class LoopDisk {
 
   /** Unmounts and deletes the disk. */
   void remove() {
-    try {
-      janitor.getOutputStream().close();
-    } catch (IOException e) {
-      throw new CommandFailedException(directory + " can't be removed: " + e, e);
-    }
+    Shell.files(directory + " can't be removed", janitor.getOutputStream()::close);
     janitor.onExit().join();
   }
 }

@@ -77,11 +77,11 @@ public final class Machines {
         tryFor(
             "clocks that can be set",
             Set.of(FaultKind.CLOCK),
-            () -> Clocks.create(directory.resolve("clocks"), nodes));
+            () -> new Clocks(directory.resolve("clocks"), nodes));
     nodes.forEach(this::wrap);
     if (tls) {
       List<String> subjects = nodes.stream().map(node -> node + "=" + host(node)).toList();
-      ca = CertificateAuthority.create(directory.resolve("certs"), subjects, clocks());
+      ca = new CertificateAuthority(directory.resolve("certs"), subjects, clocks());
     }
   }
 
@@ -123,7 +123,7 @@ public final class Machines {
     publishAddress(node);
     clocks().ifPresent(all -> all.set(node, 0));
     disks().ifPresent(all -> all.mount(node, dataDirectory));
-    ca().ifPresent(issuer -> issuer.certify(node + "=" + host(node)));
+    ca().ifPresent(issuer -> issuer.certify(List.of(node + "=" + host(node))));
     wrap(node);
   }
 

@@ -170,12 +170,8 @@ public final class Network implements AutoCloseable {
 
   /** Creates a veth pair and attaches one end to the bridge. */
   private void plug(String end, String... other) {
-    ip(
-        Stream.concat(
-                Stream.of(
-                    "link", "add", end, "netns", bridgeNamespace(), "type", "veth", "peer", "name"),
-                Arrays.stream(other))
-            .toArray(String[]::new));
+    String command = "link add %s netns %s type veth peer name %s";
+    ip(command.formatted(end, bridgeNamespace(), String.join(" ", other)).split(" "));
     ip("-n", bridgeNamespace(), "link", "set", end, "master", BRIDGE, "up");
   }
 

@@ -4,16 +4,36 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
 import synod.cli.io.CommandFailedException;
 
-/** Runs system commands and waits for them to finish. Thread-safe. */
+/**
+ * Runs system commands and file operations, and turns their failures into messages. Thread-safe.
+ */
 public final class Shell {
   private static final List<String> PLACES = List.of("/usr/sbin", "/usr/bin", "/sbin", "/bin");
 
+  /** An operation on files. */
+  interface FileOperation {
+    void run() throws IOException;
+  }
+
   private Shell() {}
+
+  /**
+   * Runs a file operation.
+   *
+   * @throws CommandFailedException with the given text and the cause, if the operation fails
+   */
+  static void files(String failure, FileOperation operation) {
+    try {
+      operation.run();
+    } catch (IOException e) {
+      throw new CommandFailedException(failure + ": " + e, e);
+    }
+  }
 
   /** The path of a tool; empty if it isn't installed. */
   public static Optional<String> find(String tool) {
@@ -38,12 +58,14 @@ public final class Shell {
     return run(command, "");
   }
 
-  /**
-   * @param input the command's standard input
-   */
+  /** Like {@link #run(List)}, with the given text as the command's standard input. */
   static String run(List<String> command, String input) {
+    String quoted = "\"" + String.join(" ", command) + "\"";
+    // The PATH may not include the directories of administrative tools.
+    List<String> located = new ArrayList<>(command);
+    find(command.get(0)).ifPresent(path -> located.set(0, path));
     try {
-      Process process = new ProcessBuilder(located(command)).redirectErrorStream(true).start();
+      Process process = new ProcessBuilder(located).redirectErrorStream(true).start();
       try (var stdin = process.getOutputStream()) {
         stdin.write(input.getBytes(StandardCharsets.UTF_8));
       }
@@ -51,27 +73,14 @@ public final class Shell {
           new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8).strip();
       if (process.waitFor() != 0) {
         throw new CommandFailedException(
-            "\""
-                + String.join(" ", command)
-                + "\" failed: "
-                + output.lines().findFirst().orElse("no output"));
+            quoted + " failed: " + output.lines().findFirst().orElse("no output"));
       }
       return output;
     } catch (IOException e) {
-      throw new CommandFailedException(
-          "\"" + String.join(" ", command) + "\" can't be run: " + e.getMessage(), e);
+      throw new CommandFailedException(quoted + " can't be run: " + e.getMessage(), e);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new CommandFailedException("interrupted", e);
     }
-  }
-
-  /**
-   * Resolves the command's executable, searching beyond the PATH, which may not include the
-   * directories of administrative tools.
-   */
-  private static List<String> located(List<String> command) {
-    String tool = command.get(0);
-    return Stream.concat(Stream.of(find(tool).orElse(tool)), command.stream().skip(1)).toList();
   }
 }

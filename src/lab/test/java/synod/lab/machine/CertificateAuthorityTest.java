@@ -25,7 +25,7 @@ class CertificateAuthorityTest {
 
   private Clocks clocks() {
     try {
-      return Clocks.create(directory.resolve("clocks"), List.of("n1"));
+      return new Clocks(directory.resolve("clocks"), List.of("n1"));
     } catch (CommandFailedException e) {
       return abort("no clocks that can be set here: " + e.getMessage());
     }
@@ -34,8 +34,8 @@ class CertificateAuthorityTest {
   @Test
   void certificatesAreValidForEveryClockOfARun() throws Exception {
     Path certificates = directory.resolve("certs");
-    CertificateAuthority.create(certificates, List.of("n1=127.0.0.1"), Optional.of(clocks()))
-        .certify("n2=127.0.0.1");
+    new CertificateAuthority(certificates, List.of("n1=127.0.0.1"), Optional.of(clocks()))
+        .certify(List.of("n2=127.0.0.1"));
 
     for (String file : List.of("ca.crt", "n1.crt", "n2.crt")) {
       X509Certificate certificate = read(certificates.resolve(file));

@@ -19,7 +19,7 @@ class ClocksTest {
 
   private Clocks clocks() {
     try {
-      return Clocks.create(directory, List.of("n1", "n2"));
+      return new Clocks(directory, List.of("n1", "n2"));
     } catch (CommandFailedException e) {
       return abort("no clocks that can be set here: " + e.getMessage());
     }
