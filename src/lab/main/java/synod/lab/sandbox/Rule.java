@@ -26,23 +26,21 @@ enum Rule {
       "The acceptor that two quorums have in common reports the chosen value to the next leader. Without it, the"
           + " next leader may ask only acceptors that never saw the value.");
 
-  private final String text;
-  private final String broken;
-  private final String why;
+  final String text;
 
-  /**
-   * @param broken a description of what happens when the rule is broken
-   * @param why an explanation of how breaking the rule causes a write to be lost
-   */
+  /** What happens when the rule is broken. */
+  final String broken;
+
+  /** How breaking the rule causes a write to be lost. */
+  final String why;
+
   Rule(String text, String broken, String why) {
     this.text = text;
     this.broken = broken;
     this.why = why;
   }
 
-  /**
-   * @throws IllegalArgumentException if no rule has this name
-   */
+  /** Returns the rule with this name, or throws an {@link IllegalArgumentException}. */
   static Rule named(String name) {
     for (Rule rule : values()) {
       if (rule.toString().equals(name)) {
@@ -50,18 +48,6 @@ enum Rule {
       }
     }
     throw new IllegalArgumentException(name + " is not a rule; choose one of " + List.of(values()));
-  }
-
-  String text() {
-    return text;
-  }
-
-  String broken() {
-    return broken;
-  }
-
-  String why() {
-    return why;
   }
 
   /** The name on the command line. */

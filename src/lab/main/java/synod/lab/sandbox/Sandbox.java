@@ -104,9 +104,7 @@ final class Sandbox {
     return Configuration.first(quorums, all, List.of());
   }
 
-  /**
-   * @param broken the rule to break; null to obey all rules
-   */
+  /** Runs a schedule with one rule broken, or with all rules obeyed if {@code broken} is null. */
   static Outcome play(List<Step> schedule, Rule broken) {
     Sandbox sandbox = new Sandbox(broken);
     for (Step step : schedule) {
@@ -128,10 +126,8 @@ final class Sandbox {
       case WRITES -> write(proposers.get(step.who()), step.reached());
       case RESTARTS -> {
         SandboxAcceptor acceptor = acceptors.get(step.who());
-        narrate(
-            step.who()
-                + (broken == Rule.MEMORY ? " has forgotten: " : " reads from its disk: ")
-                + known(acceptor));
+        String verb = broken == Rule.MEMORY ? " has forgotten: " : " reads from its disk: ";
+        narrate(step.who() + verb + known(acceptor));
         acceptor.restart();
       }
     }
@@ -164,15 +160,12 @@ final class Sandbox {
     if (proposer.log().contains(write)) {
       acknowledged.add(write);
       narrate(
-          "a quorum accepted "
-              + write
-              + ": it is chosen, and the write is acknowledged to the client");
+          "a quorum accepted %s: it is chosen, and the write is acknowledged to the client"
+              .formatted(write));
+    } else if (proposer.knowsToBeChosen(write)) {
+      narrate(write + " is chosen, but a slot before it isn't: the client has to wait");
     } else {
-      narrate(
-          write
-              + (proposer.knowsToBeChosen(write)
-                  ? " is chosen, but a slot before it isn't: the client has to wait"
-                  : " is not chosen: the client gets no answer"));
+      narrate(write + " is not chosen: the client gets no answer");
     }
   }
 
@@ -181,13 +174,8 @@ final class Sandbox {
     boolean led = proposer.leads();
     List<Effect.Send> sent = proposer.takeSent();
     while (!sent.isEmpty()) {
-      sent.stream()
-          .map(send -> question(send.message()))
-          .distinct()
-          .forEach(
-              question ->
-                  narrate(
-                      proposer.name() + " asks " + String.join(", ", reached) + ": " + question));
+      String asks = proposer.name() + " asks " + String.join(", ", reached) + ": ";
+      sent.stream().map(send -> asks + question(send.message())).distinct().forEach(this::narrate);
       Map<String, List<Message>> answers = new TreeMap<>();
       for (Effect.Send send : sent) {
         if (reached.contains(send.node())) {
@@ -256,8 +244,7 @@ final class Sandbox {
   }
 
   private static String text(Entry entry) {
-    String value = text(new String(entry.value(), UTF_8));
-    return value + " in slot " + entry.slot() + " at " + entry.ballot();
+    return vote(entry).value() + " in slot " + entry.slot() + " at " + entry.ballot();
   }
 
   private static String text(String value) {

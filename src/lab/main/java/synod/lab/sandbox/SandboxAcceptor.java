@@ -18,7 +18,7 @@ final class SandboxAcceptor {
   private Acceptor core;
 
   /**
-   * @param broken the rule to break, or null to obey all rules
+   * Creates an acceptor that breaks the given rule, or obeys all rules if {@code broken} is null.
    */
   SandboxAcceptor(String name, Configuration configuration, Rule broken) {
     this.name = name;
@@ -64,21 +64,19 @@ final class SandboxAcceptor {
       begin();
     }
     List<Message> answers = new ArrayList<>();
-    for (Effect effect : core.receive(from, message, 0)) {
-      if (effect instanceof Effect.Persist write) {
-        write.records().forEach(disk::write);
-        core.persisted(write.id());
-        write.release().forEach(released -> add(released, answers));
-      } else {
-        add(effect, answers);
-      }
-    }
+    execute(core.receive(from, message, 0), answers);
     return answers;
   }
 
-  private static void add(Effect effect, List<Message> answers) {
-    if (effect instanceof Effect.Send send) {
-      answers.add(send.message());
+  private void execute(List<? extends Effect> effects, List<Message> answers) {
+    for (Effect effect : effects) {
+      if (effect instanceof Effect.Persist write) {
+        write.records().forEach(disk::write);
+        core.persisted(write.id());
+        execute(write.release(), answers);
+      } else if (effect instanceof Effect.Send send) {
+        answers.add(send.message());
+      }
     }
   }
 }

@@ -3,6 +3,7 @@ package synod.lab.sandbox;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.util.List;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 import picocli.CommandLine.ArgGroup;
@@ -71,7 +72,7 @@ public final class SandboxCommand implements AddedCommand {
 
   @Override
   public Integer call() throws IOException, InterruptedException {
-    Rule broken = rule();
+    Rule broken = parse("--break", () -> Rule.named(rule));
     if (choice.page) {
       try (PageServer server = SandboxPage.serve()) {
         server.serveUntilEnded("#" + broken);
@@ -95,33 +96,29 @@ public final class SandboxCommand implements AddedCommand {
     }
     List<Step> schedule = schedule(broken);
     Sandbox.Outcome without = Sandbox.play(schedule, broken);
-    out.println("The rule: " + broken.text());
-    out.println("Broken: " + broken.broken());
+    out.println("The rule: " + broken.text);
+    out.println("Broken: " + broken.broken);
     out.println("Schedule: " + Step.text(schedule));
     print("WITHOUT THE RULE", without);
     print("THE SAME SCHEDULE WITH THE RULE", Sandbox.play(schedule, null));
     if (!without.lost().isEmpty()) {
       out.println();
-      out.println("Why: " + broken.why());
+      out.println("Why: " + broken.why);
     }
     return 0;
   }
 
-  private Rule rule() {
+  private <T> T parse(String option, Supplier<T> parser) {
     try {
-      return Rule.named(rule);
+      return parser.get();
     } catch (IllegalArgumentException e) {
-      throw new ParameterException(spec.commandLine(), "--break: " + e.getMessage(), e);
+      throw new ParameterException(spec.commandLine(), option + ": " + e.getMessage(), e);
     }
   }
 
   private List<Step> schedule(Rule broken) {
     if (choice.steps != null) {
-      try {
-        return Step.parse(choice.steps);
-      } catch (IllegalArgumentException e) {
-        throw new ParameterException(spec.commandLine(), "--steps: " + e.getMessage(), e);
-      }
+      return parse("--steps", () -> Step.parse(choice.steps));
     }
     long seed =
         choice.seed != null
@@ -145,11 +142,10 @@ public final class SandboxCommand implements AddedCommand {
     out.println();
     out.println(
         "The final log: " + (outcome.log().isEmpty() ? "empty" : String.join(", ", outcome.log())));
+    String lost = String.join(", ", outcome.lost());
     out.println(
-        outcome.lost().isEmpty()
+        lost.isEmpty()
             ? "No acknowledged write is lost."
-            : "LOST: "
-                + String.join(", ", outcome.lost())
-                + ", although it was acknowledged to the client.");
+            : "LOST: " + lost + ", although it was acknowledged to the client.");
   }
 }

@@ -1,11 +1,12 @@
 package synod.lab.sandbox;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
+import synod.cli.io.JsonOutput;
 
 /**
  * The browser interface of the sandbox. The page contains no Paxos logic and only displays the
@@ -17,8 +18,6 @@ public final class SandboxPage {
    * is executed.
    */
   private static final int STEPS_MAX = 30;
-
-  private static final ObjectMapper JSON = new ObjectMapper();
 
   /** A schedule, with the outcome of each of its prefixes, starting with the empty prefix. */
   record Play(
@@ -35,7 +34,9 @@ public final class SandboxPage {
   public static PageServer serve() throws IOException {
     return new PageServer(
         Map.of("/", "/page/sandbox.html"),
-        query -> new ByteArrayInputStream(JSON.writeValueAsBytes(play(query))));
+        query ->
+            new ByteArrayInputStream(
+                JsonOutput.tree(play(query)).toString().getBytes(StandardCharsets.UTF_8)));
   }
 
   private static Play play(Map<String, String> query) {
@@ -50,9 +51,9 @@ public final class SandboxPage {
           "the page plays up to " + STEPS_MAX + " steps; synod sandbox --steps plays more");
     }
     return new Play(
-        rule.text(),
-        rule.broken(),
-        rule.why(),
+        rule.text,
+        rule.broken,
+        rule.why,
         steps.stream().map(Step::toString).toList(),
         outcomes(steps, rule),
         outcomes(steps, null));

@@ -101,9 +101,6 @@ record Step(String who, Kind kind, List<String> reached) {
 
   @Override
   public String toString() {
-    return who
-        + " "
-        + kind.word()
-        + reached.stream().map(name -> " " + name).collect(Collectors.joining());
+    return (who + " " + kind.word() + " " + String.join(" ", reached)).strip();
   }
 }
