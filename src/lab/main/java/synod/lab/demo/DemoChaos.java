@@ -66,9 +66,7 @@ final class DemoChaos {
    */
   private record Stop(HttpNode node, String role) {}
 
-  /**
-   * @param isShared whether other clients also use the cluster
-   */
+  /** Creates an empty plan. A cluster is shared if other clients also use it. */
   DemoChaos(
       Mode mode,
       boolean isShared,

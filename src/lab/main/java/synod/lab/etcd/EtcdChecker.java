@@ -177,9 +177,7 @@ final class EtcdChecker {
     }
   }
 
-  /**
-   * @param transaction the request as a transaction, or null if the call does not access keys
-   */
+  /** Checks a failed call. {@code transaction} is null if the call does not access keys. */
   private void checkError(Observation call, TxnRequest transaction) {
     List<RequestOp> operations =
         transaction == null ? List.of() : Transactions.operations(transaction).toList();

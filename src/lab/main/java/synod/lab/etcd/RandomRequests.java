@@ -46,6 +46,8 @@ final class RandomRequests {
   private KeyValue known = KeyValue.newBuilder().setKey(text("t/k0/0")).build();
 
   /**
+   * Creates the generator of the named client.
+   *
    * @param revision supplies the highest revision that any client has seen
    * @param lease supplies the id of a recently granted lease, or 0
    */
@@ -135,8 +137,8 @@ final class RandomRequests {
   }
 
   /**
-   * @param groups the key groups; each write takes a different group, because etcd rejects two
-   *     writes to the same key
+   * Generates a transaction in which each write takes a different key group from the queue, because
+   * etcd rejects two writes to the same key.
    */
   private TxnRequest transaction(Deque<Integer> groups) {
     TxnRequest.Builder request = TxnRequest.newBuilder();

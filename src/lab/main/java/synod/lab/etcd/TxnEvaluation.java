@@ -30,9 +30,7 @@ final class TxnEvaluation {
   private final List<Event> events = new ArrayList<>();
   private final TxnResponse response;
 
-  /**
-   * @param base the store's revision before the transaction
-   */
+  /** Evaluates a transaction that starts when the store is at revision {@code base}. */
   TxnEvaluation(RevisionModel model, long base, TxnRequest request) {
     this.model = model;
     this.base = base;

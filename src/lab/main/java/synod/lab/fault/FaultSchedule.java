@@ -19,9 +19,7 @@ final class FaultSchedule {
   private final Random random;
   private final Deque<Fault> round = new ArrayDeque<>();
 
-  /**
-   * @param faults the faults to schedule; must not be empty
-   */
+  /** Creates a schedule of at least one fault. */
   FaultSchedule(List<Fault> faults, Random random) {
     this.faults = List.copyOf(faults);
     this.random = random;

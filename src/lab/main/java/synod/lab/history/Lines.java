@@ -18,11 +18,9 @@ import java.util.Optional;
 public final class Lines {
   private Lines() {}
 
-  /** Parses a line. */
+  /** The parser of one file format. */
   public interface Parser {
-    /**
-     * @throws IllegalArgumentException if the line is invalid; the message describes the error
-     */
+    /** Parses a line, or throws an {@link IllegalArgumentException} that describes the error. */
     void line(String text, long number);
   }
 

@@ -110,7 +110,7 @@ public final class OperationHistory {
     }
     Entry entry = entries.get((int) id);
     if (entry.completedAt() != NEVER) {
-      throw new IllegalArgumentException("operation " + id + " has ended before");
+      throw new IllegalArgumentException("operation " + id + " has already ended");
     }
     if (time < entry.invokedAt()) {
       throw new IllegalArgumentException(

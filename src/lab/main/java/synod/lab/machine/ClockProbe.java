@@ -20,9 +20,7 @@ final class ClockProbe {
 
   private ClockProbe() {}
 
-  /**
-   * @param args the correct time, in milliseconds since 1970
-   */
+  /** Prints {@link #FINE} or a problem. The argument is the correct time in epoch milliseconds. */
   public static void main(String[] args) throws InterruptedException {
     long ahead = System.currentTimeMillis() - Long.parseLong(args[0]);
     System.out.println(judge(ahead));

@@ -27,6 +27,8 @@ public final class CpuLimits implements AutoCloseable {
   private final Set<Long> limited = new HashSet<>();
 
   /**
+   * Verifies that limits can be set, by limiting this process briefly.
+   *
    * @param name a name unique to this run, used as the prefix of the groups' names
    * @throws CommandFailedException if this machine does not support CPU limits
    */

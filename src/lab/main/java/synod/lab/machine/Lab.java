@@ -66,9 +66,7 @@ public final class Lab implements AutoCloseable {
   private boolean closed;
 
   /**
-   * @param directory the directory of this run; must exist
-   * @param size the number of nodes
-   * @param wanted the kinds of faults to prepare for
+   * Creates a lab of {@code size} nodes in an existing directory, for the given kinds of faults.
    */
   public Lab(Path directory, int size, Set<FaultKind> wanted) {
     this.directory = directory;

@@ -47,9 +47,7 @@ final class OpenEffects<S, O> {
    */
   record Step<S>(int operation, int[] chain, S state) {}
 
-  /**
-   * @param open the open operations, in the order of their calls
-   */
+  /** Takes the open operations in the order of their calls. */
   OpenEffects(Stepper<S, O> stepper, List<Interval<O>> open) {
     this.stepper = stepper;
     this.model = stepper.model();

@@ -25,10 +25,7 @@ final class LeaseTerm {
   private long servedNanos;
   private boolean prolongable;
 
-  /**
-   * @param sent the time when the grant request was sent
-   * @param answered the time when its response arrived
-   */
+  /** Starts the term of a lease whose grant request was sent and answered at the given times. */
   LeaseTerm(long ttlNanos, long sent, long answered) {
     this.ttlNanos = ttlNanos;
     renewed(sent, answered);

@@ -126,7 +126,7 @@ public record DiskAudit(String node, long slot, long revision, String sha256, in
         problems.add(audit.missing + " acknowledged writes are missing on " + audit.node);
       }
       if (!audit.agreesWith(audits.get(0))) {
-        problems.add(audit.node + " holds another state than " + audits.get(0).node);
+        problems.add(audit.node + " has a different state from " + audits.get(0).node);
       }
     }
     return problems;

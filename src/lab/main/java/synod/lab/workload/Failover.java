@@ -103,10 +103,7 @@ public final class Failover {
             http.ask(timeouts.request(node, path).method(method, BodyPublishers.ofString(body))));
   }
 
-  /**
-   * @param first the node to try first
-   * @param at the nodes to choose from for retries
-   */
+  /** Sends a request to {@code first}, and retries it at random nodes from {@code at}. */
   Answer ask(HttpNode first, List<? extends HttpNode> at, Attempt attempt) {
     long start = System.nanoTime();
     HttpNode node = first;

@@ -28,7 +28,7 @@ class DiskAuditTest {
   @Test
   void aReplicaWithAnotherStateOrSlotIsNamed() {
     assertThat(DiskAudit.problems(List.of(N1, audit("n2", 9, "bb", 0), audit("n3", 8, "aa", 0))))
-        .containsExactly("n2 holds another state than n1", "n3 holds another state than n1");
+        .containsExactly("n2 has a different state from n1", "n3 has a different state from n1");
   }
 
   @Test
@@ -49,7 +49,7 @@ class DiskAuditTest {
 
     assertThat(DiskAudit.problems(List.of(expected, audit(replica(21), last)))).isEmpty();
     assertThat(DiskAudit.problems(List.of(expected, audit(replica(3), last))))
-        .containsExactly("n1 holds another state than n1");
+        .containsExactly("n1 has a different state from n1");
   }
 
   @Test
