@@ -122,16 +122,16 @@ final class Explore implements Callable<Integer> {
     boolean fine = true;
     for (Mutants mistake : Mutants.ALL) {
       System.out.printf("%d: %s%n", mistake.row(), mistake.name());
-      fine &= tellMutant(mistake, mistake.world());
+      fine &= reportMutant(mistake, mistake.world());
       if (mistake.stepsToHarm() > 0) {
         System.out.println("and until two values are chosen:");
-        fine &= tellMutant(mistake, mistake.world().with(World.Option.HARM_ONLY));
+        fine &= reportMutant(mistake, mistake.world().with(World.Option.HARM_ONLY));
       }
     }
     return fine;
   }
 
-  private boolean tellMutant(Mutants mistake, World world) {
+  private boolean reportMutant(Mutants mistake, World world) {
     Explorer.Exploration found =
         Explorer.explore(world, mistake.mutant(), false, limit, System.err::println);
     found.counterexample().forEach(System.out::println);

@@ -192,7 +192,7 @@ final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
     if (low != node.status().view().lowSpace()) {
       node.status().update(view -> view.withLowSpace(low));
       node.events().publish(new NodeEvent.SpaceChanged(node.name(), low));
-      roles.acceptor().tell(new AcceptorMessage.SpaceChanged(low));
+      roles.acceptor().send(new AcceptorMessage.SpaceChanged(low));
     }
     return this;
   }

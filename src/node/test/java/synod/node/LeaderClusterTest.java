@@ -16,7 +16,7 @@ import synod.node.service.NodeServices;
 /** Tests leadership transfers in clusters of real nodes. */
 class LeaderClusterTest {
   /** Long timeouts, so that a busy machine causes no elections. */
-  private static final String PATIENT =
+  private static final String LONG_TIMEOUTS =
       "synod.timing { election-timeout-min = 4 s, election-timeout-max = 5 s }";
 
   @TempDir Path directory;
@@ -36,7 +36,7 @@ class LeaderClusterTest {
   /** Node n4 neither votes nor runs a proposer. */
   @Test
   void anyNodeMovesLeadershipToAnyProposer() throws Exception {
-    try (TestCluster cluster = new TestCluster(directory, 4, 1, PATIENT).startAll()) {
+    try (TestCluster cluster = new TestCluster(directory, 4, 1, LONG_TIMEOUTS).startAll()) {
       String first = cluster.leader();
       for (String to : new String[] {"n1", "n2", "n3", first}) {
         for (String asked : new String[] {"n4", to}) {
@@ -63,7 +63,7 @@ class LeaderClusterTest {
   @Tag("slow")
   @Test
   void aLeaderKeepsLeadingIfItsSuccessorIsDown() throws Exception {
-    try (TestCluster cluster = new TestCluster(directory, 3, PATIENT).startAll()) {
+    try (TestCluster cluster = new TestCluster(directory, 3, LONG_TIMEOUTS).startAll()) {
       assertThat(move(cluster, "n1", "n1", TestCluster.TIMEOUT).leader().proposer())
           .isEqualTo("n1");
       cluster.stop("n3");

@@ -83,15 +83,15 @@ public final class VirtualNode {
 
     @Override
     public void send(String to, Role role, Message message) {
-      tell(to, role.label(), new RoleMessage.FromPeer(node.name(), message));
+      deliver(to, role.label(), new RoleMessage.FromPeer(node.name(), message));
     }
 
     @Override
     public void send(String to, String actor, CborSerializable message) {
-      tell(to, actor, message);
+      deliver(to, actor, message);
     }
 
-    private void tell(String to, String actor, Object message) {
+    private void deliver(String to, String actor, Object message) {
       participation
           .members()
           .known(to)
@@ -121,7 +121,7 @@ public final class VirtualNode {
   public void ask(String replyTo, Request request) {
     roles
         .gateway()
-        .tell(
+        .send(
             new GatewayMessage.Requests(
                 List.of(request), ActorRefResolver.get(system).resolveActorRef(replyTo)));
   }
@@ -142,7 +142,7 @@ public final class VirtualNode {
 
   /** Makes a leader hand over leadership. */
   public void handOver() {
-    roles.proposer().tell(new ProposerMessage.HandOver(system.ignoreRef()));
+    roles.proposer().send(new ProposerMessage.HandOver(system.ignoreRef()));
   }
 
   /** Reports a failed write. */

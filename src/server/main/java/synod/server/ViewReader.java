@@ -361,7 +361,7 @@ public final class ViewReader {
   }
 
   private void tick() {
-    Duration patience = waiting.isEmpty() ? STALLED_AFTER : EVICTABLE_AFTER;
+    Duration timeout = waiting.isEmpty() ? STALLED_AFTER : EVICTABLE_AFTER;
     try (ReadView latest = views.pin()) {
       pinned.limitHeap(latest);
     }
@@ -373,8 +373,7 @@ public final class ViewReader {
       if (transfer.receiver.isOver()) {
         end(transfer, null);
       } else if (transfer.isTooOld
-          || (transfer.state == State.CLIENT
-              && isOlder(transfer.receiver.progressAt(), patience))) {
+          || (transfer.state == State.CLIENT && isOlder(transfer.receiver.progressAt(), timeout))) {
         end(transfer, new ViewLostException("the client read its response too slowly"));
       }
     }

@@ -72,7 +72,7 @@ export class Board {
     }
     this.picture.draw();
     this.members.draw();
-    if (this.model.toldEvery === 1 || this.drawings % BUSY_EVERY === 0) {
+    if (this.model.sampleInterval === 1 || this.drawings % BUSY_EVERY === 0) {
       setText(byId('progress'), `The store is at revision ${number(this.model.revision())}.`);
       setText(byId('latest'), latest(this.model));
       this.strip.draw();

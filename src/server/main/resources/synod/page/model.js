@@ -44,7 +44,7 @@ export class Model {
     this.lastChosen = null;
     this.newestMicros = 0;
     this.keySlots = new Map();
-    this.toldEvery = 1;
+    this.sampleInterval = 1;
     this.lastSeen = new Map();
   }
 
@@ -161,12 +161,12 @@ export class Model {
     if (contact !== 'heard') {
       return { state: contact };
     }
-    const told = node.status.roles[role];
-    if (role === 'acceptor' && told.state === 'up' && node.status.cluster.membership === 'forgotten') {
+    const reported = node.status.roles[role];
+    if (role === 'acceptor' && reported.state === 'up' && node.status.cluster.membership === 'forgotten') {
       return { state: 'forgotten' };
     }
-    const backIn = told.backInMillis === null ? null : Math.max(0, told.backInMillis - (this.now() - node.at));
-    return { state: told.state, backIn };
+    const backIn = reported.backInMillis === null ? null : Math.max(0, reported.backInMillis - (this.now() - node.at));
+    return { state: reported.state, backIn };
   }
 
   /** The status of the node that leads with the highest ballot; null if none. */
@@ -259,11 +259,11 @@ const HANDLERS = {
     const sender = Object.keys(node.heartbeats).find((peer) => event.heartbeats?.[peer] > node.heartbeats[peer]);
     node.heartbeats = event.heartbeats ?? {};
     model.heartbeats.set(node.name, sender);
-    const told = model.moments.get(event.moment) ?? new Map();
-    model.moments.set(event.moment, told.set(node, event));
+    const reports = model.moments.get(event.moment) ?? new Map();
+    model.moments.set(event.moment, reports.set(node, event));
     const awaited = [...model.nodes.values()].filter((each) => each.reportsProgress && model.contact(each.name) === 'heard');
-    if (awaited.every((each) => told.has(each))) {
-      told.forEach((progress, each) => showProgress(each, progress));
+    if (awaited.every((each) => reports.has(each))) {
+      reports.forEach((progress, each) => showProgress(each, progress));
       forgetMoments(model, [...model.moments.keys()].indexOf(event.moment) + 1);
     }
     forgetMoments(model, model.moments.size - MOMENTS_KEPT);
@@ -275,7 +275,7 @@ const HANDLERS = {
     contactMade(model, event);
   },
   rates(model, event) {
-    model.toldEvery = event.toldEvery;
+    model.sampleInterval = event.sampleInterval;
   },
   load(model, event) {
     model.load.set(event.second, (model.load.get(event.second) ?? new Map()).set(event.node, event));

@@ -86,7 +86,7 @@ export class Strip {
       setText(cell.number, String(slot.slot));
     });
     setAttribute(strip, 'data-long-numbers', String(slots.at(-1)?.slot > 999));
-    const every = this.model.toldEvery;
+    const every = this.model.sampleInterval;
     setText(byId('sampling'), every > 1 ? `Under this load, one slot in ${every} is shown.` : '');
   }
 

@@ -487,7 +487,7 @@ class GatewayTest {
   }
 
   @Test
-  void aClientsExpiredSessionIsToldAsItIsAndDoesNotTouchTheGateways() {
+  void aClientsExpiredSessionIsReportedAsExpiredAndDoesNotTouchTheGateways() {
     serving();
     long handle = request(write(putOf("v")), new Request.Stamp(CLIENTS, 1, 0), 1_000);
     gateway.flush(now);

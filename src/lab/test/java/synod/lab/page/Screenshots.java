@@ -161,8 +161,7 @@ public final class Screenshots {
     stop(others.get(3), "acceptor", "20s");
     browser.await("summary", "no quorum of 3", TIMEOUT);
     CompletableFuture<HttpResponse<String>> waiting =
-        HTTP.sendAsync(
-            put("n1", "/v1/kv/patience?timeout=60s", "rewarded"), BodyHandlers.ofString());
+        HTTP.sendAsync(put("n1", "/v1/kv/pending?timeout=60s", "written"), BodyHandlers.ofString());
     take("no-quorum", "summary", "strip", 1000, "light");
     expect(waiting.join());
     browser.await("document.querySelectorAll('.role[data-state=up]').length === 20", START_TIMEOUT);

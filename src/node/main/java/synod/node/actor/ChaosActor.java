@@ -80,7 +80,7 @@ public final class ChaosActor extends AbstractBehavior<ChaosMessage> {
       return new Answer(false, target + " is not up");
     }
     Duration downtime = requestedDowntime != null ? requestedDowntime : drawDowntime(role);
-    roles.get(role).tell(new RoleMessage.Stop(downtime));
+    roles.get(role).send(new RoleMessage.Stop(downtime));
     return new Answer(true, target + " is stopped for " + downtime.toMillis() + " ms");
   }
 
@@ -118,7 +118,7 @@ public final class ChaosActor extends AbstractBehavior<ChaosMessage> {
     Duration downtime = drawDowntime(due.role());
     scheduleNext(due.role());
     if (node.status().view().isUp(due.role())) {
-      roles.get(due.role()).tell(new RoleMessage.Stop(downtime));
+      roles.get(due.role()).send(new RoleMessage.Stop(downtime));
     }
     return this;
   }

@@ -112,9 +112,9 @@ public final class LearnerActor implements RoleHandler<LearnerMessage> {
           node.name(),
           machine.applied(),
           before);
-      roles.proposer().tell(new ProposerMessage.LearnerWentBack());
+      roles.proposer().send(new ProposerMessage.LearnerWentBack());
     }
-    roles.gateway().tell(new GatewayMessage.LearnerResumed());
+    roles.gateway().send(new GatewayMessage.LearnerResumed());
     work.runOrDefer(BlockingWork.ALWAYS, () -> snapshotting.makeStateAvailable(machine));
   }
 
@@ -233,7 +233,7 @@ public final class LearnerActor implements RoleHandler<LearnerMessage> {
     if (!isSound.orElse(true)) {
       stopServing("the stored records don't match the log");
     } else if (isSound.isEmpty() && steps > 1) {
-      roles.learner().tell(new LearnerMessage.Scrub(steps - 1));
+      roles.learner().send(new LearnerMessage.Scrub(steps - 1));
     }
   }
 
@@ -255,7 +255,7 @@ public final class LearnerActor implements RoleHandler<LearnerMessage> {
     // status.
     settle();
     if (!ours.isEmpty()) {
-      roles.gateway().tell(new GatewayMessage.ResultsHere(ours));
+      roles.gateway().send(new GatewayMessage.ResultsHere(ours));
     }
     roles.viewPublished();
     if (snapshotting.isDue(values.entries())) {
@@ -342,7 +342,7 @@ public final class LearnerActor implements RoleHandler<LearnerMessage> {
     snapshots.install(snapshot);
     begin();
     settle();
-    roles.gateway().tell(new GatewayMessage.ResultsLost());
+    roles.gateway().send(new GatewayMessage.ResultsLost());
     roles.viewPublished();
     snapshotting.makeStateAvailable(machine);
     return List.of(new Effect.Publish(new ProtocolEvent.SnapshotInstalled(machine.applied())));

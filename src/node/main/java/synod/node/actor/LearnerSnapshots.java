@@ -46,7 +46,7 @@ final class LearnerSnapshots {
   /** Takes a snapshot. Blocks until the state is durable. */
   void take() {
     store.take(
-        snapshot -> learner.tell(new LearnerMessage.SnapshotTaken(snapshot)),
+        snapshot -> learner.send(new LearnerMessage.SnapshotTaken(snapshot)),
         problem -> node.events().publish(new NodeEvent.SnapshotFailed(node.name(), problem)));
   }
 
@@ -94,7 +94,7 @@ final class LearnerSnapshots {
         snapshot,
         part.offset(),
         part.bytes(),
-        upTo -> learner.tell(new LearnerMessage.SnapshotKept(snapshot, upTo)),
+        upTo -> learner.send(new LearnerMessage.SnapshotKept(snapshot, upTo)),
         unusable(snapshot));
   }
 
@@ -102,11 +102,11 @@ final class LearnerSnapshots {
   void verify(Snapshot snapshot) {
     store.verify(
         snapshot,
-        () -> learner.tell(new LearnerMessage.SnapshotVerified(snapshot)),
+        () -> learner.send(new LearnerMessage.SnapshotVerified(snapshot)),
         unusable(snapshot));
   }
 
   private Consumer<String> unusable(Snapshot snapshot) {
-    return reason -> learner.tell(new LearnerMessage.SnapshotUnusable(snapshot, reason));
+    return reason -> learner.send(new LearnerMessage.SnapshotUnusable(snapshot, reason));
   }
 }

@@ -88,11 +88,11 @@ final class LocalReads {
   /** Runs on a reader thread. */
   private void read(Gateway.LocalRead read, ReadView view) {
     try (view) {
-      roles.gateway().tell(answers(read, view));
+      roles.gateway().send(answers(read, view));
     } catch (RuntimeException e) {
       LOG.warn(
           "{}: a read failed, and is repeated on the next view: {}", node.name(), e.toString());
-      roles.gateway().tell(new GatewayMessage.ReadFailed(read, view.applied()));
+      roles.gateway().send(new GatewayMessage.ReadFailed(read, view.applied()));
     }
   }
 

@@ -311,7 +311,7 @@ public final class FormationActor extends AbstractBehavior<FormationActor.Comman
         if (!node.config().learnsAfterDiskLoss()) {
           // Takes the node out of service without changing its stored membership status.
           participation.diskLost(loss.withAdvice());
-          roles.tellAll(new RoleMessage.Settled());
+          roles.broadcast(new RoleMessage.Settled());
           return;
         }
         LOG.warn(
@@ -322,7 +322,7 @@ public final class FormationActor extends AbstractBehavior<FormationActor.Comman
       formation.advanced(step.get());
       participation.standing(step.get());
       if (step.get().standing().isSettled()) {
-        roles.tellAll(new RoleMessage.Settled());
+        roles.broadcast(new RoleMessage.Settled());
       }
     }
     if (marked == null && isVoter() && marks.mayMark(node.now())) {
@@ -330,7 +330,7 @@ public final class FormationActor extends AbstractBehavior<FormationActor.Comman
     }
     if (!participation.isDiskConfirmed() && marks.mayVote()) {
       participation.diskConfirmed();
-      roles.tellAll(new RoleMessage.Settled());
+      roles.broadcast(new RoleMessage.Settled());
     }
   }
 

@@ -193,7 +193,7 @@ public final class HousekeepingActor extends AbstractBehavior<HousekeepingActor.
   }
 
   private Behavior<Message> onLook() {
-    roles.learner().tell(new LearnerMessage.Scrub(SCRUB_STEPS));
+    roles.learner().send(new LearnerMessage.Scrub(SCRUB_STEPS));
     ReplicaView replica = node.status().replica();
     boolean isBusy = node.now() < busyUntil;
     boolean isCoordinator = isCoordinator();
@@ -218,7 +218,7 @@ public final class HousekeepingActor extends AbstractBehavior<HousekeepingActor.
     }
     if (node.now() >= reportAt) {
       reportAt = node.now() + node.config().housekeeping().compareInterval().toNanos();
-      roles.learner().tell(new LearnerMessage.ReportQuery(reports));
+      roles.learner().send(new LearnerMessage.ReportQuery(reports));
     }
     return this;
   }
@@ -302,7 +302,7 @@ public final class HousekeepingActor extends AbstractBehavior<HousekeepingActor.
     if (!node.status().hasBeenCurrent()) {
       Operation read = new Operation.LinearizableRead(new Query.Revisions());
       Request request = new Request(CATCH_UP, read, null, 2 * INTERVAL.toMillis());
-      roles.gateway().tell(new GatewayMessage.Requests(List.of(request), answers));
+      roles.gateway().send(new GatewayMessage.Requests(List.of(request), answers));
     }
     participation.members().nodes().stream()
         .filter(other -> !other.roles().contains(Role.GATEWAY))
@@ -368,7 +368,7 @@ public final class HousekeepingActor extends AbstractBehavior<HousekeepingActor.
     Command authorized = node.status().access().authorized(Principal.NODE, false, command);
     Request request =
         new Request(++lastId, new Operation.Write(authorized), null, TIMEOUT.toMillis());
-    roles.gateway().tell(new GatewayMessage.Requests(List.of(request), answers));
+    roles.gateway().send(new GatewayMessage.Requests(List.of(request), answers));
   }
 
   private Behavior<Message> onAnswered(Answered answer) {

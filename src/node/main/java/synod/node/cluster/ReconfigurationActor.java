@@ -246,7 +246,7 @@ public final class ReconfigurationActor extends AbstractBehavior<MembersMessage>
     Command command = new Command.Configure(change.from(), bytes);
     long millis = Math.max(1, Duration.ofNanos(deadline - node.now()).toMillis());
     Request request = new Request(lastId, new Operation.Write(command), null, millis);
-    gateway.tell(new GatewayMessage.Requests(List.of(request), answers));
+    gateway.send(new GatewayMessage.Requests(List.of(request), answers));
   }
 
   private Behavior<MembersMessage> onAnswered(Answered answered) {

@@ -76,7 +76,7 @@ final class SpaceMaintenance {
       return false;
     }
     boolean fits = !use.low() && use.freeBytes() > replica.dataBytes();
-    learner.tell(new LearnerMessage.ReclaimSpace(step == ReclaimSchedule.Step.MERGE && fits));
+    learner.send(new LearnerMessage.ReclaimSpace(step == ReclaimSchedule.Step.MERGE && fits));
     return true;
   }
 

@@ -133,7 +133,7 @@ public final class ChannelTransport implements PeerTransport, PeerChannels.Local
 
   @Override
   public void receive(String from, Role role, Message message) {
-    roles.get(role).tell(new RoleMessage.FromPeer(from, message));
+    roles.get(role).send(new RoleMessage.FromPeer(from, message));
   }
 
   @Override

@@ -51,7 +51,7 @@ public final class LocalRoles {
   /** Wakes the gateway if it has reads that are waiting for a view. */
   public void viewPublished() {
     if (isViewAwaited.getAndSet(false)) {
-      gateway.tell(new GatewayMessage.ViewPublished());
+      gateway.send(new GatewayMessage.ViewPublished());
     }
   }
 
@@ -65,9 +65,9 @@ public final class LocalRoles {
     };
   }
 
-  public void tellAll(RoleMessage message) {
+  public void broadcast(RoleMessage message) {
     for (Role role : Role.values()) {
-      get(role).tell(message);
+      get(role).send(message);
     }
   }
 

@@ -57,7 +57,7 @@ public final class Participation {
     showMembership();
     onMembersChanged.run();
     node.events().publish(new NodeEvent.EpochBegan(node.name(), next));
-    roles.tellAll(new RoleMessage.Settled());
+    roles.broadcast(new RoleMessage.Settled());
   }
 
   /**

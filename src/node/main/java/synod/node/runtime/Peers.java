@@ -45,7 +45,7 @@ public final class Peers {
    */
   public void send(String to, Role role, Message message) {
     if (to.equals(node.name())) {
-      roles.get(role).tell(new RoleMessage.FromHere(message));
+      roles.get(role).send(new RoleMessage.FromHere(message));
       return;
     }
     NetworkFaults present = faults;

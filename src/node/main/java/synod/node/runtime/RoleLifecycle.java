@@ -82,7 +82,7 @@ public final class RoleLifecycle {
    */
   void storageLost(RuntimeException cause) {
     storageFailure = cause;
-    address.tell(new RoleMessage.StorageLost(cause));
+    address.send(new RoleMessage.StorageLost(cause));
   }
 
   /** Why the storage that this role writes to has failed; null if it hasn't. */

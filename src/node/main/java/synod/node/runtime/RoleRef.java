@@ -20,7 +20,7 @@ public final class RoleRef<M> {
   }
 
   /** Sends a message, or drops it if this node does not run the role. */
-  public void tell(M message) {
+  public void send(M message) {
     if (actor != null) {
       actor.tell(message);
     }

@@ -118,7 +118,9 @@ final class EventCollector implements AutoCloseable {
   synchronized StreamEvent rates(String node, long millis) {
     ObjectNode json = EventJson.head("rates", node).put("millis", millis);
     json.put("accepted", slots[0]).put("chosen", slots[1]).put("applied", slots[2]);
-    json.put("toldEvery", sampling).put("leftOut", leftOut).put("flushes", flushes.sumThenReset());
+    json.put("sampleInterval", sampling)
+        .put("leftOut", leftOut)
+        .put("flushes", flushes.sumThenReset());
     Arrays.fill(slots, 0);
     leftOut = 0;
     return StreamEvent.of(json);

@@ -92,13 +92,13 @@ class BodiesTest {
 
   @Test
   void neitherTinyChunksNorAnsweredBodiesStayInMemory() throws Exception {
-    Bodies patient =
+    Bodies withLongTimeout =
         new Bodies(LOOP, new RequestMemory(10_000), Duration.ofHours(1), RequestLimits.DEFAULT);
     CompletableFuture<HttpRequest.Reader> unfinished = new CompletableFuture<>();
     CompletableFuture<HttpRequest.Reader> later = new CompletableFuture<>();
-    read(patient, CLIENT, body(unfinished::complete), bytes -> done());
+    read(withLongTimeout, CLIENT, body(unfinished::complete), bytes -> done());
     CompletableFuture<HttpResponse> answer =
-        read(patient, CLIENT, body(later::complete), bytes -> done());
+        read(withLongTimeout, CLIENT, body(later::complete), bytes -> done());
 
     WeakReference<byte[]> whole = send(later.get(), 1_000);
     LOOP.execute(later.get()::end);

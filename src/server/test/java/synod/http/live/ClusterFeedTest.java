@@ -28,14 +28,15 @@ class ClusterFeedTest {
 
   @Test
   void urgentEventsAreDeliveredAtOnceWithAllOthers() {
-    ClusterFeed patient = new ClusterFeed(Long.MAX_VALUE);
-    CompletableFuture<ClusterFeed.Chunk> all = patient.read(1, event -> true).toCompletableFuture();
+    ClusterFeed slowFeed = new ClusterFeed(Long.MAX_VALUE);
+    CompletableFuture<ClusterFeed.Chunk> all =
+        slowFeed.read(1, event -> true).toCompletableFuture();
     CompletableFuture<ClusterFeed.Chunk> slots =
-        patient.read(1, event -> event.kind().equals("accepted")).toCompletableFuture();
-    patient.publish(List.of(event("n1", 1, "accepted")));
+        slowFeed.read(1, event -> event.kind().equals("accepted")).toCompletableFuture();
+    slowFeed.publish(List.of(event("n1", 1, "accepted")));
     assertThat(all).isNotDone();
 
-    patient.publish(List.of(event("n1", 2, "role-stopped")));
+    slowFeed.publish(List.of(event("n1", 2, "role-stopped")));
 
     assertThat(all.join().events()).hasSize(2);
     assertThat(slots).isNotDone();

@@ -65,7 +65,7 @@ class EventCollectorTest {
     assertThat(events).hasSizeBetween(1, 2).allMatch(one -> one.from() % 256 == 0);
     JsonNode rates = json(collector.rates("n1", 1000));
     assertThat(rates.path("accepted").asInt()).isEqualTo(2000);
-    assertThat(rates.path("toldEvery").asInt()).isGreaterThanOrEqualTo(64);
+    assertThat(rates.path("sampleInterval").asInt()).isGreaterThanOrEqualTo(64);
     assertThat(rates.path("leftOut").asInt()).isBetween(1600, 1999);
   }
 
