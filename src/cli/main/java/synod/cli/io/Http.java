@@ -13,6 +13,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLParameters;
 
 /**
  * The HTTP/1.1 client used by all commands, tests and benchmarks. Supports TLS and bearer tokens.
@@ -39,14 +40,20 @@ public final class Http {
    * @param trust the TLS context, for nodes that use TLS
    */
   public Http(Duration timeout, Optional<Supplier<String>> token, Optional<SSLContext> trust) {
-    this.client =
-        HttpClient.newBuilder()
-            .version(HttpClient.Version.HTTP_1_1)
-            .connectTimeout(timeout)
-            .sslContext(trust.orElseGet(NoTls::context))
-            .build();
+    HttpClient.Builder builder =
+        HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).connectTimeout(timeout);
+    trust.ifPresentOrElse(builder::sslContext, () -> disableTls(builder));
+    this.client = builder.build();
     this.timeout = timeout;
     this.token = token;
+  }
+
+  /**
+   * Sets an empty TLS context, which plain HTTP never uses. Otherwise the client would create the
+   * default context, and loading its trusted CAs takes a fifth of a short command's run time.
+   */
+  private static void disableTls(HttpClient.Builder builder) {
+    builder.sslContext(new SSLContext(null, null, "none") {}).sslParameters(new SSLParameters());
   }
 
   public static HttpRequest.Builder request(String url) {
