@@ -17,11 +17,9 @@ import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import synod.cli.io.CommandFailedException;
 import synod.cli.io.Streams;
@@ -39,6 +37,7 @@ import synod.node.config.ConfigFiles;
 import synod.node.config.ConfigReader;
 import synod.node.config.NodeConfig;
 import synod.node.config.Ports;
+import synod.storage.file.DurableFiles;
 
 /**
  * {@code synod rehearse}: runs a two-node cluster in this process and performs one write, so that
@@ -64,13 +63,17 @@ final class RehearseCommand implements Runnable {
 
   @Override
   public void run() {
-    Path directory = temporaryDirectory();
     try {
-      EtcdCommand.rehearse(List.of("--data-dir", directory.resolve("etcd").toString()));
-      List<Ports> ports = Ports.free(NODES);
-      rehearse(LocalCluster.create(directory, ports, "", NodeLauncher.REAL), ports.get(0).etcd());
-    } finally {
-      delete(directory);
+      Path directory = Files.createTempDirectory("synod-rehearse-");
+      try {
+        EtcdCommand.rehearse(List.of("--data-dir", directory.resolve("etcd").toString()));
+        List<Ports> ports = Ports.free(NODES);
+        rehearse(LocalCluster.create(directory, ports, "", NodeLauncher.REAL), ports.get(0).etcd());
+      } finally {
+        DurableFiles.deleteTree(directory);
+      }
+    } catch (IOException e) {
+      throw new CommandFailedException("can't create or delete a temporary directory: " + e, e);
     }
   }
 
@@ -153,23 +156,5 @@ final class RehearseCommand implements Runnable {
     NodeConfig node = ConfigReader.read(config, local.name());
     return Synod.start(
         node, ConfigReader.akkaConfig(config, node), new HttpEndpoint(EtcdServer::start));
-  }
-
-  private static Path temporaryDirectory() {
-    try {
-      return Files.createTempDirectory("synod-rehearse-");
-    } catch (IOException e) {
-      throw new CommandFailedException("can't create a temporary directory: " + e, e);
-    }
-  }
-
-  private static void delete(Path directory) {
-    try (Stream<Path> files = Files.walk(directory)) {
-      for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
-        Files.delete(file);
-      }
-    } catch (IOException e) {
-      throw new CommandFailedException(directory + " can't be deleted: " + e, e);
-    }
   }
 }

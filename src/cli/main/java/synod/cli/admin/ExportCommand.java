@@ -14,6 +14,7 @@ import synod.cli.io.JsonOutput;
 import synod.cli.io.Text;
 import synod.cli.remote.KeyPages;
 import synod.cli.remote.StoreCommand;
+import synod.http.io.PercentEncoding;
 import synod.model.KeyValue;
 import synod.model.internal.KvLimits;
 import synod.model.internal.Query.PageAnswer;
@@ -83,7 +84,7 @@ public final class ExportCommand extends StoreCommand {
     long revision = page.revision();
     while (page.more()) {
       byte[] last = page.entries().get(page.entries().size() - 1).key();
-      page = writePage(out, "&revision=" + revision + "&after=" + Text.percentEncoded(last));
+      page = writePage(out, "&revision=" + revision + "&after=" + PercentEncoding.encode(last));
     }
     return revision;
   }

@@ -7,6 +7,7 @@ import java.util.Base64;
 import java.util.Optional;
 import synod.cli.io.JsonOutput;
 import synod.cli.io.Text;
+import synod.http.io.PercentEncoding;
 import synod.model.internal.Command;
 import synod.model.internal.RequestLimits;
 
@@ -54,7 +55,7 @@ record KeyLine(byte[] key, byte[] value) {
   }
 
   private static ObjectNode put(ObjectNode json, String field, byte[] bytes) {
-    String text = Text.ofUtf8(bytes);
+    String text = PercentEncoding.text(bytes);
     return text == null ? json.put(field + "64", bytes) : json.put(field, text);
   }
 }

@@ -8,6 +8,7 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.util.List;
+import synod.http.io.PercentEncoding;
 import synod.model.KeyChange;
 import synod.model.KeyValue;
 
@@ -86,7 +87,7 @@ public final class JsonOutput {
   }
 
   private static void text(ObjectNode json, String field, byte[] bytes) {
-    String text = Text.ofUtf8(bytes);
+    String text = PercentEncoding.text(bytes);
     if (text != null) {
       json.put(field, text);
     }

@@ -1,8 +1,7 @@
 package synod.cli.io;
 
-import java.nio.ByteBuffer;
-import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
+import synod.http.io.PercentEncoding;
 
 /** Converts between bytes and readable text. */
 public final class Text {
@@ -17,21 +16,12 @@ public final class Text {
     return number + " " + noun + (number == 1 ? "" : "s");
   }
 
-  /** The bytes decoded as UTF-8; null if they aren't valid UTF-8. */
-  public static String ofUtf8(byte[] bytes) {
-    try {
-      return StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(bytes)).toString();
-    } catch (CharacterCodingException e) {
-      return null;
-    }
-  }
-
   /**
    * Converts bytes to a single line of text that is safe to print on a terminal. Anything other
    * than printable text is escaped as {@code \n}, {@code \t}, {@code \\} or {@code \xNN}.
    */
   public static String printable(byte[] bytes) {
-    String text = ofUtf8(bytes);
+    String text = PercentEncoding.text(bytes);
     StringBuilder shown = new StringBuilder();
     if (text == null) {
       for (byte b : bytes) {
@@ -61,25 +51,11 @@ public final class Text {
 
   /** Percent-encodes text for the path or query of a URL. */
   public static String percentEncoded(String text) {
-    return percentEncoded(utf8(text));
+    return PercentEncoding.encode(utf8(text));
   }
 
   /** Formats milliseconds as whole seconds, as in {@code 30 s}. */
   public static String seconds(long millis) {
     return millis / 1000 + " s";
-  }
-
-  /** Percent-encodes bytes for the path or query of a URL. */
-  public static String percentEncoded(byte[] bytes) {
-    StringBuilder encoded = new StringBuilder(bytes.length + 16);
-    for (byte b : bytes) {
-      boolean plain = b >= 'a' && b <= 'z' || b >= 'A' && b <= 'Z' || b >= '0' && b <= '9';
-      if (plain || b == '-' || b == '.' || b == '_' || b == '~') {
-        encoded.append((char) b);
-      } else {
-        encoded.append("%%%02X".formatted(b));
-      }
-    }
-    return encoded.toString();
   }
 }

@@ -3,7 +3,7 @@ package synod.cli.remote;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
-import synod.cli.io.Text;
+import synod.http.io.PercentEncoding;
 
 /**
  * Remembers the 1,000 most recently used keys for the console's completion. Ignores binary keys.
@@ -19,7 +19,7 @@ public final class KnownKeys {
   }
 
   public void remember(byte[] bytes) {
-    String key = Text.ofUtf8(bytes);
+    String key = PercentEncoding.text(bytes);
     if (key != null) {
       keys.remove(key);
       keys.add(key);
