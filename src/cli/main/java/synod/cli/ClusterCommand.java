@@ -3,9 +3,10 @@ package synod.cli;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
-import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -19,6 +20,7 @@ import synod.cli.io.CommandFailedException;
 import synod.cli.local.ClusterStatus;
 import synod.cli.local.LocalCluster;
 import synod.cli.local.LocalNode;
+import synod.cli.local.LocalNode.State;
 import synod.cli.local.NewClusterOptions;
 import synod.cli.local.NodeLauncher;
 import synod.cli.local.RollingRestart;
@@ -94,19 +96,15 @@ final class ClusterCommand {
     out().println("restored " + backup);
   }
 
+  /** Opens the cluster and checks that it has the requested size, or creates the cluster. */
   private LocalCluster existingOrNew(NewClusterOptions options) {
-    return existing(options.nodes())
-        .orElseGet(() -> LocalCluster.create(directory, options.ports(), "", launcher));
-  }
-
-  /** Opens the existing cluster, if any, and checks that it has the requested size. */
-  private Optional<LocalCluster> existing(Integer nodes) {
+    Integer nodes = options.nodes();
     if (nodes != null && (nodes < 1 || nodes > MAX_NODES)) {
       throw new ParameterException(
           spec.commandLine(), "--nodes must lie between 1 and " + MAX_NODES + ", not " + nodes);
     }
     if (!LocalCluster.exists(directory)) {
-      return Optional.empty();
+      return LocalCluster.create(directory, options.ports(), "", launcher);
     }
     LocalCluster cluster = open();
     if (nodes != null && nodes != cluster.nodes().size()) {
@@ -114,7 +112,7 @@ final class ClusterCommand {
           "the cluster in %s has %d nodes, not %d; use another --dir for a new one"
               .formatted(cluster.directory(), cluster.nodes().size(), nodes));
     }
-    return Optional.of(cluster);
+    return cluster;
   }
 
   @Command(
@@ -145,41 +143,22 @@ final class ClusterCommand {
 
   @Command(name = "status", description = "Show each node's process and status.")
   void status(@Option(names = "--json", description = "Print one JSON object.") boolean json) {
-    ClusterStatus status = ClusterStatus.of(open());
-    out().println(json ? status.json() : status.table());
+    out().println(json ? ClusterStatus.json(open()) : ClusterStatus.table(open()));
   }
 
   @Command(name = "kill", description = "Kill nodes (SIGKILL), without a clean shutdown.")
   void kill(@Parameters(paramLabel = "NODE", arity = "1..*") List<String> names) {
-    each(
-        names,
-        node -> {
-          require(node, node.isAlive());
-          node.kill();
-          say("killed %s", node.name());
-        });
+    signal(names, EnumSet.of(State.RUNNING, State.PAUSED), LocalNode::kill, "killed");
   }
 
   @Command(name = "pause", description = "Freeze nodes (SIGSTOP) to simulate a long pause.")
   void pause(@Parameters(paramLabel = "NODE", arity = "1..*") List<String> names) {
-    each(
-        names,
-        node -> {
-          require(node, node.state() == LocalNode.State.RUNNING);
-          node.pause();
-          say("paused %s", node.name());
-        });
+    signal(names, EnumSet.of(State.RUNNING), LocalNode::pause, "paused");
   }
 
   @Command(name = "resume", description = "Resume paused nodes (SIGCONT).")
   void resume(@Parameters(paramLabel = "NODE", arity = "1..*") List<String> names) {
-    each(
-        names,
-        node -> {
-          require(node, node.state() == LocalNode.State.PAUSED);
-          node.resume();
-          say("resumed %s", node.name());
-        });
+    signal(names, EnumSet.of(State.PAUSED), LocalNode::resume, "resumed");
   }
 
   @Command(
@@ -248,10 +227,19 @@ final class ClusterCommand {
     cluster.exclusively(() -> nodes.forEach(action));
   }
 
-  private static void require(LocalNode node, boolean condition) {
-    if (!condition) {
-      throw new CommandFailedException("%s is %s".formatted(node.name(), node.state().label()));
-    }
+  /** Sends a signal to each node, and fails at the first node that is not in an expected state. */
+  private void signal(
+      List<String> names, Set<State> expected, Consumer<LocalNode> send, String verb) {
+    each(
+        names,
+        node -> {
+          State state = node.state();
+          if (!expected.contains(state)) {
+            throw new CommandFailedException(node.name() + " is " + state.label());
+          }
+          send.accept(node);
+          say(verb + " " + node.name());
+        });
   }
 
   private LocalCluster open() {

@@ -10,7 +10,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -20,7 +19,6 @@ import synod.cli.local.LocalCluster;
 import synod.cli.local.LocalFiles;
 import synod.cli.local.LocalNode;
 import synod.cli.local.NodeLauncher;
-import synod.node.config.ConfigFiles;
 import synod.node.config.ConfigReader;
 import synod.node.config.Ports;
 import synod.storage.file.DurableFiles;
@@ -181,7 +179,7 @@ public final class LocalMembers {
     arguments.addAll(words);
     arguments.addAll(List.of("--cluster", files.cluster().toString()));
     arguments.addAll(List.of("--wait", timeout.toSeconds() + "s"));
-    ConfigReader.localAccess(new ConfigFiles(files.settings(), files.cluster(), Map.of()).load())
+    ConfigReader.localAccess(files.load())
         .ca()
         .ifPresent(ca -> arguments.addAll(List.of("--ca", ca.toString())));
     ByteArrayOutputStream out = new ByteArrayOutputStream();

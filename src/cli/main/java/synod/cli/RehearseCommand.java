@@ -18,7 +18,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import picocli.CommandLine.Command;
 import synod.cli.io.CommandFailedException;
@@ -33,7 +32,6 @@ import synod.etcd.EtcdServer;
 import synod.etcd.messages.PutRequest;
 import synod.http.HttpEndpoint;
 import synod.node.Synod;
-import synod.node.config.ConfigFiles;
 import synod.node.config.ConfigReader;
 import synod.node.config.NodeConfig;
 import synod.node.config.Ports;
@@ -78,17 +76,19 @@ final class RehearseCommand implements Runnable {
   }
 
   private static void rehearse(LocalCluster cluster, int etcdPort) {
-    List<Synod> running = cluster.nodes().stream().map(node -> start(cluster, node)).toList();
+    LocalFiles files = new LocalFiles(cluster.directory());
+    Config config = files.load();
+    List<Synod> running = cluster.nodes().stream().map(node -> start(config, node)).toList();
     try {
       awaitServing(cluster.nodes(), START_TIMEOUT);
-      String file = new LocalFiles(cluster.directory()).cluster().toString();
+
       for (String command : COMMANDS) {
         Streams streams =
             new Streams(
                 new ByteArrayInputStream(CONSOLE_LINES.getBytes(UTF_8)),
                 OutputStream.nullOutputStream(),
                 Streams.Format.RAW);
-        Main.commandLine(streams).execute((command + " --cluster " + file).split(" "));
+        Main.commandLine(streams).execute((command + " --cluster " + files.cluster()).split(" "));
       }
       putOverGrpc(etcdPort);
     } finally {
@@ -149,10 +149,7 @@ final class RehearseCommand implements Runnable {
     }
   }
 
-  private static Synod start(LocalCluster cluster, LocalNode local) {
-    LocalFiles files = new LocalFiles(cluster.directory());
-    Map<String, String> settings = Map.of("synod.data-directory", files.data().toString());
-    Config config = new ConfigFiles(files.settings(), files.cluster(), settings).load();
+  private static Synod start(Config config, LocalNode local) {
     NodeConfig node = ConfigReader.read(config, local.name());
     return Synod.start(
         node, ConfigReader.akkaConfig(config, node), new HttpEndpoint(EtcdServer::start));

@@ -3,17 +3,18 @@ package synod.cli.local;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.stream.Collectors;
 import synod.cli.io.JsonOutput;
 import synod.cli.io.Table;
 
-/** A snapshot of a local cluster's status: each node's process state and reported status. */
-public record ClusterStatus(Path directory, List<Row> rows) {
+/** Renders the output of {@code cluster status}: each node's process state and reported status. */
+public final class ClusterStatus {
   private static final List<String> HEADINGS =
       List.of(
           "NODE",
@@ -27,91 +28,68 @@ public record ClusterStatus(Path directory, List<Row> rows) {
           "REVISION",
           "DOWN");
 
-  /**
-   * @param answer the status that the node reports; empty if the node doesn't respond
-   */
-  private record Row(
-      LocalNode node, LocalNode.State state, OptionalLong pid, Optional<JsonNode> answer) {
-
-    static Row of(LocalCluster cluster, LocalNode node) {
-      LocalNode.State state = node.state();
-      return new Row(
-          node,
-          state,
-          node.pid(),
-          state == LocalNode.State.RUNNING ? cluster.status(node) : Optional.empty());
-    }
-
-    List<String> cells() {
-      List<String> cells = new ArrayList<>();
-      cells.add(node.name());
-      cells.add(state.label());
-      cells.add(pid.isPresent() ? Long.toString(pid.getAsLong()) : "-");
-      cells.add(node.url());
-      cells.add(answer.map(Row::ready).orElse("-"));
-      cells.add(answer.map(Row::leader).orElse("-"));
-      for (String slot : List.of("/slots/chosen", "/slots/applied", "/revision")) {
-        cells.add(answer.map(said -> said.at(slot).asText()).orElse("-"));
-      }
-      cells.add(answer.map(Row::rolesDown).orElse("-"));
-      return cells;
-    }
-
-    private static String ready(JsonNode said) {
-      if (!said.path("ready").asBoolean()) {
-        return "no";
-      }
-      return said.path("overQuota").isEmpty() ? "yes" : "yes, but no puts";
-    }
-
-    private static String leader(JsonNode said) {
-      JsonNode leader = said.path("leader");
-      return leader.hasNonNull("proposer")
-          ? leader.get("proposer").asText() + " (" + leader.path("round").asText() + ")"
-          : "none";
-    }
-
-    private static String rolesDown(JsonNode said) {
-      List<String> down = new ArrayList<>();
-      for (Map.Entry<String, JsonNode> role : said.path("roles").properties()) {
-        if (!role.getValue().path("state").asText().equals("up")) {
-          down.add(role.getKey());
-        }
-      }
-      return String.join(",", down);
-    }
-  }
-
-  public static ClusterStatus of(LocalCluster cluster) {
-    return new ClusterStatus(
-        cluster.directory(), cluster.nodes().stream().map(node -> Row.of(cluster, node)).toList());
-  }
+  private ClusterStatus() {}
 
   /** Renders a human-readable table, without a trailing line break. */
-  public String table() {
+  public static String table(LocalCluster cluster) {
     List<List<String>> lines = new ArrayList<>(List.of(HEADINGS));
-    rows.forEach(row -> lines.add(row.cells()));
+    cluster.nodes().forEach(node -> lines.add(cells(node)));
     return Table.render(lines);
   }
 
   /** Renders one JSON object that includes each node's reported status. */
-  public String json() {
-    ObjectNode json = JsonOutput.object().put("directory", directory.toString());
+  public static String json(LocalCluster cluster) {
+    ObjectNode json = JsonOutput.object().put("directory", cluster.directory().toString());
     ArrayNode nodes = json.putArray("nodes");
-    for (Row row : rows) {
-      ObjectNode node =
-          nodes
-              .addObject()
-              .put("name", row.node.name())
-              .put("state", row.state.label())
-              .put("pid", row.pid.isPresent() ? (Long) row.pid.getAsLong() : null)
-              .put("url", row.node.url())
-              .put("akkaPort", row.node.config().akkaPort())
-              .put("httpPort", row.node.config().httpPort())
-              .put("log", row.node.log().toString())
-              .put("data", row.node.dataDirectory().toString());
-      node.set("status", row.answer.orElse(null));
+    for (LocalNode node : cluster.nodes()) {
+      OptionalLong pid = node.pid();
+      nodes
+          .addObject()
+          .put("name", node.name())
+          .put("state", node.state().label())
+          .put("pid", pid.isPresent() ? (Long) pid.getAsLong() : null)
+          .put("url", node.url())
+          .put("akkaPort", node.config().akkaPort())
+          .put("httpPort", node.config().httpPort())
+          .put("log", node.log().toString())
+          .put("data", node.dataDirectory().toString())
+          .set("status", reported(node).orElse(null));
     }
     return json.toPrettyString();
+  }
+
+  /** Returns the status that a node reports; empty if the node isn't running or doesn't respond. */
+  private static Optional<JsonNode> reported(LocalNode node) {
+    return node.state() == LocalNode.State.RUNNING ? node.status() : Optional.empty();
+  }
+
+  private static List<String> cells(LocalNode node) {
+    OptionalLong pid = node.pid();
+    String process = pid.isPresent() ? Long.toString(pid.getAsLong()) : "-";
+    List<String> cells =
+        new ArrayList<>(List.of(node.name(), node.state().label(), process, node.url()));
+    int remaining = HEADINGS.size() - cells.size();
+    cells.addAll(
+        reported(node).map(ClusterStatus::cells).orElse(Collections.nCopies(remaining, "-")));
+    return cells;
+  }
+
+  private static List<String> cells(JsonNode status) {
+    String ready = status.path("overQuota").isEmpty() ? "yes" : "yes, but no puts";
+    JsonNode leader = status.path("leader");
+    return List.of(
+        status.path("ready").asBoolean() ? ready : "no",
+        leader.hasNonNull("proposer")
+            ? leader.get("proposer").asText() + " (" + leader.path("round").asText() + ")"
+            : "none",
+        status.at("/slots/chosen").asText(),
+        status.at("/slots/applied").asText(),
+        status.path("revision").asText(),
+        status
+            .path("roles")
+            .propertyStream()
+            .filter(role -> !role.getValue().path("state").asText().equals("up"))
+            .map(Map.Entry::getKey)
+            .collect(Collectors.joining(",")));
   }
 }

@@ -1,6 +1,5 @@
 package synod.cli.local;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.typesafe.config.Config;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -24,7 +23,6 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import synod.cli.io.CommandFailedException;
 import synod.cli.io.Waiting;
-import synod.node.config.ConfigFiles;
 import synod.node.config.ConfigReader;
 import synod.node.config.ConfigurationException;
 import synod.node.config.Ports;
@@ -130,7 +128,7 @@ public final class LocalCluster {
     if (!exists(directory)) {
       throw new CommandFailedException("there is no cluster in " + files.directory());
     }
-    Config config = new ConfigFiles(files.settings(), files.cluster(), Map.of()).load();
+    Config config = files.load();
     LocalAccess configured = ConfigReader.localAccess(config);
     LocalAccess access;
     try {
@@ -155,12 +153,7 @@ public final class LocalCluster {
    * @throws synod.storage.file.StorageRefusedException if a node has data
    */
   public void restore(BackupFile backup, Consumer<String> say) {
-    Config config =
-        new ConfigFiles(
-                files.settings(),
-                files.cluster(),
-                Map.of("synod.data-directory", files.data().toString()))
-            .load();
+    Config config = files.load();
     for (LocalNode node : nodes) {
       Restore.into(ConfigReader.read(config, node.name()), backup, Restore.Revisions.RAISE);
       say.accept("restored " + node.name());
@@ -187,11 +180,6 @@ public final class LocalCluster {
             () ->
                 new CommandFailedException(
                     "no node is named " + name + ": the nodes are " + names(nodes)));
-  }
-
-  /** The node's status over HTTP; see {@link LocalNode#status}. */
-  public Optional<JsonNode> status(LocalNode node) {
-    return node.status();
   }
 
   /**
@@ -244,7 +232,7 @@ public final class LocalCluster {
   public Optional<LocalNode> leader() {
     Map<LocalNode, Long> leading = new HashMap<>();
     for (LocalNode node : nodes) {
-      status(node)
+      node.status()
           .filter(status -> status.path("leading").asBoolean())
           .ifPresent(status -> leading.put(node, status.at("/leader/round").asLong()));
     }

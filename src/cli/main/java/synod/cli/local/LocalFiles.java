@@ -1,10 +1,13 @@
 package synod.cli.local;
 
+import com.typesafe.config.Config;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.UUID;
+import synod.node.config.ConfigFiles;
 import synod.storage.file.DurableFiles;
 
 /**
@@ -36,6 +39,12 @@ public record LocalFiles(Path directory) {
 
   public Path data() {
     return directory.resolve("data");
+  }
+
+  /** Loads the configuration with which the nodes run. */
+  public Config load() {
+    Map<String, String> overrides = Map.of("synod.data-directory", data().toString());
+    return new ConfigFiles(settings(), cluster(), overrides).load();
   }
 
   Path log(String node) {

@@ -87,11 +87,11 @@ class LocalClusterTest {
 
     node.pause();
     assertThat(node.state()).isEqualTo(LocalNode.State.PAUSED);
-    assertThat(cluster.status(node)).isEmpty();
+    assertThat(node.status()).isEmpty();
 
     node.resume();
     assertThat(node.state()).isEqualTo(LocalNode.State.RUNNING);
-    assertThat(cluster.status(node)).isPresent();
+    assertThat(node.status()).isPresent();
   }
 
   @Test

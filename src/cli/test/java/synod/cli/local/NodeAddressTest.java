@@ -52,7 +52,7 @@ class NodeAddressTest {
     try {
       assertThat(node.awaitReady()).isTrue();
       NodeConfig.Node self = node.services().config().self();
-      assertThat(cluster.status(cluster.node("n1"))).isPresent();
+      assertThat(cluster.node("n1").status()).isPresent();
       for (String written : List.of("::1", "[::1]")) {
         ClientSettings settings =
             ClientSettings.builder().node("n1", written, self.httpPort()).build();

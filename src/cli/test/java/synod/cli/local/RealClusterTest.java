@@ -174,7 +174,7 @@ class RealClusterTest {
   }
 
   private JsonNode status(LocalNode node) {
-    return cluster.status(node).orElseThrow();
+    return node.status().orElseThrow();
   }
 
   /** Retries until the write is acknowledged, since it may be refused during a leader change. */

@@ -124,7 +124,7 @@ class RollingRestartTest {
   }
 
   private long round(LocalNode node) {
-    return cluster.status(node).orElseThrow().at("/leader/round").asLong();
+    return node.status().orElseThrow().at("/leader/round").asLong();
   }
 
   private LocalNode awaitLeader() {
