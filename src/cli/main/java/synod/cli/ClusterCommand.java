@@ -189,9 +189,8 @@ final class ClusterCommand {
     cluster.exclusively(
         () ->
             requireNone(
-                new RollingRestart(
-                        cluster, LocalNode::start, START_TIMEOUT, STOP_TIMEOUT, this::say)
-                    .run()));
+                RollingRestart.run(
+                    cluster, LocalNode::start, START_TIMEOUT, STOP_TIMEOUT, this::say)));
   }
 
   @Command(name = "add", description = "Add a voting node to the running cluster.")

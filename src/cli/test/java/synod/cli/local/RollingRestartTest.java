@@ -85,16 +85,15 @@ class RollingRestartTest {
         ends.add(threads.submit(client));
       }
       killed =
-          new RollingRestart(
-                  cluster,
-                  node -> {
-                    awaitAnswers(clients);
-                    node.start();
-                  },
-                  TIMEOUT,
-                  Duration.ofSeconds(20),
-                  System.out::println)
-              .run();
+          RollingRestart.run(
+              cluster,
+              node -> {
+                awaitAnswers(clients);
+                node.start();
+              },
+              TIMEOUT,
+              Duration.ofSeconds(20),
+              System.out::println);
     } finally {
       working.set(false);
       threads.shutdown();

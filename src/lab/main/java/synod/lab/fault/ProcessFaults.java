@@ -84,9 +84,8 @@ final class ProcessFaults {
     String leader = leaderName(fault);
     fault.hold(String.join(" ", pids.keySet()), 0);
     List<String> killed =
-        new RollingRestart(
-                lab.cluster(), lab::start, Lab.RECOVERY_TIMEOUT, Lab.STOP_TIMEOUT, line -> {})
-            .run();
+        RollingRestart.run(
+            lab.cluster(), lab::start, Lab.RECOVERY_TIMEOUT, Lab.STOP_TIMEOUT, line -> {});
     if (!killed.isEmpty()) {
       throw new CommandFailedException(
           String.join(", ", killed) + " did not stop when asked to, in a rolling restart");
