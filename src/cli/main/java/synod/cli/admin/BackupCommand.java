@@ -1,7 +1,9 @@
 package synod.cli.admin;
 
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.OutputStream;
+import java.io.UncheckedIOException;
 import java.net.ConnectException;
 import java.net.http.HttpTimeoutException;
 import java.nio.file.Files;
@@ -9,6 +11,8 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.IDefaultValueProvider;
@@ -40,6 +44,8 @@ import synod.storage.snapshot.SnapshotException;
       "2:wrong usage"
     })
 public final class BackupCommand extends StoreCommand {
+  private static final long STALL_SECONDS = 30;
+
   /**
    * Provides a longer default timeout, because a node reads the metadata of all keys before it
    * starts sending the backup.
@@ -64,10 +70,10 @@ public final class BackupCommand extends StoreCommand {
 
   @Override
   public int run() {
-    if (Files.isDirectory(file) || !force && Files.exists(file)) {
-      throw new RefusedException(
-          Reason.INVALID,
-          file + (Files.isDirectory(file) ? " is a directory" : " exists; --force replaces it"));
+    if (Files.isDirectory(file)) {
+      return fail(ExitCode.SOFTWARE, file + " is a directory");
+    } else if (Files.exists(file) && !force) {
+      return fail(ExitCode.SOFTWARE, file + " exists; --force replaces it");
     }
     long begin = System.nanoTime();
     Path part = file.resolveSibling(file.getFileName() + ".part");
@@ -75,7 +81,8 @@ public final class BackupCommand extends StoreCommand {
     for (Address node : access().nodes().gatewaysInTurn()) {
       try {
         fetch(node, part);
-        BackupFile backup = finish(part);
+        BackupFile backup = BackupFile.verify(part);
+        DurableFiles.commit(part, file);
         report(backup, node, (System.nanoTime() - begin) / 1e9);
         if (stale) {
           say(
@@ -99,16 +106,40 @@ public final class BackupCommand extends StoreCommand {
 
   private void fetch(Address node, Path to) throws IOException {
     String url = node.url() + "/v1/snapshot" + (stale ? "?consistency=stale" : "");
-    try (StallGuard guarded = new StallGuard(access().nodes().open(url, timeout()));
+    try (InputStream in = access().nodes().open(url, timeout());
         OutputStream out = DurableFiles.create(to)) {
-      guarded.transferTo(out);
+      byte[] buffer = new byte[64 << 10];
+      long received = 0;
+      for (int count; (count = read(in, buffer, received)) >= 0; received += count) {
+        out.write(buffer, 0, count);
+      }
     }
   }
 
-  private BackupFile finish(Path part) throws IOException {
-    BackupFile backup = BackupFile.verify(part);
-    DurableFiles.commit(part, file);
-    return backup;
+  /** Reads the next bytes of a download, and aborts the download if it stalls. */
+  private static int read(InputStream in, byte[] buffer, long received) throws IOException {
+    CompletableFuture<Void> reading = new CompletableFuture<>();
+    reading.orTimeout(STALL_SECONDS, TimeUnit.SECONDS).exceptionally(stalled -> abort(in));
+    try {
+      return in.read(buffer);
+    } catch (IOException e) {
+      throw new IOException(
+          reading.isDone()
+              ? "sent nothing for " + STALL_SECONDS + " s"
+              : "broke the connection off after " + received + " bytes",
+          e);
+    } finally {
+      reading.complete(null);
+    }
+  }
+
+  private static Void abort(InputStream in) {
+    try {
+      in.close();
+      return null;
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 
   private void delete(Path part) {
