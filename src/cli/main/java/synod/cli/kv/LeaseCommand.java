@@ -15,8 +15,9 @@ import synod.cli.io.Table;
 import synod.cli.io.Text;
 import synod.cli.io.UsageException;
 import synod.cli.io.Waiting;
-import synod.cli.remote.KeptLeases;
 import synod.cli.remote.StoreCommand;
+import synod.client.Lease;
+import synod.client.Pending;
 import synod.client.SynodClient;
 
 /** {@code lease}: grants, shows, renews and revokes leases. */
@@ -33,7 +34,7 @@ import synod.client.SynodClient;
     synopsisSubcommandLabel = "grant|list|show|renew|revoke",
     description = "Manage leases. A lease's keys are deleted when it expires.")
 public final class LeaseCommand {
-  public static final String LEASES = "/v1/leases";
+  private static final String LEASES = "/v1/leases";
 
   /** Parses a lease id, which is hexadecimal. */
   static long id(String text) {
@@ -129,13 +130,19 @@ public final class LeaseCommand {
     public int run() {
       JsonNode renewed = ask("POST", path(id) + "/keep-alive");
       print(renewed, "ends in " + seconds(renewed.path("ttlMillis")));
-      if (keep) {
-        try (SynodClient client = access().connect(timeout());
-            KeptLeases leases = new KeptLeases(client)) {
-          return fail(ExitCode.SOFTWARE, Waiting.result(leases.keep(id(id)).lost()));
+      return keep ? keepAlive() : ExitCode.OK;
+    }
+
+    private int keepAlive() {
+      try (SynodClient client = access().connect(timeout())) {
+        Pending<Lease> lease = client.keepLease(id(id));
+        try {
+          return fail(ExitCode.SOFTWARE, Waiting.result(Waiting.result(lease).lost()));
+        } finally {
+          // Closing the client would otherwise revoke the lease.
+          lease.thenAccept(Lease::stopRenewing);
         }
       }
-      return ExitCode.OK;
     }
   }
 

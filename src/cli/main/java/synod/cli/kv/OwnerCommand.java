@@ -70,9 +70,7 @@ abstract class OwnerCommand extends StoreCommand {
       return compete(name, competition, command);
     } finally {
       released.countDown();
-      if (!shutdownHook.isAlive()) {
-        forget(shutdownHook);
-      }
+      forget(shutdownHook);
     }
   }
 
@@ -89,7 +87,7 @@ abstract class OwnerCommand extends StoreCommand {
     try (SynodClient client = access().connect(timeout())) {
       // Waiting continues through outages, so check first that the store can be reached at all.
       Waiting.result(client.get(name + "/"));
-      Ownership owned = waitFor(competition, client);
+      Ownership owned = competition.enter(client, ttl);
       try {
         if (!command.isEmpty()) {
           return GuardedProcess.run(command, streams().in() != null, owned);
@@ -102,12 +100,6 @@ abstract class OwnerCommand extends StoreCommand {
       } finally {
         release(owned);
       }
-    }
-  }
-
-  private Ownership waitFor(Competition competition, SynodClient client) {
-    try {
-      return competition.enter(client, ttl);
     } catch (InterruptedException e) {
       // Closing the client removes a candidate from the queue.
       throw new CancelledException(e);
