@@ -2,12 +2,10 @@ package synod.cli.admin;
 
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
-import synod.cli.io.Durations;
 import synod.cli.io.JsonOutput;
 import synod.cli.io.Table;
 import synod.cli.remote.Address;
@@ -74,20 +72,7 @@ public final class ChaosCommand {
 
     @Override
     public int run() {
-      ChaosWords.Schedule schedule = ChaosWords.schedule(words);
-      ObjectNode body = JsonOutput.object();
-      ArrayNode roles = body.putArray("roles");
-      schedule.roles().forEach(role -> roles.add(role.label()));
-      put(body, "meanTimeBetweenFailures", schedule.every());
-      put(body, "downtimeMin", schedule.downtimeMin());
-      put(body, "downtimeMax", schedule.downtimeMax());
-      return report(askAll("PUT", SCHEDULE, body));
-    }
-  }
-
-  private static void put(ObjectNode body, String field, Duration value) {
-    if (value != null) {
-      body.put(field, Durations.text(value));
+      return report(askAll("PUT", SCHEDULE, ChaosWords.schedule(words)));
     }
   }
 
@@ -152,10 +137,8 @@ public final class ChaosCommand {
 
     @Override
     public int run() {
-      ChaosWords.Kill kill = ChaosWords.kill(words);
-      Address node = Address.named(kill.node(), PresentMembers.addresses(access()));
-      ObjectNode body = JsonOutput.object().put("role", kill.role().label());
-      put(body, "downtime", kill.downtime());
+      ObjectNode body = ChaosWords.kill(words);
+      Address node = Address.named(words.get(2), PresentMembers.addresses(access()));
       return report(
           NodeAnswers.ask(access().nodes(), List.of(node), timeout(), "POST", KILL, body));
     }

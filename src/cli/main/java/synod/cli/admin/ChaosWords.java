@@ -1,72 +1,53 @@
 package synod.cli.admin;
 
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.time.Duration;
 import java.util.EnumSet;
 import java.util.Iterator;
 import java.util.List;
-import java.util.Locale;
 import java.util.Set;
 import picocli.CommandLine.TypeConversionException;
 import synod.cli.io.Durations;
+import synod.cli.io.JsonOutput;
 import synod.cli.io.UsageException;
 import synod.paxos.Role;
 
 /**
- * Parses the arguments of the chaos commands: {@code acceptors every 5s}, {@code acceptor on n3 for
- * 2s}.
+ * Parses the arguments of the chaos commands into request bodies: {@code acceptors every 5s},
+ * {@code acceptor on n3 for 2s}.
  */
 final class ChaosWords {
-  /**
-   * A chaos schedule. A null duration selects the node's configured value.
-   *
-   * @param every mean time between two stops of a role
-   */
-  record Schedule(Set<Role> roles, Duration every, Duration downtimeMin, Duration downtimeMax) {}
-
-  /**
-   * A request to stop one role on one node.
-   *
-   * @param downtime how long the role stays down; null to let the node choose
-   */
-  record Kill(Role role, String node, Duration downtime) {}
-
-  private static final String ALL = "all";
 
   private ChaosWords() {}
 
   /** Parses {@code [ROLES] [every TIME] [for TIME[..TIME]]}. The default role is the acceptor. */
-  static Schedule schedule(List<String> words) {
+  static ObjectNode schedule(List<String> words) {
     Set<Role> roles = EnumSet.noneOf(Role.class);
-    Duration every = null;
-    Duration[] downtime = {null, null};
+    ObjectNode body = JsonOutput.object();
+    ArrayNode labels = body.putArray("roles");
     for (Iterator<String> rest = words.iterator(); rest.hasNext(); ) {
       String word = rest.next();
       switch (word) {
-        case "every" -> every = time(rest, word);
-        case "for" -> downtime = range(next(rest, word));
-        case ALL -> roles.addAll(EnumSet.allOf(Role.class));
+        case "every" -> body.put("meanTimeBetweenFailures", Durations.text(time(next(rest, word))));
+        case "for" -> putDowntime(body, next(rest, word));
+        case "all" -> roles.addAll(EnumSet.allOf(Role.class));
         default -> List.of(word.split(",")).forEach(name -> roles.add(role(name)));
       }
     }
-    if (roles.isEmpty()) {
-      roles.add(Role.ACCEPTOR);
-    }
-    return new Schedule(roles, every, downtime[0], downtime[1]);
+    (roles.isEmpty() ? Set.of(Role.ACCEPTOR) : roles).forEach(role -> labels.add(role.label()));
+    return body;
   }
 
-  /** Parses {@code ROLE on NODE [for TIME]}. */
-  static Kill kill(List<String> words) {
+  /** Parses {@code ROLE on NODE [for TIME]}. The node's name is not part of the body. */
+  static ObjectNode kill(List<String> words) {
     if (words.size() != 3 && words.size() != 5 || !words.get(1).equals("on")) {
       throw new UsageException("expected ROLE on NODE [for TIME], as in acceptor on n3 for 2s");
+    } else if (words.size() == 5 && !words.get(3).equals("for")) {
+      throw new UsageException("'for' must follow the node, not " + words.get(3));
     }
-    Duration downtime = null;
-    if (words.size() == 5) {
-      if (!words.get(3).equals("for")) {
-        throw new UsageException("'for' must follow the node, not " + words.get(3));
-      }
-      downtime = time(words.get(4));
-    }
-    return new Kill(role(words.get(0)), words.get(2), downtime);
+    ObjectNode body = JsonOutput.object().put("role", role(words.get(0)).label());
+    return words.size() == 3 ? body : body.put("downtime", Durations.text(time(words.get(4))));
   }
 
   private static Role role(String name) {
@@ -78,25 +59,17 @@ final class ChaosWords {
     throw new UsageException(
         name
             + " is not a role: the roles are acceptor, proposer, learner, gateway"
-            + (name.toLowerCase(Locale.ROOT).equals(ALL) ? ", all" : ""));
+            + (name.equalsIgnoreCase("all") ? ", all" : ""));
   }
 
-  private static Duration[] range(String text) {
-    int dots = text.indexOf("..");
-    if (dots < 0) {
-      Duration both = time(text);
-      return new Duration[] {both, both};
-    }
-    Duration min = time(text.substring(0, dots));
-    Duration max = time(text.substring(dots + 2));
+  private static void putDowntime(ObjectNode body, String range) {
+    String[] bounds = range.split("\\.\\.", 2);
+    Duration min = time(bounds[0]);
+    Duration max = time(bounds[bounds.length - 1]);
     if (min.compareTo(max) > 0) {
-      throw new UsageException("the minimum downtime in " + text + " exceeds the maximum");
+      throw new UsageException("the minimum downtime in " + range + " exceeds the maximum");
     }
-    return new Duration[] {min, max};
-  }
-
-  private static Duration time(Iterator<String> rest, String before) {
-    return time(next(rest, before));
+    body.put("downtimeMin", Durations.text(min)).put("downtimeMax", Durations.text(max));
   }
 
   private static String next(Iterator<String> rest, String before) {
