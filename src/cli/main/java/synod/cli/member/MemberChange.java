@@ -8,7 +8,6 @@ import synod.cli.io.Http;
 import synod.cli.io.HttpAnswer;
 import synod.cli.io.UsageException;
 import synod.cli.io.Waiting;
-import synod.cli.remote.HttpNodes;
 import synod.cli.remote.StoreCommand;
 import synod.client.exception.RefusedException;
 import synod.client.exception.UnknownOutcomeException;
@@ -73,13 +72,13 @@ abstract class MemberChange extends StoreCommand {
   }
 
   private HttpAnswer put(long epoch, ObjectNode body) {
-    HttpNodes nodes = access().nodes();
-    return nodes.askAny(
-        true,
-        timeout(),
-        (node, limit) ->
-            Http.request("PUT", Http.withTimeout(node.url() + MemberList.TARGET, limit), body)
-                .header("If-Match", "\"" + epoch + "\""));
+    return access()
+        .nodes()
+        .askAny(
+            true,
+            MemberList.TARGET,
+            timeout(),
+            url -> Http.request("PUT", url, body).header("If-Match", "\"" + epoch + "\""));
   }
 
   /**

@@ -5,8 +5,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
-import synod.cli.io.Http;
-import synod.cli.io.HttpAnswer;
 import synod.cli.io.UsageException;
 import synod.cli.remote.HttpNodes;
 
@@ -18,9 +16,7 @@ public record MemberList(ObjectNode json) {
   static final String TARGET = "/v1/members";
 
   public static MemberList read(HttpNodes nodes, Duration timeout) {
-    HttpAnswer answer =
-        nodes.askAny(false, timeout, (node, limit) -> Http.request(node.url() + TARGET));
-    return new MemberList((ObjectNode) answer.expectOk().json());
+    return new MemberList((ObjectNode) nodes.sendAny("GET", TARGET, timeout).expectOk().json());
   }
 
   public long epoch() {

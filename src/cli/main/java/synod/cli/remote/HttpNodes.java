@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
-import java.util.function.BiFunction;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import javax.net.ssl.SSLContext;
@@ -95,14 +95,16 @@ public final class HttpNodes {
   /**
    * Tries the nodes in turn until one returns a response other than "unavailable".
    *
-   * @param request builds the request for a node and a timeout
+   * @param target the path and optional query, to which the timeout is appended
+   * @param request builds the request for a URL
    * @throws RefusedException if no node served the request in time
    * @throws UnknownOutcomeException if a node may have received a write but didn't respond
    */
   public HttpAnswer askAny(
       boolean isWrite,
+      String target,
       Duration timeout,
-      BiFunction<Address, Duration, HttpRequest.Builder> request) {
+      Function<String, HttpRequest.Builder> request) {
     long deadline = System.nanoTime() + timeout.toNanos();
     Map<Address, String> troubles = new HashMap<>();
     while (true) {
@@ -116,7 +118,8 @@ public final class HttpNodes {
         Duration limit =
             isWrite || gateways.size() == 1 || left.toMillis() < 2 ? left : left.dividedBy(2);
         try {
-          HttpAnswer answer = ask(request.apply(node, limit), limit);
+          HttpAnswer answer =
+              ask(request.apply(Http.withTimeout(node.url() + target, limit)), limit);
           if (answer.status() != SERVICE_UNAVAILABLE) {
             return answer;
           }
@@ -155,7 +158,7 @@ public final class HttpNodes {
    * @throws RefusedException if no node served the request in time
    */
   public HttpAnswer sendAny(String method, String target, Duration timeout) {
-    return sendAny(false, method, target, null, timeout);
+    return askAny(false, target, timeout, url -> Http.request(method, url, null));
   }
 
   /**
@@ -167,7 +170,9 @@ public final class HttpNodes {
    * @throws UnknownOutcomeException if it may have been applied
    */
   public JsonNode write(String method, String target, ObjectNode body, Duration timeout) {
-    return sendAny(true, method, target, body, timeout).expectWritten().json();
+    return askAny(true, target, timeout, url -> Http.request(method, url, body))
+        .expectWritten()
+        .json();
   }
 
   /**
@@ -189,14 +194,6 @@ public final class HttpNodes {
       }
       after = "&after=" + page.path("next").asText();
     }
-  }
-
-  private HttpAnswer sendAny(
-      boolean isWrite, String method, String target, ObjectNode body, Duration timeout) {
-    return askAny(
-        isWrite,
-        timeout,
-        (node, limit) -> Http.request(method, Http.withTimeout(node.url() + target, limit), body));
   }
 
   private RefusedException refused(String what, Map<Address, String> troubles) {

@@ -62,10 +62,9 @@ final class UserToken implements Supplier<String> {
       answer =
           nodes.askAny(
               false,
+              "/v1/token",
               TIMEOUT,
-              (node, limit) ->
-                  Http.request("POST", Http.withTimeout(node.url() + "/v1/token", limit), null)
-                      .header("Authorization", credentials));
+              url -> Http.request("POST", url, null).header("Authorization", credentials));
     } catch (RefusedException e) {
       return null;
     }
