@@ -45,7 +45,9 @@ final class Words {
         at++;
         continue;
       }
-      begin();
+      if (word == null) {
+        word = new StringBuilder();
+      }
       if (c == '\'' || c == '"') {
         if (!quoted(c)) {
           return false;
@@ -78,12 +80,6 @@ final class Words {
       case '"', '\\' -> String.valueOf(c);
       default -> "\\" + c;
     };
-  }
-
-  private void begin() {
-    if (word == null) {
-      word = new StringBuilder();
-    }
   }
 
   private void end() {

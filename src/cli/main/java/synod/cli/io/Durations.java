@@ -1,7 +1,6 @@
 package synod.cli.io;
 
 import java.time.Duration;
-import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import picocli.CommandLine.ITypeConverter;
@@ -13,30 +12,18 @@ public final class Durations implements ITypeConverter<Duration> {
 
   @Override
   public Duration convert(String text) {
-    return parse(text)
-        .filter(duration -> !duration.isZero())
-        .orElseThrow(
-            () ->
-                new TypeConversionException(
-                    "'"
-                        + text
-                        + "' is not a positive duration with a unit, such as 500ms, 2s or 5m"));
-  }
-
-  /** Parses a duration, which may be zero. Returns empty if the text has another form. */
-  private static Optional<Duration> parse(String text) {
     Matcher matcher = FORM.matcher(text);
-    if (!matcher.matches()) {
-      return Optional.empty();
+    long number = matcher.matches() ? Long.parseLong(matcher.group(1)) : 0;
+    if (number == 0) {
+      throw new TypeConversionException(
+          "'" + text + "' is not a positive duration with a unit, such as 500ms, 2s or 5m");
     }
-    long number = Long.parseLong(matcher.group(1));
-    return Optional.of(
-        switch (matcher.group(2)) {
-          case "ms" -> Duration.ofMillis(number);
-          case "s" -> Duration.ofSeconds(number);
-          case "m" -> Duration.ofMinutes(number);
-          default -> Duration.ofHours(number);
-        });
+    return switch (matcher.group(2)) {
+      case "ms" -> Duration.ofMillis(number);
+      case "s" -> Duration.ofSeconds(number);
+      case "m" -> Duration.ofMinutes(number);
+      default -> Duration.ofHours(number);
+    };
   }
 
   /** Formats a duration in the syntax that {@link #convert} accepts. */

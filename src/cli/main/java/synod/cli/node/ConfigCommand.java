@@ -1,7 +1,5 @@
 package synod.cli.node;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.typesafe.config.Config;
 import java.io.PrintWriter;
 import java.util.ArrayList;
@@ -13,6 +11,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
+import synod.cli.io.JsonOutput;
 import synod.cli.io.Table;
 import synod.node.config.ConfigReader;
 import synod.node.config.ConfigurationException;
@@ -53,7 +52,7 @@ public final class ConfigCommand {
         String node, List<EffectiveSetting> settings, String fingerprint, List<String> problems) {}
 
     @Override
-    public Integer call() throws JsonProcessingException {
+    public Integer call() {
       Config config = node.load();
       List<EffectiveSetting> settings = EffectiveSetting.of(config);
       String fingerprint = null;
@@ -63,11 +62,11 @@ public final class ConfigCommand {
       } catch (ConfigurationException e) {
         problems = e.problems();
       }
-      Found found = new Found(node.name(), settings, fingerprint, problems);
+
       PrintWriter out = spec.commandLine().getOut();
       PrintWriter err = spec.commandLine().getErr();
       if (json) {
-        out.println(new ObjectMapper().writeValueAsString(found));
+        out.println(JsonOutput.tree(new Found(node.name(), settings, fingerprint, problems)));
       } else {
         out.println(table(settings));
         if (fingerprint != null) {

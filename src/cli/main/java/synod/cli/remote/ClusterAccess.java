@@ -1,6 +1,7 @@
 package synod.cli.remote;
 
 import com.typesafe.config.Config;
+import java.io.Console;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -118,7 +119,11 @@ public final class ClusterAccess implements AutoCloseable {
   }
 
   private List<Address> addresses() {
-    return chosen(given.isEmpty() ? configured() : given.stream().map(this::address).toList());
+    List<Address> all =
+        given.isEmpty()
+            ? configured()
+            : given.stream().map(value -> Address.parse("--http", value, ca != null)).toList();
+    return only == null ? all : List.of(Address.named(only, all));
   }
 
   /** Whether the command targets all members, because no nodes were selected by name or address. */
@@ -240,7 +245,7 @@ public final class ClusterAccess implements AutoCloseable {
         throw new UsageException("--password-file: " + e.getMessage());
       }
     } else if (password == null) {
-      java.io.Console terminal = System.console();
+      Console terminal = System.console();
       if (terminal == null) {
         throw new UsageException("--user needs --password-file when there is no terminal");
       }
@@ -268,7 +273,7 @@ public final class ClusterAccess implements AutoCloseable {
   }
 
   /** The TLS context; empty for plain HTTP. */
-  Optional<SSLContext> trust() {
+  private Optional<SSLContext> trust() {
     try {
       return ca == null ? Optional.empty() : Optional.of(Tls.trusting(ca));
     } catch (IOException e) {
@@ -289,16 +294,8 @@ public final class ClusterAccess implements AutoCloseable {
     return ConfigReader.nodes(config).stream().map(this::address).toList();
   }
 
-  private List<Address> chosen(List<Address> all) {
-    return only == null ? all : List.of(Address.named(only, all));
-  }
-
   private Address address(NodeConfig.Node node) {
     return new Address(
         node.name(), node.host(), node.httpPort(), ca != null, node.roles().contains(Role.GATEWAY));
-  }
-
-  private Address address(String value) {
-    return Address.parse("--http", value, ca != null);
   }
 }
