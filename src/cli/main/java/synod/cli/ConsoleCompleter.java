@@ -44,8 +44,7 @@ final class ConsoleCompleter implements Completer {
     return switch (before.get(0)) {
       case "get", "put", "delete", "cas", "list" ->
           position == 1 ? access.knownKeys().all().stream() : Stream.of();
-      case "lease" ->
-          position == 1 ? Stream.of("grant", "list", "show", "renew", "revoke") : Stream.of();
+      case "lease" -> position == 1 ? subcommands("lease") : Stream.of();
       case "chaos" -> chaos(before.subList(1, position));
       case "kill" -> kill(before.subList(1, position));
       case "move-leader" -> position == 1 ? nodes() : Stream.of();
@@ -56,7 +55,7 @@ final class ConsoleCompleter implements Completer {
 
   private Stream<String> chaos(List<String> before) {
     if (before.isEmpty()) {
-      return Stream.of("on", "off", "status", "kill");
+      return subcommands("chaos");
     }
     List<String> rest = before.subList(1, before.size());
     return switch (before.get(0)) {
@@ -76,6 +75,10 @@ final class ConsoleCompleter implements Completer {
     };
   }
 
+  private Stream<String> subcommands(String group) {
+    return commands.get(group).get().getSubcommands().keySet().stream();
+  }
+
   private Stream<String> nodes() {
     return access.nodes().addresses().stream().map(Address::name);
   }
@@ -85,19 +88,13 @@ final class ConsoleCompleter implements Completer {
   }
 
   private Stream<String> options(List<String> before) {
-    CommandLine command = null;
-    for (String word : before) {
-      CommandLine next =
-          command == null
-              ? commands.containsKey(word) ? commands.get(word).get() : null
-              : command.getSubcommands().get(word);
-      if (next == null) {
-        break;
-      }
-      command = next;
+    if (before.isEmpty() || !commands.containsKey(before.get(0))) {
+      return Stream.of();
     }
-    return command == null
-        ? Stream.of()
-        : command.getCommandSpec().options().stream().map(OptionSpec::longestName);
+    CommandLine command = commands.get(before.get(0)).get();
+    if (before.size() > 1) {
+      command = command.getSubcommands().getOrDefault(before.get(1), command);
+    }
+    return command.getCommandSpec().options().stream().map(OptionSpec::longestName);
   }
 }
