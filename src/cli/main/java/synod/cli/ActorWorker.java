@@ -29,7 +29,7 @@ final class ActorWorker implements Worker {
             loglevel = ERROR
             stdout-loglevel = OFF
             daemonic = on
-            # Nothing is serialized or looked up here, and their start takes long.
+            # The console needs neither serialization nor the receptionist, which are slow to start.
             library-extensions = []
             actor.typed.library-extensions = []
             jvm-exit-on-fatal-error = off

@@ -5,7 +5,6 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
 
-/** {@code completion}: prints a shell completion script for all commands and their options. */
 @Command(
     name = "completion",
     mixinStandardHelpOptions = true,

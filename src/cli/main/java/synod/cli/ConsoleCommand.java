@@ -145,7 +145,7 @@ public final class ConsoleCommand implements Callable<Integer> {
    * @param notices called from another thread when the client fails over to another node
    */
   private SynodClient connect(Consumer<String> notices) {
-    // Log in now, so that a wrong password fails before any command.
+    // Log in now, so that a wrong password is reported before the first command.
     access.nodes();
     ClientSettings settings =
         access.settings().failoverListener(to -> notices.accept(text(to))).build();

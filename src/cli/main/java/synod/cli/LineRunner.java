@@ -54,6 +54,8 @@ final class LineRunner {
   }
 
   /**
+   * Runs a command.
+   *
    * @param words the words of a line, as split by {@link Words}; an empty list does nothing
    * @return the command's exit code
    */

@@ -111,7 +111,7 @@ public final class LocalMembers {
     remember(successor);
   }
 
-  /** Removes members. */
+  /** Removes members without stopping their processes. */
   public void dismiss(List<String> names) {
     String staying =
         cluster().nodes().stream()

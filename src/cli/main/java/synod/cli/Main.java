@@ -47,12 +47,14 @@ import synod.cli.remote.StoreCommand;
 public final class Main {
   private Main() {}
 
-  /** Returns a new command line with all commands. */
+  /** Returns a new command line with all commands, which use the standard streams. */
   public static CommandLine commandLine() {
     return commandLine(Streams.standard());
   }
 
   /**
+   * Returns a new command line with all commands.
+   *
    * @param streams input and output of the commands that use a running cluster
    */
   public static CommandLine commandLine(Streams streams) {

@@ -23,7 +23,7 @@ import synod.model.internal.RequestLimits;
 
 /**
  * Batches consecutive {@code put} lines from a pipe into one transaction, which saves a round trip
- * per line. A reader never sees the effect of a line without the effects of all earlier lines.
+ * per line. Other clients never see the effect of a line without the effects of all earlier lines.
  */
 final class PipedPuts {
   /**

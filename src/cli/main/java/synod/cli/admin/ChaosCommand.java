@@ -29,7 +29,6 @@ public final class ChaosCommand {
   private static final String SCHEDULE = "/v1/chaos";
   private static final String KILL = "/v1/chaos/kill";
 
-  /** Base class of the chaos commands. */
   abstract static class Chaos extends EveryNodeCommand {
     /** Prints each node's answer, and returns the exit code. */
     final int report(List<NodeAnswer> answers) {
@@ -54,14 +53,13 @@ public final class ChaosCommand {
     }
   }
 
-  /** {@code chaos on}: enables the chaos schedulers. */
   @Command(
       name = "on",
       description = {
         "Stop roles at random times, independently on each node. Replaces the previous schedule.",
         "For example: chaos on acceptors every 5s for 500ms..2s"
       })
-  public static final class On extends Chaos {
+  static final class On extends Chaos {
     @Parameters(
         arity = "0..*",
         paramLabel = "WORDS",
@@ -76,9 +74,8 @@ public final class ChaosCommand {
     }
   }
 
-  /** {@code chaos off}: disables the chaos schedulers. */
   @Command(name = "off", description = "Stop chaos. Roles that are down restart automatically.")
-  public static final class Off extends Chaos {
+  static final class Off extends Chaos {
 
     @Override
     public int run() {
@@ -88,9 +85,8 @@ public final class ChaosCommand {
     }
   }
 
-  /** {@code chaos status}: shows the state of the chaos schedulers. */
   @Command(name = "status", description = "Show each node's chaos schedule.")
-  public static final class Status extends Chaos {
+  static final class Status extends Chaos {
 
     @Override
     public int run() {
@@ -120,9 +116,7 @@ public final class ChaosCommand {
     }
   }
 
-  /**
-   * {@code chaos kill}: stops one role on one node. Also available as {@code kill} in the console.
-   */
+  /** The console also offers this command as {@code kill}. */
   @Command(
       name = "kill",
       description = {"Stop one role of one node now.", "For example: kill acceptor on n3 for 2s"})

@@ -53,7 +53,6 @@ public final class LeaseCommand {
     return Text.seconds(millis.asLong());
   }
 
-  /** {@code lease grant}: creates a lease. */
   @Command(
       name = "grant",
       description = {
@@ -75,7 +74,6 @@ public final class LeaseCommand {
     }
   }
 
-  /** {@code lease list}: lists the leases. */
   @Command(name = "list", description = "List the open leases.")
   static final class Listing extends StoreCommand {
 
@@ -94,7 +92,6 @@ public final class LeaseCommand {
     }
   }
 
-  /** {@code lease show}: prints the details of a lease. */
   @Command(name = "show", description = "Show a lease's remaining TTL and its keys, one per line.")
   static final class Show extends StoreCommand {
     @Parameters(paramLabel = "ID")
@@ -117,7 +114,6 @@ public final class LeaseCommand {
     }
   }
 
-  /** {@code lease renew}: renews a lease. */
   @Command(name = "renew", description = "Renew a lease, resetting its TTL.")
   static final class Renew extends StoreCommand {
     @Parameters(paramLabel = "ID")
@@ -146,7 +142,6 @@ public final class LeaseCommand {
     }
   }
 
-  /** {@code lease revoke}: revokes a lease, which deletes its keys. */
   @Command(name = "revoke", description = "Revoke a lease and delete its keys.")
   static final class Revoke extends StoreCommand {
     @Parameters(paramLabel = "ID")

@@ -20,7 +20,7 @@ import synod.storage.file.DurableFiles;
  * logs/NODE.log      the node's output
  * run/NODE.pid       the node's process id
  * run/joining        the name of a new node, until the command that adds it has succeeded
- * run/tokens         the token with which commands check the nodes if no tokens are configured
+ * run/tokens         the token that commands use for health checks if no tokens are configured
  * run/lock           held by a command that starts or stops nodes
  * </pre>
  */

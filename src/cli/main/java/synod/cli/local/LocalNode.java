@@ -154,7 +154,7 @@ public final class LocalNode implements HttpNode {
     await(() -> state() != State.RUNNING, SIGNAL_TIMEOUT);
   }
 
-  /** Resumes a paused process. */
+  /** Resumes a paused process with SIGCONT. */
   public synchronized void resume() {
     signal("CONT");
     await(() -> state() != State.PAUSED, SIGNAL_TIMEOUT);
@@ -171,7 +171,7 @@ public final class LocalNode implements HttpNode {
   /**
    * Terminates the process and waits for it to exit; kills it after the timeout.
    *
-   * @return false if it was killed
+   * @return false if the process had to be killed
    */
   public synchronized boolean stop(Duration timeout) {
     terminate();

@@ -35,7 +35,7 @@ record StartedProcess(long pid, String birth) {
   }
 
   /**
-   * Reads a file written by {@link #write}; empty if it doesn't exist.
+   * Reads a file written by {@link #write}. Returns empty if the file doesn't exist.
    *
    * @throws IOException if it can't be read or isn't a pid file
    */

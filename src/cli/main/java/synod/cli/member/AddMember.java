@@ -5,7 +5,6 @@ import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
-/** {@code member add}: adds a node to the cluster. */
 @Command(
     name = "add",
     description = {

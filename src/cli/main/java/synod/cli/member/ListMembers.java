@@ -8,7 +8,6 @@ import synod.cli.io.Table;
 import synod.cli.remote.StoreCommand;
 import synod.node.status.MemberStates;
 
-/** {@code member list}: lists the members of the cluster. */
 @Command(
     name = "list",
     description = "List the members, whether they vote, and their replication lag.")

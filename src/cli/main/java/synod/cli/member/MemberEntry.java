@@ -21,7 +21,7 @@ public record MemberEntry(ObjectNode json) {
     return json.at("/state/votes").asBoolean() && !json.at("/state/failed").asBoolean();
   }
 
-  /** Whether the member reports a different disk ID than the one registered in the membership. */
+  /** Whether the disk ID that the member reports differs from its registered disk ID. */
   boolean hasOtherDisk() {
     return json.path("state").isObject() && !json.at("/state/disk").equals(json.path("disk"));
   }

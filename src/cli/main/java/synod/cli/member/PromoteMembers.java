@@ -4,7 +4,6 @@ import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
-/** {@code member promote}: promotes members to voters. */
 @Command(
     name = "promote",
     description = "Promote learners to voters in one change, once they have caught up.")

@@ -4,7 +4,6 @@ import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
-/** {@code member remove}: removes members from the cluster. */
 @Command(
     name = "remove",
     description = "Remove nodes in one change. The remaining nodes must have a quorum.")

@@ -6,7 +6,6 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 import synod.cli.io.UsageException;
 
-/** {@code member replace}: replaces a member, or its lost disk. */
 @Command(
     name = "replace",
     description = {

@@ -5,7 +5,6 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 import synod.cli.io.UsageException;
 
-/** {@code member update}: changes the address of a member. */
 @Command(name = "update", description = "Change a member's address.")
 final class UpdateMember extends MemberChange {
   @Parameters(paramLabel = "NODE", description = "The node's name.")

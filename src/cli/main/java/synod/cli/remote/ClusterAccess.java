@@ -225,7 +225,8 @@ public final class ClusterAccess implements AutoCloseable {
   }
 
   /**
-   * Returns the token supplier. Logs in eagerly, so that a wrong password fails before any command.
+   * Returns the token supplier. Logs in immediately, so that a wrong password is reported before
+   * the first request.
    */
   private Optional<Supplier<String>> tokenSupplier(List<Address> addresses) {
     if (user == null) {

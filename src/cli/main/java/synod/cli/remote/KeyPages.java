@@ -16,6 +16,8 @@ public final class KeyPages {
   private KeyPages() {}
 
   /**
+   * Reads one page.
+   *
    * @param parameters the query parameters of {@code GET /v1/kv}
    */
   public static PageAnswer read(HttpNodes nodes, String parameters, Duration timeout) {

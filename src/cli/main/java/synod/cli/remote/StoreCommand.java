@@ -91,7 +91,7 @@ public abstract class StoreCommand implements Callable<Integer> {
     }
   }
 
-  /** Text to add to the error if the command is cancelled. */
+  /** Returns the text to append to the error message if the command is cancelled. */
   public String whenCancelled() {
     return "";
   }
