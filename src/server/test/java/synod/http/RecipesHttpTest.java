@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.temporal.ChronoUnit;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
@@ -23,6 +24,7 @@ import synod.client.InternalClient;
 import synod.client.RangeQuery;
 import synod.client.ReadOptions;
 import synod.client.SynodClient;
+import synod.client.WriteOptions;
 import synod.client.config.ClientSettings;
 import synod.client.exception.LockLostException;
 import synod.client.exception.RefusedException;
@@ -311,6 +313,29 @@ class RecipesHttpTest {
       get(checked);
       assertThat(client.get("taken").await().text()).hasValue("new");
     }
+  }
+
+  @Test
+  void waitingForARevisionFailsWhenTheCacheIsClosed() throws Exception {
+    PrefixCache cache = get(PrefixCache.of(client, "closed/"));
+    CompletableFuture<Void> before = cache.await(Long.MAX_VALUE);
+
+    cache.close();
+
+    assertThatThrownBy(() -> get(before)).hasCauseInstanceOf(IllegalStateException.class);
+    assertThatThrownBy(() -> get(cache.await(Long.MAX_VALUE)))
+        .hasCauseInstanceOf(IllegalStateException.class);
+    get(cache.await(cache.revision()));
+  }
+
+  @Test
+  void anEndlessTimeoutIsAccepted() throws Exception {
+    Duration endless = ChronoUnit.FOREVER.getDuration();
+
+    get(client.put("endless", "value", WriteOptions.DEFAULT.withTimeout(endless)));
+
+    assertThat(get(client.get("endless", ReadOptions.LINEARIZABLE.withTimeout(endless))).text())
+        .hasValue("value");
   }
 
   @Test

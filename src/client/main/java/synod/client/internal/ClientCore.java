@@ -138,7 +138,9 @@ public final class ClientCore {
             outstanding--;
             whenDone.accept(outcome);
           };
-      long limit = (timeout == null ? settings.requestTimeout() : timeout).toNanos();
+      Duration wanted = timeout == null ? settings.requestTimeout() : timeout;
+      // Deadlines are compared by subtraction, so even an endless timeout must not overflow.
+      long limit = Math.min(TimeUnit.NANOSECONDS.convert(wanted), Long.MAX_VALUE / 2);
       begin(new Call(operation, clock.getAsLong() + limit, counted));
     }
   }

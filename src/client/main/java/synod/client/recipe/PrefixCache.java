@@ -83,6 +83,7 @@ public final class PrefixCache implements AutoCloseable {
 
   public static Pending<PrefixCache> of(SynodClient client, String prefix, Listener listener) {
     PrefixCache cache = new PrefixCache(client, prefix, listener);
+    cache.ended.whenComplete((end, failure) -> cache.failAwaited());
     cache.load();
     return cache.ready;
   }
@@ -102,17 +103,35 @@ public final class PrefixCache implements AutoCloseable {
     return revision;
   }
 
-  /** Returns a result that completes when the cache has reached the given revision. */
+  /**
+   * Returns a result that completes when the cache has reached the given revision. It fails with an
+   * {@link IllegalStateException} if the cache {@linkplain #ended stops updating} before then.
+   */
   public Pending<Void> await(long value) {
     Pending<Void> reached = new Pending<>();
     synchronized (this) {
-      if (revision < value) {
+      if (revision >= value) {
+        reached.complete(null);
+      } else {
         awaited.add(new Awaited(value, reached));
-        return reached;
       }
     }
-    reached.complete(null);
+    if (ended.isDone()) {
+      failAwaited();
+    }
     return reached;
+  }
+
+  private void failAwaited() {
+    List<Awaited> unreached;
+    synchronized (this) {
+      unreached = List.copyOf(awaited);
+      awaited.clear();
+    }
+    for (Awaited each : unreached) {
+      String problem = "the cache of " + prefix + " stopped before revision " + each.revision();
+      each.reached().completeExceptionally(new IllegalStateException(problem));
+    }
   }
 
   /**
