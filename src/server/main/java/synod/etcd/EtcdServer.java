@@ -78,6 +78,7 @@ public final class EtcdServer {
   private final SharedResources resources;
   private final EtcdOptions options;
   private final NodeServices services;
+  private final MethodTable methods;
   private final Clients clients;
   private final OpenCalls calls;
 
@@ -87,9 +88,6 @@ public final class EtcdServer {
   private final ClientLimits limits;
 
   private final Probes probes;
-
-  /** Null until the first use; see {@link #methods()}. Guarded by this. */
-  private MethodTable methods;
 
   private EtcdServer(SharedResources resources, EtcdOptions options) {
     this.resources = resources;
@@ -104,7 +102,8 @@ public final class EtcdServer {
     int monitoring = limits.monitoringConnections();
     monitors = new Clients(monitoring, monitoring, monitoring);
     probes = new Probes(resources);
-    resources.traffic().rpcs(() -> methods().rpcs());
+    methods = Methods.create(resources, options);
+    resources.traffic().rpcs().addAll(methods.rpcs());
     calls =
         new OpenCalls(
             resources,
@@ -160,17 +159,6 @@ public final class EtcdServer {
           new AutoPromotion(resources.services());
           resources.loop().execute(() -> PublishedMembers.publish(resources, options));
         });
-  }
-
-  /**
-   * Returns the methods. They are created for the first call or scrape, because loading their
-   * message classes would slow down every start. Thread-safe.
-   */
-  private synchronized MethodTable methods() {
-    if (methods == null) {
-      methods = Methods.create(resources, options);
-    }
-    return methods;
   }
 
   private CompletionStage<?> listen(Listener listener) {
@@ -305,7 +293,7 @@ public final class EtcdServer {
   private void grpc(
       HttpServerRequest request, String path, Clients.OpenStream stream, boolean isServed) {
     String name = path.startsWith("/") ? path.substring(1) : path;
-    Optional<Method<?, ?>> method = isServed ? methods().named(name) : Optional.empty();
+    Optional<Method<?, ?>> method = isServed ? methods.named(name) : Optional.empty();
     if (method.isPresent()) {
       calls.open(
           request, stream, grpcFormat.forCall(request, stream), method.get(), timeout(request));
@@ -319,7 +307,7 @@ public final class EtcdServer {
 
   private void json(HttpServerRequest request, Clients.OpenStream stream) {
     Matcher path = JSON_PATH.matcher(request.path());
-    Optional<Method<?, ?>> method = path.matches() ? methods().at(path.group(1)) : Optional.empty();
+    Optional<Method<?, ?>> method = path.matches() ? methods.at(path.group(1)) : Optional.empty();
     if (method.isEmpty()) {
       JsonFormat.fail(request.response(), 404, EtcdError.Code.NOT_FOUND, "Not Found");
     } else if (!request.method().name().equals("POST")) {

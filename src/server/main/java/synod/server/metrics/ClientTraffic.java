@@ -1,8 +1,8 @@
 package synod.server.metrics;
 
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.Supplier;
 import synod.concurrent.LatencyHistogram;
 
 /** Counts the client traffic of one node, across all network APIs. Thread-safe. */
@@ -22,11 +22,11 @@ public final class ClientTraffic {
 
   private final Listener listener;
   private final HttpCounts http = new HttpCounts();
+  private final List<Rpc> rpcs = new CopyOnWriteArrayList<>();
   private final LatencyHistogram operations = new LatencyHistogram();
   private final AtomicLong rpcBytesReceived = new AtomicLong();
   private final AtomicLong rpcBytesSent = new AtomicLong();
   private final AtomicLong watches = new AtomicLong();
-  private volatile Supplier<List<Rpc>> rpcs = List::of;
 
   public ClientTraffic(Listener listener) {
     this.listener = listener;
@@ -47,14 +47,9 @@ public final class ClientTraffic {
     return http;
   }
 
-  /** The gRPC methods; empty if the node does not serve the etcd API. */
+  /** The gRPC methods, which the etcd server adds when it starts. */
   public List<Rpc> rpcs() {
-    return rpcs.get();
-  }
-
-  /** Sets the source of the gRPC methods, which may be called on any thread. */
-  public void rpcs(Supplier<List<Rpc>> source) {
-    rpcs = source;
+    return rpcs;
   }
 
   public AtomicLong rpcBytesReceived() {
