@@ -6,11 +6,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import synod.client.RangeQuery;
 import synod.client.SynodClient;
+import synod.client.WriteOptions;
 import synod.node.config.FreePorts;
 
 class SynodReplicaTest {
@@ -27,7 +29,8 @@ class SynodReplicaTest {
         assertThat(replica.awaitReady(TIMEOUT)).isTrue();
         assertThat(replica.status().leader()).contains("n1");
         assertThat(client.range(RangeQuery.prefix("start/")).await().entries()).hasSize(start - 1);
-        client.put("start/" + start, "done").await();
+        WriteOptions endless = WriteOptions.DEFAULT.withTimeout(ChronoUnit.FOREVER.getDuration());
+        client.put("start/" + start, "done", endless).await();
         assertThatThrownBy(builder()::start).isInstanceOf(ReplicaStartException.class);
       }
       assertThat(replica.whenStopped()).isCompleted();

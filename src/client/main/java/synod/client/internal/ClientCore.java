@@ -138,9 +138,7 @@ public final class ClientCore {
             outstanding--;
             whenDone.accept(outcome);
           };
-      Duration wanted = timeout == null ? settings.requestTimeout() : timeout;
-      // Deadlines are compared by subtraction, so even an endless timeout must not overflow.
-      long limit = Math.min(TimeUnit.NANOSECONDS.convert(wanted), Long.MAX_VALUE / 2);
+      long limit = (timeout == null ? settings.requestTimeout() : timeout).toNanos();
       begin(new Call(operation, clock.getAsLong() + limit, counted));
     }
   }

@@ -23,6 +23,9 @@ import synod.model.request.Outcome;
  * and futures of this class must never be exposed to application code. Thread-safe.
  */
 public final class Operations {
+  /** Replaces any longer timeout, which would overflow a deadline in nanoseconds. */
+  private static final Duration ENDLESS = Duration.ofDays(100 * 365);
+
   /** Receives the outcome and duration of each operation. Must not block. */
   public interface Observer {
     void completed(Operation operation, Outcome outcome, long nanos);
@@ -54,9 +57,10 @@ public final class Operations {
    * @param whenDone called once; must not block
    */
   public void execute(Operation operation, @Nullable Duration timeout, Consumer<Outcome> whenDone) {
+    Duration limit = timeout != null && timeout.compareTo(ENDLESS) > 0 ? ENDLESS : timeout;
     submit(
         observers.isEmpty() ? whenDone : observed(operation, whenDone),
-        caller -> worker.submit(operation, timeout, caller));
+        caller -> worker.submit(operation, limit, caller));
   }
 
   /** Like {@link #execute}, but returns a future, which never fails. */
