@@ -25,7 +25,7 @@ final class DiskSnapshots implements SnapshotStore, AutoCloseable {
 
   /** Access to the learner's state, which is replaced when a snapshot is installed. */
   interface State {
-    /** See {@link synod.storage.rocksdb.StateStorage#pin}. */
+    /** Returns a task that waits until earlier commits are durable, and then pins their files. */
     Supplier<PinnedFiles> pin();
 
     /** Frees the disk space of deleted data, in the background. */

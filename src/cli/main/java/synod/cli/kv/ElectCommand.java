@@ -19,8 +19,8 @@ import synod.model.KeyValue;
 @Command(
     name = "elect",
     description = {
-      "Join an election, and stay leader until Ctrl-C or until a command exits: elect primary $(hostname)"
-          + " -- ./serve.sh",
+      "Join an election and, once elected, remain the leader until you press Ctrl-C or the given command"
+          + " exits. Example: elect primary $(hostname) -- ./serve.sh",
       "Without a VALUE, print the current leader's value. Compatible with etcdctl elect."
     },
     exitCodeList = {

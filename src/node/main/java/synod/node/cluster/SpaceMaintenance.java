@@ -51,7 +51,7 @@ final class SpaceMaintenance {
     return overQuota || nearlyFull ? Optional.of(report) : Optional.empty();
   }
 
-  /** Records a report and updates the status that the gateway checks before it accepts puts. */
+  /** Records that a node is short of space. The gateway checks this before it accepts puts. */
   void reported(ShortOfSpace report) {
     shortages.report(report.from(), report.overQuota(), report.nearlyFull(), node.now());
     SortedSet<String> names = shortages.refusingPuts(quorums.get(), node.now());

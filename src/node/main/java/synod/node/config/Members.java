@@ -222,8 +222,8 @@ public record Members(
   }
 
   /**
-   * Returns the name under which an acceptor's disk marks are stored. This is the disk id if it is
-   * known, so that a replacement disk does not inherit the marks.
+   * Returns the key for an acceptor's disk marks, which reveal a disk that was rolled back. The key
+   * is the disk ID if it is known, so that a replacement disk does not inherit the marks.
    */
   public String markedAs(String acceptor) {
     return disks.getOrDefault(acceptor, acceptor);

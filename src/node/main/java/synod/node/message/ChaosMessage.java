@@ -32,9 +32,11 @@ public interface ChaosMessage {
   record Describe(ActorRef<NodeConfig.Chaos> replyTo) implements ChaosMessage {}
 
   /**
+   * The reply to {@link Kill} or {@link Configure}.
+   *
    * @param accepted false if nothing was done because the node doesn't run the role or the role is
    *     already down
-   * @param detail one sentence for the operator
+   * @param detail a one-sentence explanation for the operator
    */
   record Answer(boolean accepted, String detail) {}
 }
