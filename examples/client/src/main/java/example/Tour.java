@@ -4,6 +4,7 @@ import java.time.Instant;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CountDownLatch;
 import javax.net.ssl.SSLContext;
 import synod.client.RangeQuery;
 import synod.client.ReadOptions;
@@ -118,11 +119,13 @@ public final class Tour {
   }
 
   private static void lead(SynodClient client) throws InterruptedException {
+    CountDownLatch leading = new CountDownLatch(1);
     LeaderElection.Listener listener =
         new LeaderElection.Listener() {
           @Override
           public void elected(Ownership leadership) {
             System.out.println("leading with token " + leadership.token());
+            leading.countDown();
           }
 
           @Override
@@ -132,7 +135,7 @@ public final class Tour {
         };
     LeaderElection election =
         LeaderElection.builder(client, "primary").value("10.0.0.1:5432").listener(listener).start();
-    election.awaitLeadership();
+    leading.await();
     election.close();
   }
 

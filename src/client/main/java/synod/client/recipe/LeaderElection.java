@@ -196,8 +196,8 @@ public final class LeaderElection implements AutoCloseable {
   }
 
   /**
-   * Waits until this candidate is the leader. The candidate stays in the election if this method
-   * throws.
+   * Waits until this candidate is the leader, but not until its listeners have been called. The
+   * candidate stays in the election if this method throws.
    *
    * @throws RefusedException if the candidate or its client is closed, or if the store rejects the
    *     candidate, for example for lack of permission
