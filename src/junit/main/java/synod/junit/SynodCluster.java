@@ -46,7 +46,7 @@ public final class SynodCluster implements AutoCloseable {
 
   private final Map<String, SynodNode> nodes = new LinkedHashMap<>();
   private final Path directory;
-  private final SynodClient client;
+  private final CompletableFuture<SynodClient> client;
   private final Thread closeAtExit = new Thread(this::shutDown, "synod-junit-shutdown");
   private boolean isClosed;
 
@@ -64,7 +64,11 @@ public final class SynodCluster implements AutoCloseable {
       NodeSpec spec = new NodeSpec(member.name(), members, settings(directory), null, true);
       nodes.put(member.name(), new SynodNode(spec, member.clientPort(), nodes));
     }
-    client = SynodClient.connect(clientSettings());
+    // The client's classes are loaded while the nodes start.
+    ClientSettings settings = clientSettings();
+    client =
+        CompletableFuture.supplyAsync(
+            () -> SynodClient.connect(settings), SynodCluster::onNewThread);
     Runtime.getRuntime().addShutdownHook(closeAtExit);
   }
 
@@ -128,7 +132,7 @@ public final class SynodCluster implements AutoCloseable {
 
   /** Returns a client that uses all nodes. It is closed with the cluster. */
   public SynodClient client() {
-    return client;
+    return client.join();
   }
 
   /** Returns all nodes, including stopped nodes. */
@@ -267,7 +271,7 @@ public final class SynodCluster implements AutoCloseable {
   private synchronized void shutDown() {
     if (!isClosed) {
       isClosed = true;
-      client.close();
+      client().close();
       stopAll();
       deleteFiles();
     }

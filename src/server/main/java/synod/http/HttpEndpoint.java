@@ -3,6 +3,8 @@ package synod.http;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
+import org.slf4j.LoggerFactory;
+import synod.etcd.messages.PutRequest;
 import synod.http.admin.Metrics;
 import synod.node.service.Endpoint;
 import synod.node.service.NodeServices;
@@ -11,8 +13,8 @@ import synod.server.SharedResources;
 
 /** A replica's HTTP API and live page. Each replica has its own instance. */
 public final class HttpEndpoint implements Endpoint {
-  /** The metrics are created before the replica, so that they miss no event. */
-  private final Metrics metrics;
+  /** The first event waits until the metrics exist, so that they miss no event. */
+  private final CompletableFuture<Metrics> metrics;
 
   private final Function<SharedResources, CompletionStage<?>> next;
 
@@ -21,27 +23,39 @@ public final class HttpEndpoint implements Endpoint {
   }
 
   /**
+   * Creates an endpoint, and begins to initialize its libraries on another thread while the caller
+   * starts the replica.
+   *
    * @param next starts another API that shares resources with the HTTP API, such as {@code
    *     EtcdServer::start}
    */
   public HttpEndpoint(Function<SharedResources, CompletionStage<?>> next) {
-    this(new Metrics(), next);
+    this.next = next;
+    // SLF4J gives placeholder loggers to other threads while one thread initializes it.
+    LoggerFactory.getILoggerFactory();
+    // Unlike a thread of the common pool, a new thread inherits the context class loader.
+    metrics =
+        CompletableFuture.supplyAsync(
+            HttpEndpoint::prepare, task -> new Thread(task, "synod-prepare").start());
   }
 
-  /** Creates an endpoint with existing metrics, which must not be shared with another endpoint. */
-  public HttpEndpoint(Metrics metrics, Function<SharedResources, CompletionStage<?>> next) {
-    this.metrics = metrics;
-    this.next = next;
+  /**
+   * Initializes only libraries that the replica itself does not use, because two threads that
+   * initialize the same classes in different orders can deadlock.
+   */
+  private static Metrics prepare() {
+    PutRequest.getDescriptor();
+    return new Metrics();
   }
 
   @Override
   public void on(NodeEvent event) {
-    metrics.count(event);
+    metrics.join().count(event);
   }
 
   @Override
   public CompletionStage<?> open(NodeServices services) {
-    return HttpServer.start(services, metrics)
+    return HttpServer.start(services, metrics.join())
         .thenCompose(binding -> next.apply(binding.resources()));
   }
 }

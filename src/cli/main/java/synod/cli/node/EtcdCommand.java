@@ -6,7 +6,6 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import picocli.CommandLine.Command;
@@ -21,7 +20,6 @@ import synod.cli.io.Version;
 import synod.etcd.EtcdServer;
 import synod.etcd.admin.EtcdOptions;
 import synod.http.HttpEndpoint;
-import synod.http.admin.Metrics;
 import synod.node.config.ConfigReader;
 import synod.node.config.NodeConfig;
 
@@ -93,7 +91,6 @@ public final class EtcdCommand implements Runnable {
     }
     EtcdFlags given = EtcdFlags.read(flags, System.getenv());
     LogFlags.apply(given);
-    CompletableFuture<Metrics> metrics = NodeProcess.prepare();
     // Logging is configured on first use, so the logger must not be a static field.
     Logger log = LoggerFactory.getLogger(EtcdCommand.class);
     EtcdSettings settings = new EtcdSettings(given);
@@ -105,7 +102,7 @@ public final class EtcdCommand implements Runnable {
     NodeProcess.run(
         node,
         ConfigReader.akkaConfig(config, node),
-        new HttpEndpoint(metrics.join(), resources -> EtcdServer.start(resources, options)),
+        new HttpEndpoint(resources -> EtcdServer.start(resources, options)),
         () -> {
           settings.cluster().keep(config);
           log.info(

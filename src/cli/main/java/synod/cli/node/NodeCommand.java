@@ -2,7 +2,6 @@ package synod.cli.node;
 
 import com.typesafe.config.Config;
 import java.io.PrintWriter;
-import java.util.concurrent.CompletableFuture;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -10,7 +9,6 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 import synod.etcd.EtcdServer;
 import synod.http.HttpEndpoint;
-import synod.http.admin.Metrics;
 import synod.node.config.ConfigReader;
 import synod.node.config.NodeConfig;
 
@@ -43,7 +41,6 @@ public final class NodeCommand implements Runnable {
 
   @Override
   public void run() {
-    CompletableFuture<Metrics> metrics = NodeProcess.prepare();
     if (member != null) {
       options.join(options.name(), member);
     }
@@ -53,7 +50,7 @@ public final class NodeCommand implements Runnable {
     NodeProcess.run(
         node,
         ConfigReader.akkaConfig(config, node),
-        new HttpEndpoint(metrics.join(), EtcdServer::start),
+        new HttpEndpoint(EtcdServer::start),
         () -> {
           PrintWriter out = spec.commandLine().getOut();
           out.println(

@@ -1,16 +1,11 @@
 package synod.cli.node;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.typesafe.config.Config;
 import java.time.Duration;
-import java.util.concurrent.CompletableFuture;
 import org.jline.utils.Signals;
-import org.slf4j.LoggerFactory;
 import synod.cli.io.CommandFailedException;
 import synod.cli.io.Waiting;
-import synod.etcd.messages.PutRequest;
 import synod.http.HttpEndpoint;
-import synod.http.admin.Metrics;
 import synod.node.Synod;
 import synod.node.config.NodeConfig;
 
@@ -29,24 +24,6 @@ final class NodeProcess {
   private NodeProcess(Synod node, Duration timeout) {
     this.node = node;
     this.timeout = timeout;
-  }
-
-  /**
-   * Initializes libraries on a background thread while the caller reads the configuration. Only
-   * libraries that don't depend on the configuration are initialized. The caller must wait for the
-   * result before it starts the node, because two threads that initialize the same classes in
-   * different orders can deadlock.
-   */
-  static CompletableFuture<Metrics> prepare() {
-    // Initialize SLF4J first, because it returns placeholder loggers to other threads during its
-    // initialization.
-    LoggerFactory.getILoggerFactory();
-    return CompletableFuture.supplyAsync(
-        () -> {
-          PutRequest.getDescriptor();
-          new ObjectMapper().createObjectNode();
-          return new Metrics();
-        });
   }
 
   /**
