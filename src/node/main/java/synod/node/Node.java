@@ -1,6 +1,7 @@
 package synod.node;
 
 import akka.Done;
+import akka.actor.AddressFromURIString;
 import akka.actor.BootstrapSetup;
 import akka.actor.CoordinatedShutdown;
 import akka.actor.typed.ActorRef;
@@ -8,6 +9,8 @@ import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.Props;
 import akka.actor.typed.javadsl.AskPattern;
+import akka.cluster.typed.Cluster;
+import akka.cluster.typed.JoinSeedNodes;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigValueFactory;
 import java.security.SecureRandom;
@@ -61,6 +64,7 @@ public final class Node {
   /** Time allowed for the actor system to terminate after the node's roles have stopped. */
   private static final Duration TERMINATION_TIMEOUT = Duration.ofSeconds(3);
 
+  private static final String SEED_NODES = "akka.cluster.seed-nodes";
   private static final Logger LOG = LoggerFactory.getLogger(Node.class);
 
   private final NodeContext node;
@@ -82,6 +86,7 @@ public final class Node {
     peers = new Peers(node, roles, participation, transport);
     system = createSystem(akka, loop, spawned);
     transport.attach(system);
+    joinAkkaCluster(akka);
     storage.onFailure(cause -> system.tell(new NodeGuardian.StorageFailed(storageFailure(cause))));
     NodeGuardian.Started started = spawned.join();
 
@@ -192,7 +197,8 @@ public final class Node {
     return ActorSystem.create(
         NodeGuardian.create(node, roles, participation, peers, membership, started),
         cluster,
-        BootstrapSetup.create(withSeeds(akka, cluster, participation.members()))
+        BootstrapSetup.create(
+                akka.withValue(SEED_NODES, ConfigValueFactory.fromIterable(List.of())))
             .withDefaultExecutionContext(ExecutionContext.fromExecutor(loop)));
   }
 
@@ -207,7 +213,7 @@ public final class Node {
         chaos,
         roles.learner().actor(),
         spawn(
-            ReconfigurationActor.create(node, participation, roles.gateway()),
+            ReconfigurationActor.create(node, participation, peers, roles.gateway()),
             ReconfigurationActor.NAME),
         spawn(LeaderTransferActor.create(node, peers), LeaderTransferActor.NAME),
         spawn(RelayActor.create(node.config(), participation::members), RelayActor.NAME));
@@ -217,17 +223,24 @@ public final class Node {
     return system.systemActorOf(Supervision.resuming(behavior), name, Props.empty());
   }
 
-  /** Uses the current acceptors as seed nodes, since the configured ones may have been replaced. */
-  private static Config withSeeds(Config akka, String cluster, Members members) {
-    if (members.epoch() == 0) {
-      return akka;
+  /**
+   * Contacts the seed nodes. The peer port must already forward Akka's connections: a peer that
+   * knows this process but cannot connect to it may quarantine it.
+   */
+  private void joinAkkaCluster(Config akka) {
+    Members members = participation.members();
+    List<String> seeds = akka.getStringList(SEED_NODES);
+    if (members.epoch() > 0) {
+      // The configured seed nodes may have been replaced.
+      seeds =
+          members.quorums().acceptors().stream()
+              .flatMap(name -> members.node(name).stream())
+              .map(seed -> seed.akkaAddress(node.config().clusterName()))
+              .toList();
     }
-    List<String> seeds =
-        members.quorums().acceptors().stream()
-            .flatMap(name -> members.node(name).stream())
-            .map(seed -> seed.akkaAddress(cluster))
-            .toList();
-    return akka.withValue("akka.cluster.seed-nodes", ConfigValueFactory.fromIterable(seeds));
+    Cluster.get(system)
+        .manager()
+        .tell(new JoinSeedNodes(seeds.stream().map(AddressFromURIString::parse).toList()));
   }
 
   /**

@@ -157,6 +157,11 @@ final class OutboundConnection {
     }
   }
 
+  private void setUp(boolean up) {
+    isUp = up;
+    traffic.isConnected = up;
+  }
+
   private void retryAfter(long millis) {
     Runnable again =
         () -> {
@@ -264,7 +269,7 @@ final class OutboundConnection {
         }
         silentIncarnation = 0;
         lastRefusal = "";
-        isUp = true;
+        setUp(true);
       } else if (kind == Frame.ECHO) {
         traffic.roundTrips().record(System.nanoTime() - createdAt - reader.varint());
       } else if (kind == Frame.REFUSED) {
@@ -307,7 +312,7 @@ final class OutboundConnection {
         return;
       }
       attempt = null;
-      isUp = false;
+      setUp(false);
       if (pings != null) {
         pings.cancel(false);
       }

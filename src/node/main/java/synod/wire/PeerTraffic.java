@@ -10,6 +10,12 @@ public final class PeerTraffic {
   final AtomicLong dropped = new AtomicLong();
   final AtomicLong heartbeats = new AtomicLong();
   private final LatencyHistogram roundTrips = new LatencyHistogram();
+  volatile boolean isConnected;
+
+  /** Whether this node's connection to the peer is up. If it is not, messages are dropped. */
+  public boolean isConnected() {
+    return isConnected;
+  }
 
   /** The size of the messages sent to the peer, without framing and TLS. */
   public long sentBytes() {

@@ -2,7 +2,11 @@ package synod.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import akka.actor.ExtendedActorSystem;
+import akka.actor.PoisonPill;
+import akka.actor.typed.javadsl.Adapter;
 import akka.actor.typed.javadsl.AskPattern;
+import akka.remote.RemoteActorRefProvider;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -17,6 +21,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import scala.Option;
 import synod.model.internal.Result;
 import synod.model.request.Outcome;
 import synod.node.config.NodeConfig;
@@ -43,7 +48,7 @@ class MembersClusterTest {
 
       List<NodeConfig.Node> nodes = new ArrayList<>(cluster.members("n1").nodes());
       nodes.add(asLearner(n4));
-      // The other nodes keep serving while the change waits for the stopped node's answer.
+      // The other nodes keep serving during the change.
       AtomicBoolean isChanged = new AtomicBoolean();
       CompletableFuture<Void> writer =
           CompletableFuture.runAsync(
@@ -177,8 +182,10 @@ class MembersClusterTest {
 
   @Test
   void concurrentRequestsForTheMembersShareOnePoll() throws Exception {
-    try (TestCluster cluster = new TestCluster(directory, 2, 1, "")) {
-      cluster.start("n1"); // n2 stays down, so that all requests arrive during one poll
+    try (TestCluster cluster = new TestCluster(directory, 2, 1, "").startAll()) {
+      // n2 stays connected but does not answer, so that all requests arrive during one poll.
+      Adapter.toClassic(cluster.node("n2").services().membership())
+          .tell(PoisonPill.getInstance(), null);
       NodeServices services = cluster.node("n1").services();
       List<CompletableFuture<MembersMessage.Seen>> answers =
           Stream.generate(() -> look(services)).limit(10).toList();
@@ -188,6 +195,22 @@ class MembersClusterTest {
           .allMatch(seen -> seen.reports().keySet().equals(Set.of("n1")));
       assertThat(look(services).join()).isNotSameAs(answers.get(0).join());
     }
+  }
+
+  @Test
+  void theMembersCanBeChangedAfterAkkaHasQuarantinedANode() throws Exception {
+    try (TestCluster cluster = new TestCluster(directory, 2, "").startAll()) {
+      TestCluster.await(() -> cluster.status("n1").members().contains("n2"), "n2 has joined");
+      ExtendedActorSystem victim = classicSystem(cluster, "n2");
+      ((RemoteActorRefProvider) classicSystem(cluster, "n1").provider())
+          .quarantine(victim.provider().getDefaultAddress(), Option.apply(victim.uid()), "a test");
+
+      assertDone(cluster.change("n1", cluster.members("n1").nodes()));
+    }
+  }
+
+  private static ExtendedActorSystem classicSystem(TestCluster cluster, String node) {
+    return (ExtendedActorSystem) Adapter.toClassic(cluster.node(node).services().system());
   }
 
   private static CompletableFuture<MembersMessage.Seen> look(NodeServices services) {

@@ -19,17 +19,15 @@ import synod.node.runtime.Participation;
 import synod.node.runtime.PeerActors;
 import synod.node.status.NodeStatus;
 import synod.paxos.Role;
+import synod.wire.PeerTraffic;
 
 /**
- * Polls other nodes for their progress, and answers their polls. A poll ends when all nodes have
- * answered or timed out. Used only by the {@link ReconfigurationActor}.
+ * Polls other nodes for their progress, and answers their polls. A poll ends when all connected
+ * nodes have answered or timed out. Used only by the {@link ReconfigurationActor}.
  */
 final class MemberPolls {
-  /** How long to wait for nodes that may be down. */
+  /** How long to wait for a node that is connected but may have stopped responding. */
   private static final Duration ANSWER_TIMEOUT = Duration.ofSeconds(1);
-
-  /** The timeout for nodes that Akka considers unreachable but that may have just come back. */
-  private static final Duration UNREACHABLE_TIMEOUT = Duration.ofMillis(100);
 
   private record Poll(
       long nonce,
@@ -124,9 +122,11 @@ final class MemberPolls {
   }
 
   private boolean isAwaited(Poll poll, String name) {
-    boolean isUnreachable = node.status().view().unreachable().contains(name);
-    Duration timeout = isUnreachable ? UNREACHABLE_TIMEOUT : ANSWER_TIMEOUT;
-    return !poll.reports.containsKey(name) && node.now() - poll.began < timeout.toNanos();
+    PeerTraffic peer = node.status().load().peers().get(name);
+    return peer != null
+        && peer.isConnected()
+        && !poll.reports.containsKey(name)
+        && node.now() - poll.began < ANSWER_TIMEOUT.toNanos();
   }
 
   private Report report() {

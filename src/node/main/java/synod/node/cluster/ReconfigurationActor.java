@@ -37,7 +37,7 @@ import synod.node.message.MembersMessage.Report;
 import synod.node.message.MembersMessage.Seen;
 import synod.node.runtime.NodeContext;
 import synod.node.runtime.Participation;
-import synod.node.runtime.PeerActors;
+import synod.node.runtime.Peers;
 import synod.node.runtime.RoleRef;
 import synod.node.status.MemberStates;
 import synod.node.status.NodeStatus;
@@ -96,16 +96,14 @@ public final class ReconfigurationActor extends AbstractBehavior<MembersMessage>
       TimerScheduler<MembersMessage> timers,
       NodeContext node,
       Participation participation,
+      Peers peers,
       RoleRef<GatewayMessage> gateway) {
     super(context);
     this.node = node;
     this.participation = participation;
     this.gateway = gateway;
     this.timers = timers;
-    PeerActors peers =
-        new PeerActors(
-            context.getSystem(), node.config(), participation::members, "/system/" + NAME);
-    this.polls = new MemberPolls(node, participation, peers);
+    this.polls = new MemberPolls(node, participation, peers.connect(NAME, context.getSelf()));
     this.answers =
         context.messageAdapter(
             GatewayMessage.Replies.class, answered -> new Answered(answered.replies()));
@@ -113,11 +111,13 @@ public final class ReconfigurationActor extends AbstractBehavior<MembersMessage>
   }
 
   public static Behavior<MembersMessage> create(
-      NodeContext node, Participation participation, RoleRef<GatewayMessage> gateway) {
+      NodeContext node, Participation participation, Peers peers, RoleRef<GatewayMessage> gateway) {
     return Behaviors.setup(
         context ->
             Behaviors.withTimers(
-                timers -> new ReconfigurationActor(context, timers, node, participation, gateway)));
+                timers ->
+                    new ReconfigurationActor(
+                        context, timers, node, participation, peers, gateway)));
   }
 
   @Override

@@ -13,7 +13,8 @@ import synod.node.message.CborSerializable;
 
 /**
  * Sends messages to the actors with a given name on other nodes. Actors that are needed to serve
- * requests use {@link Peers#connect}; all other actors use Akka's remoting. Thread-safe.
+ * requests or to change the members use {@link Peers#connect}, because Akka's remoting can
+ * quarantine a live peer until it restarts. Thread-safe.
  */
 public final class PeerActors {
   private final String self;
