@@ -8,7 +8,6 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 import synod.client.SynodClient;
@@ -37,8 +36,6 @@ import synod.embedded.internal.NodeSpec;
  * <p>Thread-safe.
  */
 public final class SynodReplica implements AutoCloseable {
-  private static final long POLL_MILLIS = 5;
-
   private final NodeHandle node;
 
   private SynodReplica(NodeHandle node) {
@@ -76,15 +73,7 @@ public final class SynodReplica implements AutoCloseable {
    * @throws InterruptedException if the thread is interrupted while it waits
    */
   public boolean awaitReady(Duration timeout) throws InterruptedException {
-    long start = System.nanoTime();
-    CompletableFuture<Void> stopped = node.whenStopped().toCompletableFuture();
-    while (!node.state().ready()) {
-      if (stopped.isDone() || Duration.ofNanos(System.nanoTime() - start).compareTo(timeout) >= 0) {
-        return false;
-      }
-      Thread.sleep(POLL_MILLIS);
-    }
-    return true;
+    return node.awaitReady(timeout);
   }
 
   /**

@@ -2,9 +2,9 @@ package synod.node;
 
 import com.typesafe.config.Config;
 import java.time.Duration;
+import java.time.temporal.ChronoUnit;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.locks.LockSupport;
 import synod.client.InternalClient;
 import synod.client.SynodClient;
 import synod.node.config.Addresses;
@@ -18,6 +18,7 @@ import synod.node.service.Endpoint;
 import synod.node.service.LocalWorker;
 import synod.node.service.NodeServices;
 import synod.node.status.NodeStatus;
+import synod.node.status.StatusWaiters;
 import synod.paxos.Role;
 import synod.storage.DataDirectory;
 
@@ -28,12 +29,11 @@ import synod.storage.DataDirectory;
  * <p>Thread-safe.
  */
 public final class Synod implements AutoCloseable {
-  private static final Duration POLL = Duration.ofMillis(20);
-
   private final Node node;
 
   private Synod(Node node) {
     this.node = node;
+    node.whenTerminated().whenComplete((done, error) -> node.services().status().waiters().wake());
   }
 
   /**
@@ -100,13 +100,18 @@ public final class Synod implements AutoCloseable {
    * @return false if the replica stopped first or the thread was interrupted
    */
   public boolean awaitReady() {
-    while (!hasEnded() && !Thread.currentThread().isInterrupted()) {
-      if (isReady()) {
-        return true;
-      }
-      LockSupport.parkNanos(POLL.toNanos());
+    try {
+      return awaitReady(ChronoUnit.FOREVER.getDuration());
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      return false;
     }
-    return false;
+  }
+
+  /** Waits until the replica is ready. Returns false if it stops or the timeout elapses first. */
+  public boolean awaitReady(Duration timeout) throws InterruptedException {
+    StatusWaiters waiters = services().status().waiters();
+    return waiters.await(() -> hasEnded() || isReady(), timeout) && !hasEnded();
   }
 
   /** Returns whether the replica serves requests; a replica without a gateway only has to run. */

@@ -1,5 +1,6 @@
 package synod.embedded.hosted;
 
+import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiConsumer;
@@ -29,6 +30,11 @@ final class HostedNode implements NodeHandle {
         ballot.epoch(),
         ballot.round(),
         view.leading());
+  }
+
+  @Override
+  public boolean awaitReady(Duration timeout) throws InterruptedException {
+    return node.awaitReady(timeout);
   }
 
   @Override

@@ -1,5 +1,6 @@
 package synod.embedded.internal;
 
+import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiConsumer;
@@ -24,6 +25,9 @@ public interface NodeHandle {
       boolean leading) {}
 
   State state();
+
+  /** Waits until the node is ready. Returns false if it stops or the timeout elapses first. */
+  boolean awaitReady(Duration timeout) throws InterruptedException;
 
   /** Returns whether the cluster has users or roles, or its members have ever changed. */
   boolean isReconfigured();

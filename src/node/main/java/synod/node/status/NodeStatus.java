@@ -6,7 +6,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedSet;
-import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
 import synod.model.internal.AccessControl;
 import synod.model.internal.FormatVersion;
@@ -264,7 +263,7 @@ public final class NodeStatus {
   }
 
   private volatile View view;
-  private final RevisionWaiters waiters = new RevisionWaiters(() -> view().revision());
+  private final StatusWaiters waiters = new StatusWaiters(() -> view().revision());
 
   private ReplicaView replica =
       new ReplicaView(
@@ -362,10 +361,14 @@ public final class NodeStatus {
   /** Records whether the replica is up to date, as confirmed by a quorum or by another node. */
   public void confirmCurrent(boolean isCurrent) {
     hasBeenCurrent = isCurrent;
+    waiters.wake();
   }
 
   public void access(AccessControl present) {
     access = present;
+    if (!hasBeenCurrent) {
+      waiters.wake();
+    }
   }
 
   public NodeLoad load() {
@@ -381,12 +384,9 @@ public final class NodeStatus {
     replica = change.apply(replica);
   }
 
-  /**
-   * Returns a future that completes with true when this node's replica reaches the revision. To
-   * stop waiting, the caller completes the future itself.
-   */
-  public CompletableFuture<Boolean> reached(long revision) {
-    return waiters.await(revision);
+  /** The callers that are woken when the {@link #view} or {@link #knowsAccess} changes. */
+  public StatusWaiters waiters() {
+    return waiters;
   }
 
   public void update(UnaryOperator<View> change) {

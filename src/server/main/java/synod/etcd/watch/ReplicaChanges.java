@@ -59,6 +59,7 @@ public record ReplicaChanges(SharedResources resources) implements ChangeSource 
     return resources
         .services()
         .status()
+        .waiters()
         .reached(revision)
         .thenApplyAsync(isThere -> isThere, resources.loop());
   }

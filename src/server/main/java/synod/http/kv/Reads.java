@@ -154,7 +154,7 @@ public final class Reads {
   /** Waits for the revision outside the gateway. */
   private CompletionStage<Outcome> awaitRevision(
       HttpRequest request, Principal client, Operation.StaleRead read, Duration timeout) {
-    CompletableFuture<Boolean> reached = status.reached(read.minRevision());
+    CompletableFuture<Boolean> reached = status.waiters().reached(read.minRevision());
     request.onDisconnect(() -> reached.complete(false));
     request.setWaiting(true);
     return reached

@@ -1,27 +1,34 @@
 package synod.node.status;
 
+import static java.util.concurrent.TimeUnit.NANOSECONDS;
+
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 
-/** The callers that wait for this node's replica to reach a revision. Thread-safe. */
-final class RevisionWaiters {
+/** The callers that wait for a change of a {@link NodeStatus}. Thread-safe. */
+public final class StatusWaiters {
   private final LongSupplier current;
   private final TreeMap<Long, Set<CompletableFuture<Boolean>>> byRevision = new TreeMap<>();
 
   /**
    * @param current the replica's revision; {@link #wake} must be called after it has advanced
    */
-  RevisionWaiters(LongSupplier current) {
+  StatusWaiters(LongSupplier current) {
     this.current = current;
   }
 
-  /** See {@link NodeStatus#reached}. */
-  synchronized CompletableFuture<Boolean> await(long revision) {
+  /**
+   * Returns a future that completes with true when this node's replica reaches the revision. To
+   * stop waiting, the caller completes the future itself.
+   */
+  public synchronized CompletableFuture<Boolean> reached(long revision) {
     if (current.getAsLong() >= revision) {
       return CompletableFuture.completedFuture(true);
     }
@@ -31,10 +38,29 @@ final class RevisionWaiters {
     return waiter;
   }
 
-  /** Completes the waiters whose revision has been reached. */
-  void wake() {
+  /**
+   * Blocks until a condition holds, or returns false after the timeout. The condition is evaluated
+   * after each {@link #wake} and must not block.
+   */
+  public synchronized boolean await(BooleanSupplier condition, Duration timeout)
+      throws InterruptedException {
+    long left = NANOSECONDS.convert(timeout);
+    long deadline = System.nanoTime() + left;
+    while (!condition.getAsBoolean()) {
+      if (left <= 0) {
+        return false;
+      }
+      NANOSECONDS.timedWait(this, left);
+      left = deadline - System.nanoTime();
+    }
+    return true;
+  }
+
+  /** Wakes the blocked threads, and completes the waiters whose revision has been reached. */
+  public void wake() {
     List<CompletableFuture<Boolean>> reached = new ArrayList<>();
     synchronized (this) {
+      notifyAll();
       while (!byRevision.isEmpty() && byRevision.firstKey() <= current.getAsLong()) {
         reached.addAll(byRevision.pollFirstEntry().getValue());
       }
