@@ -163,7 +163,7 @@ public final class Tour {
                 (cache, changes) -> System.out.println("config at " + cache.revision()))
             .await()) {
       WriteResult written = client.put("config/colour", "blue").await();
-      config.await(((WriteResult.Applied) written).revision()).await();
+      config.reached(((WriteResult.Applied) written).revision()).await();
       System.out.println(config.get("config/colour").map(KeyValue::text).orElse("none"));
     }
   }

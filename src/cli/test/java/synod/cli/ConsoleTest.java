@@ -266,7 +266,8 @@ class ConsoleTest {
                 return APPLIED;
               }
               return answered(
-                  new Query.KeyAnswer(new KeyValue(bytes("a"), bytes("still here"), 1, 1, 1), 1));
+                  new Query.KeyAnswer(
+                      new KeyValue(bytes("a"), bytes("still here"), 1, 1, 1, 0), 1));
             });
     byte[] typed = "put a 1 --timeout 50s\nget a\n".getBytes(UTF_8);
     try (Terminal terminal = new DumbTerminal(new ByteArrayInputStream(typed), out);

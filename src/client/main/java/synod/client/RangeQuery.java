@@ -5,13 +5,14 @@ import synod.model.KeyRange;
 import synod.model.Selection;
 import synod.model.Selection.Bounds;
 import synod.model.Selection.Content;
-import synod.model.Selection.Order;
+import synod.model.Selection.SortTarget;
 
 /**
  * A range of keys to read, with sort order, limit and filters:
  *
  * <pre>{@code
- * client.range(RangeQuery.prefix("orders/").orderBy(Order.MOD_REVISION).descending().limit(10))
+ * client.range(
+ *     RangeQuery.prefix("orders/").orderBy(SortTarget.MOD_REVISION).descending().limit(10))
  * }</pre>
  *
  * <p>Immutable: each method returns a modified copy. Strings are encoded as UTF-8.
@@ -37,22 +38,22 @@ public record RangeQuery(Selection selection) {
 
   /** Limits the result to the first {@code keys} keys in sort order; 0 means no limit. */
   public RangeQuery limit(int keys) {
-    return with(keys, selection.order(), selection.descending(), selection.content());
+    return with(keys, selection.sortTarget(), selection.descending(), selection.content());
   }
 
-  /** Sets the sort order. By default, keys are sorted by their bytes. */
-  public RangeQuery orderBy(Order order) {
-    return with(selection.limit(), order, selection.descending(), selection.content());
+  /** Sets the field to sort by. By default, keys are sorted by their bytes. */
+  public RangeQuery orderBy(SortTarget target) {
+    return with(selection.limit(), target, selection.descending(), selection.content());
   }
 
   /** Reverses the sort order. */
   public RangeQuery descending() {
-    return with(selection.limit(), selection.order(), true, selection.content());
+    return with(selection.limit(), selection.sortTarget(), true, selection.content());
   }
 
   /** Omits the values: the returned entries have empty values. */
   public RangeQuery keysOnly() {
-    return with(selection.limit(), selection.order(), selection.descending(), Content.KEYS);
+    return with(selection.limit(), selection.sortTarget(), selection.descending(), Content.KEYS);
   }
 
   /** Selects only keys that were created at or before this revision. */
@@ -61,7 +62,7 @@ public record RangeQuery(Selection selection) {
         new Selection(
             selection.range(),
             selection.limit(),
-            selection.order(),
+            selection.sortTarget(),
             selection.descending(),
             selection.modified(),
             new Bounds(selection.created().min(), revision),
@@ -69,15 +70,15 @@ public record RangeQuery(Selection selection) {
   }
 
   RangeQuery countOnly() {
-    return with(0, Order.KEY, false, Content.COUNT);
+    return with(0, SortTarget.KEY, false, Content.COUNT);
   }
 
-  private RangeQuery with(int limit, Order order, boolean descending, Content content) {
+  private RangeQuery with(int limit, SortTarget target, boolean descending, Content content) {
     return new RangeQuery(
         new Selection(
             selection.range(),
             limit,
-            order,
+            target,
             descending,
             selection.modified(),
             selection.created(),

@@ -75,7 +75,7 @@ final class RangeReading {
   }
 
   private boolean isInOrderOfKeys() {
-    return selection.order() == Selection.Order.KEY && !selection.descending();
+    return selection.sortTarget() == Selection.SortTarget.KEY && !selection.descending();
   }
 
   /**
@@ -98,7 +98,7 @@ final class RangeReading {
         new Selection(
             new KeyRange(from, selection.range().end()),
             selection.limit(),
-            selection.order(),
+            selection.sortTarget(),
             selection.descending(),
             selection.modified(),
             selection.created(),

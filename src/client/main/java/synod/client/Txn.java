@@ -9,10 +9,10 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import synod.model.KeyRange;
 import synod.model.Transaction;
+import synod.model.Transaction.CompareTarget;
 import synod.model.Transaction.Comparison;
 import synod.model.Transaction.Relation;
 import synod.model.Transaction.Step;
-import synod.model.Transaction.Target;
 
 /**
  * Builds a transaction, whose steps execute atomically in one revision. The steps before {@link
@@ -45,7 +45,7 @@ public final class Txn {
 
   /** Requires that the key exists. */
   public Txn ifExists(String key) {
-    return when(number(key, Target.MOD_REVISION, Relation.NOT_EQUAL, 0));
+    return when(number(key, CompareTarget.MOD_REVISION, Relation.NOT_EQUAL, 0));
   }
 
   /** Requires that the key does not exist. */
@@ -58,7 +58,7 @@ public final class Txn {
     return when(
         new Comparison(
             KeyRange.of(key.getBytes(UTF_8)),
-            Target.VALUE,
+            CompareTarget.VALUE,
             Relation.EQUAL,
             0,
             value.getBytes(UTF_8)));
@@ -69,15 +69,16 @@ public final class Txn {
    * since it was read.
    */
   public Txn ifRevision(String key, long modRevision) {
-    return when(number(key, Target.MOD_REVISION, Relation.EQUAL, modRevision));
+    return when(number(key, CompareTarget.MOD_REVISION, Relation.EQUAL, modRevision));
   }
 
   /** Requires that the key was created at this revision, regardless of later updates. */
   public Txn ifCreatedAt(String key, long createRevision) {
-    return when(number(key, Target.CREATE_REVISION, Relation.EQUAL, createRevision));
+    return when(number(key, CompareTarget.CREATE_REVISION, Relation.EQUAL, createRevision));
   }
 
-  private static Comparison number(String key, Target target, Relation relation, long number) {
+  private static Comparison number(
+      String key, CompareTarget target, Relation relation, long number) {
     return new Comparison(KeyRange.of(key.getBytes(UTF_8)), target, relation, number, NO_VALUE);
   }
 
@@ -89,7 +90,7 @@ public final class Txn {
 
   /** Sets a key and detaches it from its lease, if it has one. */
   public Txn put(String key, String value) {
-    return step(new Transaction.Put(key.getBytes(UTF_8), value.getBytes(UTF_8), false));
+    return step(new Transaction.Put(key.getBytes(UTF_8), value.getBytes(UTF_8), 0, false));
   }
 
   /** Puts a key that is deleted when the lease ends. */

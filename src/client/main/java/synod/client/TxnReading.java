@@ -68,7 +68,7 @@ final class TxnReading {
   /** Adds the steps of the branch that the transaction took. */
   private void add(Transaction transaction) {
     for (Step step : succeeded.next() ? transaction.success() : transaction.failure()) {
-      if (step instanceof Transaction.Nested nested) {
+      if (step instanceof Transaction.NestedTransaction nested) {
         add(nested.transaction());
       } else if (step instanceof Transaction.Delete delete) {
         add(deleted.next(), delete.wantPrevious());

@@ -21,6 +21,7 @@ import synod.model.Reason;
 import synod.model.internal.Command;
 import synod.model.internal.Command.Condition;
 import synod.model.internal.Query;
+import synod.model.internal.RequestLimits;
 import synod.model.internal.Result;
 import synod.model.internal.SessionId;
 import synod.model.request.ClientCodec;
@@ -108,7 +109,9 @@ public final class FakeCluster implements ClientCore.Shell {
 
   @Override
   public void send(ClientSettings.Node node, Batch batch, byte[] requests, Duration useful) {
-    received.get(node.name()).add(new Message(batch, ClientCodec.decodeRequests(requests)));
+    received
+        .get(node.name())
+        .add(new Message(batch, ClientCodec.decodeRequests(requests, RequestLimits.DEFAULT)));
   }
 
   @Override

@@ -40,7 +40,8 @@ public final class FakeStore implements Function<Request, Outcome> {
       revision++;
       long created = old == null ? revision : old.createRevision();
       long version = old == null ? 1 : old.version() + 1;
-      keys.put(text(put.key()), new KeyValue(put.key(), put.value(), created, revision, version));
+      keys.put(
+          text(put.key()), new KeyValue(put.key(), put.value(), created, revision, version, 0));
       return new Result.Applied(revision, version, put.wantPrevious() ? old : null);
     }
     if (command instanceof Command.Delete delete) {

@@ -15,6 +15,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
+import synod.model.internal.RequestLimits;
 import synod.model.request.ClientCodec;
 import synod.model.request.Outcome;
 import synod.model.request.Reply;
@@ -68,7 +69,8 @@ public final class RemoteGateway implements AutoCloseable {
 
   private void serve(HttpExchange exchange, Function<Request, Outcome> answer) throws IOException {
     List<Reply> replies = new ArrayList<>();
-    List<Request> batch = ClientCodec.decodeRequests(exchange.getRequestBody().readAllBytes());
+    List<Request> batch =
+        ClientCodec.decodeRequests(exchange.getRequestBody().readAllBytes(), RequestLimits.DEFAULT);
     for (Request request : batch) {
       requests.incrementAndGet();
       Outcome outcome = answer.apply(request);

@@ -73,7 +73,7 @@ class SynodClientTest {
 
     assertThat(get(client.put("a", "1")))
         .isEqualTo(new WriteResult.Applied(1, 1, Optional.empty(), 17));
-    KeyValue first = new KeyValue(bytes("a"), bytes("1"), 1, 1, 1);
+    KeyValue first = new KeyValue(bytes("a"), bytes("1"), 1, 1, 1, 0);
     assertThat(get(client.get("a"))).isEqualTo(new GetResult(Optional.of(first), 1));
     assertThat(get(client.get("b")).entry()).isEmpty();
 

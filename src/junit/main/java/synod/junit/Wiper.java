@@ -57,7 +57,7 @@ final class Wiper {
   /** Guards against a running application attaching a lease to the key after the key was listed. */
   private static Transaction.Comparison hasNoLease(KeyRange key) {
     return new Transaction.Comparison(
-        key, Transaction.Target.LEASE, Transaction.Relation.EQUAL, 0, new byte[0]);
+        key, Transaction.CompareTarget.LEASE, Transaction.Relation.EQUAL, 0, new byte[0]);
   }
 
   private static CompletableFuture<Boolean> delete(

@@ -3,44 +3,43 @@ package synod.model;
 import java.util.Arrays;
 import java.util.Objects;
 import java.util.Optional;
-import org.jspecify.annotations.Nullable;
 
 /**
  * One change to a key. All changes made by a transaction share one revision, and a key changes at
  * most once per revision. Key and value arrays are shared and must not be modified.
  *
- * @param value null if the key was deleted
+ * <p>As in etcd, a deletion has an empty value and version 0. Use {@link #entry} or {@link
+ * #isDelete} to distinguish it from a put of an empty value.
+ *
+ * @param value the key's value after the change; empty if it was deleted
  * @param createRevision the revision that created the key; 0 if it was deleted
  * @param version the key's version after the change; 0 if it was deleted
  * @param lease the key's lease after the change; 0 for none
  */
 public record KeyChange(
-    long revision,
-    byte[] key,
-    byte @Nullable [] value,
-    long createRevision,
-    long version,
-    long lease) {
+    long revision, byte[] key, byte[] value, long createRevision, long version, long lease) {
+  private static final byte[] NO_VALUE = {};
+
   public KeyChange {
     Objects.requireNonNull(key, "key");
+    Objects.requireNonNull(value, "value");
   }
 
-  /** Creates a change that leaves the key without a lease. */
-  public KeyChange(
-      long revision, byte[] key, byte @Nullable [] value, long createRevision, long version) {
-    this(revision, key, value, createRevision, version, 0);
+  /** Returns the change that deletes a key. */
+  public static KeyChange deletion(long revision, byte[] key) {
+    return new KeyChange(revision, key, NO_VALUE, 0, 0, 0);
   }
 
   /** Returns the key's value and metadata after this change; empty if the key was deleted. */
   public Optional<KeyValue> entry() {
-    return value == null
+    return isDelete()
         ? Optional.empty()
         : Optional.of(new KeyValue(key, value, createRevision, revision, version, lease));
   }
 
   /** Whether this change deleted the key. */
   public boolean isDelete() {
-    return value == null;
+    return version == 0;
   }
 
   @Override

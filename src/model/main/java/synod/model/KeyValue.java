@@ -19,11 +19,6 @@ public record KeyValue(
     Objects.requireNonNull(value, "value");
   }
 
-  /** Creates an entry without a lease. */
-  public KeyValue(byte[] key, byte[] value, long createRevision, long modRevision, long version) {
-    this(key, value, createRevision, modRevision, version, 0);
-  }
-
   /** Returns the value decoded as UTF-8. */
   public String text() {
     return new String(value, StandardCharsets.UTF_8);

@@ -15,14 +15,14 @@ import java.util.Objects;
 public record Selection(
     KeyRange range,
     int limit,
-    Order order,
+    SortTarget sortTarget,
     boolean descending,
     Bounds modified,
     Bounds created,
     Content content) {
   public Selection {
     Objects.requireNonNull(range, "range");
-    Objects.requireNonNull(order, "order");
+    Objects.requireNonNull(sortTarget, "sortTarget");
     Objects.requireNonNull(modified, "modified");
     Objects.requireNonNull(created, "created");
     Objects.requireNonNull(content, "content");
@@ -30,13 +30,14 @@ public record Selection(
 
   /** Selects a whole range, in key order. */
   public static Selection all(KeyRange range) {
-    return new Selection(range, 0, Order.KEY, false, Bounds.NONE, Bounds.NONE, Content.ALL);
+    return new Selection(range, 0, SortTarget.KEY, false, Bounds.NONE, Bounds.NONE, Content.ALL);
   }
 
   /**
-   * The sort order; ties are broken by the keys' bytes. The ordinals are part of the binary format.
+   * The field to sort by; ties are broken by the keys' bytes. The ordinals are part of the binary
+   * format.
    */
-  public enum Order {
+  public enum SortTarget {
     KEY,
     VERSION,
     CREATE_REVISION,
@@ -65,7 +66,7 @@ public record Selection(
   public record Bounds(long min, long max) {
     public static final Bounds NONE = new Bounds(0, 0);
 
-    public boolean contain(long revision) {
+    public boolean contains(long revision) {
       return (min == 0 || revision >= min) && (max == 0 || revision <= max);
     }
   }
@@ -74,7 +75,7 @@ public record Selection(
   public Comparator<KeyValue> comparator() {
     Comparator<KeyValue> byKey = Comparator.comparing(KeyValue::key, Arrays::compareUnsigned);
     Comparator<KeyValue> first =
-        switch (order) {
+        switch (sortTarget) {
           case KEY -> byKey;
           case VERSION -> Comparator.comparingLong(KeyValue::version);
           case CREATE_REVISION -> Comparator.comparingLong(KeyValue::createRevision);

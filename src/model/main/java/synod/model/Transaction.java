@@ -3,7 +3,6 @@ package synod.model;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
-import org.jspecify.annotations.Nullable;
 
 /**
  * A list of steps that are applied atomically in one revision, as in etcd. Comparisons decide which
@@ -23,7 +22,7 @@ public record Transaction(List<Comparison> comparisons, List<Step> success, List
   }
 
   /** The field of a key that is compared. The ordinals are part of the binary format. */
-  public enum Target {
+  public enum CompareTarget {
     VERSION,
     CREATE_REVISION,
     MOD_REVISION,
@@ -60,7 +59,7 @@ public record Transaction(List<Comparison> comparisons, List<Step> success, List
    * @param value the operand if the target is the value; otherwise empty
    */
   public record Comparison(
-      KeyRange range, Target target, Relation relation, long number, byte[] value) {
+      KeyRange range, CompareTarget target, Relation relation, long number, byte[] value) {
     public Comparison {
       Objects.requireNonNull(range, "range");
       Objects.requireNonNull(target, "target");
@@ -91,20 +90,25 @@ public record Transaction(List<Comparison> comparisons, List<Step> success, List
    * Sets a key's value and lease. The current value or lease can be kept only if the key exists
    * before the transaction.
    *
-   * @param value null to keep the current value
+   * @param value the new value; must be empty if {@code keepsValue} is true
+   * @param keepsValue whether the key keeps its current value
    * @param lease 0 for none, or {@link #PRESENT_LEASE} to keep the current lease
    */
-  public record Put(byte[] key, byte @Nullable [] value, long lease, boolean wantPrevious)
+  public record Put(byte[] key, byte[] value, boolean keepsValue, long lease, boolean wantPrevious)
       implements Step {
     public static final long PRESENT_LEASE = -1;
 
     public Put {
       Objects.requireNonNull(key, "key");
+      Objects.requireNonNull(value, "value");
+      if (keepsValue && value.length > 0) {
+        throw new IllegalArgumentException("a put that keeps the value must have an empty value");
+      }
     }
 
-    /** Creates a put that leaves the key without a lease. */
-    public Put(byte[] key, byte @Nullable [] value, boolean wantPrevious) {
-      this(key, value, 0, wantPrevious);
+    /** Creates a put that replaces the value. */
+    public Put(byte[] key, byte[] value, long lease, boolean wantPrevious) {
+      this(key, value, false, lease, wantPrevious);
     }
 
     public boolean keepsLease() {
@@ -116,13 +120,15 @@ public record Transaction(List<Comparison> comparisons, List<Step> success, List
       return other instanceof Put that
           && Arrays.equals(key, that.key)
           && Arrays.equals(value, that.value)
+          && keepsValue == that.keepsValue
           && lease == that.lease
           && wantPrevious == that.wantPrevious;
     }
 
     @Override
     public int hashCode() {
-      return Objects.hash(Arrays.hashCode(key), Arrays.hashCode(value), lease, wantPrevious);
+      return Objects.hash(
+          Arrays.hashCode(key), Arrays.hashCode(value), keepsValue, lease, wantPrevious);
     }
   }
 
@@ -146,8 +152,8 @@ public record Transaction(List<Comparison> comparisons, List<Step> success, List
   }
 
   /** A nested transaction. */
-  public record Nested(Transaction transaction) implements Step {
-    public Nested {
+  public record NestedTransaction(Transaction transaction) implements Step {
+    public NestedTransaction {
       Objects.requireNonNull(transaction, "transaction");
     }
   }
@@ -157,7 +163,7 @@ public record Transaction(List<Comparison> comparisons, List<Step> success, List
     int size = comparisons.size() + success.size() + failure.size();
     for (List<Step> steps : List.of(success, failure)) {
       for (Step step : steps) {
-        size += step instanceof Nested nested ? nested.transaction().size() : 0;
+        size += step instanceof NestedTransaction nested ? nested.transaction().size() : 0;
       }
     }
     return size;

@@ -46,7 +46,7 @@ import synod.client.recipe.TypedKeys;
 import synod.client.recipe.ValueCodec;
 import synod.model.KeyChange;
 import synod.model.KeyValue;
-import synod.model.Selection.Order;
+import synod.model.Selection.SortTarget;
 import synod.node.service.LocalWorker;
 
 /** Tests the Java client against a real node. Each test uses its own keys. */
@@ -87,7 +87,10 @@ class ClientHttpTest {
     assertThat(
             client
                 .range(
-                    RangeQuery.prefix("fruit/").orderBy(Order.MOD_REVISION).descending().limit(1))
+                    RangeQuery.prefix("fruit/")
+                        .orderBy(SortTarget.MOD_REVISION)
+                        .descending()
+                        .limit(1))
                 .await())
         .satisfies(read -> assertThat(read.more()).isTrue())
         .satisfies(read -> assertThat(text(read.entries().get(0))).isEqualTo("fruit/apple=3"));
@@ -342,10 +345,10 @@ class ClientHttpTest {
         PrefixCache.of(client, "cache/", (now, reported) -> changes.addAll(reported)).await()) {
       assertThat(cache.get("cache/a").orElseThrow().text()).isEqualTo("1");
       long put = revision(client.put("cache/b", "2").await());
-      cache.await(put).get(10, TimeUnit.SECONDS);
+      cache.reached(put).get(10, TimeUnit.SECONDS);
       assertThat(cache.entries().keySet()).containsExactly("cache/a", "cache/b");
       long deleted = revision(client.delete("cache/a").await());
-      cache.await(deleted).get(10, TimeUnit.SECONDS);
+      cache.reached(deleted).get(10, TimeUnit.SECONDS);
       assertThat(cache.get("cache/a")).isEmpty();
       assertThat(cache.revision()).isGreaterThanOrEqualTo(deleted);
       assertThat(List.of(take(changes), take(changes), take(changes)))
@@ -403,7 +406,7 @@ class ClientHttpTest {
       client.compact(last).await();
       assertThat(cache.entries().keySet()).containsExactly("missed/a", "missed/b");
       cable.plugIn();
-      cache.await(last).get(20, TimeUnit.SECONDS);
+      cache.reached(last).get(20, TimeUnit.SECONDS);
       assertThat(cache.entries().keySet()).containsExactly("missed/b", "missed/c");
     }
   }

@@ -255,7 +255,7 @@ class RecipesHttpTest {
       assertThat(take(events)).isEqualTo("ann elected");
       ann.close();
       assertThat(LeaderElection.leader(client, "handover").await()).isEmpty();
-      observer.await(client.get("a").await().revision()).await();
+      observer.reached(client.get("a").await().revision()).await();
       assertThat(observer.entries()).isEmpty();
     }
   }
@@ -318,14 +318,14 @@ class RecipesHttpTest {
   @Test
   void waitingForARevisionFailsWhenTheCacheIsClosed() throws Exception {
     PrefixCache cache = get(PrefixCache.of(client, "closed/"));
-    CompletableFuture<Void> before = cache.await(Long.MAX_VALUE);
+    CompletableFuture<Void> before = cache.reached(Long.MAX_VALUE);
 
     cache.close();
 
     assertThatThrownBy(() -> get(before)).hasCauseInstanceOf(IllegalStateException.class);
-    assertThatThrownBy(() -> get(cache.await(Long.MAX_VALUE)))
+    assertThatThrownBy(() -> get(cache.reached(Long.MAX_VALUE)))
         .hasCauseInstanceOf(IllegalStateException.class);
-    get(cache.await(cache.revision()));
+    get(cache.reached(cache.revision()));
   }
 
   @Test

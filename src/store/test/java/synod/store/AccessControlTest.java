@@ -55,7 +55,7 @@ class AccessControlTest {
   }
 
   private Result by(Principal principal, Command command) {
-    return client.apply(new Command.Authorized(principal, command));
+    return client.apply(new Command.Authorized(principal, false, command));
   }
 
   @Test
@@ -100,7 +100,7 @@ class AccessControlTest {
   @Test
   void aClientsSessionIsForItsUserAlone() {
     begin(all("a", "c"));
-    Command open = new Command.Authorized(ANN, new Command.OpenSession(60_000, "10.0.0.1"));
+    Command open = new Command.Authorized(ANN, false, new Command.OpenSession(60_000, "10.0.0.1"));
     SessionId session =
         ((Result.SessionOpened) replica.applyOne(new SessionCommand(0, null, 0, 0, open)))
             .session();
@@ -198,14 +198,15 @@ class AccessControlTest {
    */
   private long leasesOfAnn(int requests) {
     return client
-        .applyMany(requests, i -> new Command.Authorized(ANN, new Command.GrantLease(0, 600_000)))
+        .applyMany(
+            requests, i -> new Command.Authorized(ANN, false, new Command.GrantLease(0, 600_000)))
         .stream()
         .filter(Result.LeaseGranted.class::isInstance)
         .count();
   }
 
   private Result open(Principal user, String address) {
-    Command open = new Command.Authorized(user, new Command.OpenSession(600_000, address));
+    Command open = new Command.Authorized(user, false, new Command.OpenSession(600_000, address));
     return replica.applyOne(new SessionCommand(0, null, 0, 0, open));
   }
 

@@ -182,7 +182,7 @@ class CodecTest {
     Arrays.fill(value, (byte) 0x80);
     Command largest = new Command.Put(key, value, Condition.PRESENT, true);
     SessionCommand sent = sent(new SessionId(1, 0), Long.MAX_VALUE, 0, largest);
-    KeyValue entry = new KeyValue(key, value, 1, Long.MAX_VALUE, Long.MAX_VALUE);
+    KeyValue entry = new KeyValue(key, value, 1, Long.MAX_VALUE, Long.MAX_VALUE, 0);
     Result result = new Result.Applied(Long.MAX_VALUE, Long.MAX_VALUE, entry);
     ByteWriter to = new ByteWriter();
     ResultCodec.writeResult(to, result);
@@ -404,6 +404,7 @@ class CodecTest {
         UsersModel.some(ranges, previous).map(Command.SetAccess::new),
         Combinators.combine(
                 UsersModel.principals(),
+                previous,
                 blobs().map(key -> new Command.Delete(key, Condition.NONE, true)))
             .as(Command.Authorized::new),
         Combinators.combine(blobs(), blobs(), conditions, previous, longs()).as(Command.Put::new),
@@ -426,7 +427,7 @@ class CodecTest {
     Arbitrary<Transaction.Comparison> comparisons =
         Combinators.combine(
                 ranges,
-                Arbitraries.of(Transaction.Target.values()),
+                Arbitraries.of(Transaction.CompareTarget.values()),
                 Arbitraries.of(Transaction.Relation.values()),
                 longs(),
                 blobs())
@@ -437,12 +438,13 @@ class CodecTest {
             Tuple.of(
                 2,
                 Combinators.combine(blobs(), blobs().injectNull(0.2), longs(), previous)
-                    .as(Transaction.Put::new)),
+                    .as(Replica::putStep)),
             Tuple.of(1, Combinators.combine(ranges, previous).as(Transaction.Delete::new)),
             Tuple.of(1, Combinators.combine(selections(), longs()).as(Transaction.Read::new)),
             Tuple.of(
                 depth == 0 ? 0 : 1,
-                Arbitraries.lazy(() -> transactions(depth - 1)).map(Transaction.Nested::new)));
+                Arbitraries.lazy(() -> transactions(depth - 1))
+                    .map(Transaction.NestedTransaction::new)));
     Arbitrary<List<Transaction.Step>> branches = steps.list().ofMaxSize(3);
     return Combinators.combine(comparisons.list().ofMaxSize(2), branches, branches)
         .as(Transaction::new);
@@ -504,7 +506,7 @@ class CodecTest {
     return Combinators.combine(
             Combinators.combine(blobs(), blobs()).as(KeyRange::new),
             Arbitraries.integers(),
-            Arbitraries.of(Selection.Order.values()),
+            Arbitraries.of(Selection.SortTarget.values()),
             Arbitraries.of(true, false),
             bounds,
             bounds,
@@ -554,10 +556,10 @@ class CodecTest {
 
   private static Arbitrary<KeyChange> changes() {
     Arbitrary<Long> longs = longs();
+    Arbitrary<Long> versions = longs.filter(version -> version != 0);
     return Arbitraries.oneOf(
-        Combinators.combine(longs, blobs(), blobs(), longs, longs, longs).as(KeyChange::new),
-        Combinators.combine(longs, blobs())
-            .as((revision, key) -> new KeyChange(revision, key, null, 0, 0)));
+        Combinators.combine(longs, blobs(), blobs(), longs, versions, longs).as(KeyChange::new),
+        Combinators.combine(longs, blobs()).as(KeyChange::deletion));
   }
 
   private static Arbitrary<KeyValue> keyValues() {

@@ -107,7 +107,7 @@ final class Model {
     revision += ended.isEmpty() ? 0 : 1;
     for (KeyValue key : ended) {
       keys.remove(new String(key.key(), UTF_8));
-      changes.add(new KeyChange(revision, key.key(), null, 0, 0));
+      changes.add(KeyChange.deletion(revision, key.key()));
     }
     past.put(revision, allKeys());
   }
@@ -229,7 +229,7 @@ final class Model {
       }
       keys.remove(new String(delete.key(), UTF_8));
       revision++;
-      changes.add(new KeyChange(revision, delete.key(), null, 0, 0));
+      changes.add(KeyChange.deletion(revision, delete.key()));
       return new Result.Applied(revision, 0, delete.wantPrevious() ? old : null);
     }
     if (command instanceof Command.Transact transact) {
@@ -319,7 +319,7 @@ final class Model {
     for (Transaction.Step step : steps) {
       if (step instanceof Transaction.Put put) {
         KeyValue old = keys.get(new String(put.key(), UTF_8));
-        if (old == null && (put.value() == null || put.lease() == -1)) {
+        if (old == null && (put.keepsValue() || put.lease() == -1)) {
           return new Result.NotFound();
         }
         Result refusal = leaseRefusal(old, lease(put, old));
@@ -345,7 +345,7 @@ final class Model {
         }
         String key = new String(put.key(), UTF_8);
         KeyValue old = keys.get(key);
-        byte[] value = put.value() == null ? old.value() : put.value();
+        byte[] value = put.keepsValue() ? old.value() : put.value();
         long created = old == null ? revision + 1 : old.createRevision();
         long version = old == null ? 1 : old.version() + 1;
         long lease = lease(put, old);
@@ -358,7 +358,7 @@ final class Model {
         }
         for (KeyValue each : found.entries()) {
           keys.remove(new String(each.key(), UTF_8));
-          changes.add(new KeyChange(revision + 1, each.key(), null, 0, 0));
+          changes.add(KeyChange.deletion(revision + 1, each.key()));
         }
         deleted.add(found.entries().size());
       } else if (step instanceof Transaction.Read read) {
@@ -393,7 +393,7 @@ final class Model {
     boolean holds = transaction.comparisons().stream().allMatch(this::holds);
     succeeded.add(holds);
     for (Transaction.Step step : holds ? transaction.success() : transaction.failure()) {
-      if (step instanceof Transaction.Nested nested) {
+      if (step instanceof Transaction.NestedTransaction nested) {
         choose(nested.transaction(), succeeded, steps);
       } else {
         steps.add(step);
@@ -404,7 +404,7 @@ final class Model {
   private boolean holds(Transaction.Comparison comparison) {
     List<KeyValue> found = select(Selection.all(comparison.range()), allKeys(), 0).entries();
     if (found.isEmpty()) {
-      return comparison.target() != Transaction.Target.VALUE
+      return comparison.target() != Transaction.CompareTarget.VALUE
           && holds(comparison.relation(), Long.compare(0, comparison.number()));
     }
     return found.stream()
@@ -454,7 +454,7 @@ final class Model {
             isOutside(selection.modified(), key.modRevision())
                 || isOutside(selection.created(), key.createRevision()));
     Comparator<KeyValue> order =
-        switch (selection.order()) {
+        switch (selection.sortTarget()) {
           case KEY -> Comparator.comparing(key -> new String(key.key(), UTF_8));
           case VERSION -> Comparator.comparing(KeyValue::version);
           case CREATE_REVISION -> Comparator.comparing(KeyValue::createRevision);
@@ -465,7 +465,7 @@ final class Model {
     boolean more = selection.limit() > 0 && found.size() > selection.limit();
     List<KeyValue> first = more ? found.subList(0, selection.limit()) : found;
     if (selection.content() == Selection.Content.KEYS
-        && selection.order() != Selection.Order.VALUE) {
+        && selection.sortTarget() != Selection.SortTarget.VALUE) {
       first =
           first.stream()
               .map(

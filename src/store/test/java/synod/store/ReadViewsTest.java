@@ -96,7 +96,7 @@ class ReadViewsTest {
             transaction(
                 IntStream.range(100 * group, 100 * group + 100)
                     .<Transaction.Step>mapToObj(
-                        key -> new Transaction.Put(bytes("k" + key), bytes("k" + key), false))
+                        key -> new Transaction.Put(bytes("k" + key), bytes("k" + key), 0, false))
                     .toList()));
   }
 

@@ -11,6 +11,7 @@ import synod.model.KeyChange;
 import synod.model.KeyRange;
 import synod.model.KeyValue;
 import synod.model.Selection;
+import synod.model.Transaction;
 import synod.model.internal.Command;
 import synod.model.internal.FormatVersion;
 import synod.model.internal.KvLimits;
@@ -153,7 +154,7 @@ public final class Replica {
               new Selection(
                   rest,
                   selection.limit(),
-                  selection.order(),
+                  selection.sortTarget(),
                   selection.descending(),
                   selection.modified(),
                   selection.created(),
@@ -255,9 +256,15 @@ public final class Replica {
     return new Command.Delete(bytes(key), Command.Condition.NONE, false);
   }
 
+  /** Returns a transaction step that puts a value, or keeps the current value if it is null. */
+  static Transaction.Step putStep(byte[] key, byte[] value, long lease, boolean wantPrevious) {
+    return new Transaction.Put(
+        key, value == null ? new byte[0] : value, value == null, lease, wantPrevious);
+  }
+
   public static KeyValue keyValue(
       String key, String value, long created, long modified, long version) {
-    return new KeyValue(bytes(key), bytes(value), created, modified, version);
+    return new KeyValue(bytes(key), bytes(value), created, modified, version, 0);
   }
 
   public static byte[] bytes(String text) {

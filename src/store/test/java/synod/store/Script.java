@@ -234,7 +234,7 @@ final class Script {
     return Combinators.combine(
             keyRanges(),
             Arbitraries.of(0, 0, 1, 1, 2, 3),
-            Arbitraries.of(Selection.Order.values()),
+            Arbitraries.of(Selection.SortTarget.values()),
             Arbitraries.of(true, false),
             bounds,
             bounds,
@@ -261,7 +261,7 @@ final class Script {
     Arbitrary<Transaction.Comparison> comparisons =
         Combinators.combine(
                 keyRanges(),
-                Arbitraries.of(Transaction.Target.values()),
+                Arbitraries.of(Transaction.CompareTarget.values()),
                 Arbitraries.of(Transaction.Relation.values()),
                 Arbitraries.of(0L, 0L, 1L, 2L, 5L),
                 values)
@@ -277,7 +277,7 @@ final class Script {
                         values.injectNull(0.1),
                         Arbitraries.of(0L, 0L, 1L, 1L, 2L, 3L, -1L),
                         previous)
-                    .as(Transaction.Put::new)),
+                    .as(Replica::putStep)),
             Tuple.of(2, Combinators.combine(keyRanges(), previous).as(Transaction.Delete::new)),
             Tuple.of(
                 2,
@@ -285,7 +285,8 @@ final class Script {
                     .as(Transaction.Read::new)),
             Tuple.of(
                 depth == 0 ? 0 : 1,
-                Arbitraries.lazy(() -> transactions(depth - 1)).map(Transaction.Nested::new)));
+                Arbitraries.lazy(() -> transactions(depth - 1))
+                    .map(Transaction.NestedTransaction::new)));
     Arbitrary<List<Transaction.Step>> branches = steps.list().ofMaxSize(3);
     return Combinators.combine(comparisons.list().ofMaxSize(2), branches, branches)
         .as(Transaction::new);

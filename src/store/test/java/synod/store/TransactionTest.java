@@ -14,10 +14,10 @@ import synod.model.KeyRange;
 import synod.model.KeyValue;
 import synod.model.Selection;
 import synod.model.Transaction;
+import synod.model.Transaction.CompareTarget;
 import synod.model.Transaction.Comparison;
 import synod.model.Transaction.Relation;
 import synod.model.Transaction.Step;
-import synod.model.Transaction.Target;
 import synod.model.internal.Command;
 import synod.model.internal.Query;
 import synod.model.internal.RequestLimits;
@@ -45,9 +45,9 @@ class TransactionTest {
     assertThat(replica.machine.revision()).isEqualTo(3);
     assertThat(replica.changes("", 3, 1))
         .containsExactly(
-            new KeyChange(3, bytes("b"), bytes("2"), 3, 1),
-            new KeyChange(3, bytes("a"), bytes("3"), 3, 1),
-            new KeyChange(3, bytes("old"), null, 0, 0));
+            new KeyChange(3, bytes("b"), bytes("2"), 3, 1, 0),
+            new KeyChange(3, bytes("a"), bytes("3"), 3, 1, 0),
+            KeyChange.deletion(3, bytes("old")));
     client.put("c", "4");
     assertThat(replica.page("", 1, 1).next()).isEqualTo(3);
     assertThat(replica.page("", 1, 2).next()).isEqualTo(3);
@@ -66,17 +66,17 @@ class TransactionTest {
 
   @Test
   void aMissingKeyHasZerosAndNoValue() {
-    assertThat(holds("a", Target.CREATE_REVISION, Relation.EQUAL, 0, "")).isTrue();
-    assertThat(holds("a", Target.VERSION, Relation.LESS, 1, "")).isTrue();
-    assertThat(holds("a", Target.MOD_REVISION, Relation.GREATER, 0, "")).isFalse();
+    assertThat(holds("a", CompareTarget.CREATE_REVISION, Relation.EQUAL, 0, "")).isTrue();
+    assertThat(holds("a", CompareTarget.VERSION, Relation.LESS, 1, "")).isTrue();
+    assertThat(holds("a", CompareTarget.MOD_REVISION, Relation.GREATER, 0, "")).isFalse();
     for (Relation relation : Relation.values()) {
-      assertThat(holds("a", Target.VALUE, relation, 0, "x")).isFalse();
+      assertThat(holds("a", CompareTarget.VALUE, relation, 0, "x")).isFalse();
     }
     client.put("a", "1");
-    assertThat(holds("a", Target.VALUE, Relation.NOT_EQUAL, 0, "x")).isTrue();
+    assertThat(holds("a", CompareTarget.VALUE, Relation.NOT_EQUAL, 0, "x")).isTrue();
     client.delete("a");
-    assertThat(holds("a", Target.CREATE_REVISION, Relation.EQUAL, 0, "")).isTrue();
-    assertThat(holds("a", Target.VALUE, Relation.EQUAL, 0, "1")).isFalse();
+    assertThat(holds("a", CompareTarget.CREATE_REVISION, Relation.EQUAL, 0, "")).isTrue();
+    assertThat(holds("a", CompareTarget.VALUE, Relation.EQUAL, 0, "1")).isFalse();
   }
 
   @Test
@@ -84,7 +84,8 @@ class TransactionTest {
     client.apply(new Command.GrantLease(7, 5_000));
     apply(new Transaction.Put(bytes("a"), bytes("1"), 7, false));
     Comparison isLeased =
-        new Comparison(KeyRange.of(bytes("a")), Target.LEASE, Relation.EQUAL, 7, new byte[0]);
+        new Comparison(
+            KeyRange.of(bytes("a")), CompareTarget.LEASE, Relation.EQUAL, 7, new byte[0]);
     Transaction look = new Transaction(List.of(isLeased), List.of(read(2)), List.of(read(9)));
     try (ReadView before = replica.views.pin()) {
       client.apply(new Command.RevokeLease(7));
@@ -101,10 +102,11 @@ class TransactionTest {
   @Test
   void nestedComparisonsAreMadeBeforeAnyStep() {
     Comparison isAbsent =
-        new Comparison(KeyRange.of(bytes("a")), Target.VERSION, Relation.EQUAL, 0, new byte[0]);
+        new Comparison(
+            KeyRange.of(bytes("a")), CompareTarget.VERSION, Relation.EQUAL, 0, new byte[0]);
     Transaction nested =
         new Transaction(List.of(isAbsent), List.of(put("b", "absent")), List.of(put("b", "there")));
-    assertThat(apply(put("a", "1"), new Transaction.Nested(nested)))
+    assertThat(apply(put("a", "1"), new Transaction.NestedTransaction(nested)))
         .isEqualTo(new Result.Transacted(2, 2, List.of(true, true), List.of()));
     assertThat(replica.get("b").value()).isEqualTo(bytes("absent"));
   }
@@ -112,7 +114,7 @@ class TransactionTest {
   @Test
   void aFaultyStepRefusesTheWhole() {
     client.put("a", "1");
-    Step keepsValue = new Transaction.Put(bytes("none"), null, false);
+    Step keepsValue = new Transaction.Put(bytes("none"), new byte[0], true, 0, false);
     assertThat(apply(put("b", "1"), read(9), keepsValue)).isEqualTo(new Result.NotFound());
     assertThat(apply(put("b", "1"), read(9))).isEqualTo(new Result.Unreadable(9, 2));
     client.apply(new Command.Compact(1));
@@ -127,7 +129,7 @@ class TransactionTest {
   @Test
   void aPutWithoutValueKeepsThePresentOne() {
     client.put("a", "1");
-    apply(new Transaction.Put(bytes("a"), null, false));
+    apply(new Transaction.Put(bytes("a"), new byte[0], true, 0, false));
     assertThat(replica.get("a")).isEqualTo(Replica.keyValue("a", "1", 2, 3, 2));
   }
 
@@ -140,7 +142,7 @@ class TransactionTest {
             List.of(),
             List.of(
                 read(0),
-                new Transaction.Put(bytes("a"), bytes("2"), true),
+                new Transaction.Put(bytes("a"), bytes("2"), 0, true),
                 read(0),
                 new Transaction.Delete(new KeyRange(bytes("b"), ALL.end()), true),
                 read(0)),
@@ -178,12 +180,13 @@ class TransactionTest {
     client.apply(new Command.KeepAlive());
     assertThat(replica.machine.isSweeping()).isFalse();
     assertThat(replica.get("large").value()).hasSize(MIB);
-    Comparison differs = new Comparison(ALL, Target.VALUE, Relation.NOT_EQUAL, 0, bytes("y"));
+    Comparison differs =
+        new Comparison(ALL, CompareTarget.VALUE, Relation.NOT_EQUAL, 0, bytes("y"));
     assertThat(holds(Collections.nCopies(17, differs))).isEqualTo(succeeded());
   }
 
   private static Step kept() {
-    return new Transaction.Put(bytes("large"), null, false);
+    return new Transaction.Put(bytes("large"), new byte[0], true, 0, false);
   }
 
   private Result holds(List<Comparison> comparisons) {
@@ -245,7 +248,8 @@ class TransactionTest {
         new Command.Transact(new Transaction(List.of(), List.of(steps), List.of())));
   }
 
-  private boolean holds(String key, Target target, Relation relation, long number, String value) {
+  private boolean holds(
+      String key, CompareTarget target, Relation relation, long number, String value) {
     Comparison comparison =
         new Comparison(KeyRange.of(bytes(key)), target, relation, number, bytes(value));
     Transaction transaction = new Transaction(List.of(comparison), List.of(), List.of());
@@ -254,7 +258,7 @@ class TransactionTest {
   }
 
   private static Step put(String key, String value) {
-    return new Transaction.Put(bytes(key), bytes(value), false);
+    return new Transaction.Put(bytes(key), bytes(value), 0, false);
   }
 
   private static Step delete(String key) {
@@ -266,7 +270,7 @@ class TransactionTest {
   }
 
   private static Step nested(List<Step> success, List<Step> failure) {
-    return new Transaction.Nested(new Transaction(List.of(), success, failure));
+    return new Transaction.NestedTransaction(new Transaction(List.of(), success, failure));
   }
 
   private static String values(List<KeyValue> entries) {

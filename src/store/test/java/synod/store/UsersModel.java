@@ -90,7 +90,7 @@ final class UsersModel {
         may &= !delete.wantPrevious() || may(user, delete.range(), false);
       } else if (step instanceof Transaction.Read read) {
         may &= may(user, read.selection().range(), false);
-      } else if (step instanceof Transaction.Nested nested) {
+      } else if (step instanceof Transaction.NestedTransaction nested) {
         may &= mayDo(user, nested.transaction());
       }
     }

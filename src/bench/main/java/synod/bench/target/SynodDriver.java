@@ -44,8 +44,8 @@ public final class SynodDriver implements Driver {
               client
                   .transaction()
                   .ifExists(new String(operation.key(), StandardCharsets.UTF_8))
-                  .step(new Transaction.Put(operation.key(), operation.value(), false))
-                  .step(new Transaction.Put(operation.other(), operation.value(), false))
+                  .step(new Transaction.Put(operation.key(), operation.value(), 0, false))
+                  .step(new Transaction.Put(operation.other(), operation.value(), 0, false))
                   .get(RangeQuery.of(KeyRange.of(operation.key())))
                   .commit();
         };

@@ -13,6 +13,7 @@ import org.openjdk.jmh.annotations.OutputTimeUnit;
 import org.openjdk.jmh.annotations.Scope;
 import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.Warmup;
+import synod.model.internal.RequestLimits;
 import synod.model.request.ClientCodec;
 import synod.model.request.Operation;
 import synod.model.request.Request;
@@ -55,7 +56,7 @@ public class CodecBenchmark {
   @Benchmark
   @OperationsPerInvocation(Puts.BATCH)
   public List<Request> decodeRequest() {
-    return ClientCodec.decodeRequests(message);
+    return ClientCodec.decodeRequests(message, RequestLimits.DEFAULT);
   }
 
   /** Measures command encoding, which the gateway performs. */

@@ -16,6 +16,7 @@ import java.util.concurrent.Executors;
 import java.util.function.Function;
 import synod.model.internal.Command;
 import synod.model.internal.Query;
+import synod.model.internal.RequestLimits;
 import synod.model.internal.Result;
 import synod.model.internal.SessionId;
 import synod.model.request.ClientCodec;
@@ -99,7 +100,7 @@ public final class FakeNode implements AutoCloseable {
         batch -> {
           byte[] replies =
               ClientCodec.encodeReplies(
-                  ClientCodec.decodeRequests(batch.body()).stream()
+                  ClientCodec.decodeRequests(batch.body(), RequestLimits.DEFAULT).stream()
                       .map(
                           request ->
                               new synod.model.request.Reply(
@@ -142,7 +143,7 @@ public final class FakeNode implements AutoCloseable {
   /** The operations that a {@link #gateway} has received, except for session management. */
   public List<Operation> operations() {
     return received.stream()
-        .flatMap(batch -> ClientCodec.decodeRequests(batch.body()).stream())
+        .flatMap(batch -> ClientCodec.decodeRequests(batch.body(), RequestLimits.DEFAULT).stream())
         .map(Request::operation)
         .filter(operation -> !isOfSession(operation))
         .toList();

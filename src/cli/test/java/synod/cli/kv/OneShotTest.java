@@ -75,7 +75,7 @@ class OneShotTest {
   }
 
   private FakeNode gatewayWith(byte[] value) {
-    return gateway(answered(new Query.KeyAnswer(new KeyValue(utf8("k"), value, 1, 3, 2), 9)));
+    return gateway(answered(new Query.KeyAnswer(new KeyValue(utf8("k"), value, 1, 3, 2, 0), 9)));
   }
 
   private FakeNode node(Reply reply) {
@@ -151,7 +151,8 @@ class OneShotTest {
   @Test
   void thePreviousValueIsShownOnRequest() {
     FakeNode node =
-        gateway(written(new Result.Applied(7, 2, new KeyValue(utf8("k"), utf8("a\nb"), 1, 5, 1))));
+        gateway(
+            written(new Result.Applied(7, 2, new KeyValue(utf8("k"), utf8("a\nb"), 1, 5, 1, 0))));
     assertThat(run("put", "k", "v", "--prev")).isZero();
     assertThat(printed()).endsWith("previous: a\\nb (revision 5)\n");
     assertThat(((Command.Put) node.commands().get(0)).wantPrevious()).isTrue();
@@ -466,8 +467,8 @@ class OneShotTest {
   void listPrintsALineForEachKey() {
     List<KeyValue> entries =
         List.of(
-            new KeyValue(utf8("a"), utf8("1"), 1, 1, 1),
-            new KeyValue(utf8("b\n"), new byte[] {-1}, 2, 2, 1));
+            new KeyValue(utf8("a"), utf8("1"), 1, 1, 1, 0),
+            new KeyValue(utf8("b\n"), new byte[] {-1}, 2, 2, 1, 0));
     FakeNode node = gateway(answered(new Query.PageAnswer(entries, true, 9)));
     assertThat(run("list", "p q", "--limit", "2", "--after", "x/y")).isZero();
     assertThat(printed()).isEqualTo("a\t1\nb\\n\t\\xff\n");

@@ -83,12 +83,12 @@ class WatchCommandTest {
   }
 
   private static KeyChange put(long revision) {
-    return new KeyChange(revision, utf8("k"), utf8("v"), 1, 1);
+    return new KeyChange(revision, utf8("k"), utf8("v"), 1, 1, 0);
   }
 
   @Test
   void changesArePrintedAsLinesUntilTheCountIsReached() {
-    history(from -> page(10, 0, put(from), new KeyChange(8, utf8("k\n"), null, 0, 0), put(9)));
+    history(from -> page(10, 0, put(from), KeyChange.deletion(8, utf8("k\n")), put(9)));
     assertThat(run("watch", "k/", "--from", "7", "--count", "2")).isZero();
     assertThat(printed()).isEqualTo("7\tput\tk\tv\n8\tdelete\tk\\n\n");
   }

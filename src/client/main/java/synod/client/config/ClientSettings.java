@@ -88,27 +88,16 @@ public record ClientSettings(
           name, address.substring(0, colon), Integer.parseInt(address.substring(colon + 1)));
     }
 
+    /** Whether both nodes have the same host and port, regardless of their names. */
     public boolean hasAddressOf(Node other) {
       return port == other.port && host.equals(other.host);
     }
 
     private static boolean isHost(String text) {
       try {
-        return uri("http", text, 1, "/").getHost() != null;
-      } catch (IllegalArgumentException e) {
-        return false;
-      }
-    }
-
-    public URI uri(String scheme, String path) {
-      return uri(scheme, host, port, path);
-    }
-
-    private static URI uri(String scheme, String host, int port, String path) {
-      try {
-        return new URI(scheme, null, host, port, path, null, null);
+        return new URI("http", null, text, 1, "/", null, null).getHost() != null;
       } catch (URISyntaxException e) {
-        throw new IllegalArgumentException(e);
+        return false;
       }
     }
   }

@@ -166,12 +166,13 @@ final class NodeConnection extends SimpleChannelInboundHandler<HttpObject> {
     hasLoggedIn |= isLoggingIn;
     byte[] body = isLoggingIn ? new byte[0] : requests;
     String path = isLoggingIn ? Login.PATH : PATH;
+    String host = node.host().contains(":") ? "[" + node.host() + "]" : node.host();
     FullHttpRequest request =
         new DefaultFullHttpRequest(
             HttpVersion.HTTP_1_1, HttpMethod.POST, path, Unpooled.wrappedBuffer(body));
     request
         .headers()
-        .set(HttpHeaderNames.HOST, node.uri("http", path).getRawAuthority())
+        .set(HttpHeaderNames.HOST, host + ":" + node.port())
         .set(HttpHeaderNames.CONTENT_LENGTH, body.length);
     authorization().ifPresent(by -> request.headers().set(HttpHeaderNames.AUTHORIZATION, by));
     if (settings.findsNodes()

@@ -9,11 +9,11 @@ import synod.client.Lease;
 import synod.client.RangeQuery;
 import synod.client.SynodClient;
 import synod.model.KeyRange;
-import synod.model.Selection.Order;
+import synod.model.Selection.SortTarget;
 import synod.model.Transaction;
+import synod.model.Transaction.CompareTarget;
 import synod.model.Transaction.Comparison;
 import synod.model.Transaction.Relation;
-import synod.model.Transaction.Target;
 
 /**
  * The queue for a lock or election. It consists of the keys {@code NAME/LEASE} in creation order.
@@ -31,7 +31,7 @@ record LockQueue(SynodClient client, String name, Duration ttl) {
 
   /** Selects the keys of a queue, oldest first. */
   static RangeQuery keys(String name) {
-    return RangeQuery.prefix(name + "/").orderBy(Order.CREATE_REVISION);
+    return RangeQuery.prefix(name + "/").orderBy(SortTarget.CREATE_REVISION);
   }
 
   byte[] key(Lease lease) {
@@ -48,7 +48,7 @@ record LockQueue(SynodClient client, String name, Duration ttl) {
     Comparison isEmpty =
         new Comparison(
             KeyRange.withPrefix((name + "/").getBytes(UTF_8)),
-            Target.CREATE_REVISION,
+            CompareTarget.CREATE_REVISION,
             Relation.EQUAL,
             0,
             new byte[0]);

@@ -35,8 +35,8 @@ import synod.model.KeyValue;
  * config.get("config/colour")
  * }</pre>
  *
- * <p>To read your own write, first {@link #await} its revision. Keys that are not valid UTF-8 are
- * ignored. Thread-safe.
+ * <p>To read your own write, wait until the cache has {@link #reached} its revision. Keys that are
+ * not valid UTF-8 are ignored. Thread-safe.
  */
 public final class PrefixCache implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(PrefixCache.class);
@@ -107,7 +107,7 @@ public final class PrefixCache implements AutoCloseable {
    * Returns a result that completes when the cache has reached the given revision. It fails with an
    * {@link IllegalStateException} if the cache {@linkplain #ended stops updating} before then.
    */
-  public Pending<Void> await(long value) {
+  public Pending<Void> reached(long value) {
     Pending<Void> reached = new Pending<>();
     synchronized (this) {
       if (revision >= value) {
@@ -242,8 +242,7 @@ public final class PrefixCache implements AutoCloseable {
       }
     }
     changes.sort(Comparator.comparingLong(KeyChange::revision));
-    gone.values()
-        .forEach(old -> changes.add(new KeyChange(read.revision(), old.key(), null, 0, 0)));
+    gone.values().forEach(old -> changes.add(KeyChange.deletion(read.revision(), old.key())));
     return changes;
   }
 

@@ -20,7 +20,8 @@ import synod.model.request.Request;
 class OutboxTest {
   static Stream<Operation> operationsWithLittlePayload() {
     Transaction empty = new Transaction(List.of(), List.of(), List.of());
-    List<Transaction.Step> steps = Collections.nCopies(128, new Transaction.Nested(empty));
+    List<Transaction.Step> steps =
+        Collections.nCopies(128, new Transaction.NestedTransaction(empty));
     return Stream.of(
         new Operation.LinearizableRead(new Query.ListLeases(0, 1)),
         new Operation.StaleRead(
@@ -43,6 +44,8 @@ class OutboxTest {
 
     byte[] encoded = ClientCodec.encodeRequests(batch);
     assertThat(encoded.length).isLessThanOrEqualTo(Outbox.BATCH_BYTES);
-    assertThat(ClientCodec.decodeRequests(encoded)).hasSameSizeAs(batch).isNotEmpty();
+    assertThat(ClientCodec.decodeRequests(encoded, RequestLimits.DEFAULT))
+        .hasSameSizeAs(batch)
+        .isNotEmpty();
   }
 }

@@ -50,7 +50,7 @@ public final class Acknowledged {
 
   private static boolean isMadeBy(KeyChange change, Invocation write) {
     return write instanceof Invocation.Put put
-        ? Arrays.equals(change.value(), put.value().toArray())
+        ? !change.isDelete() && Arrays.equals(change.value(), put.value().toArray())
         : change.isDelete();
   }
 }

@@ -65,11 +65,11 @@ public record HistoryAudit(String node, int checked, int missing) {
     return new HistoryAudit(node.name(), checked, missing.size());
   }
 
-  private static KeyChange change(JsonNode event) throws IOException {
-    byte[] value =
-        event.path("type").asText().equals("delete") ? null : event.path("value64").binaryValue();
-    return new KeyChange(
-        event.path("revision").asLong(), event.path("key64").binaryValue(), value, 0, 0);
+  private static KeyChange change(JsonNode event) {
+    byte[] key = JsonOutput.bytes(event.path("key64"));
+    byte[] value = JsonOutput.bytes(event.path("value64"));
+    long version = event.path("version").asLong();
+    return new KeyChange(event.path("revision").asLong(), key, value, 0, version, 0);
   }
 
   /** The audit as one human-readable line. */

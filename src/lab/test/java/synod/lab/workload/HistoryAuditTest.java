@@ -33,9 +33,9 @@ class HistoryAuditTest {
         """
         data: {"revision":4}
 
-        data: {"type":"put","revision":5,"key64":"YQ==","value64":"eA=="}
+        data: {"type":"put","revision":5,"key64":"YQ==","value64":"eA==","version":1}
 
-        data: {"type":"put","revision":6,"key64":"Yg==","value64":"eQ=="}
+        data: {"type":"put","revision":6,"key64":"Yg==","value64":"eQ==","version":1}
 
         data: {"type":"delete","revision":9,"key64":"YQ=="}
 

@@ -17,6 +17,7 @@ import synod.client.internal.Worker;
 import synod.client.thread.Scheduler;
 import synod.model.Reason;
 import synod.model.internal.Command;
+import synod.model.internal.RequestLimits;
 import synod.model.request.ClientCodec;
 import synod.model.request.Operation;
 import synod.model.request.Outcome;
@@ -190,7 +191,7 @@ public final class ClientProcess implements Worker, ClientCore.Shell, Scheduler 
 
   @Override
   public void send(ClientSettings.Node to, Batch batch, byte[] encoded, Duration useful) {
-    List<Request> requests = ClientCodec.decodeRequests(encoded);
+    List<Request> requests = ClientCodec.decodeRequests(encoded, RequestLimits.DEFAULT);
     Exchange exchange = new Exchange(batch, requests.size());
     later(useful, exchange::end);
     if (sim.queue().now() >= muteUntil) {
@@ -223,10 +224,12 @@ public final class ClientProcess implements Worker, ClientCore.Shell, Scheduler 
 
     /** Adds the client's name to a request that opens a session, as the HTTP server does. */
     private Request withClient(Request request) {
-      return request.operation() instanceof Operation.Write write
-              && write.command() instanceof Command.OpenSession open
-          ? request.with(new Operation.Write(new Command.OpenSession(open.ttlMillis(), name)))
-          : request;
+      if (request.operation() instanceof Operation.Write write
+          && write.command() instanceof Command.OpenSession open) {
+        Operation named = new Operation.Write(new Command.OpenSession(open.ttlMillis(), name));
+        return new Request(request.id(), named, request.session(), request.timeoutMillis());
+      }
+      return request;
     }
 
     private void answered(Reply reply) {

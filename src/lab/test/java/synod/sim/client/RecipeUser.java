@@ -213,7 +213,7 @@ public final class RecipeUser {
   private void follow(String prefix, PrefixCache cache) {
     rules.shows(process, prefix, cache);
     if (sim.isHealed()) {
-      cache.await(rules.revision()).thenRun(() -> pending.remove(prefix));
+      cache.reached(rules.revision()).thenRun(() -> pending.remove(prefix));
     } else {
       within(500, () -> follow(prefix, cache));
     }

@@ -92,18 +92,18 @@ public final class Workload {
     Comparison comparison =
         new Comparison(
             KeyRange.of(one),
-            Transaction.Target.MOD_REVISION,
+            Transaction.CompareTarget.MOD_REVISION,
             Transaction.Relation.EQUAL,
             random.nextBoolean() ? 0 : Math.max(1, lastSeen - random.nextInt(3)),
             new byte[0]);
     Step with =
         random.nextInt(3) == 0
             ? new Transaction.Delete(KeyRange.of(other), false)
-            : new Transaction.Put(other, value(client), false);
+            : new Transaction.Put(other, value(client), 0, false);
     return new Command.Transact(
         new Transaction(
             random.nextBoolean() ? List.of() : List.of(comparison),
-            List.of(new Transaction.Put(one, value(client), false), with),
+            List.of(new Transaction.Put(one, value(client), 0, false), with),
             List.of()));
   }
 

@@ -65,7 +65,7 @@ record AccessCheck(AccessControl access, AccessControl.User user)
     if (step instanceof Transaction.Read read) {
       return mayRead(read.selection().range());
     }
-    return mayDo(((Transaction.Nested) step).transaction());
+    return mayDo(((Transaction.NestedTransaction) step).transaction());
   }
 
   // Commands that any user may send

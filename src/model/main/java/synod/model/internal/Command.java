@@ -303,10 +303,6 @@ public sealed interface Command {
       }
     }
 
-    public Authorized(Principal principal, Command command) {
-      this(principal, false, command);
-    }
-
     @Override
     public Command bare() {
       return command;

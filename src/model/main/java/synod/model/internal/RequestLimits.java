@@ -109,7 +109,7 @@ public record RequestLimits(int maxBytes, int maxOperations, int maxSteps) {
         && Stream.concat(transaction.success().stream(), transaction.failure().stream())
             .allMatch(
                 step ->
-                    !(step instanceof Transaction.Nested nested)
+                    !(step instanceof Transaction.NestedTransaction nested)
                         || fits(nested.transaction(), max - most));
   }
 

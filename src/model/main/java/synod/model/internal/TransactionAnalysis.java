@@ -11,7 +11,7 @@ import synod.model.Selection;
 import synod.model.Transaction;
 import synod.model.Transaction.Comparison;
 import synod.model.Transaction.Delete;
-import synod.model.Transaction.Nested;
+import synod.model.Transaction.NestedTransaction;
 import synod.model.Transaction.Put;
 import synod.model.Transaction.Read;
 import synod.model.Transaction.Step;
@@ -33,12 +33,12 @@ public final class TransactionAnalysis {
     int bytes = 0;
     for (Step step : steps) {
       if (step instanceof Put put) {
-        bytes += put.key().length + (put.value() == null ? 0 : put.value().length);
+        bytes += put.key().length + put.value().length;
       } else if (step instanceof Delete delete) {
         bytes += size(delete.range());
       } else if (step instanceof Read read) {
         bytes += size(read.selection().range());
-      } else if (step instanceof Nested nested) {
+      } else if (step instanceof NestedTransaction nested) {
         bytes += payloadBytes(nested.transaction());
       }
     }
@@ -73,7 +73,7 @@ public final class TransactionAnalysis {
     return Stream.concat(transaction.success().stream(), transaction.failure().stream())
         .anyMatch(
             step ->
-                step instanceof Nested nested
+                step instanceof NestedTransaction nested
                     ? mayTake(nested.transaction(), kind)
                     : kind.test(step));
   }
@@ -135,7 +135,7 @@ public final class TransactionAnalysis {
               read.revision() == 0
                   ? now(read.selection())
                   : new Query.Range(read.selection(), read.revision()));
-        } else if (step instanceof Nested nested) {
+        } else if (step instanceof NestedTransaction nested) {
           add(nested.transaction());
         }
       }

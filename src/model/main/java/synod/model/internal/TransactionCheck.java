@@ -72,7 +72,7 @@ final class TransactionCheck {
       return KvLimits.checkSelection(read.selection())
           .or(() -> KvLimits.outside("the revision", read.revision(), 0, Long.MAX_VALUE));
     }
-    return checkSteps(((Transaction.Nested) step).transaction(), depth + 1);
+    return checkSteps(((Transaction.NestedTransaction) step).transaction(), depth + 1);
   }
 
   /** The keys that the steps of one branch may change. */
@@ -100,7 +100,8 @@ final class TransactionCheck {
             return false;
           }
           addDelete(delete.range());
-        } else if (step instanceof Transaction.Nested nested && !addChecked(nested.transaction())) {
+        } else if (step instanceof Transaction.NestedTransaction nested
+            && !addChecked(nested.transaction())) {
           return false;
         }
       }

@@ -57,16 +57,9 @@ public final class ClientCodec {
   }
 
   /**
+   * @param limits a single request that these limits allow may exceed {@link #MAX_PARTS}
    * @throws CodecException if the bytes do not encode a list of requests, or the list exceeds
    *     {@link #MAX_REQUESTS} or {@link #MAX_PARTS}
-   */
-  public static List<Request> decodeRequests(byte[] bytes) {
-    return decodeRequests(bytes, RequestLimits.DEFAULT);
-  }
-
-  /**
-   * Like {@link #decodeRequests(byte[])}, but also accepts a single request of any size that the
-   * given limits allow.
    */
   public static List<Request> decodeRequests(byte[] bytes, RequestLimits limits) {
     int parts = Math.max(MAX_PARTS, limits.maxSteps() + 1);

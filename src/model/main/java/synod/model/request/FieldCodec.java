@@ -16,7 +16,7 @@ import synod.model.internal.SessionId;
  */
 public final class FieldCodec {
 
-  private static final Selection.Order[] ORDERS = Selection.Order.values();
+  private static final Selection.SortTarget[] SORT_TARGETS = Selection.SortTarget.values();
   private static final Selection.Content[] CONTENTS = Selection.Content.values();
 
   private FieldCodec() {}
@@ -24,7 +24,7 @@ public final class FieldCodec {
   static void writeSelection(ByteWriter to, Selection selection) {
     writeRange(to, selection.range());
     to.varint(selection.limit());
-    to.oneByte(selection.order().ordinal()).bool(selection.descending());
+    to.oneByte(selection.sortTarget().ordinal()).bool(selection.descending());
     writeBounds(to, selection.modified());
     writeBounds(to, selection.created());
     to.oneByte(selection.content().ordinal());
@@ -34,7 +34,7 @@ public final class FieldCodec {
     return new Selection(
         readRange(from),
         readInt(from),
-        readOne(from, ORDERS),
+        readOne(from, SORT_TARGETS),
         from.bool(),
         readBounds(from),
         readBounds(from),

@@ -44,7 +44,8 @@ public final class KvCommandCodec {
   private static final int ABSENT = 2;
   private static final int PRESENT = 3;
 
-  private static final Transaction.Target[] TARGETS = Transaction.Target.values();
+  private static final byte[] NO_VALUE = {};
+  private static final Transaction.CompareTarget[] TARGETS = Transaction.CompareTarget.values();
   private static final Transaction.Relation[] RELATIONS = Transaction.Relation.values();
 
   private KvCommandCodec() {}
@@ -222,7 +223,8 @@ public final class KvCommandCodec {
 
   private static void writeStep(ByteWriter to, Transaction.Step step) {
     if (step instanceof Transaction.Put put) {
-      to.oneByte(STEP_PUT).bytes(put.key()).optional(put.value(), ByteWriter::bytes);
+      to.oneByte(STEP_PUT).bytes(put.key());
+      to.optional(put.keepsValue() ? null : put.value(), ByteWriter::bytes);
       // Subtract an offset, so that both "no lease" and "keep the lease" are encoded in one byte.
       to.varint(put.lease() - Transaction.Put.PRESENT_LEASE).bool(put.wantPrevious());
     } else if (step instanceof Transaction.Delete delete) {
@@ -231,7 +233,7 @@ public final class KvCommandCodec {
     } else if (step instanceof Transaction.Read read) {
       FieldCodec.writeSelection(to.oneByte(STEP_READ), read.selection());
       to.varint(read.revision());
-    } else if (step instanceof Transaction.Nested nested) {
+    } else if (step instanceof Transaction.NestedTransaction nested) {
       writeTransaction(to.oneByte(STEP_NESTED), nested.transaction());
     } else {
       throw FieldCodec.unknown(step);
@@ -241,15 +243,16 @@ public final class KvCommandCodec {
   private static Transaction.Step readStep(ByteReader from, int depth) {
     int kind = from.oneByte();
     return switch (kind) {
-      case STEP_PUT ->
-          new Transaction.Put(
-              from.bytes(),
-              from.optional(ByteReader::payload),
-              from.varint() + Transaction.Put.PRESENT_LEASE,
-              from.bool());
+      case STEP_PUT -> {
+        byte[] key = from.bytes();
+        byte[] value = from.optional(ByteReader::payload);
+        long lease = from.varint() + Transaction.Put.PRESENT_LEASE;
+        yield new Transaction.Put(
+            key, value == null ? NO_VALUE : value, value == null, lease, from.bool());
+      }
       case STEP_DELETE -> new Transaction.Delete(FieldCodec.readRange(from), from.bool());
       case STEP_READ -> new Transaction.Read(FieldCodec.readSelection(from), from.varint());
-      case STEP_NESTED -> new Transaction.Nested(readTransaction(from, depth + 1));
+      case STEP_NESTED -> new Transaction.NestedTransaction(readTransaction(from, depth + 1));
       default -> throw from.malformed("no step of kind " + kind + " is known");
     };
   }

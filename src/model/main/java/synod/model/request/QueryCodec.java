@@ -174,7 +174,7 @@ public final class QueryCodec {
   private static void writeChange(ByteWriter to, KeyChange change) {
     to.varint(change.revision()).varint(change.lease());
     to.bool(change.isDelete()).bytes(change.key());
-    if (change.value() != null) {
+    if (!change.isDelete()) {
       to.bytes(change.value()).varint(change.createRevision()).varint(change.version());
     }
   }
@@ -185,7 +185,7 @@ public final class QueryCodec {
     boolean isDelete = from.bool();
     byte[] key = from.bytes();
     return isDelete
-        ? new KeyChange(revision, key, null, 0, 0, lease)
+        ? KeyChange.deletion(revision, key)
         : new KeyChange(revision, key, from.bytes(), from.varint(), from.varint(), lease);
   }
 }

@@ -18,11 +18,6 @@ public record Request(long id, Operation operation, @Nullable Stamp session, lon
     Objects.requireNonNull(operation, "operation");
   }
 
-  /** Returns a copy of this request with a different operation. */
-  public Request with(Operation another) {
-    return new Request(id, another, session, timeoutMillis);
-  }
-
   /** Returns a copy of this request with a different timeout. */
   public Request within(long millis) {
     return new Request(id, operation, session, millis);

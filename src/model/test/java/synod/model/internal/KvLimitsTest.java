@@ -57,7 +57,13 @@ class KvLimitsTest {
     Selection all = Selection.all(new KeyRange(key, end));
     return new Query.Range(
         new Selection(
-            all.range(), limit, all.order(), false, all.modified(), all.created(), all.content()),
+            all.range(),
+            limit,
+            all.sortTarget(),
+            false,
+            all.modified(),
+            all.created(),
+            all.content()),
         revision);
   }
 

@@ -44,7 +44,7 @@ class RequestLimitsTest {
   void theLargestTransactionIsValidatedQuickly() {
     List<Step> steps = new ArrayList<>();
     for (int i = 0; steps.size() < RequestLimits.HIGHEST.maxSteps(); i += 2) {
-      steps.add(new Transaction.Put(key(i), NOTHING, false));
+      steps.add(new Transaction.Put(key(i), NOTHING, 0, false));
       steps.add(new Transaction.Delete(new KeyRange(key(i + 1), key(i + 2)), false));
     }
 
@@ -69,21 +69,21 @@ class RequestLimitsTest {
   private static Step step(Random random, int depth) {
     int first = random.nextInt(40);
     return switch (random.nextInt(depth > 0 ? 6 : 5)) {
-      case 0, 1 -> new Transaction.Put(key(first), NOTHING, false);
+      case 0, 1 -> new Transaction.Put(key(first), NOTHING, 0, false);
       case 2 -> new Transaction.Delete(KeyRange.of(key(first)), false);
       case 3, 4 -> {
         byte[] end = first > 36 ? new byte[1] : key(first + random.nextInt(10) - 1);
         yield new Transaction.Delete(new KeyRange(key(first), end), false);
       }
       default ->
-          new Transaction.Nested(
+          new Transaction.NestedTransaction(
               new Transaction(List.of(), steps(random, depth - 1), steps(random, depth - 1)));
     };
   }
 
   private static boolean conflicts(List<Step> steps) {
     for (Step one : steps) {
-      if (one instanceof Transaction.Nested nested
+      if (one instanceof Transaction.NestedTransaction nested
           && (conflicts(nested.transaction().success())
               || conflicts(nested.transaction().failure()))) {
         return true;
@@ -106,7 +106,7 @@ class RequestLimitsTest {
   }
 
   private static Stream<Step> leaves(Step step) {
-    return step instanceof Transaction.Nested nested
+    return step instanceof Transaction.NestedTransaction nested
         ? Stream.of(nested.transaction().success(), nested.transaction().failure())
             .flatMap(List::stream)
             .flatMap(RequestLimitsTest::leaves)

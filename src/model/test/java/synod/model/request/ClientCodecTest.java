@@ -39,7 +39,7 @@ class ClientCodecTest {
   @Property(tries = 300, edgeCases = EdgeCasesMode.NONE)
   void requestsComeOutAsTheyWentIn(@ForAll("requests") List<Request> requests) {
     byte[] bytes = ClientCodec.encodeRequests(requests);
-    assertThat(ClientCodec.decodeRequests(bytes))
+    assertThat(decodeRequests(bytes))
         .usingRecursiveFieldByFieldElementComparator()
         .isEqualTo(requests);
   }
@@ -56,7 +56,7 @@ class ClientCodecTest {
   void requestsOfAnyOtherLengthAreRefused(
       @ForAll("requests") List<Request> requests, @ForAll byte more) {
     assertOtherLengthsAreRefused(
-        ClientCodec.encodeRequests(requests), more, ClientCodec::decodeRequests);
+        ClientCodec.encodeRequests(requests), more, ClientCodecTest::decodeRequests);
   }
 
   @Property(tries = 300, edgeCases = EdgeCasesMode.NONE)
@@ -71,7 +71,7 @@ class ClientCodecTest {
       @ForAll("requests") List<Request> requests, @ForAll int at, @ForAll byte value) {
     byte[] bytes = ClientCodec.encodeRequests(requests);
     bytes[Math.floorMod(at, bytes.length)] = value;
-    assertReadOrRefused(bytes, ClientCodec::decodeRequests);
+    assertReadOrRefused(bytes, ClientCodecTest::decodeRequests);
   }
 
   @Property(tries = 300, edgeCases = EdgeCasesMode.NONE)
@@ -84,7 +84,7 @@ class ClientCodecTest {
 
   @Property(tries = 300, edgeCases = EdgeCasesMode.NONE)
   void garbageIsReadOrRefusedButDoesNoHarm(@ForAll byte[] garbage) {
-    assertReadOrRefused(garbage, ClientCodec::decodeRequests);
+    assertReadOrRefused(garbage, ClientCodecTest::decodeRequests);
     assertReadOrRefused(garbage, ClientCodec::decodeReplies);
   }
 
@@ -111,7 +111,7 @@ class ClientCodecTest {
       to.varint(0).varint(300).oneByte(4); // No comparisons; step 1 is a nested transaction.
     }
     byte[] nested = to.raw(new byte[300]).toBytes();
-    Runnable decode = () -> assertReadOrRefused(nested, ClientCodec::decodeRequests);
+    Runnable decode = () -> assertReadOrRefused(nested, ClientCodecTest::decodeRequests);
     decode.run(); // Warm up, so that class loading is not measured.
 
     assertThat(Allocation.of(decode)).isLessThan(100 * 300 * Integer.BYTES / 2);
@@ -122,13 +122,13 @@ class ClientCodecTest {
     Request one = new Request(1, new Operation.Write(new Command.KeepAlive()), null, 1);
     Command renew = new Command.RenewLeases(Collections.nCopies(1_000, 1L));
     List<Request> most = Collections.nCopies(ClientCodec.MAX_REQUESTS, one);
-    assertThat(ClientCodec.decodeRequests(ClientCodec.encodeRequests(most))).isEqualTo(most);
+    assertThat(decodeRequests(ClientCodec.encodeRequests(most))).isEqualTo(most);
 
     for (List<Request> tooMany :
         List.of(
             Collections.nCopies(ClientCodec.MAX_REQUESTS + 1, one),
-            Collections.nCopies(33, one.with(new Operation.Write(renew))))) {
-      assertThatThrownBy(() -> ClientCodec.decodeRequests(ClientCodec.encodeRequests(tooMany)))
+            Collections.nCopies(33, new Request(1, new Operation.Write(renew), null, 1)))) {
+      assertThatThrownBy(() -> decodeRequests(ClientCodec.encodeRequests(tooMany)))
           .isInstanceOf(CodecException.class)
           .hasMessageMatching(".*(at most 4096|more than 32768).*");
     }
@@ -138,7 +138,7 @@ class ClientCodecTest {
   void anotherFormatVersionIsNamed() {
     byte[] bytes = ClientCodec.encodeRequests(List.of());
     bytes[0] = 99;
-    assertThatThrownBy(() -> ClientCodec.decodeRequests(bytes))
+    assertThatThrownBy(() -> decodeRequests(bytes))
         .isInstanceOf(CodecException.class)
         .hasMessageContaining("a list of requests")
         .hasMessageContaining("99");
@@ -152,15 +152,18 @@ class ClientCodecTest {
     Command put = new Command.Put(key, value, Condition.NONE, true);
     Request request = new Request(1, new Operation.Write(put), null, 5000);
     byte[] requests = ClientCodec.encodeRequests(List.of(request));
-    Operation.Write write =
-        (Operation.Write) ClientCodec.decodeRequests(requests).get(0).operation();
+    Operation.Write write = (Operation.Write) decodeRequests(requests).get(0).operation();
     assertThat(((Command.Put) write.command()).key()).isEqualTo(key);
     assertThat(((Command.Put) write.command()).value()).isEqualTo(value);
 
-    KeyValue previous = new KeyValue(key, value, 1, 1, 1);
+    KeyValue previous = new KeyValue(key, value, 1, 1, 1, 0);
     Reply reply = new Reply(1, new Outcome.Written(new Result.Applied(2, 2, previous), 17));
     byte[] replies = ClientCodec.encodeReplies(List.of(reply));
     assertThat(ClientCodec.decodeReplies(replies)).containsExactly(reply);
+  }
+
+  private static List<Request> decodeRequests(byte[] bytes) {
+    return ClientCodec.decodeRequests(bytes, RequestLimits.DEFAULT);
   }
 
   private static void assertOtherLengthsAreRefused(
@@ -270,7 +273,8 @@ class ClientCodecTest {
   }
 
   private static Arbitrary<KeyValue> keyValues() {
-    return Combinators.combine(bytes(), bytes(), numbers(), numbers(), numbers()).as(KeyValue::new);
+    return Combinators.combine(bytes(), bytes(), numbers(), numbers(), numbers(), numbers())
+        .as(KeyValue::new);
   }
 
   private static Arbitrary<SessionId> sessions() {

@@ -74,7 +74,7 @@ final class Admission {
     return Stream.concat(transaction.success().stream(), transaction.failure().stream())
         .flatMap(
             step -> {
-              if (step instanceof Transaction.Nested nested) {
+              if (step instanceof Transaction.NestedTransaction nested) {
                 return putKeys(nested.transaction());
               }
               return step instanceof Transaction.Put put ? Stream.of(put.key()) : Stream.empty();

@@ -111,7 +111,7 @@ final class EtcdSchema {
       return null;
     }
     if (key.length > REVISION_BYTES) {
-      return new KeyChange(revision, name, null, 0, 0);
+      return KeyChange.deletion(revision, name);
     }
     long created = record.number(2);
     long version = record.number(4);

@@ -93,12 +93,13 @@ final class WorstEntries {
       Command put = new Command.Put(key("L", i), value, Command.Condition.NONE, false);
       replica.apply(entry(1, any -> put));
     }
-    IntFunction<Command> keep = i -> steps(1, any -> new Transaction.Put(key("L", i), null, true));
+    IntFunction<Command> keep =
+        i -> steps(1, any -> new Transaction.Put(key("L", i), new byte[0], true, 0, true));
     measure("puts that keep large values", LARGE_VALUES, keep, 0);
     Transaction.Comparison differs =
         new Transaction.Comparison(
             KeyRange.withPrefix(bytes("L")),
-            Transaction.Target.VALUE,
+            Transaction.CompareTarget.VALUE,
             Transaction.Relation.GREATER,
             0,
             new byte[1]);
@@ -117,7 +118,7 @@ final class WorstEntries {
 
   private void rangeDeletes() {
     byte[] value = new byte[200];
-    putSmallKeys(i -> new Transaction.Put(key("R", i), value, false));
+    putSmallKeys(i -> new Transaction.Put(key("R", i), value, 0, false));
     // One delete covers all keys. Each of the other deletes sees only the keys that earlier deletes
     // have left.
     int whole = random.nextInt(500);

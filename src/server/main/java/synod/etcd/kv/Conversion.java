@@ -38,13 +38,13 @@ public final class Conversion {
             : request.getKeysOnly() ? Selection.Content.KEYS : Selection.Content.ALL);
   }
 
-  private static Selection.Order order(RangeRequest.SortTarget target) {
+  private static Selection.SortTarget order(RangeRequest.SortTarget target) {
     return switch (target) {
-      case KEY -> Selection.Order.KEY;
-      case VERSION -> Selection.Order.VERSION;
-      case CREATE -> Selection.Order.CREATE_REVISION;
-      case MOD -> Selection.Order.MOD_REVISION;
-      case VALUE -> Selection.Order.VALUE;
+      case KEY -> Selection.SortTarget.KEY;
+      case VERSION -> Selection.SortTarget.VERSION;
+      case CREATE -> Selection.SortTarget.CREATE_REVISION;
+      case MOD -> Selection.SortTarget.MOD_REVISION;
+      case VALUE -> Selection.SortTarget.VALUE;
       case UNRECOGNIZED -> throw EtcdError.INVALID_SORT;
     };
   }

@@ -126,7 +126,7 @@ public final class KvService {
   public CompletionStage<Answer<PutResponse>> put(PutRequest request, Answers<?> call) {
     checkSize(request);
     Transaction.Put put = TransactionRequest.put(request);
-    if (put.value() == null || put.keepsLease() || put.wantPrevious()) {
+    if (put.keepsValue() || put.keepsLease() || put.wantPrevious()) {
       TxnRequest only = only(RequestOp.newBuilder().setRequestPut(request));
       return transact(only, call, response -> response.toPut(only));
     }

@@ -11,6 +11,8 @@ import synod.etcd.messages.TxnRequest;
 import synod.etcd.rpc.EtcdError;
 import synod.model.KeyRange;
 import synod.model.Transaction;
+import synod.model.Transaction.CompareTarget;
+import synod.model.Transaction.NestedTransaction;
 import synod.model.internal.RequestLimits;
 import synod.model.internal.Result;
 import synod.model.internal.TransactionAnalysis;
@@ -84,21 +86,20 @@ final class TransactionRequest {
     KeyRange range = Conversion.range(compare.getKey(), compare.getRangeEnd());
     Transaction.Relation relation = relation(compare.getResult());
     return switch (compare.getTarget()) {
-      case VERSION -> number(range, Transaction.Target.VERSION, relation, compare.getVersion());
+      case VERSION -> number(range, CompareTarget.VERSION, relation, compare.getVersion());
       case CREATE ->
-          number(range, Transaction.Target.CREATE_REVISION, relation, compare.getCreateRevision());
-      case MOD ->
-          number(range, Transaction.Target.MOD_REVISION, relation, compare.getModRevision());
+          number(range, CompareTarget.CREATE_REVISION, relation, compare.getCreateRevision());
+      case MOD -> number(range, CompareTarget.MOD_REVISION, relation, compare.getModRevision());
       case VALUE ->
           new Transaction.Comparison(
-              range, Transaction.Target.VALUE, relation, 0, compare.getValue().toByteArray());
-      case LEASE -> number(range, Transaction.Target.LEASE, relation, compare.getLease());
+              range, CompareTarget.VALUE, relation, 0, compare.getValue().toByteArray());
+      case LEASE -> number(range, CompareTarget.LEASE, relation, compare.getLease());
       case UNRECOGNIZED -> throw unknown("target");
     };
   }
 
   private static Transaction.Comparison number(
-      KeyRange range, Transaction.Target target, Transaction.Relation relation, long number) {
+      KeyRange range, CompareTarget target, Transaction.Relation relation, long number) {
     return new Transaction.Comparison(range, target, relation, number, NO_VALUE);
   }
 
@@ -134,7 +135,7 @@ final class TransactionRequest {
         yield new Transaction.Delete(
             Conversion.range(delete.getKey(), delete.getRangeEnd()), delete.getPrevKv());
       }
-      case REQUEST_TXN -> new Transaction.Nested(transaction(operation.getRequestTxn(), maxNested));
+      case REQUEST_TXN -> new NestedTransaction(transaction(operation.getRequestTxn(), maxNested));
       case REQUEST_NOT_SET -> throw EtcdError.KEY_NOT_FOUND;
     };
   }
@@ -157,7 +158,8 @@ final class TransactionRequest {
     }
     return new Transaction.Put(
         put.getKey().toByteArray(),
-        put.getIgnoreValue() ? null : put.getValue().toByteArray(),
+        put.getValue().toByteArray(),
+        put.getIgnoreValue(),
         put.getIgnoreLease() ? Transaction.Put.PRESENT_LEASE : put.getLease(),
         put.getPrevKv());
   }

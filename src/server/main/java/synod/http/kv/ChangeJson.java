@@ -27,7 +27,7 @@ record ChangeJson(
         change.revision(),
         PercentEncoding.text(change.key()),
         change.key(),
-        change.value(),
+        isPut ? change.value() : null,
         isPut ? change.createRevision() : null,
         isPut ? change.version() : null);
   }

@@ -116,7 +116,7 @@ public final class ListHandler {
     return new Selection(
         range,
         0,
-        Selection.Order.KEY,
+        Selection.SortTarget.KEY,
         false,
         Selection.Bounds.NONE,
         Selection.Bounds.NONE,

@@ -11,8 +11,8 @@ import synod.http.io.Problem;
 import synod.model.KeyRange;
 import synod.model.Selection;
 import synod.model.Transaction;
+import synod.model.Transaction.CompareTarget;
 import synod.model.Transaction.Relation;
-import synod.model.Transaction.Target;
 
 /**
  * A transaction in JSON. Keys and values are given as text, or as base64 in the field whose name
@@ -63,16 +63,16 @@ public record TransactionJson(
       }
       KeyRange range = KeyRange.of(one("a comparison", "key", key, key64));
       if (wanted != null) {
-        return new Transaction.Comparison(range, Target.VALUE, relation, 0, wanted);
+        return new Transaction.Comparison(range, CompareTarget.VALUE, relation, 0, wanted);
       }
       if (lease != null) {
         long id = lease.equals(NO_LEASE) ? 0 : LeaseId.parse("a comparison's field lease", lease);
-        return new Transaction.Comparison(range, Target.LEASE, relation, id, new byte[0]);
+        return new Transaction.Comparison(range, CompareTarget.LEASE, relation, id, new byte[0]);
       }
-      Target target =
+      CompareTarget target =
           version != null
-              ? Target.VERSION
-              : createRevision != null ? Target.CREATE_REVISION : Target.MOD_REVISION;
+              ? CompareTarget.VERSION
+              : createRevision != null ? CompareTarget.CREATE_REVISION : CompareTarget.MOD_REVISION;
       long number =
           version != null ? version : createRevision != null ? createRevision : modRevision;
       return new Transaction.Comparison(range, target, relation, number, new byte[0]);

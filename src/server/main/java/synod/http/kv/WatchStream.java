@@ -192,11 +192,10 @@ final class WatchStream implements ResponseStream, Answers<WatchResponse> {
 
   private static KeyChange change(Event event) {
     KeyValue kv = event.getKv();
-    byte[] value = event.getType() == Event.EventType.PUT ? kv.getValue().toByteArray() : null;
     return new KeyChange(
         kv.getModRevision(),
         kv.getKey().toByteArray(),
-        value,
+        kv.getValue().toByteArray(),
         kv.getCreateRevision(),
         kv.getVersion(),
         kv.getLease());

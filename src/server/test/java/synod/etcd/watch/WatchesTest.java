@@ -411,7 +411,7 @@ class WatchesTest {
                   new Transaction(
                       List.of(),
                       List.of(
-                          new Transaction.Put(bytes("b"), bytes("2"), false),
+                          new Transaction.Put(bytes("b"), bytes("2"), 0, false),
                           new Transaction.Delete(KeyRange.of(bytes("a")), false)),
                       List.of())));
           changes.answerAll();
@@ -452,8 +452,8 @@ class WatchesTest {
                   new Transaction(
                       List.of(),
                       List.of(
-                          new Transaction.Put(bytes("a"), value, false),
-                          new Transaction.Put(bytes("b"), value, false)),
+                          new Transaction.Put(bytes("a"), value, 0, false),
+                          new Transaction.Put(bytes("b"), value, 0, false)),
                       List.of()));
           changes.apply(both);
           Client client = new Client();
@@ -536,7 +536,7 @@ class WatchesTest {
             new Transaction(
                 List.of(),
                 List.of(
-                    new Transaction.Put(bytes("b"), bytes("new"), false),
+                    new Transaction.Put(bytes("b"), bytes("new"), 0, false),
                     new Transaction.Delete(KeyRange.of(bytes("a")), false)),
                 List.of())));
     for (int i = 0; i < steps; i++) {

@@ -224,7 +224,8 @@ class BatchHttpTest {
   void aTransactionWithTheMostBytesAndManyStepsFitsInABatch() {
     Transaction.Step read = new Transaction.Read(Selection.all(KeyRange.of(new byte[1])), 0);
     List<Transaction.Step> reads = Collections.nCopies(100, read);
-    Transaction.Step nested = new Transaction.Nested(new Transaction(List.of(), reads, reads));
+    Transaction.Step nested =
+        new Transaction.NestedTransaction(new Transaction(List.of(), reads, reads));
     byte[] value = new byte[RequestLimits.DEFAULT_BYTES - 801];
     Transaction.Step put = new Transaction.Put(new byte[] {1}, value, 0, false);
     Command largest =

@@ -111,7 +111,7 @@ class EventCollectorTest {
   @Test
   void aUsersCommandIsReportedLikeOthers() {
     collector.watched(true, true);
-    Command sent = new Command.Authorized(new Principal("ann", 1), put("a", "1"));
+    Command sent = new Command.Authorized(new Principal("ann", 1), false, put("a", "1"));
     NodeControls.publish(
         events, new NodeEvent.EntriesApplied("n1", 5, List.of(entry(List.of(sent)))));
     assertThat(collector.drain().get(0).keys()).containsExactly("a");

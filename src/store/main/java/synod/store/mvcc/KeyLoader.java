@@ -50,7 +50,7 @@ public final class KeyLoader {
   /** Stores the value of a change, and returns the version that follows {@code latest}. */
   private KeyVersion version(KeyChange change, KeyVersion latest) {
     byte[] earlier = RevisionSkipList.next(latest, revision, history.compacted());
-    if (change.value() == null) {
+    if (change.isDelete()) {
       long created = latest == null ? revision : latest.createRevision();
       return KeyVersion.tombstone(change.key(), created, revision, position, earlier);
     }

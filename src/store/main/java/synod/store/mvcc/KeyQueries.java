@@ -8,6 +8,7 @@ import synod.model.KeyChange;
 import synod.model.KeyRange;
 import synod.model.KeyValue;
 import synod.model.Selection;
+import synod.model.Selection.SortTarget;
 import synod.model.internal.KvLimits;
 import synod.model.internal.Query;
 
@@ -76,7 +77,7 @@ public final class KeyQueries {
     }
     Selection selection = query.selection();
     boolean hasValues =
-        selection.content() == Selection.Content.ALL || selection.order() == Selection.Order.VALUE;
+        selection.content() == Selection.Content.ALL || selection.sortTarget() == SortTarget.VALUE;
     Function<Selection, RangeScan> scanOf =
         part -> keys.range(new Query.Range(part, at, query.changes()));
     RangeScan scan = scanOf.apply(selection);
@@ -110,13 +111,19 @@ public final class KeyQueries {
 
   private static Selection inKeyOrder(Selection of, int limit) {
     return new Selection(
-        of.range(), limit, Selection.Order.KEY, false, of.modified(), of.created(), of.content());
+        of.range(), limit, SortTarget.KEY, false, of.modified(), of.created(), of.content());
   }
 
   private static Selection before(byte[] end, Selection of) {
     KeyRange part = new KeyRange(of.range().key(), end);
     return new Selection(
-        part, of.limit(), of.order(), of.descending(), of.modified(), of.created(), of.content());
+        part,
+        of.limit(),
+        of.sortTarget(),
+        of.descending(),
+        of.modified(),
+        of.created(),
+        of.content());
   }
 
   /**

@@ -150,7 +150,7 @@ public final class KeySpace {
   /** Returns the change that created the given version, which must come from this key space. */
   public KeyChange keyChange(KeyVersion made) {
     return made.isDeleted()
-        ? new KeyChange(made.modRevision(), made.key(), null, 0, 0)
+        ? KeyChange.deletion(made.modRevision(), made.key())
         : new KeyChange(
             made.modRevision(),
             made.key(),

@@ -114,7 +114,7 @@ public final class RangeScan implements Iterable<KeyVersion> {
   }
 
   private int pageSize() {
-    return selection.order() == Selection.Order.KEY ? PAGE_IN_KEY_ORDER : SORTED_PAGE;
+    return selection.sortTarget() == Selection.SortTarget.KEY ? PAGE_IN_KEY_ORDER : SORTED_PAGE;
   }
 
   /**
@@ -124,7 +124,7 @@ public final class RangeScan implements Iterable<KeyVersion> {
    */
   private List<KeyVersion> page(KeyVersion last, long left) {
     int size = (int) Math.min(left, pageSize());
-    if (selection.order() != Selection.Order.KEY) {
+    if (selection.sortTarget() != Selection.SortTarget.KEY) {
       return sortedPage(last == null ? null : candidate(last), size);
     }
     boolean descending = selection.descending();
@@ -161,7 +161,7 @@ public final class RangeScan implements Iterable<KeyVersion> {
   }
 
   private Candidate candidate(KeyVersion version) {
-    if (selection.order() != Selection.Order.VALUE) {
+    if (selection.sortTarget() != Selection.SortTarget.VALUE) {
       return new Candidate(version, NO_PREFIX);
     }
     int length = Math.min(version.valueBytes(), VALUE_PREFIX_BYTES);
@@ -176,7 +176,7 @@ public final class RangeScan implements Iterable<KeyVersion> {
     KeyVersion a = one.version();
     KeyVersion b = other.version();
     int order =
-        switch (selection.order()) {
+        switch (selection.sortTarget()) {
           case KEY -> Arrays.compareUnsigned(a.key(), b.key());
           case VERSION -> Long.compare(a.version(), b.version());
           case CREATE_REVISION -> Long.compare(a.createRevision(), b.createRevision());
@@ -203,8 +203,8 @@ public final class RangeScan implements Iterable<KeyVersion> {
         latest -> {
           KeyVersion version = keys.at(latest, moment);
           return version == null
-              || !selection.modified().contain(version.modRevision())
-              || !selection.created().contain(version.createRevision())
+              || !selection.modified().contains(version.modRevision())
+              || !selection.created().contains(version.createRevision())
               || visitor.test(version);
         });
   }

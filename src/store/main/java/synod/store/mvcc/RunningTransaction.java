@@ -40,11 +40,11 @@ public final class RunningTransaction {
   }
 
   private Result refusal(Transaction.Put put) {
-    if (put.value() != null && put.lease() == 0) {
+    if (!put.keepsValue() && put.lease() == 0) {
       return null;
     }
     KeyVersion present = keys.get(put.key());
-    if (present == null && (put.value() == null || put.keepsLease())) {
+    if (present == null && (put.keepsValue() || put.keepsLease())) {
       return new Result.NotFound();
     }
     return leaseCheck.refusal(present == null ? 0 : present.lease(), lease(put));
@@ -58,7 +58,7 @@ public final class RunningTransaction {
     List<Integer> deleted = new ArrayList<>();
     for (Transaction.Step step : path.steps()) {
       if (step instanceof Transaction.Put put) {
-        keys.put(put.key(), put.value(), lease(put));
+        keys.put(put.key(), put.keepsValue() ? null : put.value(), lease(put));
       } else if (step instanceof Transaction.Delete delete) {
         deleted.add(keys.delete(delete.range()));
       }

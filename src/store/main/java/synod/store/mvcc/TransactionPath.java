@@ -79,7 +79,7 @@ public final class TransactionPath {
     }
     succeeded.add(holds);
     for (Transaction.Step step : holds ? transaction.success() : transaction.failure()) {
-      if (step instanceof Transaction.Nested nested) {
+      if (step instanceof Transaction.NestedTransaction nested) {
         choose(nested.transaction());
       } else {
         steps.add(step);
@@ -125,13 +125,13 @@ public final class TransactionPath {
             });
     // For a missing key, the numeric fields are 0 and comparisons of the value fail.
     return isEmpty[0]
-        ? comparison.target() != Transaction.Target.VALUE
+        ? comparison.target() != Transaction.CompareTarget.VALUE
             && comparison.relation().holds(Long.compare(0, comparison.number()))
         : holdsForAll;
   }
 
   private static long cost(KeyVersion version, Transaction.Comparison comparison) {
-    if (comparison.target() == Transaction.Target.LEASE && version.lease() != 0) {
+    if (comparison.target() == Transaction.CompareTarget.LEASE && version.lease() != 0) {
       return ScanBudget.ofValue(0); // A read view loads the lease from disk.
     }
     return readsValue(version, comparison) ? ScanBudget.ofValue(version.valueBytes()) : 1;
@@ -160,7 +160,7 @@ public final class TransactionPath {
     boolean needsOrder =
         comparison.relation() != Transaction.Relation.EQUAL
             && comparison.relation() != Transaction.Relation.NOT_EQUAL;
-    return comparison.target() == Transaction.Target.VALUE
+    return comparison.target() == Transaction.CompareTarget.VALUE
         && (needsOrder || version.valueBytes() == comparison.value().length);
   }
 }

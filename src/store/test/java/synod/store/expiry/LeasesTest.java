@@ -14,11 +14,11 @@ import synod.model.KeyRange;
 import synod.model.KeyValue;
 import synod.model.Selection;
 import synod.model.Transaction;
+import synod.model.Transaction.CompareTarget;
 import synod.model.Transaction.Comparison;
 import synod.model.Transaction.Put;
 import synod.model.Transaction.Relation;
 import synod.model.Transaction.Step;
-import synod.model.Transaction.Target;
 import synod.model.internal.Command;
 import synod.model.internal.Query;
 import synod.model.internal.Result;
@@ -53,9 +53,9 @@ class LeasesTest {
     assertThat(replica.machine.revision()).isEqualTo(before + 1);
     assertThat(replica.changes("", before + 1, 1))
         .containsExactly(
-            new KeyChange(before + 1, bytes("a"), null, 0, 0),
-            new KeyChange(before + 1, bytes("c"), null, 0, 0),
-            new KeyChange(before + 1, bytes("d"), null, 0, 0));
+            KeyChange.deletion(before + 1, bytes("a")),
+            KeyChange.deletion(before + 1, bytes("c")),
+            KeyChange.deletion(before + 1, bytes("d")));
     assertThat(replica.get("b")).isNotNull();
     assertThat(leaseRecords()).isZero();
   }
@@ -199,7 +199,8 @@ class LeasesTest {
     replica.time += TTL + 1;
 
     Comparison isFree =
-        new Comparison(KeyRange.of(bytes("freed")), Target.LEASE, Relation.EQUAL, 0, new byte[0]);
+        new Comparison(
+            KeyRange.of(bytes("freed")), CompareTarget.LEASE, Relation.EQUAL, 0, new byte[0]);
     Transaction free = new Transaction(List.of(isFree), List.of(put("freed", 0)), List.of());
     List<Command> inOneEntry =
         List.of(
@@ -220,8 +221,7 @@ class LeasesTest {
     replica.restart();
     pass(0);
     assertThat(replica.changes("", 7, 10))
-        .containsExactly(
-            new KeyChange(7, bytes("b"), null, 0, 0), new KeyChange(8, bytes("a"), null, 0, 0));
+        .containsExactly(KeyChange.deletion(7, bytes("b")), KeyChange.deletion(8, bytes("a")));
     assertThat(replica.keys()).hasSize(1);
     assertThat(leaseRecords()).isZero();
   }

@@ -7,6 +7,7 @@ import synod.bytes.ByteReader;
 import synod.bytes.CodecException;
 import synod.model.internal.AccessControl;
 import synod.model.internal.FormatVersion;
+import synod.model.internal.RequestLimits;
 import synod.model.internal.SessionId;
 import synod.model.request.ClientCodec;
 import synod.model.request.ResultCodec;
@@ -36,13 +37,13 @@ public final class StoreFuzzTargets {
 
   public static final List<FuzzTarget> ALL =
       List.of(
-          binary("requests", ClientCodec::decodeRequests),
+          binary("requests", input -> ClientCodec.decodeRequests(input, RequestLimits.DEFAULT)),
           new FuzzTarget(
               "requests-repeated",
               CodecException.class,
               0,
               FuzzTarget.SMALL + BYTES_PER_BYTE * MAX_EXPANDED,
-              input -> ClientCodec.decodeRequests(expanded(input))),
+              input -> ClientCodec.decodeRequests(expanded(input), RequestLimits.DEFAULT)),
           binary("commands", batch -> CommandCodec.requireApplicable(batch, FormatVersion.LATEST)),
           binary("entries", EntryCodec::decode),
           binary("records", StoreFuzzTargets::record));

@@ -11,9 +11,9 @@ import org.junit.jupiter.api.Test;
 import synod.model.KeyRange;
 import synod.model.KeyValue;
 import synod.model.Transaction;
+import synod.model.Transaction.CompareTarget;
 import synod.model.Transaction.Comparison;
 import synod.model.Transaction.Relation;
-import synod.model.Transaction.Target;
 import synod.model.internal.Command;
 import synod.model.internal.Result;
 import synod.store.ReadView;
@@ -31,7 +31,8 @@ class ComparisonCostTest {
     client.putMany(5_000);
     Command many =
         new Command.Transact(
-            transaction(128, compare(KeyRange.ALL, Target.MOD_REVISION, Relation.GREATER, 0)));
+            transaction(
+                128, compare(KeyRange.ALL, CompareTarget.MOD_REVISION, Relation.GREATER, 0)));
 
     // Scanning the keys one by one would cost eight times the scan budget.
     assertThat(client.applyMany(100, i -> many)).allMatch(ComparisonCostTest::succeeded);
@@ -70,9 +71,9 @@ class ComparisonCostTest {
         for (int i = 0; i < 100; i++) {
           KeyRange range = new KeyRange(bytes(key(random)), bytes(key(random)));
           List<KeyValue> keys = all.stream().filter(key -> range.contains(key.key())).toList();
-          check(view, range, keys, Target.VERSION, KeyValue::version);
-          check(view, range, keys, Target.CREATE_REVISION, KeyValue::createRevision);
-          check(view, range, keys, Target.MOD_REVISION, KeyValue::modRevision);
+          check(view, range, keys, CompareTarget.VERSION, KeyValue::version);
+          check(view, range, keys, CompareTarget.CREATE_REVISION, KeyValue::createRevision);
+          check(view, range, keys, CompareTarget.MOD_REVISION, KeyValue::modRevision);
         }
       }
     }
@@ -82,7 +83,7 @@ class ComparisonCostTest {
       ReadView view,
       KeyRange range,
       List<KeyValue> keys,
-      Target target,
+      CompareTarget target,
       ToLongFunction<KeyValue> field) {
     long[] sorted =
         keys.isEmpty() ? new long[1] : keys.stream().mapToLong(field).sorted().toArray();
@@ -104,13 +105,14 @@ class ComparisonCostTest {
     return "k" + random.nextInt(3_000);
   }
 
-  private static Comparison compare(KeyRange range, Target target, Relation relation, long number) {
+  private static Comparison compare(
+      KeyRange range, CompareTarget target, Relation relation, long number) {
     return new Comparison(range, target, relation, number, new byte[0]);
   }
 
   private static Comparison hasValue(String prefix) {
     return new Comparison(
-        KeyRange.withPrefix(bytes(prefix)), Target.VALUE, Relation.GREATER, 0, new byte[0]);
+        KeyRange.withPrefix(bytes(prefix)), CompareTarget.VALUE, Relation.GREATER, 0, new byte[0]);
   }
 
   private static Transaction transaction(int times, Comparison comparison) {

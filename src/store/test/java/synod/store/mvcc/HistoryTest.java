@@ -35,10 +35,10 @@ class HistoryTest {
 
     assertThat(replica.changes("", 1, 10))
         .containsExactly(
-            new KeyChange(2, bytes("a"), bytes("1"), 2, 1),
-            new KeyChange(3, bytes("a"), bytes("2"), 2, 2),
-            new KeyChange(4, bytes("a"), null, 0, 0),
-            new KeyChange(5, bytes("a"), bytes("3"), 5, 1));
+            new KeyChange(2, bytes("a"), bytes("1"), 2, 1, 0),
+            new KeyChange(3, bytes("a"), bytes("2"), 2, 2, 0),
+            KeyChange.deletion(4, bytes("a")),
+            new KeyChange(5, bytes("a"), bytes("3"), 5, 1, 0));
     assertThat(replica.page("", 3, 10).next()).isEqualTo(6);
     assertThat(replica.page("", 6, 10)).isEqualTo(new Query.ChangesAnswer(List.of(), 6, 0, 5));
     assertThat(replica.page("", 50, 10)).isEqualTo(new Query.ChangesAnswer(List.of(), 50, 0, 5));

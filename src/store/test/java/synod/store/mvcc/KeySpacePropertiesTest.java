@@ -31,7 +31,7 @@ import synod.store.expiry.Leases;
  * every key, across compactions, partial sweeps and reloads of the index.
  */
 class KeySpacePropertiesTest {
-  private static final Selection.Order[] ORDERS = Selection.Order.values();
+  private static final Selection.SortTarget[] ORDERS = Selection.SortTarget.values();
 
   /**
    * A prefix longer than the part of a value that is kept for sorting, so that sorting must read
@@ -150,7 +150,7 @@ class KeySpacePropertiesTest {
     long next = keys.revision() + 1;
     long created = old == null ? next : old.createRevision();
     KeyValue made =
-        new KeyValue(bytes(key), value, created, next, old == null ? 1 : old.version() + 1);
+        new KeyValue(bytes(key), value, created, next, old == null ? 1 : old.version() + 1, 0);
     keys.put(bytes(key), keepsValue ? null : value, 0);
     model.computeIfAbsent(key, k -> new ArrayList<>()).add(new Version(next, position, made));
   }
@@ -189,7 +189,7 @@ class KeySpacePropertiesTest {
     return new Selection(
         range,
         oneOf(0, 0, 0, 1, 7, 1024, 1025, 8192, 8193),
-        random.nextBoolean() ? Selection.Order.KEY : oneOf(ORDERS),
+        random.nextBoolean() ? Selection.SortTarget.KEY : oneOf(ORDERS),
         random.nextBoolean(),
         bounds(revision),
         bounds(revision),
@@ -207,8 +207,8 @@ class KeySpacePropertiesTest {
     List<KeyValue> inRange = inRange(query, view.revision());
     List<KeyValue> matching =
         inRange.stream()
-            .filter(found -> selection.modified().contain(found.modRevision()))
-            .filter(found -> selection.created().contain(found.createRevision()))
+            .filter(found -> selection.modified().contains(found.modRevision()))
+            .filter(found -> selection.created().contains(found.createRevision()))
             .sorted(selection.comparator())
             .toList();
     int limit = selection.limit() == 0 ? Integer.MAX_VALUE : selection.limit();

@@ -11,7 +11,7 @@ import synod.model.KeyValue;
 import synod.model.Selection;
 import synod.model.Selection.Bounds;
 import synod.model.Selection.Content;
-import synod.model.Selection.Order;
+import synod.model.Selection.SortTarget;
 import synod.model.internal.Command;
 import synod.model.internal.KvLimits;
 import synod.model.internal.Query;
@@ -77,7 +77,8 @@ class RangesTest {
       client.put(key, half);
     }
     Selection oldest =
-        new Selection(ALL, 1, Order.CREATE_REVISION, false, Bounds.NONE, Bounds.NONE, Content.ALL);
+        new Selection(
+            ALL, 1, SortTarget.CREATE_REVISION, false, Bounds.NONE, Bounds.NONE, Content.ALL);
     Query.RangeAnswer answer =
         (Query.RangeAnswer) replica.machine.read(new Query.Range(oldest, Query.Range.PRESENT));
     assertThat(answer.entries()).extracting(KeyValue::key).containsExactly(bytes("d"));
@@ -90,7 +91,7 @@ class RangesTest {
   void aCountNeedsOneQuery() {
     client.putMany(50_000);
     Selection number =
-        new Selection(ALL, 0, Order.KEY, false, Bounds.NONE, Bounds.NONE, Content.COUNT);
+        new Selection(ALL, 0, SortTarget.KEY, false, Bounds.NONE, Bounds.NONE, Content.COUNT);
     Query.RangeAnswer part =
         (Query.RangeAnswer) replica.machine.read(new Query.Range(number, Query.Range.PRESENT));
     assertThat(part.count()).isEqualTo(50_000);
