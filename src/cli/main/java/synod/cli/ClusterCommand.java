@@ -24,6 +24,8 @@ import synod.cli.local.LocalNode.State;
 import synod.cli.local.NewClusterOptions;
 import synod.cli.local.NodeLauncher;
 import synod.cli.local.RollingRestart;
+import synod.cli.node.RestoreCommand;
+import synod.storage.Restore;
 import synod.storage.backup.BackupFile;
 
 /**
@@ -93,7 +95,7 @@ final class ClusterCommand {
     BackupFile backup = BackupFile.verify(file);
     LocalCluster cluster = existingOrNew(options);
     cluster.exclusively(() -> cluster.restore(backup, this::say));
-    out().println("restored " + backup);
+    out().println(RestoreCommand.report(backup, Restore.Revisions.RAISE));
   }
 
   /** Opens the cluster and checks that it has the requested size, or creates the cluster. */

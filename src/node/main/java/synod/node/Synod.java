@@ -60,7 +60,7 @@ public final class Synod implements AutoCloseable {
    * @param akka the actor system's complete configuration, from {@link ConfigReader}
    */
   public static Synod start(NodeConfig config, Config akka, Endpoint... endpoints) {
-    Addresses.check(config.listening(), endpoints.length > 0);
+    Addresses.check(config, endpoints.length > 0);
     DataDirectory.makeParent(config.dataDirectory());
     Node node =
         Node.start(

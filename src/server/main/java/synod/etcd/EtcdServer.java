@@ -109,6 +109,7 @@ public final class EtcdServer {
             resources,
             new CallAuthorization(
                 resources.authenticator(),
+                services.status(),
                 options.certificatesNameUsers(),
                 services.config().security()::allowsOrigin));
   }

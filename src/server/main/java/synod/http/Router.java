@@ -13,12 +13,12 @@ import synod.http.io.Authorization;
 import synod.http.io.HttpRequest;
 import synod.http.io.HttpResponse;
 import synod.http.io.Problem;
-import synod.http.io.Problems;
 import synod.http.io.RequestTarget;
 import synod.http.kv.KeyHandler;
 import synod.http.kv.LoginHandler;
 import synod.node.service.NodeServices;
 import synod.node.service.NotPermittedException;
+import synod.node.status.NotReady;
 import synod.server.Requirement;
 import synod.server.metrics.ClientTraffic;
 import synod.server.metrics.HttpCounts;
@@ -140,7 +140,7 @@ final class Router {
       if (isRefusal && !RequestTarget.path(request).equals(LoginHandler.PATH)) {
         authorization.refused(request, problem.getMessage());
       }
-      String why = Problems.whyNotReady(services.status().view());
+      String why = NotReady.reason(services.status().view());
       return problem.type() == Problem.Type.OUTCOME_UNKNOWN && why != null
           ? new Problem(problem.type(), problem.getMessage() + ": " + why).toResponse()
           : problem.toResponse();

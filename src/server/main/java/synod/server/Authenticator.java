@@ -151,14 +151,6 @@ public final class Authenticator {
             });
   }
 
-  /** Explains why this node is still waiting for its cluster; empty if it is not. */
-  public Optional<String> whyForming() {
-    NodeStatus.View view = status.view();
-    return view.cluster().isForming() && view.live()
-        ? Optional.of(view.cluster().whyForming())
-        : Optional.empty();
-  }
-
   public Passwords passwords() {
     return passwords;
   }

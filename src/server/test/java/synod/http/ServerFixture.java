@@ -136,6 +136,7 @@ public final class ServerFixture implements AutoCloseable {
         Path.of("unused"),
         Optional.empty(),
         false,
+        false,
         new NodeConfig.Timing(
             Duration.ofMillis(60),
             Duration.ofMillis(300),

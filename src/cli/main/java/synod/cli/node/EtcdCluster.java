@@ -239,7 +239,8 @@ final class EtcdCluster {
               + own
               + " has started before, but its data is not in "
               + data
-              + ": remove it with etcdctl member remove, and add it again");
+              + ". Check --data-dir. If the data is lost, remove the member with etcdctl member"
+              + " remove, and add it again");
     }
     node = self.name();
     return running;

@@ -95,6 +95,7 @@ public final class EtcdCommand implements Runnable {
     Logger log = LoggerFactory.getLogger(EtcdCommand.class);
     EtcdSettings settings = new EtcdSettings(given);
     settings.warnings().forEach(log::warn);
+    settings.checkClientPorts();
     Config config = settings.config();
     NodeConfig node = ConfigReader.read(config, settings.cluster().node());
     EtcdOptions options = settings.options();

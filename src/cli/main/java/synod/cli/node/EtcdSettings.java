@@ -22,6 +22,7 @@ import synod.etcd.admin.EtcdOptions;
 import synod.etcd.rpc.Listener;
 import synod.etcd.rpc.Listener.Service;
 import synod.model.internal.RequestLimits;
+import synod.node.config.Addresses;
 import synod.node.config.ConfigReader;
 import synod.node.config.FreePorts;
 import synod.node.config.Hosts;
@@ -44,8 +45,10 @@ final class EtcdSettings {
   private final EtcdFlags flags;
   private final String name;
   private final List<URI> clientUrls;
-  private final List<Listener> listeners = new ArrayList<>();
   private final URI peerUrl;
+
+  /** The client listeners, each with the flag that sets it. */
+  private final Map<Listener, String> listeners = new LinkedHashMap<>();
 
   /** Peer URLs by member. */
   private final Map<String, URI> members = new LinkedHashMap<>();
@@ -72,7 +75,7 @@ final class EtcdSettings {
     tls =
         new TlsFlags(
             flags,
-            listeners,
+            List.copyOf(listeners.keySet()),
             Stream.concat(Stream.of(peerUrl), members.values().stream()).toList());
     cluster =
         new EtcdCluster(
@@ -182,13 +185,21 @@ final class EtcdSettings {
 
   private void listen(String flag, List<URI> urls, Set<Service> services) {
     for (URI url : new LinkedHashSet<>(urls)) {
-      if (listeners.stream()
+      if (listeners.keySet().stream()
           .anyMatch(each -> each.url().getAuthority().equals(url.getAuthority()))) {
         throw new CommandFailedException(
             "--" + flag + ": " + url.getAuthority() + " is used twice; give each URL its own port");
       }
-      listeners.add(new Listener(url, services));
+      listeners.put(new Listener(url, services), flag);
     }
+  }
+
+  /** Fails if a client URL can't be bound. The node checks its peer URL when it starts. */
+  void checkClientPorts() {
+    listeners.forEach(
+        (each, flag) ->
+            Addresses.requireFree(
+                name, Hosts.bare(each.url().getHost()), each.url().getPort(), "from --" + flag));
   }
 
   /** Returns warnings about flags that have no effect, or not the expected one. */
@@ -226,6 +237,7 @@ final class EtcdSettings {
       cluster.refuseImplicitRestore();
     }
     Map<String, String> settings = new HashMap<>();
+    settings.put("synod.etcd-flags", "on");
     settings.put("synod.data-directory", quoteString(data.toString()));
     settings.put("synod.listen.host", quoteString(Hosts.bare(peerUrl.getHost())));
     settings.put("synod.listen.akka-port", Integer.toString(peerUrl.getPort()));
@@ -305,7 +317,7 @@ final class EtcdSettings {
   EtcdOptions options() {
     return new EtcdOptions(
         name,
-        List.copyOf(listeners),
+        List.copyOf(listeners.keySet()),
         advertisedClientUrls().stream().map(URI::toString).toList(),
         flags.isOn("client-cert-auth"),
         flags.number("max-concurrent-streams").orElse(EtcdOptions.MAX_STREAMS),

@@ -73,6 +73,15 @@ public final class RestoreCommand implements Runnable {
       DataDirectory.makeParent(config.dataDirectory());
       Restore.into(config, backup, revisions);
     }
-    spec.commandLine().getOut().println("restored " + backup);
+    spec.commandLine().getOut().println(report(backup, revisions));
+  }
+
+  /** Describes a completed restore, and the revisions that clients will see. */
+  public static String report(BackupFile backup, Restore.Revisions revisions) {
+    return revisions == Restore.Revisions.KEEP
+        ? "restored " + backup
+        : ("restored %s%nThe new cluster's revision will jump to the current time in microseconds,"
+                + " and all earlier revisions will be compacted.")
+            .formatted(backup);
   }
 }

@@ -19,7 +19,6 @@ import synod.cli.local.LocalCluster;
 import synod.client.SynodClient;
 import synod.client.config.ClientSettings;
 import synod.client.exception.RefusedException;
-import synod.model.Reason;
 import synod.node.config.ConfigFiles;
 import synod.node.config.ConfigReader;
 import synod.node.config.NodeConfig;
@@ -144,8 +143,7 @@ public final class ClusterAccess implements AutoCloseable {
       List<Address> addresses = addresses();
       if (addresses.stream().allMatch(Address::refusesConnections)) {
         List<String> urls = addresses.stream().map(Address::url).toList();
-        throw new RefusedException(
-            Reason.UNAVAILABLE, "no node can be reached at " + String.join(", ", urls));
+        throw HttpNodes.unreachable("at " + String.join(", ", urls));
       }
       client = connect(timeout);
     }

@@ -145,7 +145,7 @@ public final class HttpNodes {
         }
       }
       if (unreachable == gateways.size()) {
-        throw refused("no node can be reached", troubles);
+        throw unreachable("(" + text(troubles) + ")");
       }
       Waiting.pause(PAUSE);
     }
@@ -194,6 +194,14 @@ public final class HttpNodes {
       }
       after = "&after=" + page.path("next").asText();
     }
+  }
+
+  /** Returns the error for a command that has failed to connect to every address. */
+  static RefusedException unreachable(String tried) {
+    return new RefusedException(
+        Reason.UNAVAILABLE,
+        "no node can be reached %s; for other addresses, use --http HOST:PORT (with scripts/etcd, a client URL)"
+            .formatted(tried));
   }
 
   private RefusedException refused(String what, Map<Address, String> troubles) {

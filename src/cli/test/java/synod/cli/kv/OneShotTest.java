@@ -358,7 +358,7 @@ class OneShotTest {
       assertThat(runAsIs("put", "k", "v", "--http", away + "," + serving.address())).isZero();
     }
     assertThat(runAsIs("put", "k", "v", "--http", away)).isEqualTo(1);
-    assertThat(complaint()).contains("no node can be reached", away);
+    assertThat(complaint()).contains("no node can be reached", away, "use --http HOST:PORT");
   }
 
   /** The node may just be slow, as on a busy machine, so the command retries until its timeout. */

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.typesafe.config.Config;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -23,6 +25,7 @@ import synod.cli.io.CommandFailedException;
 import synod.etcd.EtcdServer;
 import synod.http.HttpEndpoint;
 import synod.node.Synod;
+import synod.node.config.Addresses;
 import synod.node.config.ConfigReader;
 import synod.node.config.ConfigurationException;
 import synod.node.config.NodeConfig;
@@ -106,6 +109,23 @@ class EtcdClusterTest {
     String both = "--initial-cluster=a=http://127.0.0.1:%d,b=http://b:1".formatted(a.akka());
     assertThat(ConfigReader.read(settings("a", a, both).config(), "a").nodes()).hasSize(1);
     assertThat(settings("a", a, force).warnings()).isEmpty();
+  }
+
+  @Test
+  void aPortInUseIsNamedWithItsFlag() throws Exception {
+    InetAddress loopback = InetAddress.getByName("127.0.0.1");
+    EtcdSettings settings = settings("a", a);
+    NodeConfig node = ConfigReader.read(settings.config(), "a");
+    try (ServerSocket stranger = new ServerSocket(a.http(), 1, loopback)) {
+      assertThatThrownBy(settings::checkClientPorts)
+          .hasMessageContaining(":" + stranger.getLocalPort() + ", from --listen-client-urls");
+      // The client URLs may have other hosts than the peer URL, which is all that the node knows.
+      Addresses.check(node, true);
+    }
+    try (ServerSocket stranger = new ServerSocket(a.akka(), 1, loopback)) {
+      assertThatThrownBy(() -> Addresses.check(node, true))
+          .hasMessageContaining(":" + stranger.getLocalPort() + ", from --listen-peer-urls");
+    }
   }
 
   @Test

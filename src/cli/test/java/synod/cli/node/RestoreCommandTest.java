@@ -9,11 +9,27 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import synod.cli.Main;
 import synod.storage.backup.TestBackups;
 
 class RestoreCommandTest {
+  @ParameterizedTest
+  @CsvSource({"'', true", "--keep-revisions, false"})
+  void aJumpOfTheRevisionIsAnnounced(String option, boolean jumps, @TempDir Path directory)
+      throws IOException {
+    Path backup = Files.write(directory.resolve("backup"), TestBackups.empty());
+    String command =
+        "restore %s --data-dir %s %s".formatted(backup, directory.resolve("a"), option);
+    StringWriter out = new StringWriter();
+
+    Main.commandLine().setOut(new PrintWriter(out, true)).execute(command.split(" "));
+
+    assertThat(out.toString()).startsWith("restored revision ");
+    assertThat(out.toString().contains("revision will jump")).isEqualTo(jumps);
+  }
+
   @ParameterizedTest
   @ValueSource(
       strings = {

@@ -245,6 +245,7 @@ final class ActorSimulation extends Schedule {
         Path.of("unused"),
         Optional.empty(),
         true,
+        false,
         new NodeConfig.Timing(
             settings.heartbeatInterval(),
             settings.electionTimeoutMin(),

@@ -21,12 +21,16 @@ record DiskLoss(NodeConfig config, String clusterId, boolean isRolledBack) {
 
   /** Returns the description of the data loss, followed by the operator's options. */
   String withAdvice() {
-    return description()
-        + ". Put "
-        + (isRolledBack ? "the latest directory" : "its directory")
-        + " back, or let it go on as a learner, with synod.storage.after-disk-loss = learn, and"
-        + " have its disk admitted by \"synod member replace "
-        + config.self().name()
-        + "\"";
+    String advice =
+        config.usesEtcdFlags()
+            ? "Check --data-dir, and restart with the member's latest data. If that data is lost,"
+                + " run \"etcdctl member remove\" and \"etcdctl member add\" at another member,"
+                + " then start with the flags that etcdctl prints and an empty --data-dir"
+            : "Check the path, and restart with the node's latest data. If that data is lost,"
+                + " restart with synod.storage.after-disk-loss = learn, and run"
+                + " \"scripts/client member replace "
+                + config.self().name()
+                + "\"";
+    return description() + ". " + advice;
   }
 }

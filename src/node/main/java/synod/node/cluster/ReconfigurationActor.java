@@ -80,6 +80,7 @@ public final class ReconfigurationActor extends AbstractBehavior<MembersMessage>
   private final Map<Long, Proposed> proposed = new TreeMap<>();
 
   private long lastId;
+  private long surveys;
 
   /**
    * The reason why the last change was rejected. Each reason is logged only once, because a client
@@ -166,6 +167,9 @@ public final class ReconfigurationActor extends AbstractBehavior<MembersMessage>
       return; // a node that is catching up would warn about outdated members
     }
     MemberStates states = MemberStates.of(seen);
+    if (++surveys == 1 && states.count(MemberStates.State.SILENT) > 0) {
+      return; // the first poll competes with the startup of the nodes, which delays the answers
+    }
     if (node.status().memberStates().filter(states::equals).isEmpty()) {
       node.status().memberStates(states);
       if (states.lacksVotes()) {

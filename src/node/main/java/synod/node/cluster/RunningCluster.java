@@ -74,7 +74,7 @@ public record RunningCluster(String joins, List<Member> members) implements Cbor
       List<String> addresses,
       Predicate<RunningCluster> isWanted,
       Duration timeout) {
-    Addresses.check(config.listening(), false);
+    Addresses.check(config, false);
     NodeLoop loop = new NodeLoop("synod-join");
     PeerPort port = new PeerPort(loop, config.security().tls().map(tls -> tls));
     ActorSystem<Void> system =

@@ -23,31 +23,45 @@ public final class Addresses {
   private Addresses() {}
 
   /** Fails early if a port is in use, which usually means that the node is already running. */
-  public static void check(NodeConfig.Node self, boolean servesHttp) {
-    awaitName(self);
-    whyTaken(self.host(), self.akkaPort())
-        .ifPresent(why -> refuse(self, "akka-port", self.akkaPort(), why));
+  public static void check(NodeConfig config, boolean servesHttp) {
+    NodeConfig.Node self = config.listening();
+    if (config.usesEtcdFlags()) {
+      // The client URLs have their own hosts, so the etcd command checks them.
+      awaitName(self, "--listen-peer-urls");
+      requireFree(self.name(), self.host(), self.akkaPort(), "from --listen-peer-urls");
+      return;
+    }
+    awaitName(self, "synod.listen.host");
+    String files = " in cluster.conf or in synod.listen";
+    requireFree(self.name(), self.host(), self.akkaPort(), "its host and akka-port" + files);
     if (servesHttp) {
-      whyTaken(self.host(), self.httpPort())
-          .ifPresent(why -> refuse(self, "http-port", self.httpPort(), why));
+      requireFree(self.name(), self.host(), self.httpPort(), "its host and http-port" + files);
     }
   }
 
-  private static void refuse(NodeConfig.Node self, String setting, int port, String why) {
-    throw new StartException(
-        self.name()
-            + " can't listen on "
-            + Hosts.withPort(self.host(), port)
-            + ", its host and "
-            + setting
-            + " in cluster.conf or in synod.listen: "
-            + why);
+  /**
+   * Fails if an address can't be bound. A host name that does not resolve yet passes the check.
+   *
+   * @param source where the operator has set the address
+   */
+  public static void requireFree(String node, String host, int port, String source) {
+    Optional<String> why = isKnown(host) ? whyTaken(host, port) : Optional.empty();
+    if (why.isPresent()) {
+      throw new StartException(
+          node
+              + " can't listen on "
+              + Hosts.withPort(host, port)
+              + ", "
+              + source
+              + ": "
+              + why.get());
+    }
   }
 
   /**
    * Waits until the host name resolves. Right after boot, a machine's own name may not resolve yet.
    */
-  private static void awaitName(NodeConfig.Node self) {
+  private static void awaitName(NodeConfig.Node self, String setting) {
     long deadline = System.nanoTime() + DNS_TIMEOUT.toNanos();
     for (boolean logged = false; !isKnown(self.host()); logged = true) {
       if (System.nanoTime() - deadline > 0) {
@@ -55,8 +69,9 @@ public final class Addresses {
             self.name()
                 + " can't listen on "
                 + self.host()
-                + ": the host name does not resolve; synod.listen.host can"
-                + " set another address, such as 0.0.0.0");
+                + ": the host name does not resolve; "
+                + setting
+                + " can set another address, such as 0.0.0.0");
       }
       if (!logged) {
         LOG.warn("waiting for its host name {} to resolve before it starts", self.host());

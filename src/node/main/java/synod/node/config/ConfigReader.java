@@ -135,6 +135,7 @@ public final class ConfigReader {
     String library = settings.text(LIBRARY, ANYTHING_OR_NOTHING, "a path");
     String afterDiskLoss =
         settings.text("synod.storage.after-disk-loss", AFTER_DISK_LOSS, "refuse or learn");
+    boolean usesEtcdFlags = settings.flag("synod.etcd-flags");
     NodeConfig.Timing timing = timing();
     NodeConfig.Limits limits = limits();
     NodeConfig.Admission admission = admission();
@@ -159,6 +160,7 @@ public final class ConfigReader {
             ? Optional.empty()
             : Optional.of(Path.of(library).toAbsolutePath().normalize()),
         afterDiskLoss.equals("learn"),
+        usesEtcdFlags,
         timing,
         limits,
         admission,

@@ -34,6 +34,7 @@ import synod.paxos.Role;
  * @param libraryDirectory where RocksDB's native library is unpacked; empty for the data directory
  * @param learnsAfterDiskLoss whether an acceptor that has lost its data continues as a learner
  *     instead of refusing to start
+ * @param usesEtcdFlags whether the operator configures the node with etcd's flags
  */
 public record NodeConfig(
     String clusterName,
@@ -46,6 +47,7 @@ public record NodeConfig(
     Path dataDirectory,
     Optional<Path> libraryDirectory,
     boolean learnsAfterDiskLoss,
+    boolean usesEtcdFlags,
     Timing timing,
     Limits limits,
     Admission admission,

@@ -20,10 +20,6 @@ import synod.store.ReadViews;
  * by any thread; each read is one consistent {@link View}.
  */
 public final class NodeStatus {
-  /** The reason given to clients while {@link #knowsAccess} is false. */
-  public static final String ACCESS_UNKNOWN =
-      "this node does not know yet who may do this; retry, or use another node";
-
   /** The state of a role. */
   public enum RoleState {
     /** Starting, or reading its state back from disk. */

@@ -123,6 +123,7 @@ public class RoleActorTest {
         Path.of("unused"),
         Optional.empty(),
         false,
+        false,
         new NodeConfig.Timing(
             Duration.ofMillis(60),
             Duration.ofMillis(300),

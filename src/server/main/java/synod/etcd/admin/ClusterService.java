@@ -30,6 +30,7 @@ import synod.node.config.Members;
 import synod.node.config.NodeConfig;
 import synod.node.message.MembersMessage;
 import synod.node.service.NodeServices;
+import synod.node.status.NodeStatus;
 import synod.paxos.Role;
 import synod.server.EventLoop;
 import synod.server.SharedResources;
@@ -299,11 +300,14 @@ public final class ClusterService {
         .build();
   }
 
-  /** Whether this node is a learner in etcd's sense: a member that neither votes nor leads. */
+  /**
+   * Whether this node is a learner in etcd's sense: it neither votes nor leads, either because of
+   * its roles or because it has lost its data.
+   */
   public static boolean isLearner(NodeServices services) {
     String self = services.config().self().name();
-    return services.members().get().nodes().stream()
-        .anyMatch(node -> node.name().equals(self) && isLearner(node));
+    return services.status().view().membership() == NodeStatus.Membership.FORGOTTEN
+        || services.members().get().node(self).filter(ClusterService::isLearner).isPresent();
   }
 
   private static boolean isLearner(NodeConfig.Node node) {

@@ -3,6 +3,8 @@ package synod.etcd.admin;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import akka.actor.typed.javadsl.AskPattern;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.CompletionStage;
 import synod.etcd.kv.FoundRange;
 import synod.etcd.kv.KvService;
@@ -80,11 +82,24 @@ public final class MaintenanceService {
             .setRaftTerm(view.leader().round())
             .setRaftIndex(view.progress().chosenSlot())
             .setRaftAppliedIndex(view.appliedSlot())
-            .addAllErrors(
-                services.status().overQuota().stream()
-                    .map(node -> "memberID:" + MemberIds.member(node) + " alarm:NOSPACE ")
-                    .toList())
+            .addAllErrors(errors(view))
             .build());
+  }
+
+  private List<String> errors(NodeStatus.View view) {
+    List<String> errors = new ArrayList<>();
+    for (String node : services.status().overQuota()) {
+      errors.add("memberID:" + MemberIds.member(node) + " alarm:NOSPACE ");
+    }
+    if (!view.live()) {
+      errors.add(Probes.failedRole(view));
+    } else if (view.membership() == NodeStatus.Membership.FORGOTTEN) {
+      errors.add(
+          "this member lost its data and has no vote; run \"scripts/client member replace "
+              + view.node()
+              + " --http ENDPOINT\"");
+    }
+    return errors;
   }
 
   /** Lists alarms. An alarm clears itself once space is available, so disarming it does nothing. */

@@ -121,7 +121,7 @@ public final class Probes {
     StringBuilder lines = new StringBuilder();
     boolean isHealthy = true;
     for (Check check : checks) {
-      String problem = isLiveness ? failedRole() : problem(check, isReadServed);
+      String problem = isLiveness ? failedRole(status.view()) : problem(check, isReadServed);
       isHealthy &= problem.isEmpty();
       lines.append(
           problem.isEmpty()
@@ -150,7 +150,7 @@ public final class Probes {
   private String whyNoLocalReads() {
     NodeStatus.View view = status.view();
     if (!view.live()) {
-      return failedRole();
+      return failedRole(view);
     }
     if (view.stopping()) {
       return "the node is stopping";
@@ -158,8 +158,9 @@ public final class Probes {
     return status.hasBeenCurrent() && view.hasCaughtUp() ? "" : "the replica has not caught up";
   }
 
-  private String failedRole() {
-    return status.view().roles().entrySet().stream()
+  /** Names a role that has failed permanently, with the cause; empty if there is no such role. */
+  static String failedRole(NodeStatus.View view) {
+    return view.roles().entrySet().stream()
         .filter(role -> role.getValue().state() == NodeStatus.RoleState.FAILED)
         .map(role -> "the " + role.getKey().label() + " failed: " + role.getValue().detail())
         .findFirst()
@@ -180,7 +181,7 @@ public final class Probes {
     } else if (isCorrupt() && !excluded.contains("CORRUPT")) {
       health(response, "ALARM CORRUPT");
     } else if (isSerializable) {
-      health(response, status.view().live() ? "" : "RANGE ERROR:" + failedRole());
+      health(response, status.view().live() ? "" : "RANGE ERROR:" + failedRole(status.view()));
     } else {
       read(response, isServed -> health(response, isServed ? "" : "RAFT NO LEADER"));
     }

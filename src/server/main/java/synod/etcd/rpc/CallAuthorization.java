@@ -8,6 +8,9 @@ import java.util.regex.Pattern;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
 import synod.node.security.AllowedNames;
+import synod.node.status.NodeStatus;
+import synod.node.status.NotReady;
+import synod.paxos.Role;
 import synod.server.Authenticator;
 import synod.server.Caller;
 import synod.server.Requirement;
@@ -38,13 +41,18 @@ public final class CallAuthorization {
       Pattern.compile("(?i).*maintenance/(defragment|hash|hashkv|snapshot)");
 
   private final Authenticator authenticator;
+  private final NodeStatus status;
   private final boolean certificatesNameUsers;
   private final Predicate<String> allowsOrigin;
 
   public CallAuthorization(
-      Authenticator authenticator, boolean certificatesNameUsers, Predicate<String> allowsOrigin) {
+      Authenticator authenticator,
+      NodeStatus status,
+      boolean certificatesNameUsers,
+      Predicate<String> allowsOrigin) {
     this.allowsOrigin = allowsOrigin;
     this.authenticator = authenticator;
+    this.status = status;
     this.certificatesNameUsers = certificatesNameUsers;
   }
 
@@ -106,7 +114,7 @@ public final class CallAuthorization {
       case NO_USER -> throw EtcdError.NO_USER;
       case INVALID_TOKEN -> throw EtcdError.INVALID_TOKEN;
       case DENIED -> throw EtcdError.PERMISSION_DENIED;
-      case NOT_KNOWN -> throw EtcdError.ACCESS_UNKNOWN;
+      case NOT_KNOWN -> throw cannotServe(call);
       case ALLOWED -> {
         if (isWebPage(caller, call)) {
           throw EtcdError.PERMISSION_DENIED;
@@ -116,19 +124,32 @@ public final class CallAuthorization {
   }
 
   /**
+   * Says why this node does not serve a call. Clients retry after UNAVAILABLE, which is pointless
+   * if they ask for the status of a node that has failed.
+   */
+  private EtcdError cannotServe(HttpServerRequest call) {
+    boolean isFinal = hasFailed() && call.path().endsWith("Maintenance/Status");
+    return EtcdError.of(
+        isFinal ? EtcdError.Code.FAILED_PRECONDITION : EtcdError.Code.UNAVAILABLE,
+        NotReady.refusal(status.view()));
+  }
+
+  /** Whether this node's replica has stopped permanently. */
+  private boolean hasFailed() {
+    NodeStatus.RoleView learner = status.view().roles().get(Role.LEARNER);
+    return learner != null && learner.state() == NodeStatus.RoleState.FAILED;
+  }
+
+  /**
    * Records an error in the audit log if it is about credentials or permissions.
    *
    * @param caller null if the credentials have not been read
    * @return the error as etcd reports it for this call
    */
   EtcdError reported(EtcdError error, Caller caller, HttpServerRequest call) {
-    if (error == EtcdError.NO_LEADER || error == EtcdError.ACCESS_UNKNOWN) {
-      // No client depends on this error text, because etcd does not respond at all until its
-      // cluster has formed.
-      return authenticator
-          .whyForming()
-          .map(why -> EtcdError.of(EtcdError.Code.UNAVAILABLE, "no leader: " + why))
-          .orElse(error);
+    if (error == EtcdError.NO_LEADER && (status.view().cluster().isForming() || hasFailed())) {
+      // No client depends on this error text, because etcd does not respond at all in these states.
+      return cannotServe(call);
     }
     if (!AUTH_ERRORS.contains(error)) {
       return error;

@@ -5,7 +5,6 @@ import org.slf4j.LoggerFactory;
 import synod.concurrent.Causes;
 import synod.model.internal.AccessControl;
 import synod.node.service.NotPermittedException;
-import synod.node.status.NodeStatus;
 import synod.server.read.ViewLostException;
 
 /**
@@ -100,7 +99,6 @@ public final class EtcdError extends RuntimeException {
   static final EtcdError NO_USER = of(Code.INVALID_ARGUMENT, "user name is empty");
   static final EtcdError OLD_AUTH = of(Code.INVALID_ARGUMENT, "revision of auth store is old");
   static final EtcdError INVALID_TOKEN = of(Code.UNAUTHENTICATED, "invalid auth token");
-  static final EtcdError ACCESS_UNKNOWN = of(Code.UNAVAILABLE, NodeStatus.ACCESS_UNKNOWN);
 
   /**
    * Ends a stream whose credentials are no longer valid. etcd's clients then authenticate again

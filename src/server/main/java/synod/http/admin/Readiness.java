@@ -5,12 +5,12 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.LongSupplier;
-import synod.http.io.Problems;
 import synod.model.Reason;
 import synod.model.internal.Query;
 import synod.model.request.Operation;
 import synod.model.request.Outcome;
 import synod.node.status.NodeStatus;
+import synod.node.status.NotReady;
 
 /**
  * Determines whether this node can currently serve linearizable requests. Local state is not
@@ -49,7 +49,7 @@ public final class Readiness {
 
   /** Returns the reason why the node is not ready, or empty if the node is ready. */
   public CompletionStage<Optional<String>> whyNot() {
-    String known = Problems.whyNotReady(status.view());
+    String known = NotReady.reason(status.view());
     return known == null ? whyNotServed() : CompletableFuture.completedFuture(Optional.of(known));
   }
 

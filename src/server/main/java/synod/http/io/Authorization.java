@@ -11,6 +11,7 @@ import synod.node.security.Permission;
 import synod.node.service.NodeServices;
 import synod.node.service.NotPermittedException;
 import synod.node.status.NodeStatus;
+import synod.node.status.NotReady;
 import synod.server.Authenticator;
 import synod.server.Caller;
 import synod.server.Requirement;
@@ -86,9 +87,7 @@ public final class Authorization {
 
   private Problem problem(Caller.Decision decision, Requirement needed, HttpRequest request) {
     if (decision == Caller.Decision.NOT_KNOWN) {
-      String why = Problems.whyNotReady(status.view());
-      return new Problem(
-          Problem.Type.UNAVAILABLE, NodeStatus.ACCESS_UNKNOWN + (why == null ? "" : ": " + why));
+      return new Problem(Problem.Type.UNAVAILABLE, NotReady.refusal(status.view()));
     }
     if (decision == Caller.Decision.DENIED) {
       String missing =

@@ -1,13 +1,8 @@
 package synod.http.io;
 
-import java.util.List;
-import java.util.Locale;
 import synod.model.internal.Query;
 import synod.model.internal.Result;
 import synod.model.request.Outcome;
-import synod.node.status.NodeStatus;
-import synod.paxos.Ballot;
-import synod.paxos.Role;
 
 /** Maps failed operations to the problems that are reported to the client. */
 public final class Problems {
@@ -144,40 +139,5 @@ public final class Problems {
     return new Problem(
         Problem.Type.CONFLICT,
         "the session used this sequence number for another command, whose result is unchanged");
-  }
-
-  /** Returns the reason why the node cannot serve linearizable requests, or null if it can. */
-  public static String whyNotReady(NodeStatus.View view) {
-    if (view.ready()) {
-      return null;
-    }
-    if (view.cluster().isForming() && view.live()) {
-      return view.cluster().whyForming();
-    }
-    if (view.membership() == NodeStatus.Membership.REMOVED) {
-      return "this node is no longer a member and can be shut down";
-    }
-    for (Role role : List.of(Role.GATEWAY, Role.LEARNER)) {
-      if (!view.roles().containsKey(role)) {
-        return "this node runs no " + role.label();
-      }
-      if (!view.isUp(role)) {
-        NodeStatus.RoleView down = view.roles().get(role);
-        String why = down.detail().isEmpty() ? "" : ": " + down.detail();
-        return "the " + role.label() + " is " + down.state().name().toLowerCase(Locale.ROOT) + why;
-      }
-    }
-    if (view.stopping()) {
-      return "the node is stopping";
-    }
-    if (view.leader().equals(Ballot.NONE)) {
-      return "no leader is known";
-    }
-    return view.leadership().isHeard()
-        ? "the replica is catching up: it has applied slot "
-            + view.appliedSlot()
-            + " of "
-            + view.progress().chosenSlot()
-        : "no leader with a quorum is heard";
   }
 }

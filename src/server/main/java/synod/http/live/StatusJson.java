@@ -9,13 +9,13 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import synod.http.io.Problems;
 import synod.node.cluster.CredentialRenewal;
 import synod.node.config.Members;
 import synod.node.config.NodeConfig;
 import synod.node.service.NodeServices;
 import synod.node.status.NodeStatus;
 import synod.node.status.NodeStatus.RoleView;
+import synod.node.status.NotReady;
 import synod.node.status.ReplicaView;
 import synod.paxos.Ballot;
 import synod.paxos.Quorums;
@@ -191,7 +191,7 @@ public record StatusJson(
         new Cluster(config.clusterName(), view.clusterId(), lower(view.membership())),
         view.live(),
         view.ready(),
-        Problems.whyNotReady(view),
+        NotReady.reason(view),
         BallotJson.of(view.leader()),
         view.leading(),
         BallotJson.of(view.promised()),

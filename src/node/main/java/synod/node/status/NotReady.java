@@ -1,0 +1,54 @@
+package synod.node.status;
+
+import java.util.List;
+import java.util.Locale;
+import java.util.Objects;
+import synod.paxos.Ballot;
+import synod.paxos.Role;
+
+/** Explains to clients and operators why a node does not serve requests. */
+public final class NotReady {
+  private NotReady() {}
+
+  /** Returns the error for clients while {@link NodeStatus#knowsAccess} is false. */
+  public static String refusal(NodeStatus.View view) {
+    return "this node cannot serve requests: "
+        + Objects.requireNonNullElse(reason(view), "the replica has not caught up");
+  }
+
+  /** Returns the reason why the node cannot serve linearizable requests, or null if it can. */
+  public static String reason(NodeStatus.View view) {
+    if (view.ready()) {
+      return null;
+    }
+    if (view.cluster().isForming() && view.live()) {
+      return view.cluster().whyForming();
+    }
+    if (view.membership() == NodeStatus.Membership.REMOVED) {
+      return "this node is no longer a member and can be shut down";
+    }
+    for (Role role : List.of(Role.GATEWAY, Role.LEARNER)) {
+      if (!view.roles().containsKey(role)) {
+        return "this node runs no " + role.label();
+      }
+      if (!view.isUp(role)) {
+        NodeStatus.RoleView down = view.roles().get(role);
+        String why = down.detail().isEmpty() ? "" : ": " + down.detail();
+        String verb = down.state() == NodeStatus.RoleState.FAILED ? " has " : " is ";
+        return "the " + role.label() + verb + down.state().name().toLowerCase(Locale.ROOT) + why;
+      }
+    }
+    if (view.stopping()) {
+      return "the node is stopping";
+    }
+    if (view.leader().equals(Ballot.NONE)) {
+      return "no leader is known";
+    }
+    return view.leadership().isHeard()
+        ? "the replica is catching up: it has applied slot "
+            + view.appliedSlot()
+            + " of "
+            + view.progress().chosenSlot()
+        : "no leader with a quorum is heard";
+  }
+}

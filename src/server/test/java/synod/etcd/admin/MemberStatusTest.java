@@ -1,0 +1,99 @@
+package synod.etcd.admin;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.grpc.Status;
+import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
+import java.net.URI;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import synod.etcd.EtcdServer;
+import synod.etcd.GrpcProbe;
+import synod.etcd.messages.StatusRequest;
+import synod.etcd.rpc.Listener;
+import synod.http.OneNode;
+import synod.http.ServerFixture;
+import synod.model.Reason;
+import synod.model.request.Outcome;
+import synod.node.config.FreePorts;
+import synod.node.status.InCluster;
+import synod.node.status.NodeStatus;
+import synod.paxos.Role;
+
+/** Checks what etcd's tools see at a member that has lost its data. */
+@Timeout(60)
+class MemberStatusTest {
+  private final ServerFixture node = new ServerFixture();
+  private final URI url = URI.create("http://127.0.0.1:" + FreePorts.find(1).get(0));
+
+  @BeforeEach
+  void listen() throws Exception {
+    node.gateway.answer = request -> new Outcome.Refused(Reason.UNAVAILABLE, "no quorum");
+    EtcdOptions options =
+        new EtcdOptions(
+            "n1",
+            List.of(new Listener(url, Listener.ALL)),
+            List.of(url.toString()),
+            false,
+            EtcdOptions.MAX_STREAMS,
+            EtcdOptions.PROGRESS_INTERVAL);
+    EtcdServer.start(node.binding.resources(), options).toCompletableFuture().get();
+  }
+
+  @AfterEach
+  void stop() throws Exception {
+    node.close();
+  }
+
+  private String post(String path, String body) throws Exception {
+    return OneNode.CLIENT
+        .send(
+            HttpRequest.newBuilder(url.resolve(path))
+                .POST(HttpRequest.BodyPublishers.ofString(body))
+                .build(),
+            HttpResponse.BodyHandlers.ofString())
+        .body();
+  }
+
+  private String status() throws Exception {
+    return post("/v3/maintenance/status", "{}");
+  }
+
+  private Status.Code statusCode() {
+    return GrpcProbe.status(
+        NettyChannelBuilder.forAddress(url.getHost(), url.getPort()).usePlaintext().build(),
+        "Maintenance/Status",
+        StatusRequest.getDefaultInstance());
+  }
+
+  @Test
+  void aMemberWithoutAVoteReportsItselfAsALearner() throws Exception {
+    assertThat(status()).contains("version").doesNotContain("isLearner", "errors");
+
+    InCluster forgotten = new InCluster(NodeStatus.Membership.FORGOTTEN, "id", "");
+    node.status.update(view -> view.withCluster(forgotten));
+
+    assertThat(status()).contains("\"isLearner\":true", "has no vote", "member replace n1");
+  }
+
+  @Test
+  void aMemberThatHasFailedSaysWhy() throws Exception {
+    node.status.confirmCurrent(false);
+    assertThat(statusCode()).isEqualTo(Status.Code.UNAVAILABLE);
+
+    node.status.update(view -> view.withRole(Role.LEARNER, role -> role.failedPermanently("EIO")));
+
+    String why = "this node cannot serve requests: the learner has failed: EIO";
+    assertThat(status()).contains(why);
+    assertThat(post("/v3/kv/put", "{\"key\":\"aw==\"}")).contains(why);
+    assertThat(statusCode()).isEqualTo(Status.Code.FAILED_PRECONDITION);
+
+    node.status.confirmCurrent(true);
+    assertThat(status()).contains("\"errors\":[\"the learner failed: EIO\"]");
+  }
+}
