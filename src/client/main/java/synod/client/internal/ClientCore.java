@@ -369,7 +369,8 @@ public final class ClientCore {
     for (Call call : List.copyOf(calls)) {
       Call.Attempt current = call.current();
       if (call.isDue(now)) {
-        finish(call, call.givenUp(Reason.UNAVAILABLE, "not served in time; " + targets.trouble()));
+        String detail = "timed out; the cluster may be down, overloaded or without a quorum";
+        finish(call, call.givenUp(Reason.UNAVAILABLE, detail + " (" + targets.trouble() + ")"));
         ended = true;
       } else if (current != null && current.isOver(now)) {
         outbox.end(current.batch());

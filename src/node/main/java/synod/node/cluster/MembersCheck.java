@@ -154,8 +154,10 @@ public final class MembersCheck {
     return fit.size() >= needed
         ? ""
         : needed
-            + " acceptors must be healthy to continue, and "
-            + (fit.isEmpty() ? "none is" : "only " + String.join(", ", fit))
+            + " acceptors must be healthy to continue, but "
+            + (fit.isEmpty()
+                ? "none is"
+                : "only " + String.join(", ", fit) + (fit.size() == 1 ? " is" : " are"))
             + " ("
             + String.join("; ", unfit)
             + ")";

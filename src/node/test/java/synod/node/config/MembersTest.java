@@ -193,7 +193,7 @@ class MembersTest {
     Report n1 = new Report("d1", 4, 5_000, true, true, 4);
     assertThat(objection(next, Map.of("n1", n1, "n2", new Report("d2", 4, 5_000, false, true, 4))))
         .isEqualTo(
-            "2 acceptors must be healthy to continue, and only n1 (n2 has a role that doesn't run, its log"
+            "2 acceptors must be healthy to continue, but only n1 is (n2 has a role that doesn't run, its log"
                 + " says why)");
     assertThat(objection(next, Map.of()))
         .contains("none is (n1 doesn't answer; n2 doesn't answer)");
@@ -211,7 +211,7 @@ class MembersTest {
 
     assertThat(objection(next, Map.of("n1", n1, "n2", n2, "n3", n3))).isEmpty();
     assertThat(objection(next, Map.of("n1", n1, "n2", n2)))
-        .endsWith("only n2 (n1 isn't known to be at its new address; n3 doesn't answer)");
+        .endsWith("only n2 is (n1 isn't known to be at its new address; n3 doesn't answer)");
     assertThat(objection(members(Map.of("n1", "d1"), moved), Map.of("n1", n1))).isEmpty();
   }
 
