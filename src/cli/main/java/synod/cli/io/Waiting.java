@@ -1,5 +1,6 @@
 package synod.cli.io;
 
+import java.lang.management.ManagementFactory;
 import java.time.Duration;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
@@ -22,6 +23,18 @@ public final class Waiting {
     } catch (ExecutionException e) {
       throw e.getCause() instanceof RuntimeException cause ? cause : new CompletionException(e);
     }
+  }
+
+  /**
+   * Returns a remark to append to a message about slowness. It is empty unless far more threads are
+   * ready to run than this machine has cores.
+   */
+  public static String overloadRemark() {
+    double load = ManagementFactory.getOperatingSystemMXBean().getSystemLoadAverage();
+    int cores = Runtime.getRuntime().availableProcessors();
+    return load < 4 * cores
+        ? ""
+        : "; this machine is overloaded (load average " + (int) load + " on " + cores + " cores)";
   }
 
   public static void pause(Duration duration) {

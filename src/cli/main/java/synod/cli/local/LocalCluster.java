@@ -59,7 +59,6 @@ public final class LocalCluster {
 
   private LocalCluster(LocalFiles files, List<LocalNode> nodes) {
     this.files = files;
-
     this.nodes = List.copyOf(nodes);
   }
 
@@ -198,6 +197,9 @@ public final class LocalCluster {
     try {
       awaitServing(nodes, timeout, progress);
     } catch (RuntimeException e) {
+      if (!started.isEmpty()) {
+        progress.accept("stopping " + names(started) + " because the start failed");
+      }
       started.forEach(LocalNode::terminate);
       started.forEach(node -> node.stop(Duration.ofSeconds(5)));
       throw e;
@@ -259,7 +261,12 @@ public final class LocalCluster {
       String waiting = "waiting for " + node.name() + " (" + reason.get() + ")";
       if (System.nanoTime() - deadline > 0) {
         throw new CommandFailedException(
-            "gave up after " + timeout.toSeconds() + " s " + waiting + logTail(node));
+            "gave up after "
+                + timeout.toSeconds()
+                + " s "
+                + waiting
+                + Waiting.overloadRemark()
+                + logTail(node));
       }
       if (!waiting.equals(said)) {
         progress.accept(waiting);

@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import synod.cli.io.AddedCommand;
@@ -60,7 +61,7 @@ public final class DemoCommand implements AddedCommand {
 
   @Option(
       names = "--keep",
-      description = "Keep the cluster's directory: data, logs and configuration.")
+      description = "Keep the cluster's data, logs and configuration even if the demo succeeds.")
   private boolean keep;
 
   private final PrintStream out = System.out;
@@ -86,11 +87,14 @@ public final class DemoCommand implements AddedCommand {
             LAUNCHER);
     Thread cleanUp = new Thread(() -> cleanUp(cluster, directory));
     Runtime.getRuntime().addShutdownHook(cleanUp);
+    int exitCode = ExitCode.SOFTWARE;
     try {
       cluster.start(START_TIMEOUT, line -> out.println("  " + line));
-      return play(cluster, mode);
+      exitCode = play(cluster, mode);
+      return exitCode;
     } finally {
       Runtime.getRuntime().removeShutdownHook(cleanUp);
+      keep |= exitCode != ExitCode.OK;
       cleanUp(cluster, directory);
     }
   }
@@ -120,7 +124,7 @@ public final class DemoCommand implements AddedCommand {
   private void cleanUp(LocalCluster cluster, Path directory) {
     cluster.nodes().stream().filter(LocalNode::isAlive).forEach(LocalNode::kill);
     if (keep) {
-      out.println("kept: " + directory);
+      out.println("the data and logs are kept in " + directory);
       return;
     }
     try {

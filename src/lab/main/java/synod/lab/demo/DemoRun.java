@@ -22,6 +22,7 @@ import java.util.stream.Collectors;
 import synod.cli.io.CommandFailedException;
 import synod.cli.io.Http;
 import synod.cli.io.HttpNode;
+import synod.cli.io.Waiting;
 import synod.lab.history.HistoryWriter;
 import synod.lab.machine.Poll;
 import synod.lab.workload.Acknowledged;
@@ -226,7 +227,9 @@ final class DemoRun {
       report.problem("only %.1f %% of the operations succeeded", percent);
     }
     if (gap > WANTED_GAP_MILLIS) {
-      report.problem("for %d ms no operation succeeded although a quorum of acceptors was up", gap);
+      report.problem(
+          "for %d ms no operation succeeded although a quorum of acceptors was up%s",
+          gap, Waiting.overloadRemark());
     }
     report.line("stopped by chaos: " + describeStops());
     report.field("stops", stops);
