@@ -87,8 +87,8 @@ public final class BatchHandler {
    * here.
    */
   public CompletionStage<HttpResponse> handle(HttpRequest request, RequestTarget target) {
-
-    // The client sends a batch larger than 256 KiB only if a single request exceeds that size.
+    // The limit for one request also fits every batch, because the client sends a batch larger than
+    // 256 KiB only if it consists of a single request.
     RequestLimits limits = shared.limits();
     int largest = bodies.largestValue() + limits.maxSteps() * ClientCodec.STEP_BYTES;
     return bodies.read(

@@ -15,8 +15,8 @@ import synod.http.io.Json;
  * An event that a node reports to the readers of {@code /v1/events}.
  *
  * @param node the node that reports it
- * @param number increases per node, to detect duplicates; 0 for an event that only describes the
- *     current state
+ * @param number the event's position among that node's events, which reveals duplicates; 0 for an
+ *     event that only describes the current state
  * @param kind the type of event
  * @param from the first affected slot; 0 if none
  * @param upTo the last affected slot

@@ -77,7 +77,7 @@ public final class HttpCounts {
     series.latency().record(nanos);
   }
 
-  /** The combinations that have occurred so far. */
+  /** Returns a series for each combination of resource, method and status that has occurred. */
   public List<Series> series() {
     List<Series> all = new ArrayList<>();
     for (int index = 0; index < table.length(); index++) {
