@@ -49,6 +49,7 @@ import synod.node.status.NodeEvent;
 import synod.node.status.NodeEvents;
 import synod.node.status.NodeStatus;
 import synod.storage.DiskStorage;
+import synod.storage.file.FailedStart;
 import synod.storage.file.StorageFailure;
 import synod.storage.log.AcceptorLogWriter;
 import synod.store.StoredPosition;
@@ -130,8 +131,8 @@ public final class Node {
       node.events().listen(EventLogger::write);
       node.events().listen(listener);
       return new Node(node, storage, loop, akka);
-    } catch (RuntimeException e) {
-      close(loop, storage);
+    } catch (RuntimeException | Error e) {
+      FailedStart.close(e, loop::stop, storage::close);
       throw e;
     }
   }

@@ -21,6 +21,7 @@ import synod.node.status.NodeStatus;
 import synod.node.status.StatusWaiters;
 import synod.paxos.Role;
 import synod.storage.DataDirectory;
+import synod.storage.file.FailedStart;
 
 /**
  * A replica of the store in this JVM, with its own actor system and its endpoints. Several replicas
@@ -76,8 +77,9 @@ public final class Synod implements AutoCloseable {
         endpoint.open(node.services()).toCompletableFuture().join();
       }
     } catch (CompletionException e) {
-      node.stop().toCompletableFuture().join();
-      throw new StartException(e.getCause().getMessage(), e);
+      StartException failure = new StartException(e.getCause().getMessage(), e);
+      FailedStart.close(failure, () -> node.stop().toCompletableFuture().join());
+      throw failure;
     }
     return new Synod(node);
   }

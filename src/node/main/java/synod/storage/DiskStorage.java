@@ -15,6 +15,7 @@ import synod.paxos.acceptor.AcceptorLog;
 import synod.paxos.acceptor.Formation;
 import synod.storage.file.DiskSpace;
 import synod.storage.file.DiskUse;
+import synod.storage.file.FailedStart;
 import synod.storage.file.Identity;
 import synod.storage.file.StorageFailure;
 import synod.storage.file.StorageRefusedException;
@@ -100,13 +101,7 @@ public final class DiskStorage implements NodeStorage {
       learnerLog = new LearnerLog(acceptor.chosen(), acceptor, writer::write);
       space = DiskSpace.of(config.dataDirectory(), config.limits().lowSpaceBytes());
     } catch (RuntimeException e) {
-      if (state != null) {
-        state.close();
-      }
-      if (opened != null) {
-        opened.close();
-      }
-      directory.close();
+      FailedStart.close(e, state, opened, directory);
       throw e;
     }
   }

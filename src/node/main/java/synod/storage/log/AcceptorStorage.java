@@ -20,6 +20,7 @@ import synod.paxos.acceptor.AcceptorLog;
 import synod.paxos.learner.ChosenLog;
 import synod.paxos.learner.ChosenRange;
 import synod.storage.file.AcknowledgedMark;
+import synod.storage.file.FailedStart;
 import synod.storage.file.StorageFailure;
 import synod.storage.file.StorageRefusedException;
 import synod.storage.file.TransientStorageFailure;
@@ -78,7 +79,7 @@ public final class AcceptorStorage implements AcceptorLog, ChosenLog, DurableLog
       acknowledge();
       mark.sync();
     } catch (IOException | RuntimeException e) {
-      close();
+      FailedStart.close(e, this);
       throw e;
     }
   }

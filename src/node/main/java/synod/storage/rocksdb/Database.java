@@ -11,6 +11,7 @@ import java.util.function.Supplier;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.WriteBatch;
 import synod.storage.file.AcknowledgedMark;
+import synod.storage.file.FailedStart;
 import synod.storage.file.StorageFailure;
 import synod.storage.file.StorageRefusedException;
 import synod.storage.file.TransientStorageFailure;
@@ -69,13 +70,7 @@ final class Database implements AutoCloseable {
       handle = new Handle(directory, options, false);
       return new Database(handle, new Flushes(handle, mark));
     } catch (RocksDBException | IOException | RuntimeException e) {
-      if (handle != null) {
-        handle.close();
-      }
-      options.close();
-      if (mark != null) {
-        mark.close();
-      }
+      FailedStart.close(e, handle, options, mark);
       throw refused(directory, e);
     }
   }
