@@ -31,7 +31,7 @@ import synod.storage.snapshot.IncomingSnapshot;
  * state/       the learner's state ({@link StateStorage})
  * checkpoints/ copies of the state for other nodes ({@link Checkpoints})
  * incoming/    the snapshot that is being fetched ({@link IncomingSnapshot})
- * native/      RocksDB's library, unpacked ({@link NativeLibrary})
+ * native/      RocksDB's library, unpacked, except on Windows ({@link NativeLibrary})
  * RESTORING    exists while a backup is being restored ({@link Restore}): the rest is incomplete
  * </pre>
  */

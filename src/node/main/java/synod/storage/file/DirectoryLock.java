@@ -24,6 +24,12 @@ public final class DirectoryLock implements AutoCloseable {
    */
   private static final Set<Path> HELD = new HashSet<>();
 
+  /**
+   * The lock covers the file from this offset on. On Windows, other processes cannot read locked
+   * bytes, and they need the process id for their error message.
+   */
+  private static final long UNLOCKED_BYTES = 64;
+
   private final Path directory;
   private final FileChannel channel;
 
@@ -56,7 +62,7 @@ public final class DirectoryLock implements AutoCloseable {
     FileChannel channel =
         FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
     try {
-      FileLock lock = channel.tryLock();
+      FileLock lock = channel.tryLock(UNLOCKED_BYTES, Long.MAX_VALUE - UNLOCKED_BYTES, false);
       if (lock == null) {
         throw inUse(path, Files.readString(file).strip());
       }

@@ -9,6 +9,7 @@ import java.nio.file.SimpleFileVisitor;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.util.Comparator;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
@@ -40,7 +41,7 @@ public final class DirectorySize {
             new SimpleFileVisitor<>() {
               @Override
               public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) {
-                if (attributes.fileKey() == null || counted.add(attributes.fileKey())) {
+                if (counted.add(key(file, attributes))) {
                   bytes.merge(name, attributes.size(), Long::sum);
                 }
                 return FileVisitResult.CONTINUE;
@@ -63,6 +64,15 @@ public final class DirectorySize {
       throw new StorageFailure("can't find out how much " + directory + " holds", e);
     }
     return bytes;
+  }
+
+  /**
+   * Returns a key that is the same for all hard links to a file. Windows has no file keys, so the
+   * name and size are used there: a checkpoint links each file under its original name.
+   */
+  private static Object key(Path file, BasicFileAttributes attributes) {
+    Object key = attributes.fileKey();
+    return key == null ? List.of(file.getFileName(), attributes.size()) : key;
   }
 
   /** Databases may delete files at any time, and a deleted file takes no space. */

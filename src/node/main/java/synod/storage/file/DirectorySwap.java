@@ -3,7 +3,6 @@ package synod.storage.file;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.function.Consumer;
 
 /**
@@ -58,7 +57,7 @@ public final class DirectorySwap {
 
   private void move(String what, Path from, Path to) throws IOException {
     step.accept(what);
-    Files.move(from, to, StandardCopyOption.ATOMIC_MOVE);
+    DurableFiles.rename(from, to);
     DurableFiles.syncDirectory(current.getParent());
   }
 

@@ -6,6 +6,8 @@ import java.io.UncheckedIOException;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
@@ -14,10 +16,12 @@ import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 
 /**
@@ -28,6 +32,14 @@ import java.util.stream.Stream;
 public final class DurableFiles {
   private static final Set<PosixFilePermission> OWNER =
       PosixFilePermissions.fromString("rwx------");
+
+  private static final int BUSY_ATTEMPTS = 100;
+  private static final Duration BUSY_PAUSE = Duration.ofMillis(10);
+
+  /** An operation that changes nothing if it fails. */
+  interface Attempt {
+    void run() throws IOException;
+  }
 
   private DurableFiles() {}
 
@@ -63,11 +75,63 @@ public final class DurableFiles {
 
   /** Gives a completely written file its final name, atomically and durably. */
   public static void commit(Path temporary, Path file) throws IOException {
-    try (FileChannel written = FileChannel.open(temporary, StandardOpenOption.WRITE)) {
+    syncFile(temporary);
+    renameDurably(temporary, file);
+  }
+
+  /**
+   * Renames a file whose content is durable. Invariant: on return, the new name survives a power
+   * failure. On Windows, where a directory cannot be synced, syncing the renamed file writes the
+   * NTFS journal to disk.
+   */
+  public static void renameDurably(Path from, Path file) throws IOException {
+    rename(from, file);
+    if (isPosix(file)) {
+      syncDirectory(file.toAbsolutePath().getParent());
+    } else {
+      syncFile(file);
+    }
+  }
+
+  /**
+   * Renames a file or directory atomically, but not durably. Windows refuses while a reader, such
+   * as another thread or a virus scanner, has the file or a part of the directory open. There, this
+   * method retries for about a second.
+   */
+  public static void rename(Path from, Path to) throws IOException {
+    retry(
+        isPosix(from) ? 1 : BUSY_ATTEMPTS,
+        () -> Files.move(from, to, StandardCopyOption.ATOMIC_MOVE));
+  }
+
+  /** Deletes a file or an empty directory. On Windows, it retries like {@link #rename}. */
+  public static void delete(Path file) throws IOException {
+    retry(isPosix(file) ? 1 : BUSY_ATTEMPTS, () -> Files.delete(file));
+  }
+
+  /**
+   * Repeats an operation while it fails in one of the ways in which Windows reports a busy file.
+   */
+  static void retry(int attempts, Attempt attempt) throws IOException {
+    for (int left = attempts - 1; ; left--) {
+      try {
+        attempt.run();
+        return;
+      } catch (FileSystemException e) {
+        boolean mayBeBusy =
+            e instanceof AccessDeniedException || e.getClass() == FileSystemException.class;
+        if (left == 0 || !mayBeBusy) {
+          throw e;
+        }
+        LockSupport.parkNanos(BUSY_PAUSE.toNanos());
+      }
+    }
+  }
+
+  private static void syncFile(Path file) throws IOException {
+    try (FileChannel written = FileChannel.open(file, StandardOpenOption.WRITE)) {
       written.force(true);
     }
-    Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE);
-    syncDirectory(file.toAbsolutePath().getParent());
   }
 
   /** Creates a directory durably. Its parent must exist. */
@@ -107,13 +171,14 @@ public final class DurableFiles {
       throw e.getCause();
     }
     for (Path file : files) {
-      Files.delete(file);
+      delete(file);
     }
   }
 
   /**
    * Makes the creation, renaming and deletion of files in a directory durable. This does nothing on
-   * Windows, where Java cannot open a directory and NTFS journals these changes.
+   * Windows, where Java cannot open a directory. NTFS journals these changes in order, so they
+   * become durable when a file that was changed later is synced.
    */
   public static void syncDirectory(Path directory) throws IOException {
     if (!isPosix(directory)) {
@@ -132,7 +197,8 @@ public final class DurableFiles {
         : new FileAttribute<?>[0];
   }
 
-  private static boolean isPosix(Path path) {
+  /** Whether the path is on a POSIX file system, which is not the case on Windows. */
+  public static boolean isPosix(Path path) {
     return path.getFileSystem().supportedFileAttributeViews().contains("posix");
   }
 }

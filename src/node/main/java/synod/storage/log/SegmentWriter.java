@@ -6,7 +6,6 @@ import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.security.SecureRandom;
 import java.util.List;
@@ -99,8 +98,7 @@ final class SegmentWriter implements Closeable {
         segment.add(writer.index, place, frame);
       }
       writer.fillAndSync(channel.size(), fills ? bytes : 0);
-      Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE);
-      DurableFiles.syncDirectory(file.toAbsolutePath().getParent());
+      DurableFiles.renameDurably(temporary, file);
       return writer;
     } catch (IOException | RuntimeException e) {
       channel.close();

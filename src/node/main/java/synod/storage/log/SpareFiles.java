@@ -3,9 +3,9 @@ package synod.storage.log;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import synod.storage.file.DurableFiles;
 
 /**
  * Trimmed log files that are kept for reuse. Their blocks are already allocated, so a sync writes
@@ -28,11 +28,11 @@ final class SpareFiles {
     try {
       for (int i = 0; i < MAX; i++) {
         if (!Files.exists(spare(i))) {
-          Files.move(file, spare(i), StandardCopyOption.ATOMIC_MOVE);
+          DurableFiles.rename(file, spare(i));
           return;
         }
       }
-      Files.delete(file);
+      DurableFiles.delete(file);
     } catch (IOException e) {
       LOG.warn(
           "{} is no longer needed and can't be deleted, so its disk space stays in use: {}",
@@ -45,7 +45,7 @@ final class SpareFiles {
   void moveTo(Path target) throws IOException {
     for (int i = 0; i < MAX; i++) {
       if (Files.exists(spare(i))) {
-        Files.move(spare(i), target, StandardCopyOption.ATOMIC_MOVE);
+        DurableFiles.rename(spare(i), target);
         return;
       }
     }

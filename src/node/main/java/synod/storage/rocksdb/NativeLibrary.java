@@ -14,6 +14,7 @@ import java.util.zip.CRC32;
 import java.util.zip.CheckedInputStream;
 import org.rocksdb.RocksDB;
 import org.rocksdb.util.Environment;
+import synod.storage.file.DurableFiles;
 import synod.storage.file.StorageRefusedException;
 
 /**
@@ -26,9 +27,19 @@ public final class NativeLibrary {
 
   private NativeLibrary() {}
 
-  /** Loads the library from the data directory, unless this process has already loaded it. */
+  /** Loads the library from its default directory, unless this process has already loaded it. */
   public static void load(Path dataDirectory) {
-    loadFrom(dataDirectory.resolve("native"));
+    loadFrom(defaultDirectory(dataDirectory));
+  }
+
+  /**
+   * Windows cannot rename or delete a directory from which a running process has loaded a library.
+   * Restores and tests do both to data directories, so the user's home directory is used there.
+   */
+  private static Path defaultDirectory(Path dataDirectory) {
+    return DurableFiles.isPosix(dataDirectory)
+        ? dataDirectory.resolve("native")
+        : Path.of(System.getProperty("user.home"), ".synod", "native");
   }
 
   /**
@@ -75,8 +86,7 @@ public final class NativeLibrary {
     Path directory = parent.resolve(Long.toHexString(entry.getCrc())).toAbsolutePath();
     // loadLibrary(List) looks for this file name, which differs from the resource's name.
     Path library = directory.resolve(Environment.getJniLibraryFileName("rocksdbjni"));
-    // After a power failure, a partly written file may have the right size but contain zeros.
-    if (!Files.exists(library) || checksum(library) != entry.getCrc()) {
+    if (!isIntact(library, entry)) {
       Files.createDirectories(directory);
       // Several nodes may share the directory and start at the same time.
       Path temporary =
@@ -84,9 +94,22 @@ public final class NativeLibrary {
       try (InputStream in = jar.getInputStream()) {
         Files.copy(in, temporary, StandardCopyOption.REPLACE_EXISTING);
       }
-      Files.move(temporary, library, StandardCopyOption.ATOMIC_MOVE);
+      try {
+        DurableFiles.rename(temporary, library);
+      } catch (IOException e) {
+        // Windows cannot replace a copy that another node has just unpacked and loaded.
+        Files.deleteIfExists(temporary);
+        if (!isIntact(library, entry)) {
+          throw e;
+        }
+      }
     }
     return directory;
+  }
+
+  /** After a power failure, a partly written file may have the right size but contain zeros. */
+  private static boolean isIntact(Path library, JarEntry entry) throws IOException {
+    return Files.exists(library) && checksum(library) == entry.getCrc();
   }
 
   private static long checksum(Path file) throws IOException {

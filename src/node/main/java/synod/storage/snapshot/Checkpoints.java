@@ -6,9 +6,7 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.BasicFileAttributes;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -207,13 +205,23 @@ public final class Checkpoints {
     DurableFiles.replace(unfinished.resolve(CONTENTS), contents.encode());
     DurableFiles.syncDirectory(state);
     Path path = directory.resolve(String.valueOf(contents.slot()));
-    Files.move(unfinished, path, StandardCopyOption.ATOMIC_MOVE);
+    DurableFiles.rename(unfinished, path);
     DurableFiles.syncDirectory(directory);
     Checkpoint made = new Checkpoint(path, contents);
-    for (Checkpoint unneeded : replaceBy(made)) {
-      DurableFiles.deleteTree(unneeded.path);
-    }
+    replaceBy(made).forEach(Checkpoints::deleteObsolete);
     return made.snapshot;
+  }
+
+  /**
+   * The new checkpoint is valid even if an old one can't be deleted, as on Windows if it is in use.
+   */
+  private static void deleteObsolete(Checkpoint old) {
+    try {
+      DurableFiles.deleteTree(old.path);
+    } catch (IOException e) {
+      LOG.warn(
+          "{} can't be deleted, and takes disk space until a restart: {}", old.path, e.toString());
+    }
   }
 
   /**
@@ -244,44 +252,38 @@ public final class Checkpoints {
       }
     }
     files.sort((a, b) -> Boolean.compare(isData(b), isData(a)));
-    Map<Object, String> known = knownChecksums();
+    Map<String, Summed> known = knownChecksums();
     List<SnapshotContents.Part> parts = new ArrayList<>();
     for (Path file : files) {
-      String checksum = known.get(key(file));
-      parts.add(
-          new SnapshotContents.Part(
-              file.getFileName().toString(),
-              Files.size(file),
-              checksum == null ? FileChecksum.of(file) : checksum));
+      String name = file.getFileName().toString();
+      Summed earlier = known.get(name);
+      // Invariant: a checksum is reused only for a hard link to the same file. The name is not
+      // enough, because an installed snapshot may use it for other content.
+      boolean isKnown = earlier != null && Files.isSameFile(earlier.file(), file);
+      String checksum = isKnown ? earlier.checksum() : FileChecksum.of(file);
+      parts.add(new SnapshotContents.Part(name, Files.size(file), checksum));
     }
     return parts;
   }
 
-  /** The checksums of data files in earlier checkpoints, by {@link #key}. */
-  private Map<Object, String> knownChecksums() throws IOException {
+  private record Summed(Path file, String checksum) {}
+
+  /** The data files of earlier checkpoints, by name. The newest checkpoint takes precedence. */
+  private Map<String, Summed> knownChecksums() throws IOException {
     List<Checkpoint> earlier;
     synchronized (this) {
       earlier = List.copyOf(checkpoints.values());
     }
-    Map<Object, String> checksums = new HashMap<>();
+    Map<String, Summed> checksums = new HashMap<>();
     for (Checkpoint checkpoint : earlier) {
       for (SnapshotContents.Part part : checkpoint.contents.files()) {
         Path file = checkpoint.path.resolve(STATE).resolve(part.name());
         if (isData(file) && Files.exists(file)) {
-          checksums.put(key(file), part.checksum());
+          checksums.put(part.name(), new Summed(file, part.checksum()));
         }
       }
     }
     return checksums;
-  }
-
-  /**
-   * Returns a key that identifies a file. The key is the same for all hard links to the file, and
-   * is unique as long as any link exists.
-   */
-  private static Object key(Path file) throws IOException {
-    Object key = Files.readAttributes(file, BasicFileAttributes.class).fileKey();
-    return key == null ? file : key;
   }
 
   private static boolean isData(Path file) {

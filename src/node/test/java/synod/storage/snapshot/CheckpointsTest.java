@@ -165,14 +165,49 @@ class CheckpointsTest {
   void checksumsAreThoseOfTheFilesAlsoIfMostAreShared() throws Exception {
     for (int i = 0; i < 10; i++) {
       node.applyBytes("k" + i, MEBIBYTE, i);
-      Snapshot snapshot = node.checkpoint();
-      Path path = node.path.resolve("checkpoints").resolve(String.valueOf(snapshot.slot()));
-      SnapshotContents contents =
-          SnapshotContents.decode(Files.readAllBytes(path.resolve(Checkpoints.CONTENTS)));
-      for (SnapshotContents.Part part : contents.files()) {
-        Path file = path.resolve(Checkpoints.STATE).resolve(part.name());
-        assertThat(FileChecksum.of(file)).as(part.name()).isEqualTo(part.checksum());
-      }
+      assertChecksums(node.checkpoint());
+    }
+  }
+
+  @Test
+  void checksumsAreNotReusedForInstalledFilesOfTheSameName() throws Exception {
+    node.apply("k", "mine");
+    node.checkpoint();
+    try (StateNode other = new StateNode(temporary.resolve("n2"), "id-1")) {
+      other.apply("k", "theirs");
+      other.apply("l", "theirs");
+      Snapshot theirs = other.checkpoint();
+      node.fetch(other.checkpoints, theirs, MEBIBYTE, theirs.bytes());
+      node.install(theirs);
+    }
+
+    assertChecksums(node.checkpoint());
+  }
+
+  private void assertChecksums(Snapshot snapshot) throws Exception {
+    Path path = node.path.resolve("checkpoints").resolve(String.valueOf(snapshot.slot()));
+    SnapshotContents contents =
+        SnapshotContents.decode(Files.readAllBytes(path.resolve(Checkpoints.CONTENTS)));
+    for (SnapshotContents.Part part : contents.files()) {
+      Path file = path.resolve(Checkpoints.STATE).resolve(part.name());
+      assertThat(FileChecksum.of(file)).as(part.name()).isEqualTo(part.checksum());
+    }
+  }
+
+  @Test
+  void isMadeAlthoughAnOldOneCantBeDeleted() throws Exception {
+    next();
+    next();
+    // Even root can't delete a file by a path that is longer than the system's limit.
+    String deep = ("d".repeat(200) + "/").repeat(12);
+    Path outer = Files.createDirectories(node.path.resolve("checkpoints/1").resolve(deep));
+    Files.createDirectories(temporary.resolve("inner").resolve(deep));
+    Files.move(temporary.resolve("inner"), outer.resolve("inner"));
+    try {
+      assertThat(next().slot()).isEqualTo(3);
+      assertThat(checkpointFiles()).containsExactly("1", "2", "3");
+    } finally {
+      Files.move(outer.resolve("inner"), temporary.resolve("inner"));
     }
   }
 
