@@ -271,9 +271,12 @@ public final class SynodCluster implements AutoCloseable {
   private synchronized void shutDown() {
     if (!isClosed) {
       isClosed = true;
-      client().close();
-      stopAll();
-      deleteFiles();
+      try {
+        client().close();
+      } finally {
+        stopAll();
+        deleteFiles();
+      }
     }
   }
 

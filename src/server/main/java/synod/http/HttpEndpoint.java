@@ -13,8 +13,11 @@ import synod.server.SharedResources;
 
 /** A replica's HTTP API and live page. Each replica has its own instance. */
 public final class HttpEndpoint implements Endpoint {
-  /** The first event waits until the metrics exist, so that they miss no event. */
-  private final CompletableFuture<Metrics> metrics;
+  /**
+   * The metrics must miss no event, so {@link #on} waits for them. They are normally complete long
+   * before the actor system has started.
+   */
+  private final CompletableFuture<Metrics> metrics = new CompletableFuture<>();
 
   private final Function<SharedResources, CompletionStage<?>> next;
 
@@ -34,18 +37,16 @@ public final class HttpEndpoint implements Endpoint {
     // SLF4J gives placeholder loggers to other threads while one thread initializes it.
     LoggerFactory.getILoggerFactory();
     // Unlike a thread of the common pool, a new thread inherits the context class loader.
-    metrics =
-        CompletableFuture.supplyAsync(
-            HttpEndpoint::prepare, task -> new Thread(task, "synod-prepare").start());
+    new Thread(this::prepare, "synod-prepare").start();
   }
 
   /**
    * Initializes only libraries that the replica itself does not use, because two threads that
    * initialize the same classes in different orders can deadlock.
    */
-  private static Metrics prepare() {
+  private void prepare() {
+    metrics.completeAsync(Metrics::new, Runnable::run);
     PutRequest.getDescriptor();
-    return new Metrics();
   }
 
   @Override
