@@ -40,9 +40,9 @@ import synod.server.metrics.ClientTraffic;
  * node.
  *
  * <p>A request passes through {@link Connections}, {@link synod.http.io.HttpExchange} and {@link
- * Router} to the handler that {@link Routes} lists for it. For a PUT, {@link
- * synod.http.kv.KeyHandler} reads the value, and {@link synod.http.kv.Writes} submits it to the
- * {@link ClientGateway}.
+ * Router} to a handler. {@link Routes} lists all handlers except the one for keys. For a PUT,
+ * {@link synod.http.kv.KeyHandler} reads the value, and {@link synod.http.kv.Writes} submits it to
+ * the {@link ClientGateway}.
  */
 public final class HttpServer {
 
