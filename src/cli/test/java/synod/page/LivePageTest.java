@@ -78,7 +78,7 @@ class LivePageTest {
     assertThat(log).noneMatch(entry -> entry.getLevel().intValue() >= 1000 && !isOfAnOutage(entry));
   }
 
-  @Tag("long")
+  @Tag("nightly")
   @Test
   void itShowsAStoppedAcceptorWithinASecondAndItsReturn() throws Exception {
     open("n1");
@@ -218,7 +218,7 @@ class LivePageTest {
     browser.await("locks", "backupLocklease a1[\\d,]+0primaryElectionhost-a1.[\\d,]+0$", TIMEOUT);
   }
 
-  @Tag("long")
+  @Tag("nightly")
   @Test
   void aClickOnANodeStopsItsAcceptor() {
     open("n1");
@@ -245,7 +245,7 @@ class LivePageTest {
     browser.await("steps", "is chosen[^]*applies it[^]*applies it", TIMEOUT);
   }
 
-  @Tag("long")
+  @Tag("nightly")
   @Test
   void theLogResumesAfterASlotIsSelectedAndThePointerLeaves() throws Exception {
     open("n1");
@@ -364,7 +364,7 @@ class LivePageTest {
     return (String) browser.driver().executeScript(whole.formatted(script));
   }
 
-  @Tag("long")
+  @Tag("nightly")
   @Test
   void thePageKeepsWorkingWhenItsNodeIsKilled() {
     open("n1");
@@ -383,7 +383,7 @@ class LivePageTest {
     browser.await(role("n1", "acceptor") + " === 'up'", TIMEOUT);
   }
 
-  @Tag("long")
+  @Tag("nightly")
   @Test
   void thePageKeepsWorkingWhenItsNodeIsFrozen() {
     open("n2");
@@ -398,7 +398,7 @@ class LivePageTest {
     browser.await(role("n2", "acceptor") + " === 'up'", TIMEOUT);
   }
 
-  @Tag("long")
+  @Tag("nightly")
   @Test
   void aHiddenTabClosesItsStreamAndResumesWhereItWas() throws Exception {
     open("n1");
@@ -423,7 +423,7 @@ class LivePageTest {
                 + " }); document.dispatchEvent(new Event('visibilitychange'))");
   }
 
-  @Tag("long")
+  @Tag("nightly")
   @Test
   void everybodyCanUseItInLightAndDarkOnWideAndNarrowScreens() throws Exception {
     open("n1");

@@ -100,6 +100,7 @@ class RealClusterTest {
   }
 
   @Test
+  @Tag("nightly")
   void aPermanentlyLostNodeIsReplacedByOneCommand() throws Exception {
     cluster = create(3);
     cluster.start(TIMEOUT, System.out::println);

@@ -67,6 +67,7 @@ class PagesWithoutClusterTest {
   }
 
   @Test
+  @Tag("nightly")
   void aRecordedRunIsPlayedForwardsAndBackwardsWhenItsClusterIsGone() throws Exception {
     PackagedNodes.use();
     LocalCluster cluster =
