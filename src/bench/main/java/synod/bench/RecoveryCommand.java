@@ -21,18 +21,21 @@ import synod.bench.target.LocalSynodServers;
 import synod.cli.io.CommandFailedException;
 import synod.model.internal.RequestLimits;
 
-/**
- * {@code synod bench recovery}: measures snapshots, restarts and recovery with a large data set.
- */
+/** {@code synod bench recovery}: measures backups, restarts and recovery with a large data set. */
 @Command(
     name = "recovery",
     description = {
-      "Measure the cost of a large state for snapshots and recovery.",
-      "Fills a cluster with a large state and measures how long puts stall while all nodes take a snapshot, how long a node takes from its start until it is ready, how fast a node whose data directory was deleted catches up, and how much of the cluster's throughput is left meanwhile. Prints the goals next to the results.",
+      "Measure the cost of a large state for backups and recovery.",
+      "Fills a cluster with a large state and measures how long puts stall while all nodes send a backup, how long a node takes from its start until it is ready, how fast a node whose data directory was deleted catches up, and how much of the cluster's throughput is left meanwhile. Prints the goals next to the results.",
       ""
     })
 final class RecoveryCommand extends BenchmarkCommand<FigureReport> {
   private static final int KEY_BYTES = 16;
+
+  /** The minimum and the default of {@code synod.snapshots.after-bytes}. */
+  private static final long MIN_LOG_BYTES = 64 << 10;
+
+  private static final long DEFAULT_LOG_BYTES = 64 << 20;
 
   private static final int SMALL_KEYS = 10_000;
 
@@ -118,14 +121,17 @@ final class RecoveryCommand extends BenchmarkCommand<FigureReport> {
   @Override
   void play() throws InterruptedException {
     requireSpace(directory.directory());
-    String settings = "synod.storage.after-disk-loss = learn";
+    // A wiped node fetches a snapshot only if the other nodes have trimmed their logs.
+    long logBytes = Math.max(MIN_LOG_BYTES, Math.min(DEFAULT_LOG_BYTES, stateBytes / 4));
+    String settings =
+        "synod.storage.after-disk-loss = learn\nsynod.snapshots.after-bytes = " + logBytes;
     LocalSynodServers servers =
         directory.hold(LocalSynodServers.create(directory.next(), nodes(), settings, null));
     servers.start();
     report.addVersion(servers.version());
 
     Workload small = Workload.uniform(SMALL_KEYS, SMALL_KEY_BYTES, SMALL_VALUE_BYTES);
-    new Recovery(servers, small, rounds.rounds(), rate, outstanding, report, this::say)
+    new Recovery(servers, stateBytes, small, rounds.rounds(), rate, outstanding, report, this::say)
         .run(Workload.uniform((int) keys(), KEY_BYTES, valueBytes));
   }
 

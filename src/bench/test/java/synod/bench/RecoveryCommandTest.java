@@ -58,7 +58,7 @@ class RecoveryCommandTest {
     JsonNode json = new ObjectMapper().readTree(file.toFile());
     assertThat(json.path("partial").asBoolean()).isFalse();
     assertThat(json.path("rounds"))
-        .hasSize(EnumSet.range(Figure.CHECKPOINT_PAUSE, Figure.WIPED_TO_READY).size());
+        .hasSize(EnumSet.range(Figure.BACKUP_PAUSE, Figure.WIPED_TO_READY).size());
     for (JsonNode round : json.path("rounds")) {
       // The data set is so small that its transfer may finish before any put completes.
       boolean positive = !round.has("meanwhilePerSecond") && !round.has("catchUpKeptPercent");

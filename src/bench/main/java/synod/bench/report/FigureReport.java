@@ -11,7 +11,7 @@ import java.util.TreeMap;
 /** Results that consist of repeated measurements. Prints one table row per figure. */
 public class FigureReport extends Report {
   private static final Map<Figure, Integer> AT_MOST =
-      Map.of(Figure.CHECKPOINT_PAUSE, 50, Figure.RESTART_STOPPED, 10, Figure.RESTART_KILLED, 10);
+      Map.of(Figure.BACKUP_PAUSE, 50, Figure.RESTART_STOPPED, 10, Figure.RESTART_KILLED, 10);
   private static final Map<Figure, Integer> AT_LEAST =
       Map.of(Figure.CATCH_UP_RATE, 50, Figure.CATCH_UP_KEPT, 80);
 

@@ -2,12 +2,13 @@ package synod.bench.scenario;
 
 import java.io.IOException;
 import java.io.InputStream;
-import java.net.http.HttpResponse;
+import java.io.OutputStream;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import synod.bench.load.Load;
@@ -27,17 +28,19 @@ import synod.cli.io.Http;
 import synod.cli.io.Waiting;
 
 /**
- * Measures a cluster with a large data set: taking snapshots, restarting a node, and recovering a
+ * Measures a cluster with a large data set: taking backups, restarting a node, and recovering a
  * node that has lost its disk.
  *
  * @param servers running servers without data
+ * @param stateBytes the size of the data set, on which the catch-up rate is based
  * @param small the background writes during the measurements, which don't touch the keys of the
  *     data set
- * @param rate puts per second while snapshots are taken
+ * @param rate puts per second while backups are taken
  * @param outstanding puts in flight while a node catches up
  */
 public record Recovery(
     LocalSynodServers servers,
+    long stateBytes,
     Workload small,
     Rounds rounds,
     int rate,
@@ -46,9 +49,10 @@ public record Recovery(
     Consumer<String> progress) {
   private static final Duration TIMEOUT = Duration.ofSeconds(120);
 
-  /** Timeout of a snapshot request. This is the maximum request timeout that a node accepts. */
-  private static final Duration SNAPSHOT_TIMEOUT = Duration.ofSeconds(60);
+  /** Timeout of a backup request. This is the maximum request timeout that a node accepts. */
+  private static final Duration BACKUP_TIMEOUT = Duration.ofSeconds(60);
 
+  private static final Executor OWN_THREAD = task -> new Thread(task).start();
   private static final int IN_FLIGHT_MAX = 4_096;
   private static final double MEGA = 1e6;
 
@@ -64,68 +68,60 @@ public record Recovery(
       Meter.fill(target, state);
     }
     report.note("filled in %.1f s".formatted(secondsSince(start)));
-    checkpoints();
+    backups();
     restarts();
     for (int round = 1; round <= rounds.count(); round++) {
       diskLoss(round);
     }
   }
 
-  // Snapshot measurements
+  // Backup measurements
 
-  private void checkpoints() throws InterruptedException {
+  private void backups() throws InterruptedException {
     try (RecoveryLoad load =
         new RecoveryLoad(target(servers.members()), Load.puts(IN_FLIGHT_MAX, rate), small)) {
       Waiting.pause(rounds.warmUp());
       load.take();
       for (int round = 1; round <= rounds.count(); round++) {
-        begin(round, "without snapshots");
+        begin(round, "without backups");
         Waiting.pause(rounds.window());
         Stretch quiet = load.take();
         add(Figure.QUIET_PAUSE, quiet.pauseMillis());
         add(Figure.QUIET_SLOWEST, quiet.slowestMillis());
-        begin(round, "snapshots of all nodes");
+        begin(round, "backups of all nodes");
         long start = System.nanoTime();
-        takeSnapshots();
-        add(Figure.CHECKPOINT_SECONDS, secondsSince(start));
+        takeBackups();
+        add(Figure.BACKUP_SECONDS, secondsSince(start));
         TimeUnit.NANOSECONDS.sleep(start + rounds.window().toNanos() - System.nanoTime());
         Stretch busy = load.take();
-        add(Figure.CHECKPOINT_PAUSE, busy.pauseMillis());
-        add(Figure.CHECKPOINT_SLOWEST, busy.slowestMillis());
+        add(Figure.BACKUP_PAUSE, busy.pauseMillis());
+        add(Figure.BACKUP_SLOWEST, busy.slowestMillis());
         noteFailures(quiet.failures() + busy.failures(), load);
       }
     }
   }
 
-  /**
-   * Takes snapshots on all nodes at the same time, which is the worst case.
-   *
-   * @return the size of the largest snapshot
-   */
-  private long takeSnapshots() {
-    List<CompletableFuture<Long>> taking =
+  /** Downloads backups from all nodes at the same time, which is the worst case. */
+  private void takeBackups() {
+    List<CompletableFuture<Void>> taking =
         servers.members().stream()
-            .map(node -> CompletableFuture.supplyAsync(() -> takeSnapshot(node)))
+            .map(node -> CompletableFuture.runAsync(() -> takeBackup(node), OWN_THREAD))
             .toList();
     try {
-      return taking.stream().mapToLong(CompletableFuture::join).max().orElseThrow();
+      taking.forEach(CompletableFuture::join);
     } catch (CompletionException e) {
       throw new CommandFailedException(e.getCause().getMessage(), e);
     }
   }
 
-  /** Requests a snapshot, and returns its size as soon as the response's headers arrive. */
-  private static long takeSnapshot(Member node) {
-    // Request a stale snapshot, so that the measurement doesn't include a linearizable read.
-    String url = Http.withTimeout(node.url() + "/v1/snapshot?consistency=stale", SNAPSHOT_TIMEOUT);
-    try {
-      HttpResponse<InputStream> response =
-          Servers.HTTP.open(Http.request(url).timeout(SNAPSHOT_TIMEOUT));
-      response.body().close();
-      return response.headers().firstValueAsLong("Content-Length").orElse(0);
+  private static void takeBackup(Member node) {
+    // Request a stale backup, so that the measurement doesn't include a linearizable read.
+    String url = Http.withTimeout(node.url() + "/v1/snapshot?consistency=stale", BACKUP_TIMEOUT);
+    try (InputStream backup = Servers.HTTP.open(Http.request(url).timeout(BACKUP_TIMEOUT)).body()) {
+      backup.transferTo(OutputStream.nullOutputStream());
     } catch (IOException e) {
       throw new CommandFailedException(
-          node.name() + " failed to take a snapshot: " + e.getMessage(), e);
+          node.name() + " failed to send a backup: " + e.getMessage(), e);
     }
   }
 
@@ -161,13 +157,12 @@ public record Recovery(
   private void diskLoss(int round) {
     List<Member> followers = servers.without(servers.leader());
     Member lost = followers.get(followers.size() - 1);
-    long bytes = takeSnapshots();
     Load puts = Load.puts(outstanding, 0);
     try (RecoveryLoad load = new RecoveryLoad(target(servers.without(lost)), puts, small)) {
       begin(round, "throughput of the whole cluster");
       Stretch before = stretch(load);
       begin(round, lost.name() + " without its disk");
-      Stretch meanwhile = catchUp(lost, bytes, load);
+      Stretch meanwhile = catchUp(lost, load);
       begin(round, "throughput of the whole cluster again");
       Stretch after = stretch(load);
       double whole = (before.perSecond() + after.perSecond()) / 2;
@@ -178,7 +173,7 @@ public record Recovery(
           "%s fetched %,.0f MB; longest pause of puts before, meanwhile, after: %.0f, %.0f, %.0f ms"
               .formatted(
                   lost.name(),
-                  bytes / MEGA,
+                  stateBytes / MEGA,
                   before.pauseMillis(),
                   meanwhile.pauseMillis(),
                   after.pauseMillis()));
@@ -197,7 +192,7 @@ public record Recovery(
    * Wipes and restarts a node, and waits until it is ready. Returns the results of the background
    * writes during the snapshot transfer.
    */
-  private Stretch catchUp(Member lost, long bytes, RecoveryLoad load) {
+  private Stretch catchUp(Member lost, RecoveryLoad load) {
     servers.stop(lost);
     servers.wipe(lost);
     long start = System.nanoTime();
@@ -211,7 +206,7 @@ public record Recovery(
     awaitReady(lost);
     add(Figure.WIPED_TO_READY, secondsSince(start));
     add(Figure.CATCH_UP_SECONDS, seconds);
-    add(Figure.CATCH_UP_RATE, bytes / MEGA / seconds);
+    add(Figure.CATCH_UP_RATE, stateBytes / MEGA / seconds);
     return meanwhile;
   }
 

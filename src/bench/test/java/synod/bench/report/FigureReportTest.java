@@ -14,12 +14,12 @@ class FigureReportTest {
 
   @Test
   void aGoalIsJudgedByTheMedianAndTheExtremesAreShown() {
-    report.add("a", "synod", Map.of(Figure.CHECKPOINT_PAUSE, 20.0, Figure.CATCH_UP_RATE, 60.0));
-    report.add("a", "synod", Map.of(Figure.CHECKPOINT_PAUSE, 90.0, Figure.CATCH_UP_RATE, 40.0));
-    report.add("a", "synod", Map.of(Figure.CHECKPOINT_PAUSE, 30.0, Figure.CATCH_UP_RATE, 45.0));
+    report.add("a", "synod", Map.of(Figure.BACKUP_PAUSE, 20.0, Figure.CATCH_UP_RATE, 60.0));
+    report.add("a", "synod", Map.of(Figure.BACKUP_PAUSE, 90.0, Figure.CATCH_UP_RATE, 40.0));
+    report.add("a", "synod", Map.of(Figure.BACKUP_PAUSE, 30.0, Figure.CATCH_UP_RATE, 45.0));
 
     assertThat(printed())
-        .containsPattern("with snapshots +at most 50: met +3 +30.0 +20.0 +90.0")
+        .containsPattern("with backups +at most 50: met +3 +30.0 +20.0 +90.0")
         .containsPattern("MB/s +at least 50: MISSED +3 +45.0 +40.0 +60.0");
   }
 
