@@ -73,14 +73,13 @@ class BenchCommandTest {
       assertThat(round.path("failed").asInt()).isZero();
       assertThat(round.path("serverCpuMillisPer1000").asDouble()).isPositive();
       assertThat(round.path("residentMiB").asDouble()).isPositive();
-      // A put is flushed to disk on two of the three nodes, and a get causes no flush. A round may
-      // also include up to 15 periodic background flushes: on each of the three disks, three for
-      // state reports, one for a tick and one for a disk mark.
+      // A put is flushed on at least two nodes, and at most four puts share a flush. A get causes
+      // no flush, but its round may include a burst of background writes.
       double flushes = round.path("flushesPerOperation").asDouble();
       if (round.path("operation").asText().equals("get")) {
-        assertThat(flushes * 1.25 * round.path("perSecond").asDouble()).isLessThan(15.5);
+        assertThat(flushes).isLessThan(2.0 / 4);
       } else if (round.path("operation").asText().equals("put")) {
-        assertThat(flushes).isBetween(0.1, 6.0);
+        assertThat(flushes).isBetween(2.0 / 4, 6.0);
       }
     }
     assertThat(json.path("ratios").findValuesAsText("target")).containsOnly("synod");
@@ -138,7 +137,7 @@ class BenchCommandTest {
     JsonNode rounds = json().path("rounds");
     assertThat(rounds).hasSize(4);
     assertThat(rounds.path(0).path("perSecond").asDouble()).isPositive();
-    assertThat(rounds.path(0).path("flushesPerOperation").asDouble()).isBetween(0.1, 6.0);
+    assertThat(rounds.path(0).path("flushesPerOperation").asDouble()).isBetween(2.0 / 4, 6.0);
     assertThat(rounds.findValuesAsText("failed")).containsOnly("0.0");
     assertThat(json().path("versions").path(0).asText()).matches("etcd 3\\..*");
     assertThat(leftBehind()).isEmpty();
