@@ -33,11 +33,7 @@ import javax.tools.ToolProvider;
  *     and annotations; for overloaded methods, the greatest length
  */
 record SourceFile(
-    Path path,
-    String packageName,
-    int lines,
-    Set<String> usedPackages,
-    Map<String, Integer> methodLines) {
+    Path path, String packageName, Set<String> usedPackages, Map<String, Integer> methodLines) {
 
   /** Returns the file name without its extension. */
   String name() {
@@ -75,7 +71,6 @@ record SourceFile(
             new SourceFile(
                 files.asPath(unit.getSourceFile()),
                 unit.getPackageName().toString(),
-                scanner.lastLine(unit),
                 scanner.usedPackages,
                 scanner.methodLines));
       }
@@ -128,7 +123,7 @@ record SourceFile(
       return (int) unit.getLineMap().getLineNumber(positions.getStartPosition(unit, tree));
     }
 
-    int lastLine(Tree tree) {
+    private int lastLine(Tree tree) {
       return (int) unit.getLineMap().getLineNumber(positions.getEndPosition(unit, tree));
     }
   }

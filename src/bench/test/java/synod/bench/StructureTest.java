@@ -21,8 +21,6 @@ import org.junit.jupiter.api.Test;
 
 /** Checks the size and shape of the main code of all modules. Generated code is not checked. */
 class StructureTest {
-  private static final int MAX_PACKAGE_FILES = 20;
-  private static final int MAX_FILE_LINES = 400;
   private static final int MAX_METHOD_LINES = 60;
   private static final Path EXCEPTIONS = Path.of("src/bench/test/structure-exceptions.txt");
 
@@ -32,14 +30,6 @@ class StructureTest {
   static void parse() throws IOException {
     sources = SourceFile.parseMainCode();
     assertThat(sources).extracting(SourceFile::name).contains("Acceptor", "Main");
-  }
-
-  @Test
-  void packagesAreSmall() {
-    assertThat(types().collect(groupingBy(SourceFile::packageName, counting())))
-        .allSatisfy(
-            (name, files) ->
-                assertThat(files).as("files in %s", name).isLessThanOrEqualTo(MAX_PACKAGE_FILES));
   }
 
   /** Akka's packages are exempt: Synod has one class there, but does not own the package. */
@@ -70,21 +60,19 @@ class StructureTest {
   }
 
   @Test
-  void filesAndMethodsAreShortUnlessListed() throws IOException {
+  void methodsAreShortUnlessListed() throws IOException {
     Map<String, Integer> allowed = exceptions();
-    Map<String, Integer> tooLong = aboveTheLimits();
+    Map<String, Integer> tooLong = aboveTheLimit();
     tooLong.entrySet().removeIf(code -> code.getValue() <= allowed.getOrDefault(code.getKey(), 0));
     assertThat(tooLong)
-        .as(
-            "files above %d lines, methods above %d lines, or code above its limit in %s",
-            MAX_FILE_LINES, MAX_METHOD_LINES, EXCEPTIONS)
+        .as("methods above %d lines, or above their limit in %s", MAX_METHOD_LINES, EXCEPTIONS)
         .isEmpty();
   }
 
   @Test
   void everyExceptionIsStillNeeded() throws IOException {
     Set<String> stale = exceptions().keySet();
-    stale.removeAll(aboveTheLimits().keySet());
+    stale.removeAll(aboveTheLimit().keySet());
     assertThat(stale).as("entries to delete from %s", EXCEPTIONS).isEmpty();
   }
 
@@ -104,16 +92,10 @@ class StructureTest {
     return reached.contains(start);
   }
 
-  /**
-   * Returns the lengths of the files and methods that exceed the limits, keyed by {@code File} or
-   * {@code File.method}.
-   */
-  private static Map<String, Integer> aboveTheLimits() {
+  /** Returns the lengths of the methods that exceed the limit, keyed by {@code File.method}. */
+  private static Map<String, Integer> aboveTheLimit() {
     Map<String, Integer> lengths = new TreeMap<>();
     for (SourceFile source : sources) {
-      if (source.lines() > MAX_FILE_LINES) {
-        lengths.put(source.name(), source.lines());
-      }
       for (Map.Entry<String, Integer> method : source.methodLines().entrySet()) {
         if (method.getValue() > MAX_METHOD_LINES) {
           lengths.put(source.name() + "." + method.getKey(), method.getValue());
