@@ -84,7 +84,6 @@
     <axe.version>4.10.1</axe.version>
     <assertj.version>3.27.7</assertj.version>
     <jazzer.version>0.30.0</jazzer.version>
-    <jmh.version>1.37</jmh.version>
     <jqwik.version>1.9.3</jqwik.version>
     <junit.version>5.14.4</junit.version>
 
@@ -487,11 +486,6 @@
         <version>${jazzer.version}</version>
       </dependency>
       <dependency>
-        <groupId>org.openjdk.jmh</groupId>
-        <artifactId>jmh-core</artifactId>
-        <version>${jmh.version}</version>
-      </dependency>
-      <dependency>
         <groupId>org.seleniumhq.selenium</groupId>
         <artifactId>selenium-chrome-driver</artifactId>
         <version>${selenium.version}</version>
@@ -599,7 +593,7 @@
             </execution>
           </executions>
         </plugin>
-        <!-- Not part of the build: scripts/mutation. -->
+        <!-- Not part of the build: scripts/dev/mutation. -->
         <plugin>
           <groupId>org.pitest</groupId>
           <artifactId>pitest-maven</artifactId>
@@ -695,7 +689,7 @@ has passed). 2.8.6 is under the BSL until 2027-06-27, and from 2.8.8 on an actor
         </configuration>
       </plugin>
 
-      <!-- Not part of the build: scripts/test begins with its check, scripts/format applies it. -->
+      <!-- Not part of the build: scripts/test begins with its check, scripts/dev/format applies it. -->
       <plugin>
         <groupId>com.diffplug.spotless</groupId>
         <artifactId>spotless-maven-plugin</artifactId>
@@ -724,7 +718,7 @@ has passed). 2.8.6 is under the BSL until 2027-06-27, and from 2.8.8 on an actor
                 <include>.ci/*</include>
                 <include>.editorconfig</include>
                 <include>.gitignore</include>
-                <include>scripts/*</include>
+                <include>scripts/**</include>
                 <include>Dockerfile</include>
                 <include>compose.yaml</include>
                 <include>src/dist/main/*.xml</include>
@@ -892,7 +886,7 @@ has passed). 2.8.6 is under the BSL until 2027-06-27, and from 2.8.8 on an actor
       </properties>
     </profile>
     <profile>
-      <!-- scripts/coverage: the tests of all modules record into one file. -->
+      <!-- scripts/dev/coverage: the tests of all modules record into one file. -->
       <id>coverage</id>
       <properties>
         <test.jvm.agent>-javaagent:target/coverage/agent.jar=destfile=target/coverage/jacoco.exec,includes=synod.*</test.jvm.agent>

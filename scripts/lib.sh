@@ -253,5 +253,5 @@ run_test_tool() {
   with_build_lock build_tests_if_needed || exit 1
   # Scripts read their reports, so numbers must look the same in every locale.
   exec "${JAVA_COMMAND[@]}" -Duser.language=en -XX:+UseSerialGC -XX:-UsePerfData ${USER_JVM_FLAGS[@]+"${USER_JVM_FLAGS[@]}"} \
-    -cp "$(printf '%s:' "$SYNOD_ROOT"/src/{testkit,paxos,store,client,node,server,cli,lab,bench}/target/test-classes)$SYNOD_CLASS_PATH" "$@"
+    -cp "$(printf '%s:' "$SYNOD_ROOT"/src/{testkit,paxos,store,client,node,server,cli,lab}/target/test-classes)$SYNOD_CLASS_PATH" "$@"
 }

@@ -81,7 +81,7 @@
 
   <build>
     <plugins>
-      <!-- This POM has no parent, and the default version of Maven 3.8 does not accept the options of scripts/release. -->
+      <!-- This POM has no parent, and the default version of Maven 3.8 does not accept the options of scripts/dev/release. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-deploy-plugin</artifactId>

@@ -145,7 +145,7 @@
   </build>
 
   <profiles>
-    <!-- Only scripts/fuzz has Jazzer's agent on its class path, so that it can't instrument other tests. -->
+    <!-- Only scripts/dev/fuzz has Jazzer's agent on its class path, so that it can't instrument other tests. -->
     <profile>
       <id>fuzz</id>
       <dependencies>

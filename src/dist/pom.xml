@@ -33,7 +33,7 @@
       <artifactId>synod-lab</artifactId>
     </dependency>
 
-    <!-- For scripts/bench, scripts/torture, scripts/jmh and scripts/screenshots. None of these is in the package. -->
+    <!-- For scripts/bench, scripts/torture and scripts/dev/screenshots. None of these is in the package. -->
     <dependency>
       <groupId>${project.groupId}</groupId>
       <artifactId>synod-bench</artifactId>
@@ -57,11 +57,6 @@
     <dependency>
       <groupId>io.grpc</groupId>
       <artifactId>grpc-netty-shaded</artifactId>
-      <scope>provided</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.openjdk.jmh</groupId>
-      <artifactId>jmh-core</artifactId>
       <scope>provided</scope>
     </dependency>
     <dependency>
@@ -126,7 +121,7 @@
               <goal>copy-dependencies</goal>
             </goals>
             <configuration>
-              <includeGroupIds>io.etcd,io.grpc,io.perfmark,com.google.code.gson,org.openjdk.jmh,net.sf.jopt-simple,org.apache.commons,org.seleniumhq.selenium,com.google.guava,io.opentelemetry,org.jspecify</includeGroupIds>
+              <includeGroupIds>io.etcd,io.grpc,io.perfmark,com.google.code.gson,org.seleniumhq.selenium,com.google.guava,io.opentelemetry,org.jspecify</includeGroupIds>
               <outputDirectory>${dist.directory}/lib-lab</outputDirectory>
             </configuration>
           </execution>

@@ -17,7 +17,7 @@
 
   <properties>
     <module.name>synod.store</module.name>
-    <!-- What scripts/mutation changes and runs. These are properties so that the command line can override them. -->
+    <!-- What scripts/dev/mutation changes and runs. These are properties so that the command line can override them. -->
     <targetClasses>synod.*</targetClasses>
     <targetTests>synod.*</targetTests>
   </properties>
@@ -35,7 +35,7 @@
 
   <build>
     <plugins>
-      <!-- scripts/mutation: one run covers paxos, model and store, because the store's tests exercise most of the model. -->
+      <!-- scripts/dev/mutation: one run covers paxos, model and store, because the store's tests exercise most of the model. -->
       <plugin>
         <groupId>org.pitest</groupId>
         <artifactId>pitest-maven</artifactId>

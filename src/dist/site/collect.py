@@ -1,4 +1,4 @@
-"""Collects the input of MkDocs for scripts/site. Usage: collect.py REPOSITORY DIRECTORY"""
+"""Collects the input of MkDocs for scripts/dev/site. Usage: collect.py REPOSITORY DIRECTORY"""
 
 import json
 import re

@@ -1,4 +1,4 @@
-# The configuration of the documentation site. scripts/site builds it from the files that collect.py gathers.
+# The configuration of the documentation site. scripts/dev/site builds it from the files that collect.py gathers.
 site_name: Synod
 use_directory_urls: false
 theme:

@@ -14,7 +14,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Installs the package from {@code scripts/deb} with dpkg, in separate namespaces. Needs root. */
+/**
+ * Installs the package from {@code scripts/dev/deb} with dpkg, in separate namespaces. Needs root.
+ */
 @Tag("slow")
 @Timeout(240)
 class DebianPackageTest {
@@ -31,7 +33,7 @@ class DebianPackageTest {
     assumeTrue(tools.exitCode() == 0, tools.said());
     Path built = builtPackage();
     Path link = Files.createSymbolicLink(directory.resolve(built.getFileName()), built);
-    Ended made = shell("scripts/deb '" + link + "'");
+    Ended made = shell("scripts/dev/deb '" + link + "'");
     assertThat(made.exitCode()).as(made.said()).isZero();
 
     Ended used =

@@ -15,19 +15,12 @@ import synod.cli.io.AddedCommand;
 /** {@code synod bench}: measures the throughput, latency and resource use of stores under load. */
 @Command(
     name = "bench",
-    subcommands = {
-      FailoverCommand.class,
-      KubernetesCommand.class,
-      RecoveryCommand.class,
-      SoakCommand.class,
-      StartCommand.class,
-      WatchBenchCommand.class
-    },
+    subcommands = {FailoverCommand.class, KubernetesCommand.class, StartCommand.class},
     description = {
       "Measure the throughput, latency and resource use of stores under load.",
       "Starts a cluster of each target on this machine, runs each load on each of them in turn, round after round, and prints medians.",
-      "Targets: synod (the Java client), http (Synod's HTTP interface), grpc (Synod's etcd API), etcd (with the same gRPC client).",
-      "To measure another build of Synod, name its synod.jar, which needs its libraries next to it: FILE.jar (this build's Java client), http:FILE.jar, grpc:FILE.jar.",
+      "Targets: synod (the Java client), grpc (Synod's etcd API), etcd (with the same gRPC client).",
+      "To measure another build of Synod, name its synod.jar, which needs its libraries next to it: FILE.jar (this build's Java client) or grpc:FILE.jar.",
       ""
     })
 public final class BenchCommand extends BenchmarkCommand<BenchReport> implements AddedCommand {

@@ -33,7 +33,7 @@ import synod.cli.io.Durations;
     sortOptions = false,
     exitCodeListHeading = "Exit codes:%n",
     exitCodeList = {
-      "0:everything possible on this machine was measured, whether or not goals were met",
+      "0:everything possible on this machine was measured",
       "1:the run failed or is incomplete; its measurements are printed",
       "2:invalid command line"
     })
@@ -43,8 +43,7 @@ abstract class BenchmarkCommand<R extends Report> implements Callable<Integer> {
       names = "--json",
       order = 1,
       paramLabel = "FILE",
-      description =
-          "Also write the results to this JSON file; scripts/plot draws the results of bench and bench soak.")
+      description = "Also write the results to this JSON file.")
   private Path jsonFile;
 
   @Option(

@@ -54,6 +54,6 @@ class StoreOptions {
     return directory.hold(
         name.equals(TargetName.ETCD)
             ? new EtcdServers(directory.next(), nodes, etcd)
-            : LocalSynodServers.create(directory.next(), nodes, "", TargetName.of(name).build()));
+            : LocalSynodServers.create(directory.next(), nodes, TargetName.of(name).build()));
   }
 }

@@ -29,7 +29,7 @@ final class TargetOptions extends StoreOptions {
       paramLabel = "WHICH",
       defaultValue = "any",
       description =
-          "The node that receives the load: leader, follower or any. With any, the Java client chooses, HTTP uses all nodes in turn, and gRPC uses the leader (${DEFAULT-VALUE}).")
+          "The node that receives the load: leader, follower or any. With any, the Java client chooses, and gRPC uses the leader (${DEFAULT-VALUE}).")
   private String node;
 
   @Option(

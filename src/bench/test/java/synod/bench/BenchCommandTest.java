@@ -45,12 +45,12 @@ class BenchCommandTest {
 
   @Tag("nightly")
   @Test
-  void aShortRunOnThreeNodesMeasuresEveryLoadThroughClientAndHttp() throws Exception {
+  void aShortRunOnThreeNodesMeasuresEveryLoadThroughBothClients() throws Exception {
     PackagedNodes.use();
     int exitCode =
         run(
-            "--targets=synod,http",
-            "--compare=http",
+            "--targets=synod,grpc",
+            "--compare=grpc",
             "--operations=put,get,mix",
             "--outstanding=4",
             "--keys=50",
@@ -66,7 +66,7 @@ class BenchCommandTest {
     assertThat(json.path("partial").asBoolean()).isFalse();
     assertThat(json.path("rounds")).hasSize(12);
     assertThat(json.path("rounds").findValuesAsText("target").subList(0, 4))
-        .containsExactly("synod", "http", "synod", "http");
+        .containsExactly("synod", "grpc", "synod", "grpc");
     for (JsonNode round : json.path("rounds")) {
       assertThat(round.path("perSecond").asDouble()).isPositive();
       assertThat(round.path("p50Micros").asDouble()).isPositive();
@@ -83,7 +83,7 @@ class BenchCommandTest {
       }
     }
     assertThat(json.path("ratios").findValuesAsText("target")).containsOnly("synod");
-    assertThat(out.toString()).contains("put 4", "mix 4", "Against http", "synod ");
+    assertThat(out.toString()).contains("put 4", "mix 4", "Against grpc", "synod ");
     assertThat(leftBehind()).isEmpty();
   }
 
@@ -93,7 +93,7 @@ class BenchCommandTest {
     PackagedNodes.use();
     int exitCode =
         run(
-            "--targets=grpc,http,synod",
+            "--targets=grpc,synod",
             "--operations=txn",
             "--outstanding=4",
             "--clients=4",
@@ -107,9 +107,8 @@ class BenchCommandTest {
 
     assertThat(exitCode).withFailMessage(() -> err.toString()).isZero();
     JsonNode rounds = json().path("rounds");
-    assertThat(rounds.findValuesAsText("nodes")).containsExactly("1", "1", "1", "2", "2", "2");
-    assertThat(rounds.findValuesAsText("target"))
-        .containsExactly("grpc", "http", "synod", "grpc", "http", "synod");
+    assertThat(rounds.findValuesAsText("nodes")).containsExactly("1", "1", "2", "2");
+    assertThat(rounds.findValuesAsText("target")).containsExactly("grpc", "synod", "grpc", "synod");
     assertThat(rounds.findValuesAsText("failed")).containsOnly("0.0");
     assertThat(out.toString())
         .contains("--nodes=1,2", "txn 4, 4 clients, 1 nodes", "txn 4, 4 clients, 2 nodes");
@@ -165,7 +164,7 @@ class BenchCommandTest {
         "--targets=zookeeper | unknown target \"zookeeper\"",
         "--compare=/no/such/synod.jar | /no/such/synod.jar",
         "--compare=raft | unknown target \"raft\"",
-        "--targets=http:/no/such/synod.jar | http:/no/such/synod.jar is not a readable file",
+        "--targets=grpc:/no/such/synod.jar | grpc:/no/such/synod.jar is not a readable file",
         "--targets=grpc --operations=txn --keys=1 | --keys: txn needs at least 2",
         "--operations=scan | --operations: one of put, get, delete, txn, mix, not \"scan\"",
         "--operations=mix --mix=get:x | --mix",

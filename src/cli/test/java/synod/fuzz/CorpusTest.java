@@ -40,7 +40,7 @@ class CorpusTest {
     assertThat(inputs).as("valid inputs of the current format").anyMatch(target::accepts);
   }
 
-  /** scripts/fuzz derives the target names from the corpus files. */
+  /** scripts/dev/fuzz derives the target names from the corpus files. */
   @Test
   void everyCorpusFileHasATarget() throws IOException {
     try (Stream<Path> files = Files.list(Corpus.DIRECTORY)) {

@@ -8,7 +8,7 @@ import java.util.List;
 import synod.node.cluster.AkkaFuzzTargets;
 import synod.testkit.FuzzTarget;
 
-/** The entry points of {@code scripts/fuzz}. Jazzer finds and calls these methods by name. */
+/** The entry points of {@code scripts/dev/fuzz}. Jazzer finds and calls these methods by name. */
 public final class Fuzzer {
   private static final int STEPS = 1_000;
 

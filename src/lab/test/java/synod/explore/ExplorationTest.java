@@ -13,8 +13,8 @@ import synod.explore.world.Worlds;
 
 /**
  * Model-checks several small configurations ("worlds"). Every reachable state must satisfy every
- * rule, and every known bug must be detected in at least one world. scripts/explore runs the same
- * checks on larger worlds.
+ * rule, and every known bug must be detected in at least one world. scripts/dev/explore runs the
+ * same checks on larger worlds.
  */
 @Tag("slow")
 class ExplorationTest {

@@ -14,9 +14,9 @@ import synod.explore.world.World;
 import synod.explore.world.Worlds;
 
 /**
- * Implements scripts/explore. Exits with 0 on success, 1 on failure, and 2 for an invalid command
- * line. Success means that every world was fully explored without a violation or, with --mutants,
- * that every injected bug was found.
+ * Implements scripts/dev/explore. Exits with 0 on success, 1 on failure, and 2 for an invalid
+ * command line. Success means that every world was fully explored without a violation or, with
+ * --mutants, that every injected bug was found.
  */
 @Command(
     name = "explore",

@@ -182,7 +182,7 @@ public final class Schedules {
     kept.setProperty("nanoseconds", "" + nanos);
     StringWriter text = new StringWriter();
     try {
-      kept.store(text, "Sums of scripts/simulate --resume");
+      kept.store(text, "Sums of scripts/dev/simulate --resume");
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

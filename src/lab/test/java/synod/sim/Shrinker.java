@@ -40,7 +40,7 @@ final class Shrinker {
       throw new IllegalStateException("seed " + seed + " isn't the same run every time", failed);
     } catch (SimulationFailure again) {
       Schedules.write(file, again.trace() + "\n" + again.getMessage() + "\n");
-      return "seed %d: %s%nmade small: %s%nsee it again: scripts/simulate --seed %d%s --trace FILE%ntrace: %s"
+      return "seed %d: %s%nmade small: %s%nsee it again: scripts/dev/simulate --seed %d%s --trace FILE%ntrace: %s"
           .formatted(
               seed,
               failed.getMessage(),

@@ -20,8 +20,8 @@ import synod.sim.mutant.Mistake;
 import synod.sim.mutant.Mutant;
 
 /**
- * The command behind scripts/simulate. Exits with 0 if no rule was broken, 1 if a rule was broken,
- * and 2 for an invalid command line.
+ * The command behind scripts/dev/simulate. Exits with 0 if no rule was broken, 1 if a rule was
+ * broken, and 2 for an invalid command line.
  */
 @Command(
     name = "simulate",

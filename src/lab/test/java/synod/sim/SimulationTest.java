@@ -13,8 +13,8 @@ import org.junit.jupiter.api.Test;
 import synod.sim.mutant.Mutant;
 
 /**
- * Simulates whole clusters under faults, with new random seeds in each run. Use scripts/simulate to
- * run more seeds or to trace a single seed.
+ * Simulates whole clusters under faults, with new random seeds in each run. Use
+ * scripts/dev/simulate to run more seeds or to trace a single seed.
  */
 class SimulationTest {
   @Test

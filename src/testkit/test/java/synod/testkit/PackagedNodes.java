@@ -113,7 +113,7 @@ public final class PackagedNodes {
 
   private static void copy(Path from, Path to) throws IOException {
     try (Stream<Path> files = Files.list(from)) {
-      for (Path file : files.toList()) {
+      for (Path file : files.filter(Files::isRegularFile).toList()) {
         Files.copy(
             file,
             to.resolve(file.getFileName()),

@@ -30,42 +30,10 @@ public enum Figure {
   /** Leader elections during the measurement; there should be none. */
   ELECTIONS("elections", "ELECTIONS", 0),
   FAILED("failed", "FAILED", 0),
-  /** Size of a node's data directory. */
-  DISK("diskMiB", "DISK MiB", 1),
-  LOG_DISK("logMiB", "LOG MiB", 1),
-  STATE_DISK("stateMiB", "STATE MiB", 1),
-  /** Size of the snapshots, without files shared with the current state. */
-  SNAPSHOT_DISK("snapshotsMiB", "SNAPSHOTS MiB", 1),
-  /** Size of the change history, which is part of the stored state. */
-  HISTORY("historyMiB", "HISTORY MiB", 1),
-  LOG_SLOTS("logSlots", "LOG SLOTS", 0),
-  /** Heap in use, including uncollected garbage. */
-  HEAP("heapMiB", "HEAP MiB", 1),
-  /**
-   * Heap in use after the last old-generation collection; unknown until the first such collection.
-   */
-  LIVE("liveMiB", "LIVE MiB", 1),
-  /** Snapshots taken by a node since its start. */
-  SNAPSHOTS("snapshotsTaken", "SNAPSHOTS", 0),
-  /** Events that all watches together received. */
-  EVENTS("events", "EVENTS", 0),
   FIRST_WRITE("firstWriteSeconds", "time to the first write, s", 2),
   IDLE_CPU("idleCpuPercent", "CPU use of an idle node, % of a core", 1),
   GAP("gapMillis", "longest time without a write, ms: all clients", 0),
-  CLIENT_GAP("clientGapMillis", "longest time without a write, ms: one client", 0),
-  BACKUP_PAUSE("backupPauseMillis", "longest pause, ms: with backups", 1),
-  QUIET_PAUSE("quietPauseMillis", "longest pause, ms: without", 1),
-  BACKUP_SLOWEST("backupSlowestMillis", "slowest request, ms: with backups", 1),
-  QUIET_SLOWEST("quietSlowestMillis", "slowest request, ms: without", 1),
-  BACKUP_SECONDS("backupSeconds", "backups of all nodes downloaded, s", 1),
-  RESTART_STOPPED("restartStoppedSeconds", "restart to ready, s: after SIGTERM", 1),
-  RESTART_KILLED("restartKilledSeconds", "restart to ready, s: after kill -9", 1),
-  CATCH_UP_RATE("catchUpMBPerSecond", "catch-up of a wiped node, MB/s", 1),
-  CATCH_UP_KEPT("catchUpKeptPercent", "throughput meanwhile, % of whole cluster", 1),
-  THROUGHPUT_WHOLE("wholePerSecond", "throughput of the whole cluster, puts/s", 0),
-  THROUGHPUT_MEANWHILE("meanwhilePerSecond", "throughput meanwhile, puts/s", 0),
-  CATCH_UP_SECONDS("catchUpSeconds", "snapshot fetched and installed, s", 1),
-  WIPED_TO_READY("wipedToReadySeconds", "wiped node started to ready, s", 1);
+  CLIENT_GAP("clientGapMillis", "longest time without a write, ms: one client", 0);
 
   /** Number of bytes in a mebibyte, the unit in which sizes are reported. */
   public static final double MEBIBYTE = 1 << 20;

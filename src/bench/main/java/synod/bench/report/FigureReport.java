@@ -10,10 +10,6 @@ import java.util.TreeMap;
 
 /** Results that consist of repeated measurements. Prints one table row per figure. */
 public class FigureReport extends Report {
-  private static final Map<Figure, Integer> AT_MOST =
-      Map.of(Figure.BACKUP_PAUSE, 50, Figure.RESTART_STOPPED, 10, Figure.RESTART_KILLED, 10);
-  private static final Map<Figure, Integer> AT_LEAST =
-      Map.of(Figure.CATCH_UP_RATE, 50, Figure.CATCH_UP_KEPT, 80);
 
   /** All series by scenario and target, in the order of their first measurements. */
   final Map<List<String>, Series> series = new LinkedHashMap<>();
@@ -37,19 +33,7 @@ public class FigureReport extends Report {
     }
   }
 
-  private record Row(Series series, Figure figure, Spread spread) {
-    /** The figure's goal, and whether the median meets it; empty if there is no goal. */
-    String goal() {
-      Integer most = AT_MOST.get(figure);
-      Integer least = AT_LEAST.get(figure);
-      if (most != null) {
-        return "at most " + most + (spread.median() <= most ? ": met" : ": MISSED");
-      }
-      return least == null
-          ? ""
-          : "at least " + least + (spread.median() >= least ? ": met" : ": MISSED");
-    }
-  }
+  private record Row(Series series, Figure figure, Spread spread) {}
 
   /** Adds one measurement of a scenario, such as a kind of fault. */
   public void add(String scenario, String target, Map<Figure, Double> figures) {
@@ -92,15 +76,10 @@ public class FigureReport extends Report {
           .keySet()
           .forEach(figure -> rows.add(new Row(each, figure, each.spread(figure))));
     }
-    Columns<Row> columns =
-        new Columns<Row>()
-            .text("SCENARIO", row -> row.series().scenario())
-            .text("TARGET", row -> row.series().target())
-            .text("FIGURE", row -> row.figure().heading());
-    if (rows.stream().anyMatch(row -> !row.goal().isEmpty())) {
-      columns.text("GOAL FOR THE MEDIAN", Row::goal);
-    }
-    columns
+    new Columns<Row>()
+        .text("SCENARIO", row -> row.series().scenario())
+        .text("TARGET", row -> row.series().target())
+        .text("FIGURE", row -> row.figure().heading())
         .numeric("TIMES", row -> row.series().values().get(row.figure()).size())
         .numeric("MEDIAN", row -> row.figure().format(row.spread().median()))
         .numeric("LEAST", row -> row.figure().format(row.spread().least()))

@@ -45,16 +45,6 @@ final class Gaps {
     longestOfClient = 0;
   }
 
-  /**
-   * Returns the longest time without a successful write, including the current gap, and then resets
-   * the measurement as {@link #restart} does.
-   */
-  synchronized long takeLongestNanos(long now) {
-    long taken = Math.max(longest, now - last);
-    restart();
-    return taken;
-  }
-
   /** Returns the lowest number of successful writes among all clients. */
   synchronized long fewest() {
     return Arrays.stream(counts).min().orElse(0);

@@ -1,5 +1,5 @@
 /**
- * Benchmark scenarios for throughput, failover, recovery, soak tests and watches.
+ * Benchmark scenarios for throughput, failover and startup.
  *
  * <p>Internal API: may change in any release.
  */

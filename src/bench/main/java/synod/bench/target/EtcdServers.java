@@ -182,26 +182,6 @@ public final class EtcdServers implements Servers {
     return null;
   }
 
-  /**
-   * Returns the live heap size of an etcd member. Forces a garbage collection by scraping the
-   * member's metrics repeatedly, which generates garbage.
-   */
-  @Override
-  public long liveHeapBytes(Member member) {
-    try {
-      double before = member.metrics().get(COLLECTIONS);
-      for (int i = 0; i < SCRAPES_MAX; i++) {
-        ServerMetrics metrics = member.metrics();
-        if (metrics.get(COLLECTIONS) > before) {
-          return (long) metrics.get("go_memstats_heap_alloc_bytes");
-        }
-      }
-    } catch (IOException e) {
-      throw new CommandFailedException("can't read etcd's memory use: " + e.getMessage(), e);
-    }
-    throw new CommandFailedException("etcd did not run a garbage collection");
-  }
-
   @Override
   public synchronized void kill(Member member) {
     try {

@@ -15,7 +15,6 @@ import synod.node.config.Ports;
 /** A Synod cluster whose processes this program starts and stops. */
 public class LocalSynodServers extends SynodServers {
   private static final Duration START_TIMEOUT = Duration.ofSeconds(120);
-  private static final Duration STOP_TIMEOUT = Duration.ofSeconds(30);
 
   private final LocalCluster cluster;
   private final Path build;
@@ -31,14 +30,13 @@ public class LocalSynodServers extends SynodServers {
    * Prepares a cluster on free ports, with the usual JVM flags; starts nothing.
    *
    * @param directory the directory to create
-   * @param settings differences from the defaults, in the format of {@code application.conf}
    * @param build the synod.jar of another build; null for this build
    * @throws CommandFailedException if that file is not a Synod build
    */
-  public static LocalSynodServers create(Path directory, int nodes, String settings, Path build) {
+  public static LocalSynodServers create(Path directory, int nodes, Path build) {
     NodeLauncher launcher = build == null ? NodeLauncher.REAL : NodeLauncher.ofBuild(build);
     return new LocalSynodServers(
-        LocalCluster.create(directory, Ports.free(nodes), settings, launcher), build);
+        LocalCluster.create(directory, Ports.free(nodes), "", launcher), build);
   }
 
   @Override
@@ -53,7 +51,7 @@ public class LocalSynodServers extends SynodServers {
   }
 
   /** Starts a node unless it is running; doesn't wait until it is available. */
-  public synchronized void start(Member member) {
+  private synchronized void start(Member member) {
     // Don't start a process after close(), because it would never be stopped.
     if (closed) {
       throw new CommandFailedException("stopped");
@@ -79,19 +77,6 @@ public class LocalSynodServers extends SynodServers {
   @Override
   public void kill(Member member) {
     cluster.node(member.name()).kill();
-  }
-
-  /** Stops a node (SIGTERM) and waits until it has exited. */
-  public void stop(Member member) {
-    if (!cluster.node(member.name()).stop(STOP_TIMEOUT)) {
-      throw new CommandFailedException(
-          member.name() + " didn't exit within " + STOP_TIMEOUT.toSeconds() + " s");
-    }
-  }
-
-  /** Deletes the data directory of a stopped node. */
-  public void wipe(Member member) {
-    RunDirectory.deleteTree(cluster.node(member.name()).dataDirectory());
   }
 
   @Override

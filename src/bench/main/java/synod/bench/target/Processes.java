@@ -1,15 +1,11 @@
 package synod.bench.target;
 
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
-import synod.cli.io.CommandFailedException;
 
 /**
  * Reads the resource usage of processes. A result is NaN if there are no processes, if they have
@@ -17,11 +13,6 @@ import synod.cli.io.CommandFailedException;
  * /proc}.
  */
 public final class Processes {
-  /**
-   * Matches the last line of a JVM class histogram, which gives the total count and size of live
-   * objects.
-   */
-  private static final Pattern TOTAL = Pattern.compile("^Total +\\d+ +(\\d+)", Pattern.MULTILINE);
 
   private Processes() {}
 
@@ -75,26 +66,6 @@ public final class Processes {
           .findFirst();
     } catch (IOException e) {
       return Optional.empty();
-    }
-  }
-
-  /**
-   * Returns the live heap size of a JVM, taken from a class histogram. Creating the histogram
-   * triggers a garbage collection.
-   */
-  static long liveJavaHeapBytes(long pid) {
-    Path jcmd = Path.of(System.getProperty("java.home"), "bin", "jcmd");
-    List<String> command = List.of(jcmd.toString(), Long.toString(pid), "GC.class_histogram");
-    try {
-      Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
-      String counted = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-      Matcher total = TOTAL.matcher(counted);
-      if (!total.find()) {
-        throw new CommandFailedException(String.join(" ", command) + " failed: " + counted.strip());
-      }
-      return Long.parseLong(total.group(1));
-    } catch (IOException e) {
-      throw new CommandFailedException("a JDK is needed: " + e.getMessage(), e);
     }
   }
 }

@@ -117,7 +117,7 @@ public final class RunDirectory {
     reportFailure(() -> deleteTree(directory));
   }
 
-  static void deleteTree(Path directory) {
+  private static void deleteTree(Path directory) {
     try {
       DurableFiles.deleteTree(directory);
     } catch (IOException e) {

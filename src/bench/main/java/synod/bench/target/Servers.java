@@ -99,11 +99,6 @@ public interface Servers extends AutoCloseable {
 
   Member leader();
 
-  /**
-   * Runs a garbage collection on a member, and returns the number of heap bytes in use afterwards.
-   */
-  long liveHeapBytes(Member member);
-
   /** The name and version of the store; the version may be missing before {@link #start}. */
   String version();
 

@@ -98,11 +98,6 @@ public abstract class SynodServers implements Servers {
   }
 
   @Override
-  public long liveHeapBytes(Member member) {
-    return Processes.liveJavaHeapBytes(member.pid().orElseThrow());
-  }
-
-  @Override
   public String version() {
     return new Version().getVersion()[0];
   }

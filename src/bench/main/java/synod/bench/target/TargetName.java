@@ -7,16 +7,14 @@ import synod.bench.load.Driver;
 import synod.bench.target.Servers.Member;
 
 /**
- * A parsed target name. {@code synod}, {@code http}, {@code grpc} and {@code etcd} select a store
- * and a client. {@code FILE.jar}, {@code http:FILE.jar} and {@code grpc:FILE.jar} select another
- * build of Synod.
+ * A parsed target name. {@code synod}, {@code grpc} and {@code etcd} select a store and a client.
+ * {@code FILE.jar} and {@code grpc:FILE.jar} select another build of Synod.
  *
  * @param client the kind of client
  * @param build the synod.jar of another build; null for this build
  */
 public record TargetName(String client, Path build) {
   public static final String SYNOD = "synod";
-  public static final String HTTP = "http";
   public static final String GRPC = "grpc";
   public static final String ETCD = "etcd";
 
@@ -27,16 +25,15 @@ public record TargetName(String client, Path build) {
    */
   public static TargetName of(String name) {
     if (!name.endsWith(JAR)) {
-      if (!List.of(SYNOD, HTTP, GRPC, ETCD).contains(name)) {
+      if (!List.of(SYNOD, GRPC, ETCD).contains(name)) {
         throw new IllegalArgumentException(
             "unknown target \""
                 + name
-                + "\": expected synod, http, grpc, etcd, or another build as FILE.jar,"
-                + " http:FILE.jar or grpc:FILE.jar");
+                + "\": expected synod, grpc, etcd, or another build as FILE.jar or grpc:FILE.jar");
       }
       return new TargetName(name, null);
     }
-    String client = name.startsWith(HTTP + ":") ? HTTP : name.startsWith(GRPC + ":") ? GRPC : SYNOD;
+    String client = name.startsWith(GRPC + ":") ? GRPC : SYNOD;
     Path build =
         Path.of(client.equals(SYNOD) ? name : name.substring(client.length() + 1)).toAbsolutePath();
     if (!Files.isReadable(build)) {
@@ -51,11 +48,9 @@ public record TargetName(String client, Path build) {
    * @param outstanding the maximum number of operations in flight
    */
   public Driver connect(List<Member> nodes, int outstanding, boolean stale) {
-    return switch (client) {
-      case SYNOD -> new SynodDriver(nodes, outstanding, stale);
-      case HTTP -> new HttpDriver(nodes.stream().map(Member::http).toList(), stale);
-      default -> new EtcdDriver(nodes.get(0).grpc(), stale);
-    };
+    return usesGrpc()
+        ? new EtcdDriver(nodes.get(0).grpc(), stale)
+        : new SynodDriver(nodes, outstanding, stale);
   }
 
   /** Connects a client with linearizable reads and up to 4,096 operations in flight. */

@@ -81,16 +81,13 @@ class BenchReportTest {
   }
 
   @Test
-  void loadsWithDifferentClientCountsAreDistinct() throws Exception {
+  void loadsWithDifferentClientCountsAreDistinct() {
     add("synod", PUT_64, 10_000, 500);
     add("synod", PUT_64.by(16), 5_000, 900);
 
     assertThat(printed(""))
         .anyMatch(line -> line.startsWith("put 64  "))
         .anyMatch(line -> line.startsWith("put 64, 16 clients  "));
-    Drawing drawing = Drawing.of(report(""), directory);
-    assertThat(drawing.texts()).contains("64", "64 by 16");
-    assertThat(drawing.count("polyline")).isEqualTo(4);
   }
 
   @Test
@@ -145,12 +142,11 @@ class BenchReportTest {
   }
 
   @Test
-  void aRunWithoutAnyResultIsReportedToo() throws Exception {
+  void aRunWithoutAnyResultIsReportedToo() {
     BenchReport report = report("etcd");
     report.markIncomplete("interrupted");
 
     assertThat(Reports.printed(report)).contains("PARTIAL: interrupted");
-    assertThat(Drawing.of(report, directory).svg()).contains("<svg");
   }
 
   @Test
@@ -164,9 +160,6 @@ class BenchReportTest {
     assertThat(printed("")).anyMatch(line -> line.startsWith("put 64, 5 nodes  synod"));
     JsonNode json = Reports.json(report(""), directory);
     assertThat(json.path("medians").findValuesAsText("nodes")).containsExactly("3", "3", "5", "5");
-    Drawing drawing = Drawing.of(report(""), directory);
-    assertThat(drawing.texts()).contains("3", "5", "nodes", "synod put 1", "synod put 64");
-    assertThat(drawing.count("polyline")).isEqualTo(6);
   }
 
   @Test
@@ -177,19 +170,5 @@ class BenchReportTest {
         .hasMessageContaining("only one of --nodes, --keys and --value-bytes");
     assertThatThrownBy(() -> Size.of(List.of(3), List.of(1, 1), List.of(100)))
         .hasMessageContaining("twice");
-  }
-
-  @Test
-  void thePlotIsWellFormedAndHasAPanelForEachOperation() throws Exception {
-    threeRounds();
-    add("synod", PACED, 2_000, 80);
-
-    Drawing drawing = Drawing.of(report(""), directory);
-
-    assertThat(drawing.texts())
-        .contains("put", "a<b", "synod", "etcd", "1", "64", "2,000/s", "1 ms");
-    assertThat(drawing.count("circle")).isEqualTo(4);
-    assertThat(drawing.count("polyline")).isEqualTo(6);
-    assertThat(drawing.svg()).contains("prefers-color-scheme: dark");
   }
 }

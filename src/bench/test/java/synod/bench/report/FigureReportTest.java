@@ -13,14 +13,12 @@ class FigureReportTest {
   }
 
   @Test
-  void aGoalIsJudgedByTheMedianAndTheExtremesAreShown() {
-    report.add("a", "synod", Map.of(Figure.BACKUP_PAUSE, 20.0, Figure.CATCH_UP_RATE, 60.0));
-    report.add("a", "synod", Map.of(Figure.BACKUP_PAUSE, 90.0, Figure.CATCH_UP_RATE, 40.0));
-    report.add("a", "synod", Map.of(Figure.BACKUP_PAUSE, 30.0, Figure.CATCH_UP_RATE, 45.0));
+  void theMedianAndTheExtremesAreShown() {
+    report.add("a", "synod", Map.of(Figure.GAP, 20.0));
+    report.add("a", "synod", Map.of(Figure.GAP, 90.0));
+    report.add("a", "synod", Map.of(Figure.GAP, 30.0));
 
-    assertThat(printed())
-        .containsPattern("with backups +at most 50: met +3 +30.0 +20.0 +90.0")
-        .containsPattern("MB/s +at least 50: MISSED +3 +45.0 +40.0 +60.0");
+    assertThat(printed()).containsPattern("all clients +3 +30 +20 +90");
   }
 
   @Test

@@ -17,11 +17,6 @@ public interface NoServers extends Servers {
   }
 
   @Override
-  default long liveHeapBytes(Member server) {
-    throw new UnsupportedOperationException();
-  }
-
-  @Override
   default List<Member> members() {
     return List.of();
   }

@@ -67,20 +67,20 @@ final class ComparedServer implements AutoCloseable {
   String token = "";
 
   /**
-   * Starts the etcd binary specified by $ETCD_BIN, or else the binary that scripts/get-etcd
+   * Starts the etcd binary specified by $ETCD_BIN, or else the binary that scripts/dev/get-etcd
    * provides.
    */
   static ComparedServer etcd(Path directory) throws IOException {
     String bin = System.getenv("ETCD_BIN");
     if (bin == null) {
       Process script =
-          new ProcessBuilder("scripts/get-etcd")
+          new ProcessBuilder("scripts/dev/get-etcd")
               .redirectError(directory.resolve("get").toFile())
               .start();
       bin = new String(script.getInputStream().readAllBytes(), UTF_8).strip();
       assertThat(bin)
           .withFailMessage(
-              "scripts/get-etcd failed: %s", Files.readString(directory.resolve("get")))
+              "scripts/dev/get-etcd failed: %s", Files.readString(directory.resolve("get")))
           .isNotEmpty();
     }
     Path etcd = Files.isDirectory(Path.of(bin)) ? Path.of(bin, "etcd") : Path.of(bin);
