@@ -1,5 +1,6 @@
 package synod.paxos;
 
+import java.util.List;
 import java.util.Set;
 
 /** An event in the protocol, for logs and metrics. */
@@ -46,11 +47,27 @@ public sealed interface ProtocolEvent {
   record SlotChosen(long slot, Ballot ballot, Set<String> acceptedBy, int bytes, long micros)
       implements ProtocolEvent {}
 
-  /** An acceptor promised a higher ballot than before. */
-  record PromiseRaised(Ballot ballot) implements ProtocolEvent {}
+  /**
+   * An acceptor answered a prepare with a promise, which is durable.
+   *
+   * @param reported the votes that the promise, or this part of it, reports to the proposer
+   */
+  record PromiseSent(Ballot ballot, List<Entry> reported) implements ProtocolEvent {
+    @Override
+    public String toString() {
+      return "promised " + ballot + " and reported " + reported.size() + " votes";
+    }
+  }
+
+  /**
+   * An acceptor has started with the state that it read from its disk.
+   *
+   * @param lastSlot the highest slot that it has voted for or trimmed; 0 if there is none
+   */
+  record AcceptorRecovered(Ballot promised, long lastSlot) implements ProtocolEvent {}
 
   /** An acceptor accepted an entry and made it durable. */
-  record EntryAccepted(long slot, Ballot ballot, int bytes) implements ProtocolEvent {}
+  record EntryAccepted(Entry entry) implements ProtocolEvent {}
 
   /** An acceptor durably deleted every entry below a slot. */
   record EntriesTrimmed(long below) implements ProtocolEvent {}

@@ -202,6 +202,7 @@ final class Routes {
         .onRead(CHAOS, chaos::get, Set.of("node"))
         .on("PUT", CHAOS, chaos::configure, Set.of("node"));
     at("/v1/chaos/kill").on("POST", CHAOS, chaos::kill, Set.of("node"));
+    at("/v1/chaos/restart").on("POST", CHAOS, chaos::restart, Set.of("node"));
   }
 
   private void addLiveView(ClusterView view, RecentSlots recent) {

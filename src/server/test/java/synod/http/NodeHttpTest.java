@@ -293,6 +293,8 @@ class NodeHttpTest {
         "PUT  | /v1/chaos      | {\"roles\":[],\"downtimeMin\":\"0s\"} | field downtimeMin must be"
             + " at least",
         "PUT  | /v1/chaos      | {\"roles\":\"acceptor\"}             | the body is not the JSON",
+        "POST | /v1/chaos/restart | {}                                | field role is missing",
+        "POST | /v1/chaos/kill | {\"role\":\"learner\",\"afterProposing\":true} | field afterProposing applies",
         "POST | /v1/chaos/kill | {}                                   | field role is missing",
         "POST | /v1/chaos/kill | {\"role\":\"acceptor\",\"downtime\":\"x\"} | field downtime must"
             + " be a d",

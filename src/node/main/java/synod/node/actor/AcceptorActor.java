@@ -11,10 +11,12 @@ import synod.node.message.AcceptorMessage;
 import synod.node.runtime.NodeContext;
 import synod.node.runtime.Participation;
 import synod.node.runtime.RoleEnvironment;
+import synod.node.status.NodeEvent;
 import synod.node.status.NodeStatus;
 import synod.paxos.Effect;
 import synod.paxos.InvariantViolation;
 import synod.paxos.Message;
+import synod.paxos.ProtocolEvent;
 import synod.paxos.Role;
 import synod.paxos.acceptor.Acceptor;
 import synod.storage.file.StorageFailure;
@@ -55,6 +57,13 @@ public final class AcceptorActor implements RoleHandler<AcceptorMessage> {
             node.now());
     enterEpoch();
     acceptor.setLowSpace(node.status().view().lowSpace());
+  }
+
+  @Override
+  public void resumed() {
+    ProtocolEvent recovered =
+        new ProtocolEvent.AcceptorRecovered(acceptor.promised(), acceptor.lastSlot());
+    node.events().publish(new NodeEvent.Protocol(node.name(), Role.ACCEPTOR, recovered));
   }
 
   /** Answers a prepare or accept request, on a storage thread if the log has to be read. */

@@ -13,9 +13,11 @@ import java.util.SplittableRandom;
 import synod.node.config.NodeConfig;
 import synod.node.message.ChaosMessage;
 import synod.node.message.ChaosMessage.Answer;
+import synod.node.message.ProposerMessage;
 import synod.node.message.RoleMessage;
 import synod.node.runtime.LocalRoles;
 import synod.node.runtime.NodeContext;
+import synod.node.status.NodeStatus;
 import synod.paxos.Role;
 
 /**
@@ -60,6 +62,8 @@ public final class ChaosActor extends AbstractBehavior<ChaosMessage> {
   public Receive<ChaosMessage> createReceive() {
     return newReceiveBuilder()
         .onMessage(ChaosMessage.Kill.class, this::onKill)
+        .onMessage(ChaosMessage.KillAfterProposing.class, this::onKillAfterProposing)
+        .onMessage(ChaosMessage.Restart.class, this::onRestart)
         .onMessage(ChaosMessage.Configure.class, this::onConfigure)
         .onMessage(ChaosMessage.Describe.class, this::onDescribe)
         .onMessage(Due.class, this::onDue)
@@ -82,6 +86,33 @@ public final class ChaosActor extends AbstractBehavior<ChaosMessage> {
     Duration downtime = requestedDowntime != null ? requestedDowntime : drawDowntime(role);
     roles.get(role).send(new RoleMessage.Stop(downtime));
     return new Answer(true, target + " is stopped for " + downtime.toMillis() + " ms");
+  }
+
+  private Behavior<ChaosMessage> onKillAfterProposing(ChaosMessage.KillAfterProposing kill) {
+    String target = "the proposer of " + node.name();
+    if (!node.status().view().leading()) {
+      kill.replyTo().tell(new Answer(false, target + " is not the leader"));
+      return this;
+    }
+    Duration downtime = kill.downtime() != null ? kill.downtime() : drawDowntime(Role.PROPOSER);
+    roles.proposer().send(new ProposerMessage.StopAfterProposing(downtime));
+    kill.replyTo().tell(new Answer(true, target + " stops after its next proposal"));
+    return this;
+  }
+
+  private Behavior<ChaosMessage> onRestart(ChaosMessage.Restart restart) {
+    Role role = restart.role();
+    String target = "the " + role.label() + " of " + node.name();
+    boolean isStopped =
+        node.config().has(role)
+            && node.status().view().roles().get(role).state() == NodeStatus.RoleState.DOWN;
+    if (isStopped) {
+      roles.lifecycle(role).endDowntime();
+    }
+    restart
+        .replyTo()
+        .tell(new Answer(isStopped, target + (isStopped ? " restarts" : " is not stopped")));
+    return this;
   }
 
   private Behavior<ChaosMessage> onConfigure(ChaosMessage.Configure change) {

@@ -9,14 +9,17 @@ import akka.actor.typed.SupervisorStrategy;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import synod.bytes.CodecException;
 import synod.node.message.ProposerMessage;
+import synod.node.message.RoleMessage;
 import synod.node.runtime.NodeContext;
 import synod.node.runtime.Peers;
 import synod.node.runtime.RoleEnvironment;
+import synod.node.runtime.RoleRef;
 import synod.node.status.LogTime;
 import synod.paxos.Effect;
 import synod.paxos.InvariantViolation;
@@ -38,6 +41,7 @@ public final class ProposerActor implements RoleHandler<ProposerMessage> {
 
   private final NodeContext node;
   private final Peers peers;
+  private final RoleRef<ProposerMessage> self;
   private final Proposer proposer;
 
   /** Whether the node's status shows this proposer as the leader. */
@@ -45,6 +49,9 @@ public final class ProposerActor implements RoleHandler<ProposerMessage> {
 
   /** The actors to notify when the leadership transfer has succeeded or failed. */
   private final List<ActorRef<Done>> awaitingHandOver = new ArrayList<>();
+
+  /** The stop that the chaos scheduler has ordered for the next proposal, if any. */
+  private Optional<RoleMessage.Stop> plannedStop = Optional.empty();
 
   /**
    * Returns the supervised actor. It is restarted after a failure, unless it can no longer record
@@ -66,6 +73,7 @@ public final class ProposerActor implements RoleHandler<ProposerMessage> {
   private ProposerActor(RoleEnvironment env, Supplier<LogTime> logTime) {
     this.node = env.node();
     this.peers = env.peers();
+    this.self = env.roles().proposer();
     this.proposer =
         new Proposer(
             node.name(),
@@ -120,6 +128,9 @@ public final class ProposerActor implements RoleHandler<ProposerMessage> {
       return proposer.handOver(now);
     } else if (message instanceof ProposerMessage.LearnerWentBack) {
       throw new IntendedRestart("the learner has lost its latest commits");
+    } else if (message instanceof ProposerMessage.StopAfterProposing stop) {
+      plannedStop = Optional.of(new RoleMessage.Stop(stop.downtime()));
+      return List.of();
     }
     return RoleHandler.super.onMessage(message, now);
   }
@@ -160,6 +171,13 @@ public final class ProposerActor implements RoleHandler<ProposerMessage> {
     }
     node.status().load().proposer(proposer.submissionsQueued(), proposer.slotsInFlight());
     boolean leads = proposer.phase() == Proposer.Phase.LEADING;
+    if (plannedStop.isPresent() && (!leads || proposer.slotsInFlight() > 0)) {
+      if (leads) {
+        // The votes for a slot that was proposed in this turn arrive after this message.
+        self.send(plannedStop.get());
+      }
+      plannedStop = Optional.empty();
+    }
     if (leads != wasLeading || proposer.leader().isAbove(node.status().view().leader())) {
       boolean isElected = leads && !wasLeading;
       wasLeading = leads;

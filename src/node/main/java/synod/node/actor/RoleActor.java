@@ -21,6 +21,7 @@ import synod.node.config.HeapBudget;
 import synod.node.message.GatewayMessage;
 import synod.node.message.ProposerMessage;
 import synod.node.message.RoleMessage;
+import synod.node.message.RoleMessage.DowntimeOver;
 import synod.node.runtime.NodeContext;
 import synod.node.runtime.NodeDispatchers;
 import synod.node.runtime.Participation;
@@ -76,8 +77,6 @@ final class RoleActor<M> extends AbstractBehavior<Object> {
     /** The role has lost its data and does not participate. */
     FORGOTTEN
   }
-
-  private record DowntimeOver() {}
 
   /**
    * All reads and writes of earlier incarnations have ended.

@@ -16,6 +16,16 @@ public interface ChaosMessage {
   record Kill(Role role, Duration downtime, ActorRef<Answer> replyTo) implements ChaosMessage {}
 
   /**
+   * Stops this node's proposer, if it is the leader, directly after its next proposal.
+   *
+   * @param downtime as for {@link Kill}
+   */
+  record KillAfterProposing(Duration downtime, ActorRef<Answer> replyTo) implements ChaosMessage {}
+
+  /** Restarts a stopped role of this node before its downtime is over. */
+  record Restart(Role role, ActorRef<Answer> replyTo) implements ChaosMessage {}
+
+  /**
    * Replaces the current chaos schedule.
    *
    * @param roles the roles to stop at random; empty to disable chaos
@@ -32,10 +42,10 @@ public interface ChaosMessage {
   record Describe(ActorRef<NodeConfig.Chaos> replyTo) implements ChaosMessage {}
 
   /**
-   * The reply to {@link Kill} or {@link Configure}.
+   * The reply to every message except {@link Describe}.
    *
    * @param accepted false if nothing was done because the node doesn't run the role or the role is
-   *     already down
+   *     in the wrong state
    * @param detail a one-sentence explanation for the operator
    */
   record Answer(boolean accepted, String detail) {}

@@ -2,10 +2,14 @@ package synod.node.message;
 
 import akka.Done;
 import akka.actor.typed.ActorRef;
+import java.time.Duration;
 
 /** The protocol of the proposer actor. Paxos messages arrive as a {@link RoleMessage}. */
 public sealed interface ProposerMessage
-    permits RoleMessage, ProposerMessage.HandOver, ProposerMessage.LearnerWentBack {
+    permits RoleMessage,
+        ProposerMessage.HandOver,
+        ProposerMessage.LearnerWentBack,
+        ProposerMessage.StopAfterProposing {
   /**
    * Asks the proposer to transfer leadership, if it is the leader, because the node is stopping.
    * The proposer replies when another proposer has taken over or the transfer has failed.
@@ -18,4 +22,11 @@ public sealed interface ProposerMessage
    * can still establish that those slots are chosen.
    */
   record LearnerWentBack() implements ProposerMessage {}
+
+  /**
+   * Makes the leader fail as soon as it has a slot in flight, so that the acceptors accept a value
+   * whose votes nobody counts. The order lapses if the proposer is not, or no longer, the leader.
+   * Sent by the chaos scheduler.
+   */
+  record StopAfterProposing(Duration downtime) implements ProposerMessage {}
 }

@@ -11,6 +11,7 @@ public sealed interface RoleMessage
     permits RoleMessage.FromHere,
         RoleMessage.FromPeer,
         RoleMessage.Stop,
+        RoleMessage.DowntimeOver,
         RoleMessage.StorageLost,
         RoleMessage.Settled {
   /** A Paxos message from another role of this node. */
@@ -21,6 +22,9 @@ public sealed interface RoleMessage
 
   /** Makes the role fail now and stay down for the given time. Sent by the chaos scheduler. */
   record Stop(Duration downtime) implements RoleMessage {}
+
+  /** Makes a stopped role recover now. A role that is not stopped ignores this message. */
+  record DowntimeOver() implements RoleMessage {}
 
   /** Stable storage has failed, so pending writes will never complete. */
   record StorageLost(RuntimeException cause) implements RoleMessage {}

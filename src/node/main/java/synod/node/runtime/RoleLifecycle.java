@@ -59,6 +59,16 @@ public final class RoleLifecycle {
     return node.wallMillis() + downtime.toMillis();
   }
 
+  /** Ends the downtime of a stopped role early. */
+  public void endDowntime() {
+    // The message is lost if the role is between incarnations, but then the next incarnation finds
+    // no downtime to wait for.
+    synchronized (this) {
+      downUntil = null;
+    }
+    address.send(new RoleMessage.DowntimeOver());
+  }
+
   /** Records blocking work on another thread, which the role's next incarnation must wait for. */
   public void blocks(CompletionStage<?> work) {
     lastBlocking = work;

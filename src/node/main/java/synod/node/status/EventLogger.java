@@ -129,7 +129,7 @@ public final class EventLogger {
       LOG.debug("{} has lost contact with the leader and polls the acceptors", step.node());
     } else if (event instanceof ProtocolEvent.BallotRejected
         || event instanceof ProtocolEvent.CatchingUp
-        || event instanceof ProtocolEvent.PromiseRaised) {
+        || event instanceof ProtocolEvent.PromiseSent) {
       LOG.debug("{} {}", step.node(), event);
     } else if (LOG.isTraceEnabled()) {
       LOG.trace("{} {}", step.node(), event);

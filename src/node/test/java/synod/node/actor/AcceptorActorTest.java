@@ -7,13 +7,18 @@ import static synod.node.actor.SingleNode.paxos;
 import akka.actor.testkit.typed.javadsl.TestProbe;
 import akka.actor.typed.ActorRef;
 import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import synod.node.TestCluster;
 import synod.node.message.AcceptorMessage;
 import synod.node.message.ProposerMessage;
 import synod.node.message.RoleMessage;
+import synod.node.status.NodeEvent;
 import synod.paxos.Ballot;
 import synod.paxos.Message;
+import synod.paxos.ProtocolEvent;
 import synod.paxos.Role;
 
 /**
@@ -49,5 +54,28 @@ class AcceptorActorTest {
 
     acceptor.tell(paxos(new Message.Prepare(LOW, 1)));
     assertThat(next(proposer, Message.class)).isEqualTo(new Message.Rejected(LOW, HIGH));
+  }
+
+  @Test
+  void reportsWhatItRecoveredWhenItsDowntimeIsEndedEarly() {
+    List<ProtocolEvent> events = new CopyOnWriteArrayList<>();
+    node.context
+        .events()
+        .listen(
+            event -> {
+              if (event instanceof NodeEvent.Protocol step) {
+                events.add(step.event());
+              }
+            });
+    acceptor.tell(paxos(new Message.Accept(HIGH, 7, new byte[] {42})));
+    next(proposer, Message.Accepted.class);
+
+    acceptor.tell(new RoleMessage.Stop(Duration.ofDays(1_000)));
+    TestCluster.await(() -> !node.context.status().view().isUp(Role.ACCEPTOR), "it is down");
+    node.roles.lifecycle(Role.ACCEPTOR).endDowntime();
+    node.awaitRestart(Role.ACCEPTOR);
+
+    TestCluster.await(
+        () -> events.contains(new ProtocolEvent.AcceptorRecovered(HIGH, 7)), "it has recovered");
   }
 }

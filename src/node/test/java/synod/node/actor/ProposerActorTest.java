@@ -6,6 +6,7 @@ import static synod.node.actor.SingleNode.paxos;
 
 import akka.actor.testkit.typed.javadsl.TestProbe;
 import akka.actor.typed.ActorRef;
+import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -29,8 +30,7 @@ class ProposerActorTest {
   private final ActorRef<ProposerMessage> proposer =
       node.start(Role.PROPOSER, ProposerActor.create(node.env, () -> LogTime.INITIAL));
 
-  @Test
-  void becomesLeaderAndGetsACommandChosen() {
+  private Ballot elect() {
     // The election timeout expires. The log is empty, and the acceptor has not heard from a leader
     // either.
     long nonce = node.passTimeUntil(acceptor, Message.PreCampaign.class).nonce();
@@ -40,10 +40,30 @@ class ProposerActorTest {
     // Phase 1: prepare and promise.
     Ballot ballot = next(acceptor, Message.Prepare.class).ballot();
     proposer.tell(paxos(new Message.Promise(ballot, 1, List.of(), 0, 1)));
+    return ballot;
+  }
 
-    // Phase 2: accept and accepted. A new leader proposes a no-op before the first command.
+  private void submit() {
     SessionCommand command = new SessionCommand(0, null, 0, 0, new Command.OpenSession(60_000));
     proposer.tell(paxos(new Message.Submit(7, 1, CommandCodec.encode(7, "n1", List.of(command)))));
+  }
+
+  @Test
+  void stopsAfterItsNextProposalIfChaosOrdersIt() {
+    elect();
+    proposer.tell(new ProposerMessage.StopAfterProposing(Duration.ofHours(1)));
+    submit();
+
+    next(acceptor, Message.Accept.class, accept -> accept.value().length > 0);
+    next(acceptor, Message.ProposerDown.class);
+  }
+
+  @Test
+  void becomesLeaderAndGetsACommandChosen() {
+    Ballot ballot = elect();
+
+    // Phase 2: accept and accepted. A new leader proposes a no-op before the first command.
+    submit();
     Message.Accept noOp = next(acceptor, Message.Accept.class);
     assertThat(noOp.value()).isEqualTo(Entry.NO_OP);
     proposer.tell(paxos(new Message.Accepted(ballot, noOp.slot())));

@@ -274,9 +274,10 @@ public final class Acceptor {
     if (ballot.isAbove(promised)) {
       promised = ballot;
       records.add(new DurableRecord.Promised(ballot));
-      release.add(new Effect.Publish(new ProtocolEvent.PromiseRaised(ballot)));
     }
-    release.add(toProposer(from, promise(prepare)));
+    Message.Promise promise = promise(prepare);
+    release.add(new Effect.Publish(new ProtocolEvent.PromiseSent(ballot, promise.entries())));
+    release.add(toProposer(from, promise));
     pendingBytes.add(persist(records, release, effects), settings.partBytes());
   }
 
@@ -340,9 +341,7 @@ public final class Acceptor {
     if (hasLearner) {
       release.add(new Effect.Send(node, Role.LEARNER, new Message.AcceptedEntries(List.of(entry))));
     }
-    release.add(
-        new Effect.Publish(
-            new ProtocolEvent.EntryAccepted(entry.slot(), entry.ballot(), entry.value().length)));
+    release.add(new Effect.Publish(new ProtocolEvent.EntryAccepted(entry)));
     return release;
   }
 

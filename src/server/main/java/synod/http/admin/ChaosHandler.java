@@ -3,6 +3,7 @@ package synod.http.admin;
 import java.util.concurrent.CompletionStage;
 import synod.http.admin.ChaosOrder.Action;
 import synod.http.admin.ChaosOrder.Kill;
+import synod.http.admin.ChaosOrder.Restart;
 import synod.http.admin.ChaosOrder.Schedule;
 import synod.http.io.Bodies;
 import synod.http.io.HttpRequest;
@@ -32,19 +33,28 @@ public final class ChaosHandler {
   }
 
   public CompletionStage<HttpResponse> get(HttpRequest request, RequestTarget target) {
-    return execute(target, new ChaosOrder(Action.DESCRIBE, null, null));
+    return execute(target, new ChaosOrder(Action.DESCRIBE, null, null, null));
   }
 
   public CompletionStage<HttpResponse> configure(HttpRequest request, RequestTarget target) {
     return bodies.readJson(
         request,
         Schedule.class,
-        schedule -> execute(target, new ChaosOrder(Action.CONFIGURE, schedule, null)));
+        schedule -> execute(target, new ChaosOrder(Action.CONFIGURE, schedule, null, null)));
   }
 
   public CompletionStage<HttpResponse> kill(HttpRequest request, RequestTarget target) {
     return bodies.readJson(
-        request, Kill.class, kill -> execute(target, new ChaosOrder(Action.KILL, null, kill)));
+        request,
+        Kill.class,
+        kill -> execute(target, new ChaosOrder(Action.KILL, null, kill, null)));
+  }
+
+  public CompletionStage<HttpResponse> restart(HttpRequest request, RequestTarget target) {
+    return bodies.readJson(
+        request,
+        Restart.class,
+        restart -> execute(target, new ChaosOrder(Action.RESTART, null, null, restart)));
   }
 
   /** Executes the chaos command on this node, or on the node that the request names. */

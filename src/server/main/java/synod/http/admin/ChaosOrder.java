@@ -9,12 +9,14 @@ import synod.http.io.Problem;
  *
  * @param schedule set only for {@link Action#CONFIGURE}, otherwise null
  * @param kill set only for {@link Action#KILL}, otherwise null
+ * @param restart set only for {@link Action#RESTART}, otherwise null
  */
-public record ChaosOrder(Action action, Schedule schedule, Kill kill) {
+public record ChaosOrder(Action action, Schedule schedule, Kill kill, Restart restart) {
   enum Action {
     DESCRIBE,
     CONFIGURE,
-    KILL
+    KILL,
+    RESTART
   }
 
   /**
@@ -29,8 +31,13 @@ public record ChaosOrder(Action action, Schedule schedule, Kill kill) {
 
   /**
    * @param downtime null for a random downtime from the configured range
+   * @param afterProposing true to stop the leader's proposer directly after its next proposal; null
+   *     means false
    */
-  public record Kill(String role, String downtime) {}
+  public record Kill(String role, String downtime, Boolean afterProposing) {}
+
+  /** Ends the downtime of a stopped role. */
+  public record Restart(String role) {}
 
   /**
    * The reply of a node that received a chaos command from another node.

@@ -71,6 +71,7 @@ public final class LocalChaos {
       case DESCRIBE -> ask(ChaosMessage.Describe::new).thenApply(LocalChaos::schedule);
       case CONFIGURE -> configure(order.schedule());
       case KILL -> kill(order.kill());
+      case RESTART -> restart(role(order.restart().role()));
     };
   }
 
@@ -106,12 +107,26 @@ public final class LocalChaos {
   }
 
   private CompletionStage<Done> kill(Kill kill) {
-    if (kill.role() == null) {
+    Role role = role(kill.role());
+    Duration downtime = duration("downtime", kill.downtime(), null);
+    if (!Boolean.TRUE.equals(kill.afterProposing())) {
+      return done(replyTo -> new ChaosMessage.Kill(role, downtime, replyTo));
+    }
+    if (role != Role.PROPOSER) {
+      throw Problem.invalid("field afterProposing applies only to the role proposer");
+    }
+    return done(replyTo -> new ChaosMessage.KillAfterProposing(downtime, replyTo));
+  }
+
+  private CompletionStage<Done> restart(Role role) {
+    return done(replyTo -> new ChaosMessage.Restart(role, replyTo));
+  }
+
+  private static Role role(String field) {
+    if (field == null) {
       throw Problem.invalid("field role is missing");
     }
-    Role role = Parameters.role("field role", kill.role());
-    Duration downtime = duration("downtime", kill.downtime(), null);
-    return done(replyTo -> new ChaosMessage.Kill(role, downtime, replyTo));
+    return Parameters.role("field role", field);
   }
 
   private CompletionStage<Done> done(

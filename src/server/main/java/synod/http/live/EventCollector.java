@@ -149,7 +149,7 @@ final class EventCollector implements AutoCloseable {
     ProtocolEvent event = step.event();
     if (event instanceof ProtocolEvent.EntryAccepted accepted) {
       if (watched) {
-        addSlots(0, step, accepted.slot(), accepted.slot());
+        addSlots(0, step, accepted.entry().slot(), accepted.entry().slot());
       }
     } else if (event instanceof ProtocolEvent.SlotChosen slot) {
       load.slotChosen();

@@ -14,6 +14,7 @@ import synod.http.io.Json;
 import synod.model.internal.Command;
 import synod.node.status.NodeEvent;
 import synod.paxos.Ballot;
+import synod.paxos.Entry;
 import synod.paxos.ProtocolEvent;
 import synod.store.log.CommandCodec;
 import synod.store.log.EntryCodec;
@@ -79,8 +80,9 @@ final class EventJson {
     ObjectNode json = draft.json;
     ProtocolEvent event = step.event();
     if (event instanceof ProtocolEvent.EntryAccepted accepted) {
-      draft.slots(accepted.slot(), accepted.slot()).ballot(accepted.ballot());
-      json.put("bytes", accepted.bytes());
+      Entry entry = accepted.entry();
+      draft.slots(entry.slot(), entry.slot()).ballot(entry.ballot());
+      json.put("bytes", entry.value().length);
       return "accepted";
     } else if (event instanceof ProtocolEvent.SlotChosen chosen) {
       draft.slots(chosen.slot(), chosen.slot()).ballot(chosen.ballot());
@@ -96,7 +98,7 @@ final class EventJson {
       draft.ballot(campaign.ballot());
       json.put("fromSlot", campaign.from());
       return "prepare";
-    } else if (event instanceof ProtocolEvent.PromiseRaised promise) {
+    } else if (event instanceof ProtocolEvent.PromiseSent promise) {
       draft.ballot(promise.ballot());
       return "promised";
     } else if (event instanceof ProtocolEvent.LeaderElected elected) {

@@ -18,6 +18,7 @@ import synod.node.message.LiveView;
 import synod.node.status.NodeEvent;
 import synod.node.status.NodeEvents;
 import synod.paxos.Ballot;
+import synod.paxos.Entry;
 import synod.paxos.ProtocolEvent;
 import synod.paxos.Role;
 import synod.store.log.CommandCodec;
@@ -125,7 +126,8 @@ class EventCollectorTest {
   }
 
   private void accept(long slot) {
-    ProtocolEvent step = new ProtocolEvent.EntryAccepted(slot, new Ballot(1, "n1", 1), 10);
+    ProtocolEvent step =
+        new ProtocolEvent.EntryAccepted(new Entry(slot, new Ballot(1, "n1", 1), new byte[10]));
     NodeControls.publish(events, new NodeEvent.Protocol("n1", Role.ACCEPTOR, step));
   }
 

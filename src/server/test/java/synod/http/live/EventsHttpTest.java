@@ -20,6 +20,7 @@ import synod.http.io.Json;
 import synod.node.NodeControls;
 import synod.node.status.NodeEvent;
 import synod.paxos.Ballot;
+import synod.paxos.Entry;
 import synod.paxos.ProtocolEvent;
 import synod.paxos.Role;
 
@@ -120,7 +121,8 @@ class EventsHttpTest {
   }
 
   private void accept(long slot) {
-    ProtocolEvent step = new ProtocolEvent.EntryAccepted(slot, new Ballot(3, "n2", 1), 10);
+    ProtocolEvent step =
+        new ProtocolEvent.EntryAccepted(new Entry(slot, new Ballot(3, "n2", 1), new byte[10]));
     NodeControls.publish(server.events, new NodeEvent.Protocol("n1", Role.ACCEPTOR, step));
   }
 
