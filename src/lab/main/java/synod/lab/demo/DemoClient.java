@@ -4,7 +4,6 @@ import static java.util.Map.entry;
 import static synod.lab.workload.Tally.Kind.DELETE;
 import static synod.lab.workload.Tally.Kind.GET;
 import static synod.lab.workload.Tally.Kind.PUT;
-import static synod.lab.workload.Tally.Kind.TRANSACTION;
 
 import java.util.ArrayList;
 import java.util.Collections;
@@ -14,7 +13,6 @@ import java.util.Random;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
 import synod.cli.io.HttpNode;
 import synod.lab.history.Bytes;
 import synod.lab.history.Invocation;
@@ -23,10 +21,7 @@ import synod.lab.workload.Pace;
 import synod.lab.workload.StoreClient;
 import synod.lab.workload.Tally;
 
-/**
- * One client of the demo. It puts, gets and deletes the keys of capital cities, and updates pairs
- * of keys in transactions.
- */
+/** One client of the demo. It puts, gets and deletes the keys of capital cities. */
 final class DemoClient {
   /** The demo's data set: the capital city of each country. */
   private static final Map<String, String> CAPITALS =
@@ -54,7 +49,7 @@ final class DemoClient {
   /** Minimum number of operations of each kind, regardless of the demo's duration. */
   private static final int AT_LEAST = 5;
 
-  private static final List<Tally.Kind> MIX = List.of(PUT, PUT, GET, GET, DELETE, TRANSACTION);
+  private static final List<Tally.Kind> MIX = List.of(PUT, PUT, GET, GET, DELETE);
 
   private final String prefix;
   private final List<? extends HttpNode> nodes;
@@ -85,7 +80,7 @@ final class DemoClient {
    */
   void run(Pace pace, BooleanSupplier goesOn, Consumer<Sample> samples) {
     List<Tally.Kind> first = new ArrayList<>();
-    for (Tally.Kind kind : Tally.Kind.values()) {
+    for (Tally.Kind kind : List.of(PUT, GET, DELETE)) {
       first.addAll(Collections.nCopies(AT_LEAST, kind));
     }
     Collections.shuffle(first, random);
@@ -117,9 +112,7 @@ final class DemoClient {
       case PUT -> client.write(visit(country), nodes);
       case DELETE -> client.write(new Invocation.Delete(key(country), Condition.NONE), nodes);
       case GET -> client.read(new Invocation.Get(key(country)), nodes);
-      case TRANSACTION ->
-          client.transact(
-              Stream.of(country, any(COUNTRIES)).distinct().map(this::visit).toList(), nodes);
+      case TRANSACTION -> throw new IllegalArgumentException("the demo sends no transactions");
     };
   }
 

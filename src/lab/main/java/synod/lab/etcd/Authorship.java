@@ -64,6 +64,7 @@ final class Authorship {
       }
       if (leases.explains(revision)) {
         findings.count("lease ends");
+        leases.requireTimelyEnd(revision);
       } else if (!findings.require(
           assign(revision, new BitSet()),
           "no request or lease explains a revision",

@@ -8,8 +8,7 @@ import synod.lab.history.Invocation.Condition;
  * Encodes and decodes version 1 of Synod's history file format: a header line, followed by one JSON
  * object for each call and each return of an operation. Bytes that are valid text are stored under
  * the field's name. Other bytes are stored as Base64, with {@code 64} appended to the name. Unknown
- * fields are errors, so that no history is checked with data missing. In a transaction, the {@code
- * with} field of each later operation refers to the first operation.
+ * fields are errors, so that no history is checked with data missing.
  *
  * <pre>
  * {"format":"synod-history","version":1}
@@ -39,18 +38,9 @@ final class HistoryCodec {
     fields.end();
   }
 
-  /**
-   * Encodes the call of an operation.
-   *
-   * @param transaction the id of the first operation in the same transaction, or {@link
-   *     OperationHistory#ALONE}
-   */
   static ObjectNode invocation(
-      long id, long transaction, long time, String process, String node, Invocation operation) {
+      long id, long time, String process, String node, Invocation operation) {
     ObjectNode fields = event("invoke", id, time);
-    if (transaction != OperationHistory.ALONE) {
-      fields.put("with", transaction);
-    }
     fields.put("process", process).put("node", node);
     if (operation instanceof Invocation.Put put) {
       putBytes(fields.put("op", "put"), "key", put.key());

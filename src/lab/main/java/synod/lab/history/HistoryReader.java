@@ -54,26 +54,13 @@ public final class HistoryReader {
   private void invoke(Fields fields, long id, long time) {
     String process = fields.text("process");
     String node = fields.text("node");
-    Object with = fields.any("with");
     Invocation operation = HistoryCodec.operation(fields);
     fields.end();
     if (id <= lastId) {
       throw new IllegalArgumentException("operation " + id + " begins after operation " + lastId);
     }
     lastId = id;
-    pending.put(
-        id,
-        with == null
-            ? history.invoke(process, node, operation, time)
-            : history.invokeWith(first(with), operation));
-  }
-
-  private long first(Object with) {
-    Long first = with instanceof Long id ? pending.get(id) : null;
-    if (first == null) {
-      throw new IllegalArgumentException("operation " + with + " isn't in flight");
-    }
-    return first;
+    pending.put(id, history.invoke(process, node, operation, time));
   }
 
   private void complete(Fields fields, long id, long time) {

@@ -46,25 +46,13 @@ public final class HistoryWriter implements AutoCloseable {
    * @throws IllegalStateException if the writer is closed
    * @throws UncheckedIOException if the file can't be written
    */
-  public long invoke(String process, String node, Invocation operation) {
-    return invoke(OperationHistory.ALONE, process, node, operation);
-  }
-
-  /**
-   * Records the call of a later operation of a transaction; see {@link
-   * OperationHistory#invokeWith}.
-   *
-   * @param transaction the id of the transaction's first operation
-   */
-  public synchronized long invoke(
-      long transaction, String process, String node, Invocation operation) {
+  public synchronized long invoke(String process, String node, Invocation operation) {
     if (closed) {
       throw new IllegalStateException("the history is closed");
     }
     long id = nextId++;
     pending.put(id, operation);
-    write(
-        HistoryCodec.invocation(id, transaction, nanoClock.getAsLong(), process, node, operation));
+    write(HistoryCodec.invocation(id, nanoClock.getAsLong(), process, node, operation));
     return id;
   }
 

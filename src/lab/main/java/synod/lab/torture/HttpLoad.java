@@ -15,8 +15,8 @@ import synod.lab.workload.StoreClient;
 import synod.lab.workload.TortureLoad;
 
 /**
- * The workload that uses Synod's own HTTP API: key-value clients, lease holders, and Java clients
- * that compete for a lock.
+ * The workload that uses Synod's own HTTP API: key-value clients, and Java clients that compete for
+ * a lock.
  */
 final class HttpLoad implements TortureLoad {
   /**
@@ -36,12 +36,8 @@ final class HttpLoad implements TortureLoad {
   private static final Failover.Timeouts LONG_TIMEOUTS =
       new Failover.Timeouts(Duration.ofSeconds(12), MARGIN, Duration.ofSeconds(25), Duration.ZERO);
 
-  private static final Failover.Timeouts LEASE_TIMEOUTS =
-      new Failover.Timeouts(
-          Duration.ofMillis(700), MARGIN, Duration.ofSeconds(12), Duration.ofSeconds(3));
   private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(1);
   private static final int LONG_TIMEOUTS_ONE_IN = 8;
-  private static final int LEASE_HOLDERS = 8;
   private static final int LOCK_HOLDERS = 4;
 
   private final Shared shared;
@@ -49,7 +45,6 @@ final class HttpLoad implements TortureLoad {
   private final Path historyFile;
   private final long seed;
   private final HistoryWriter history;
-  private final LeaseTally leases = new LeaseTally();
   private final LockTally lock = new LockTally();
 
   HttpLoad(Shared shared, Path directory, long seed) throws IOException {
@@ -66,13 +61,8 @@ final class HttpLoad implements TortureLoad {
       TortureClient client = client(i);
       clients.add(() -> client.run(new Pace(intervalNanos)));
     }
-    for (int i = 1; i <= LEASE_HOLDERS; i++) {
-      Random random = new Random(seed - i);
-      Failover failover = new Failover(newHttp(), LEASE_TIMEOUTS, random);
-      clients.add(new LeaseHolder("h" + i, failover, shared, leases, random));
-    }
     for (int i = 1; i <= LOCK_HOLDERS; i++) {
-      Random random = new Random(seed - LEASE_HOLDERS - i);
+      Random random = new Random(seed - i);
       clients.add(
           new LockHolder("l" + i, shared.lab().clientSettings(), lock, random, shared.working()));
     }
@@ -107,7 +97,6 @@ final class HttpLoad implements TortureLoad {
 
   @Override
   public void check(RunReport report) throws IOException {
-    leases.addTo(report);
     lock.addTo(report);
     report.checkHistory(historyFile);
     report.auditDisks(shared.lab().nodes(), shared.acknowledged());

@@ -1,7 +1,5 @@
 package synod.lab.torture;
 
-import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.IntStream;
@@ -30,21 +28,7 @@ final class Registers {
   }
 
   synchronized Register draw(Random random) {
-    return use(random.nextInt(KEYS));
-  }
-
-  /**
-   * Picks several distinct registers at random.
-   *
-   * @param count at most {@link #KEYS}
-   */
-  synchronized List<Register> draw(Random random, int count) {
-    List<Integer> places = new ArrayList<>(IntStream.range(0, KEYS).boxed().toList());
-    Collections.shuffle(places, random);
-    return places.subList(0, count).stream().map(this::use).toList();
-  }
-
-  private Register use(int place) {
+    int place = random.nextInt(KEYS);
     if (++uses[place] > OPERATIONS_PER_KEY) {
       replace(place);
     }

@@ -1,7 +1,5 @@
 package synod.lab.torture;
 
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Random;
 import synod.lab.history.Bytes;
 import synod.lab.history.Invocation;
@@ -13,10 +11,9 @@ import synod.lab.workload.TortureLoad;
 
 /**
  * A client that accesses the shared keys through all nodes. It performs linearizable and stale
- * reads, puts, compare-and-set operations, deletes and multi-key transactions.
+ * reads, puts, compare-and-set operations and deletes.
  */
 final class TortureClient {
-  private static final int MOST_TOGETHER = 3;
 
   private final StoreClient client;
   private final TortureLoad.Shared shared;
@@ -53,20 +50,11 @@ final class TortureClient {
       write(known, put(known.key(), Condition.modRevision(knownRevision)));
       return;
     }
-    if (dice < 25) {
-      List<Registers.Register> together = keys.draw(random, random.nextInt(2, MOST_TOGETHER + 1));
-      if (dice < 18) {
-        readTogether(together);
-      } else {
-        writeTogether(together);
-      }
-      return;
-    }
     Registers.Register register = keys.draw(random);
     Bytes key = register.key();
-    if (dice < 45) {
-      write(register, put(key, dice < 30 ? Condition.ABSENT : Condition.NONE));
-    } else if (dice < 50) {
+    if (dice < 40) {
+      write(register, put(key, dice < 20 ? Condition.ABSENT : Condition.NONE));
+    } else if (dice < 47) {
       write(register, new Invocation.Delete(key, Condition.NONE));
     } else if (dice < 90) {
       seen(register, client.read(new Invocation.Get(key), shared.lab().nodes()));
@@ -80,56 +68,17 @@ final class TortureClient {
   }
 
   private void write(Registers.Register register, Invocation write) {
-    written(List.of(register), client.write(write, shared.lab().nodes()));
-    if (write instanceof Invocation.Delete) {
-      know(register, 0);
-    }
-  }
-
-  /**
-   * Writes several keys in one transaction. The first key is put, possibly with a condition, and
-   * each other key is put or deleted.
-   */
-  private void writeTogether(List<Registers.Register> drawn) {
-    List<Registers.Register> registers = new ArrayList<>(drawn);
-    Condition condition = Condition.NONE;
-    if (knownRevision > 0 && random.nextBoolean()) {
-      registers.removeIf(other -> other.place() == known.place());
-      registers.add(0, known);
-      condition = Condition.modRevision(knownRevision);
-    }
-    List<Invocation> writes = new ArrayList<>();
-    writes.add(put(registers.get(0).key(), condition));
-    for (Registers.Register other : registers.subList(1, registers.size())) {
-      writes.add(
-          random.nextInt(4) == 0
-              ? new Invocation.Delete(other.key(), Condition.NONE)
-              : put(other.key(), Condition.NONE));
-    }
-    written(registers, client.transact(writes, shared.lab().nodes()));
-  }
-
-  /**
-   * Processes the outcome of a write to the registers. The first register becomes {@link #known}.
-   */
-  private void written(List<Registers.Register> registers, StoreClient.Done done) {
-    Registers.Register register = registers.get(0);
+    StoreClient.Done done = client.write(write, shared.lab().nodes());
+    know(register, 0);
     if (done.outcome() instanceof Response.Applied applied) {
       shared.availability().acknowledged(done.endNanos());
       lastRevision = Math.max(lastRevision, applied.revision());
-      know(register, applied.revision());
-      return;
+      if (write instanceof Invocation.Put) {
+        know(register, applied.revision());
+      }
+    } else if (done.outcome() instanceof Response.Unknown) {
+      keys.retire(register);
     }
-    if (done.outcome() instanceof Response.Unknown) {
-      registers.forEach(keys::retire);
-    }
-    know(register, 0);
-  }
-
-  private void readTogether(List<Registers.Register> registers) {
-    List<Invocation> reads = new ArrayList<>();
-    registers.forEach(register -> reads.add(new Invocation.Get(register.key())));
-    seen(registers.get(0), client.transact(reads, shared.lab().nodes()));
   }
 
   private void seen(Registers.Register register, StoreClient.Done done) {

@@ -25,8 +25,8 @@ import synod.storage.file.DurableFiles;
     mixinStandardHelpOptions = true,
     description = {
       "Test a cluster of real processes with injected faults.",
-      "Starts five nodes (or three), isolated from each other like separate machines (network namespace, small disk, clock), and runs concurrent clients against all of them while injecting one fault after another. Then checks that the history is linearizable, that no lease expired early or late, that every acknowledged write is present, that the replicas agree, and that every node recovered by itself.",
-      "With --interface etcd the clients use etcd's gRPC interface: transactions, multi-megabyte ranges, reads at past revisions, leases, compaction, and watches that resume at other nodes. Every response and every watch is checked against a model of all revisions.",
+      "Starts five nodes (or three), isolated from each other like separate machines (network namespace, small disk, clock), and runs concurrent clients against all of them while injecting one fault after another. Then checks that the history is linearizable, that a lock never had two holders, that every acknowledged write is present, that the replicas agree, and that every node recovered by itself.",
+      "With --interface etcd the clients use etcd's gRPC interface: transactions, multi-megabyte ranges, reads at past revisions, leases, compaction, and watches that resume at other nodes. Every response and every watch is checked against a model of all revisions, and no lease may expire early or late.",
       "Most faults need root. Without root or a needed tool, the run reports this and skips them. The run verifies that each fault had an effect, and counts ineffective faults separately.",
       "Memory: about 250 MiB per node. With disk faults, each of up to three full disks takes 128 MiB plus 0.5 MiB per second of the duration (384 MiB more with --interface etcd). With power-loss the disks are sparse files in the run's directory instead.",
       "",

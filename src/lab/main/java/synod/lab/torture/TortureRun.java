@@ -124,8 +124,8 @@ final class TortureRun {
       working.set(false);
       threads.shutdown();
     }
-    // Record when the clients were asked to stop. Leases take several more seconds to expire, and
-    // no client writes during that time.
+    // Record when the clients were asked to stop. They may take several more seconds to end, and
+    // start no new writes during that time.
     long lastAsked = System.nanoTime();
     if (!threads.awaitTermination(CLIENTS_TIMEOUT.toSeconds(), TimeUnit.SECONDS)) {
       report.problem("clients did not end");

@@ -12,7 +12,6 @@ import java.util.function.LongBinaryOperator;
 public final class Availability {
   private long[] times = new long[1 << 16];
   private int count;
-  private long latest = System.nanoTime();
 
   /** Maps the end of each period without a quorum to its start. */
   private final NavigableMap<Long, Long> withoutQuorum = new TreeMap<>();
@@ -22,20 +21,11 @@ public final class Availability {
       times = Arrays.copyOf(times, 2 * count);
     }
     times[count++] = nanos;
-    latest = nanos - latest > 0 ? nanos : latest;
   }
 
   /** Records a period during which there was no quorum of acceptors. Periods must not overlap. */
   public synchronized void withoutQuorum(long from, long to) {
     withoutQuorum.put(to, from);
-  }
-
-  /**
-   * The time of the latest acknowledged operation, or the creation time of this object if there is
-   * none.
-   */
-  public synchronized long latest() {
-    return latest;
   }
 
   /** Returns the longest period between {@code from} and {@code to} without an acknowledgment. */

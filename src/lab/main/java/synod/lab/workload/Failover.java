@@ -63,16 +63,8 @@ public final class Failover {
    *
    * @param node the last node contacted
    * @param response null if no definite response arrived in time
-   * @param sentNanos the start time of the last attempt
-   * @param answeredNanos the end time of the last attempt
-   * @param lost whether an earlier attempt may still take effect
    */
-  public record Answer(
-      HttpNode node, HttpAnswer response, long sentNanos, long answeredNanos, boolean lost) {
-    public boolean isDefinite() {
-      return response != null;
-    }
-
+  public record Answer(HttpNode node, HttpAnswer response) {
     /** The HTTP status; 0 if no definite response arrived in time. */
     public int status() {
       return response == null ? 0 : response.status();
@@ -107,25 +99,21 @@ public final class Failover {
   Answer ask(HttpNode first, List<? extends HttpNode> at, Attempt attempt) {
     long start = System.nanoTime();
     HttpNode node = first;
-    boolean lost = false;
     long pause = SHORTEST_PAUSE_NANOS;
     while (true) {
-      long sent = System.nanoTime();
       try {
         HttpAnswer response = attempt.at(node);
         if (response.status() != UNAVAILABLE
             && response.status() != OUTCOME_UNKNOWN
             && response.status() != NO_SPACE) {
-          return new Answer(node, response, sent, System.nanoTime(), lost);
+          return new Answer(node, response);
         }
-        lost |= response.status() == OUTCOME_UNKNOWN;
       } catch (IOException e) {
         // The node is down or its response was lost, so try another node.
-        lost = true;
         silentUntil.put(node, System.nanoTime() + timeouts.silence().toNanos());
       }
       if (System.nanoTime() - start >= timeouts.whole().toNanos()) {
-        return new Answer(node, null, sent, System.nanoTime(), lost);
+        return new Answer(node, null);
       }
       LockSupport.parkNanos(pause);
       pause = Math.min(2 * pause, LONGEST_PAUSE_NANOS);

@@ -55,7 +55,8 @@ public final class RunReport {
 
   /** Adds the table of operations with their counts and latencies. */
   public void operations(Tally tally, double perSecond) {
-    List<Tally.Line> operations = Stream.of(Tally.Kind.values()).map(tally::line).toList();
+    List<Tally.Line> operations =
+        Stream.of(Tally.Kind.values()).map(tally::line).filter(line -> line.count() > 0).toList();
     List<List<String>> rows = new ArrayList<>();
     rows.add(List.of("operation", "count", "succeeded", "failed", "p50", "p99"));
     for (Tally.Line line : operations) {

@@ -2,13 +2,9 @@ package synod.lab.workload;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
-import java.net.http.HttpRequest;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Random;
-import java.util.function.Function;
 import synod.cli.io.CommandFailedException;
 import synod.cli.io.Http;
 import synod.cli.io.HttpAnswer;
@@ -51,7 +47,6 @@ public final class StoreClient {
   /**
    * The result of an operation.
    *
-   * @param outcome the outcome; for a transaction, the outcome of its first operation
    * @param succeeded whether the operation received a definite response
    * @param node the last node used
    * @param slot the write's slot in the log; empty if unknown
@@ -86,30 +81,12 @@ public final class StoreClient {
     return name;
   }
 
-  /** Performs a put or a delete through one of the given nodes. */
+  /**
+   * Performs a put or a delete through one of the given nodes. Every attempt has the same session
+   * and sequence number.
+   */
   public Done write(Invocation write, List<? extends HttpNode> at) {
     Tally.Kind kind = write instanceof Invocation.Put ? Tally.Kind.PUT : Tally.Kind.DELETE;
-    return inSession(kind, List.of(write), at, node -> requests.write(node, write));
-  }
-
-  /**
-   * Performs several operations in one transaction: either puts and deletes, or linearizable reads.
-   *
-   * @param operations operations on distinct keys; only the first may have a condition, in which
-   *     case it must be a put and the condition guards the whole transaction
-   * @param at the nodes to choose from
-   */
-  public Done transact(List<Invocation> operations, List<? extends HttpNode> at) {
-    return inSession(
-        Tally.Kind.TRANSACTION, operations, at, node -> requests.transaction(node, operations));
-  }
-
-  /** Performs a write, using the same session and sequence number for every attempt. */
-  private Done inSession(
-      Tally.Kind kind,
-      List<Invocation> operations,
-      List<? extends HttpNode> at,
-      Function<HttpNode, HttpRequest.Builder> request) {
     sequence = session == null ? 1 : sequence + 1;
     Failover.Attempt attempt =
         node -> {
@@ -118,13 +95,13 @@ public final class StoreClient {
             session = JsonOutput.parse(opened.text()).path("session").asText();
           }
           return http.ask(
-              request
-                  .apply(node)
+              requests
+                  .write(node, write)
                   .header("Synod-Session", session)
                   .header("Synod-Sequence", Long.toString(sequence))
                   .header("Synod-Acknowledged", Long.toString(sequence - 1)));
         };
-    Done done = perform(kind, operations, at, attempt);
+    Done done = perform(kind, write, at, attempt);
     if (done.outcome() instanceof Response.Unknown) {
       incarnation++;
       session = null; // Abandon the session: its last write has an unknown outcome.
@@ -134,7 +111,7 @@ public final class StoreClient {
 
   /** Performs a linearizable or stale read through one of the given nodes. */
   public Done read(Invocation read, List<? extends HttpNode> at) {
-    return perform(Tally.Kind.GET, List.of(read), at, node -> http.ask(requests.read(node, read)));
+    return perform(Tally.Kind.GET, read, at, node -> http.ask(requests.read(node, read)));
   }
 
   /** Performs a linearizable read of a key through each of the nodes. */
@@ -144,25 +121,24 @@ public final class StoreClient {
 
   private Done perform(
       Tally.Kind kind,
-      List<Invocation> operations,
+      Invocation operation,
       List<? extends HttpNode> at,
       Failover.Attempt attempt) {
     long start = System.nanoTime();
     HttpNode first = failover.choose(at);
-    List<Long> ids = invoke(operations, first);
+    String process = name + (incarnation > 1 ? "." + incarnation : "");
+    long id = history.invoke(process, first.name(), operation);
     Failover.Answer answer = failover.ask(first, at, attempt);
     HttpAnswer response = answer.response();
-    List<Response> outcomes =
+    Response outcome =
         response == null
-            ? Collections.nCopies(operations.size(), withoutResponse(kind))
-            : outcomes(kind, operations, response);
-    for (int i = 0; i < ids.size(); i++) {
-      history.complete(ids.get(i), outcomes.get(i));
-      if (outcomes.get(i) instanceof Response.Applied applied) {
-        acknowledged.add(applied.revision(), operations.get(i));
-      }
+            ? withoutResponse(kind)
+            : kind == Tally.Kind.GET ? ofRead(response) : ofWrite(response);
+    history.complete(id, outcome);
+    if (outcome instanceof Response.Applied applied) {
+      acknowledged.add(applied.revision(), operation);
     }
-    boolean succeeded = response != null && !(outcomes.get(0) instanceof Response.Unknown);
+    boolean succeeded = response != null && !(outcome instanceof Response.Unknown);
     long end = System.nanoTime();
     if (succeeded) {
       tally.succeeded(kind, start, end);
@@ -170,19 +146,7 @@ public final class StoreClient {
       tally.failed(kind);
     }
     String slot = response == null ? "" : response.headers().firstValue("Synod-Slot").orElse("");
-    return new Done(kind, outcomes.get(0), succeeded, answer.node().name(), slot, start, end);
-  }
-
-  private List<Long> invoke(List<Invocation> operations, HttpNode node) {
-    String process = name + (incarnation > 1 ? "." + incarnation : "");
-    List<Long> ids = new ArrayList<>();
-    for (Invocation operation : operations) {
-      ids.add(
-          ids.isEmpty()
-              ? history.invoke(process, node.name(), operation)
-              : history.invoke(ids.get(0), process, node.name(), operation));
-    }
-    return ids;
+    return new Done(kind, outcome, succeeded, answer.node().name(), slot, start, end);
   }
 
   private Response withoutResponse(Tally.Kind kind) {
@@ -192,15 +156,6 @@ public final class StoreClient {
     return session == null
         ? new Response.Refused("no session could be opened in time")
         : new Response.Unknown(GAVE_UP);
-  }
-
-  private static List<Response> outcomes(
-      Tally.Kind kind, List<Invocation> operations, HttpAnswer answer) {
-    return switch (kind) {
-      case GET -> List.of(ofRead(answer));
-      case PUT, DELETE -> List.of(ofWrite(answer));
-      case TRANSACTION -> ofTransaction(operations, answer);
-    };
   }
 
   private static Response ofWrite(HttpAnswer answer) {
@@ -214,51 +169,6 @@ public final class StoreClient {
       case 410 -> new Response.Unknown("the session expired");
       default -> throw unexpected(answer);
     };
-  }
-
-  private static List<Response> ofTransaction(List<Invocation> operations, HttpAnswer answer) {
-    if (answer.status() == 410) {
-      return Collections.nCopies(operations.size(), new Response.Unknown("the session expired"));
-    } else if (answer.status() != 200) {
-      throw unexpected(answer);
-    }
-    JsonNode body = json(answer);
-    List<Response> outcomes = new ArrayList<>();
-    for (Invocation operation : operations) {
-      outcomes.add(
-          body.path("succeeded").asBoolean()
-              ? ofStep(operation, body, body.path("results").path(outcomes.size()))
-              : outcomes.isEmpty()
-                  ? new Response.ConditionFailed(modRevision(body.path("results").path(0)))
-                  : new Response.Refused("the transaction's condition failed"));
-    }
-    return outcomes;
-  }
-
-  private static Response ofStep(Invocation operation, JsonNode body, JsonNode result) {
-    long revision = body.path("revision").asLong();
-    if (operation instanceof Invocation.Put) {
-      return new Response.Applied(revision);
-    } else if (operation instanceof Invocation.Delete) {
-      return result.path("deleted").asInt() == 0
-          ? new Response.NotFound()
-          : new Response.Applied(revision);
-    }
-    long modRevision = modRevision(result);
-    if (modRevision == Response.UNREPORTED) {
-      return new Response.Unknown("the node could no longer read the key");
-    }
-    Bytes value = Bytes.of(JsonOutput.bytes(result.at("/entries/0/value64")));
-    return new Response.Read(
-        modRevision == 0 ? Seen.ABSENT : new Seen(value, modRevision), revision);
-  }
-
-  /** Returns the mod revision of the key in a transaction's read result. */
-  private static long modRevision(JsonNode read) {
-    if (read.path("more").asBoolean()) {
-      return Response.UNREPORTED;
-    }
-    return read.path("entries").path(0).path("modRevision").asLong();
   }
 
   private static Response ofRead(HttpAnswer answer) {

@@ -11,6 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the checker by injecting one error at a time into a correct, hand-written history. */
 class EtcdCheckerTest {
@@ -197,6 +198,56 @@ class EtcdCheckerTest {
     assertThat(check(CORRECT, large + "a").problems()).isEmpty();
     assertThat(check(plant(CORRECT, "put", "'1'", "'" + large + "b'"), large + "a").problems())
         .anyMatch(found -> found.startsWith("an acknowledged write is not in the history"));
+  }
+
+  @Test
+  void aLeaseMayOutliveItsTtlByThreeSeconds() throws Exception {
+    assertThat(check(expiryAfterPuts(5, 1)).problems()).isEmpty();
+    assertThat(check(expiryAfterPuts(6, 1)).problems())
+        .singleElement()
+        .asString()
+        .contains("a lease ends late", "lease 7 outlived its TTL by 4000 ms");
+  }
+
+  @Test
+  void timeWithoutAcknowledgedWritesDoesNotMakeALeaseLate() throws Exception {
+    assertThat(check(expiryAfterPuts(10, 2)).problems()).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "3 4 | LeaseKeepAlive | ID:7 | 2 ID:7 TTL:2",
+        "1 2 | LeaseKeepAlive | ID:7 | UNAVAILABLE"
+      })
+  void aRenewalPostponesTheExpiryEvenIfItsOutcomeIsUnknown(String renewal) throws Exception {
+    assertThat(check(expiryAfterPuts(6, 1) + "renew | " + renewal).problems()).isEmpty();
+  }
+
+  /**
+   * Returns a history in which a lease with a TTL of two seconds is granted at second 1. Its key is
+   * deleted after a series of puts of another key.
+   *
+   * @param seconds the time between two puts
+   */
+  private static String expiryAfterPuts(int puts, int seconds) {
+    StringBuilder history =
+        new StringBuilder(
+            """
+            grant | 0 1 | LeaseGrant | ID:7 TTL:2 | 1 ID:7 TTL:2
+            attach | 1 1 | Put | key:'t/c' value:'4' lease:7 | 2
+            """);
+    StringBuilder events = new StringBuilder("events{kv{" + kv("c", "4", 2, 2, 1, 7) + "}}");
+    for (int put = 1; put <= puts; put++) {
+      int time = 1 + put * seconds;
+      history.append(
+          "put | %d %d | Put | key:'t/a' value:'x' | %d\n".formatted(time, time, put + 2));
+      events.append(" events{kv{" + kv("a", "x", 3, put + 2, put, 0) + "}}");
+    }
+    String watch = " | 0 99 | Watch | ALL start_revision:1 | ";
+    return history
+        + ("reference#0" + watch + "1 created:true\n")
+        + ("reference#1" + watch + "%d %s GONE(c,%d)\n".formatted(puts + 3, events, puts + 3));
   }
 
   private static String plant(String history, String name, String from, String to) {

@@ -29,13 +29,6 @@ class RegistersTest {
   }
 
   @Test
-  void severalThatAreDrawnTogetherAreDifferent() {
-    for (int i = 0; i < 1_000; i++) {
-      assertThat(registers.draw(random, 3)).hasSize(3).doesNotHaveDuplicates();
-    }
-  }
-
-  @Test
   void aRetiredKeyIsNeverUsedAgain() {
     Register retired = registers.draw(random);
     registers.retire(retired);

@@ -58,9 +58,7 @@ class TortureCommandTest {
     assertThat(json.path("linearizable").asBoolean()).isTrue();
     assertThat(json.path("replicas")).hasSize(5);
     assertThat(json.path("acknowledgedWrites").asInt()).isGreaterThan(300);
-    assertThat(json.path("leases").path("renewals").asInt()).isPositive();
     assertThat(json.path("lock").path("acquired").asInt()).isPositive();
-    assertThat(json.path("operations").findValuesAsText("kind")).contains("TRANSACTION");
     List<String> affected =
         json.path("faults").findValues("fault").stream()
             .map(fault -> fault.asText().split(":")[0])

@@ -31,21 +31,18 @@ import synod.lab.history.HistoryWriter;
 import synod.lab.history.Invocation;
 import synod.lab.history.OperationHistory;
 import synod.lab.history.Response;
-import synod.lab.history.Seen;
 import synod.node.config.Ports;
 
-/** Tests how responses to transactions are recorded in the history. */
+/** Tests how responses to writes are recorded in the history. */
 class StoreClientTest {
   private static final Bytes A = Bytes.utf8("a");
-  private static final Bytes B = Bytes.utf8("b");
   private static final Invocation PUT_A = put(A, NONE);
-  private static final Invocation PUT_B = put(B, NONE);
 
   private record Answer(int status, String body) {}
 
   private final Acknowledged acknowledged = new Acknowledged();
 
-  /** The queued responses that are returned for transaction requests. */
+  /** The queued responses that are returned for writes. */
   private final Deque<Answer> answers = new ArrayDeque<>();
 
   private final List<String> sequences = new ArrayList<>();
@@ -59,7 +56,7 @@ class StoreClientTest {
   void start(@TempDir Path directory) throws IOException {
     server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
     server.createContext("/v1/sessions", exchange -> send(exchange, 201, "{\"session\":\"1-0\"}"));
-    server.createContext("/v1/txn", this::answer);
+    server.createContext("/v1/kv", this::answer);
     server.start();
     Ports ports = new Ports(1, server.getAddress().getPort());
     nodes = LocalCluster.create(directory, List.of(ports), "", NodeLauncher.REAL).nodes();
@@ -89,6 +86,7 @@ class StoreClientTest {
   private void answer(HttpExchange exchange) throws IOException {
     sequences.add(exchange.getRequestHeaders().getFirst("Synod-Sequence"));
     Answer next = answers.remove();
+    exchange.getResponseHeaders().add("Synod-Revision", "7");
     send(exchange, next.status(), next.body());
   }
 
@@ -102,64 +100,35 @@ class StoreClientTest {
     return new Invocation.Put(key, Bytes.utf8("x"), condition);
   }
 
-  private List<Response> outcomes(String answer, Invocation... operations) throws IOException {
-    answers.add(new Answer(200, answer));
-    client.transact(List.of(operations), nodes);
+  private List<Response> outcomes(Answer answer, Invocation write) throws IOException {
+    answers.add(answer);
+    client.write(write, nodes);
     return HistoryReader.read(historyFile).entries().stream()
         .map(OperationHistory.Entry::outcome)
         .toList();
   }
 
   @Test
-  void allChangesHaveTheTransactionsRevision() throws IOException {
-    String answer =
-        "{\"revision\":7,\"succeeded\":true,\"results\":[{},{\"deleted\":1},{\"deleted\":0}]}";
+  void aFailedConditionRecordsTheKeysRevisionAndNoWrite() throws IOException {
+    Answer failed = new Answer(412, "{\"currentRevision\":3}");
 
-    assertThat(
-            outcomes(
-                answer,
-                PUT_A,
-                new Invocation.Delete(B, NONE),
-                new Invocation.Delete(Bytes.utf8("c"), NONE)))
-        .containsExactly(new Response.Applied(7), new Response.Applied(7), new Response.NotFound());
-    assertThat(acknowledged.size()).isEqualTo(2);
-  }
-
-  @Test
-  void aFailedConditionConstrainsOnlyItsOwnKey() throws IOException {
-    String answer =
-        "{\"revision\":7,\"succeeded\":false,\"results\":[{\"entries\":[{\"modRevision\":3}],\"more\":false}]}";
-
-    assertThat(outcomes(answer, put(A, Invocation.Condition.modRevision(2)), PUT_B))
-        .containsExactly(
-            new Response.ConditionFailed(3),
-            new Response.Refused("the transaction's condition failed"));
+    assertThat(outcomes(failed, put(A, Invocation.Condition.modRevision(2))))
+        .containsExactly(new Response.ConditionFailed(3));
     assertThat(acknowledged.size()).isZero();
   }
 
   @Test
-  void readsSawTheStoreAtOneRevision() throws IOException {
-    String answer =
-        "{\"revision\":7,\"succeeded\":true,\"results\":["
-            + "{\"entries\":[{\"modRevision\":3,\"value64\":\"eA==\"}],\"more\":false},"
-            + "{\"entries\":[],\"more\":false}]}";
-
-    assertThat(outcomes(answer, new Invocation.Get(A), new Invocation.Get(B)))
-        .containsExactly(
-            new Response.Read(new Seen(Bytes.utf8("x"), 3), 7), new Response.Read(Seen.ABSENT, 7));
-  }
-
-  @Test
   void aMalformedResponseFailsTheRun() {
-    assertThatThrownBy(() -> outcomes("not JSON", PUT_A)).hasMessageContaining("200: not JSON");
+    assertThatThrownBy(() -> outcomes(new Answer(412, "not JSON"), PUT_A))
+        .hasMessageContaining("412: not JSON");
   }
 
   @Test
-  void aTransactionOfUnknownOutcomeIsRepeatedWithItsNumber() throws IOException {
+  void aWriteOfUnknownOutcomeIsRepeatedWithItsNumber() throws IOException {
     answers.add(new Answer(504, ""));
 
-    assertThat(outcomes("{\"revision\":7,\"succeeded\":true,\"results\":[{},{}]}", PUT_A, PUT_B))
-        .containsExactly(new Response.Applied(7), new Response.Applied(7));
+    assertThat(outcomes(new Answer(200, "{}"), PUT_A)).containsExactly(new Response.Applied(7));
+    assertThat(acknowledged.size()).isEqualTo(1);
     assertThat(sequences).containsExactly("1", "1");
   }
 }
