@@ -44,7 +44,7 @@ final class ConsoleCompleter implements Completer {
     return switch (before.get(0)) {
       case "get", "put", "delete", "cas", "list" ->
           position == 1 ? access.knownKeys().all().stream() : Stream.of();
-      case "lease" -> position == 1 ? subcommands("lease") : Stream.of();
+      case "member" -> position == 1 ? subcommands("member") : Stream.of();
       case "chaos" -> chaos(before.subList(1, position));
       case "kill" -> kill(before.subList(1, position));
       case "move-leader" -> position == 1 ? nodes() : Stream.of();

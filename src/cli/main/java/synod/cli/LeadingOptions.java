@@ -14,7 +14,7 @@ import picocli.CommandLine.ParameterException;
 
 /**
  * Moves options that precede a command to their place after it, so that {@code synod --http ADDRESS
- * lease list} is parsed as {@code synod lease list --http ADDRESS}.
+ * member list} is parsed as {@code synod member list --http ADDRESS}.
  */
 final class LeadingOptions implements IParameterPreprocessor {
   @Override

@@ -12,9 +12,6 @@ import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import synod.cli.admin.BackupCommand;
 import synod.cli.admin.ChaosCommand;
-import synod.cli.admin.CompactCommand;
-import synod.cli.admin.ExportCommand;
-import synod.cli.admin.ImportCommand;
 import synod.cli.admin.LogLevelCommand;
 import synod.cli.admin.MoveLeaderCommand;
 import synod.cli.admin.SessionsCommand;
@@ -22,13 +19,9 @@ import synod.cli.admin.StatusCommand;
 import synod.cli.io.Streams;
 import synod.cli.kv.CasCommand;
 import synod.cli.kv.DeleteCommand;
-import synod.cli.kv.ElectCommand;
 import synod.cli.kv.GetCommand;
-import synod.cli.kv.LeaseCommand;
 import synod.cli.kv.ListCommand;
-import synod.cli.kv.LockCommand;
 import synod.cli.kv.PutCommand;
-import synod.cli.kv.TxnCommand;
 import synod.cli.kv.WatchCommand;
 import synod.cli.member.MemberCommand;
 import synod.cli.remote.ClusterAccess;
@@ -44,19 +37,12 @@ final class StoreCommands {
           DeleteCommand.class,
           ListCommand.class,
           CasCommand.class,
-          TxnCommand.class,
-          LockCommand.class,
-          ElectCommand.class,
           WatchCommand.class,
-          CompactCommand.class,
           SessionsCommand.class,
           LogLevelCommand.class,
           MoveLeaderCommand.class,
           BackupCommand.class,
-          ExportCommand.class,
-          ImportCommand.class,
           StatusCommand.class,
-          LeaseCommand.class,
           ChaosCommand.class,
           MemberCommand.class);
 

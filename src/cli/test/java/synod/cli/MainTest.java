@@ -47,13 +47,13 @@ class MainTest {
   @ParameterizedTest
   @ValueSource(
       strings = {
-        "--node get --json lease list",
-        "lease --node get list --json",
-        "--node=get lease --json list"
+        "--node get --json member list",
+        "member --node get list --json",
+        "--node=get member --json list"
       })
   void optionsMayPrecedeTheCommand(String line) {
     ParseResult list = synod.parseArgs(line.split(" ")).subcommand().subcommand();
-    assertThat(list.commandSpec().qualifiedName()).isEqualTo("synod lease list");
+    assertThat(list.commandSpec().qualifiedName()).isEqualTo("synod member list");
     assertThat(list.matchedOptionValue("--node", "")).isEqualTo("get");
     assertThat(list.hasMatchedOption("--json")).isTrue();
   }
@@ -87,7 +87,7 @@ class MainTest {
   @Test
   void theCompletionScriptKnowsSubcommandsAndOptions() {
     assertThat(synod.execute("completion")).isZero();
-    assertThat(out.toString()).contains("_picocli_synod_lease_grant", "--min-revision");
+    assertThat(out.toString()).contains("_picocli_synod_member_add", "--min-revision");
   }
 
   @Test
@@ -105,7 +105,7 @@ class MainTest {
   /** Registering all commands would take longer than running a typical command. */
   @Test
   void onlyTheRequestedCommandIsRegistered() {
-    for (String name : List.of("node", "cluster", "get", "lease", "console")) {
+    for (String name : List.of("node", "cluster", "get", "member", "console")) {
       assertThat(Main.commandLineFor(name, "more").getSubcommands()).containsOnlyKeys(name);
     }
     assertThat(Main.commandLineFor("gett").getSubcommands()).containsKeys("get", "node");

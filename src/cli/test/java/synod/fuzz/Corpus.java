@@ -9,7 +9,6 @@ import java.nio.file.Path;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.stream.Stream;
-import synod.cli.admin.ExportFuzzTargets;
 import synod.etcd.rpc.EtcdFuzzTargets;
 import synod.http.io.HttpFuzzTargets;
 import synod.node.cluster.AkkaFuzzTargets;
@@ -37,7 +36,6 @@ final class Corpus {
             akka.all(),
             BackupFuzzTargets.ALL,
             SnapshotFuzzTargets.ALL,
-            ExportFuzzTargets.ALL,
             HttpFuzzTargets.ALL,
             EtcdFuzzTargets.ALL)
         .flatMap(List::stream)

@@ -1,5 +1,5 @@
 /**
- * Commands for operators: status, members, chaos, backups, imports and exports.
+ * Commands for operators: status, members, chaos and backups.
  *
  * <p>Internal API: may change in any release.
  */

@@ -54,7 +54,7 @@ public final class DeleteCommand extends WriteCommand {
       throw new UsageException("--prefix cannot be combined with --if-revision or --prev");
     }
     String target = "/v1/kv?prefix=" + Text.percentEncoded(key);
-    JsonNode answer = access().nodes().write("DELETE", target, null, timeout());
+    JsonNode answer = access().nodes().write("DELETE", target, timeout());
     String keys = Text.count(answer.path("deleted").asLong(), "key");
     return print(answer, "deleted " + keys + ", revision " + answer.path("revision").asText());
   }

@@ -41,7 +41,10 @@ public final class PutCommand extends WriteCommand {
 
   @ArgGroup private When when = new When();
 
-  @Option(names = "--lease", paramLabel = "ID", description = "Attach the key to this lease.")
+  @Option(
+      names = "--lease",
+      paramLabel = "ID",
+      description = "Attach the key to this lease, given in hexadecimal as etcdctl prints it.")
   private String lease;
 
   private static final class When {
@@ -72,8 +75,7 @@ public final class PutCommand extends WriteCommand {
         value != null
             ? Text.utf8(value)
             : file != null ? ValueFile.read(file, streams().in()) : piped();
-    return put(
-        key, bytes, when.addTo(options()).withLease(lease == null ? 0 : LeaseCommand.id(lease)));
+    return put(key, bytes, when.addTo(options()).withLease(lease == null ? 0 : leaseId()));
   }
 
   /**
@@ -88,5 +90,12 @@ public final class PutCommand extends WriteCommand {
       throw new UsageException("no value: give a VALUE or --file, or pipe one in; '' is empty");
     }
     return bytes;
+  }
+
+  private long leaseId() {
+    if (!lease.matches("0*[1-9a-fA-F]\\p{XDigit}{0,15}")) {
+      throw new UsageException(lease + " is not a lease id, as printed by etcdctl lease grant");
+    }
+    return Long.parseUnsignedLong(lease, 16);
   }
 }

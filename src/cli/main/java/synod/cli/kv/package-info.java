@@ -1,5 +1,5 @@
 /**
- * Commands for keys, leases and locks.
+ * Commands that read, write and watch keys.
  *
  * <p>Internal API: may change in any release.
  */

@@ -162,15 +162,14 @@ public final class HttpNodes {
   }
 
   /**
-   * Sends a write to any node, and returns the body of a successful answer.
+   * Sends a write without a body to any node, and returns the body of a successful answer.
    *
    * @param target the path and optional query, to which the timeout is appended
-   * @param body null for none
    * @throws RefusedException if the write was definitely not applied
    * @throws UnknownOutcomeException if it may have been applied
    */
-  public JsonNode write(String method, String target, ObjectNode body, Duration timeout) {
-    return askAny(true, target, timeout, url -> Http.request(method, url, body))
+  public JsonNode write(String method, String target, Duration timeout) {
+    return askAny(true, target, timeout, url -> Http.request(method, url, null))
         .expectWritten()
         .json();
   }

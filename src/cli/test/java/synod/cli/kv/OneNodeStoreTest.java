@@ -1,7 +1,5 @@
 package synod.cli.kv;
 
-import static java.nio.file.attribute.PosixFilePermission.OWNER_READ;
-import static java.nio.file.attribute.PosixFilePermission.OWNER_WRITE;
 import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -22,14 +20,11 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
-import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -39,6 +34,9 @@ import org.junit.jupiter.api.io.TempDir;
 import synod.cli.Main;
 import synod.cli.io.JsonOutput;
 import synod.cli.io.Streams;
+import synod.client.Lease;
+import synod.client.SynodClient;
+import synod.client.config.ClientSettings;
 import synod.http.HttpEndpoint;
 import synod.node.Synod;
 import synod.node.config.ConfigFiles;
@@ -90,18 +88,9 @@ class OneNodeStoreTest {
         .withFallback(ConfigFiles.DEFAULT.load());
   }
 
-  private static void await(BooleanSupplier condition) {
-    long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(20);
-    while (!condition.getAsBoolean()) {
-      assertThat(System.nanoTime()).as("waited for 20 s").isLessThan(deadline);
-      LockSupport.parkNanos(5_000_000);
-    }
-  }
-
   private static Ended run(String... arguments) {
     List<String> all = new ArrayList<>(List.of(arguments));
-    int command = all.indexOf("--");
-    all.addAll(command < 0 ? all.size() : command, List.of("--http", "127.0.0.1:" + ports.http()));
+    all.addAll(List.of("--http", "127.0.0.1:" + ports.http()));
     ByteArrayOutputStream out = new ByteArrayOutputStream();
     StringWriter err = new StringWriter();
     Streams streams = new Streams(new ByteArrayInputStream(new byte[0]), out, Streams.Format.LINES);
@@ -110,74 +99,8 @@ class OneNodeStoreTest {
     return new Ended(exitCode, out.toString(StandardCharsets.UTF_8), err.toString());
   }
 
-  private static CompletableFuture<Ended> begin(String... arguments) {
-    return CompletableFuture.supplyAsync(() -> run(arguments));
-  }
-
   private static int count(String prefix) {
     return Integer.parseInt(run("list", prefix, "--count").out().strip());
-  }
-
-  // Tests of export and import files
-
-  private static String file(String name, String text) throws IOException {
-    return Files.writeString(directory.resolve(name), text).toString();
-  }
-
-  private static String keyLine(String key, String value) {
-    return "{\"key\":\"" + key + "\",\"value\":\"" + value + "\"}\n";
-  }
-
-  @Test
-  void anExportHasEveryImportedByteAndNoLeasedKey() throws IOException {
-    // The input has more than one page of keys, followed by the key "file/" plus the byte 0xFF.
-    String lines =
-        IntStream.range(1000, 2100)
-                .mapToObj(i -> keyLine("file/" + i, "é\\n" + i))
-                .collect(joining())
-            + "{\"key64\":\"ZmlsZS//\",\"value64\":\"/wA=\"}\n";
-    assertThat(run("import", file("in.jsonl", lines)).out()).contains("imported 1101 keys");
-    String lease =
-        JsonOutput.parse(run("lease", "grant", "60s", "--json").out()).path("lease").asText();
-    run("put", "file/leased", "x", "--lease", lease);
-    run("put", "filed", "elsewhere");
-    String out = file("out.jsonl", "precious");
-
-    assertThat(run("export", out).err()).contains("--force replaces it");
-    Ended exported = run("export", out, "--prefix", "file/", "--force");
-    run("lease", "revoke", lease);
-
-    assertThat(exported.out()).contains("exported 1101 keys", "skipped 1 leased key");
-    assertThat(Files.readString(Path.of(out))).isEqualTo(lines);
-    assertThat(Files.getPosixFilePermissions(Path.of(out))).containsOnly(OWNER_READ, OWNER_WRITE);
-  }
-
-  @Test
-  void anImportReplacesValuesOnlyWithOverwrite() throws IOException {
-    run("put", "kept/a", "1");
-    run("put", "kept/b", "mine");
-    String file =
-        file(
-            "kept.jsonl", keyLine("kept/a", "1") + keyLine("kept/b", "2") + keyLine("kept/c", "3"));
-
-    Ended careful = run("import", file);
-    assertThat(careful.exitCode()).isEqualTo(4);
-    assertThat(careful.out()).contains("imported 1 key; found 1 already here");
-    assertThat(careful.err()).contains("kept/b", "--overwrite");
-    assertThat(run("get", "kept/b").out()).isEqualTo("mine\n");
-
-    assertThat(run("import", file, "--overwrite").exitCode()).isZero();
-    assertThat(run("get", "kept/b").out()).isEqualTo("2\n");
-  }
-
-  @Test
-  void aFileWithAMistakeImportsNothing() throws IOException {
-    String good = keyLine("wrong/a", "1");
-    for (String bad : List.of("a=b", "{\"key\":\"a\"}", keyLine("", "1"), good.strip() + good)) {
-      assertThat(run("import", file("wrong.jsonl", good + good + bad)).err())
-          .contains("wrong.jsonl: line 3: ");
-    }
-    assertThat(count("wrong/")).isZero();
   }
 
   // Tests of past revisions and leases
@@ -194,20 +117,15 @@ class OneNodeStoreTest {
   }
 
   @Test
-  void cancellingTheRenewalOfALeaseDoesNotRevokeIt() throws Exception {
-    String lease = run("lease", "grant", "60s").out().strip();
-    run("put", "renewed", "x", "--lease", lease);
-    Thread renewing = new Thread(() -> run("lease", "renew", lease, "--keep"));
-    renewing.start();
-    await(
-        () ->
-            Stream.of(renewing.getStackTrace())
-                .anyMatch(frame -> frame.getMethodName().equals("result")));
+  void aKeyThatIsPutWithALeaseEndsWithIt() {
+    try (SynodClient client = SynodClient.connect(ClientSettings.of("127.0.0.1:" + ports.http()))) {
+      Lease lease = client.grantLease(Duration.ofMinutes(1)).await();
+      assertThat(run("put", "leased", "x", "--lease", lease.name()).exitCode()).isZero();
+      assertThat(count("leased")).isEqualTo(1);
 
-    renewing.interrupt();
-    renewing.join();
-
-    assertThat(run("lease", "show", lease).out()).isEqualTo("renewed\n");
+      lease.revoke().await();
+      assertThat(count("leased")).isZero();
+    }
   }
 
   // Tests of the console
@@ -261,86 +179,6 @@ class OneNodeStoreTest {
     assertThat(ended.exitCode()).isEqualTo(1);
     assertThat(ended.err()).hasLineCount(1).contains("the key");
     assertThat(count("fair/")).isEqualTo(21);
-  }
-
-  // Tests of locks and elections
-
-  /** The key of the competing lock holder has the format that etcdctl uses. */
-  @Test
-  void aLockWaitsForTheOlderKeyAndIsReleasedAfterItsCommand() throws Exception {
-    Path ran = directory.resolve("ran");
-    run("put", "lock/first/694d7a1c3f2b", "");
-    CompletableFuture<Ended> waiting =
-        begin(
-            "lock",
-            "lock/first",
-            "--",
-            "sh",
-            "-c",
-            "echo $SYNOD_LOCK_KEY $SYNOD_LOCK_REVISION > " + ran + "; exit 7");
-    await(() -> count("lock/first/") == 2);
-    String own =
-        run("list", "lock/first/", "--keys-only")
-            .out()
-            .replace("lock/first/694d7a1c3f2b\n", "")
-            .strip();
-    assertThat(ran).doesNotExist();
-
-    run("delete", "lock/first/694d7a1c3f2b");
-    assertThat(waiting.get(20, TimeUnit.SECONDS).exitCode()).isEqualTo(7);
-    assertThat(Files.readString(ran)).matches(own + " \\d+\n");
-    assertThat(count("lock/first/")).isZero();
-    assertThat(run("lease", "show", own.replace("lock/first/", "")).err()).contains("has ended");
-  }
-
-  @Test
-  void aCommandIsEndedWhenItsLockIsLost() throws Exception {
-    Path pid = directory.resolve("pid");
-    CompletableFuture<Ended> holding =
-        begin(
-            "lock",
-            "lock/lost",
-            "--ttl",
-            "3s",
-            "--",
-            "sh",
-            "-c",
-            "echo $$ > " + pid + "; sleep 50");
-    await(() -> Files.exists(pid) && !read(pid).isEmpty());
-    ProcessHandle command = ProcessHandle.of(Long.parseLong(read(pid).strip())).orElseThrow();
-
-    run("delete", "--prefix", "lock/lost/");
-    Ended ended = holding.get(20, TimeUnit.SECONDS);
-    assertThat(ended.exitCode()).isEqualTo(1);
-    assertThat(ended.err()).containsPattern("the key lock/lost/\\w+ was deleted");
-    assertThat(command.isAlive()).isFalse();
-  }
-
-  private static String read(Path file) {
-    try {
-      return Files.readString(file);
-    } catch (IOException e) {
-      throw new AssertionError(e);
-    }
-  }
-
-  @Test
-  void theElectedLeaderIsKnownUntilItsCommandEnds() throws Exception {
-    Path end = directory.resolve("end");
-    assertThat(run("elect", "office").exitCode()).isEqualTo(3);
-    CompletableFuture<Ended> leading =
-        begin(
-            "elect",
-            "office",
-            "ann",
-            "--",
-            "sh",
-            "-c",
-            "until [ -e " + end + " ]; do sleep 0.05; done");
-    await(() -> run("elect", "office").out().equals("ann\n"));
-    Files.createFile(end);
-    assertThat(leading.get(20, TimeUnit.SECONDS).exitCode()).isZero();
-    assertThat(run("elect", "office").exitCode()).isEqualTo(3);
   }
 
   // Tests of membership changes

@@ -46,7 +46,7 @@ import synod.model.request.Outcome;
 
 /** Tests the requests, output and exit codes of the non-interactive commands, using fake nodes. */
 class OneShotTest {
-  private static final Reply APPLIED = Reply.json(200, "{\"revision\":7,\"succeeded\":true}");
+  private static final Reply APPLIED = Reply.json(200, "{\"revision\":7,\"deleted\":1}");
   private static final Outcome STORED = written(new Result.Applied(7, 2, null));
 
   private final List<FakeNode> nodes = new ArrayList<>();
@@ -202,42 +202,15 @@ class OneShotTest {
             delete -> assertThat(delete).startsWith("/v1/kv?prefix=a%20b%2F&timeout="));
   }
 
-  @Test
-  void aTransactionIsParsedFromArguments() {
-    FakeNode node =
-        node(
-            Reply.json(
-                200,
-                "{\"revision\":7,\"succeeded\":false,\"results\":[{\"deleted\":2},{\"entries\":["
-                    + "{\"key64\":\"YQ==\",\"value64\":\"MQ==\"}],\"more\":false}]}"));
-    String words =
-        "if value then = x absent else revision k < 9 then put if 1 else delete-all p get a";
-    assertThat(run(("txn " + words).split(" "))).isEqualTo(4);
-    assertThat(node.received.get(0).text())
-        .isEqualTo(
-            "{\"if\":[{\"key\":\"then\",\"is\":\"=\",\"value\":\"x\"},"
-                + "{\"key\":\"else\",\"is\":\"=\",\"version\":0},"
-                + "{\"key\":\"k\",\"is\":\"<\",\"modRevision\":9}],"
-                + "\"then\":[{\"op\":\"put\",\"key\":\"if\",\"value\":\"1\"}],"
-                + "\"else\":[{\"op\":\"delete\",\"prefix\":\"p\"},{\"op\":\"get\",\"key\":\"a\"}]}");
-    assertThat(printed()).isEqualTo("else, revision 7\ndeleted 2\na\t1\n");
-  }
-
   @ParameterizedTest
   @CsvSource(
       delimiter = '|',
       value = {
-        "txn put a 1                 | txn takes [if CONDITION...] then STEP...",
-        "txn if stock = 4 then get a | a condition begins with exists, absent, value",
-        "txn then put a              | the arguments end where its value should follow",
-        "txn then set a 1            | a step begins with put, get, delete, list or delete-all, not set",
-        "txn if version a = x then   | 'x' is not a whole number",
         "put k v --lease xyz          | xyz is not a lease id",
-        "lock a --ttl 1s             | --ttl is at least 3s",
         "list a --from b             | give a PREFIX, or --from and --to",
         "pst k v                     | there is no command pst; did you mean put?",
         "put k v --timeuot 3s        | unknown option --timeuot; did you mean --timeout?",
-        "lease grnt 3s               | there is no command grnt; did you mean grant?",
+        "member promte n2            | there is no command promte; did you mean promote?",
         "frobnicate                  | there is no command frobnicate (synod --help",
       })
   void aMistakeGetsOneLineThatSaysWhatWasMeant(String line, String complaint) {
@@ -256,7 +229,7 @@ class OneShotTest {
   })
   void eachFailureHasAnExitCodeAndOneErrorLine(int status, String type, int exitCode) {
     FakeNode node = node(Reply.problem(status, type, ""));
-    assertThat(run("txn", "then", "put", "k", "v")).isEqualTo(exitCode);
+    assertThat(run("delete", "--prefix", "k")).isEqualTo(exitCode);
     assertThat(printed()).isEmpty();
     assertThat(complaint()).startsWith("synod: ").hasLineCount(1);
     assertThat(node.received).hasSize(1);
@@ -324,7 +297,7 @@ class OneShotTest {
     FakeNode refusing = node(Reply.problem(503, "unavailable", ""));
     FakeNode serving = node(APPLIED);
     for (int i = 0; i < 20 && refusing.received.isEmpty(); i++) {
-      assertThat(run("txn", "then", "put", "k", "v")).isZero();
+      assertThat(run("delete", "--prefix", "k")).isZero();
     }
     assertThat(refusing.received).isNotEmpty();
     assertThat(serving.received).isNotEmpty();
@@ -334,7 +307,7 @@ class OneShotTest {
   void aWriteThatANodeMayHaveReceivedIsNotRetried() {
     FakeNode first = node(Reply.broken());
     FakeNode second = node(Reply.broken());
-    assertThat(run("txn", "then", "put", "k", "v")).isEqualTo(5);
+    assertThat(run("delete", "--prefix", "k")).isEqualTo(5);
     assertThat(first.received.size() + second.received.size()).isEqualTo(1);
     assertThat(complaint()).contains("unknown", "may or may not");
   }
@@ -371,7 +344,7 @@ class OneShotTest {
       }
       String busy = "127.0.0.1:" + full.getLocalPort();
 
-      assertThat(runAsIs("txn", "then", "put", "k", "v", "--http", busy, "--timeout", "1200ms"))
+      assertThat(runAsIs("delete", "--prefix", "k", "--http", busy, "--timeout", "1200ms"))
           .isEqualTo(1);
       assertThat(complaint())
           .contains("not served within 1200 ms", "accepts no connection at http://" + busy);
@@ -396,7 +369,7 @@ class OneShotTest {
   @Test
   void aCommandGivesUpAtItsDeadline() {
     FakeNode node = node(Reply.problem(503, "unavailable", ""));
-    assertThat(run("txn", "then", "put", "k", "v", "--timeout", "2500ms")).isEqualTo(1);
+    assertThat(run("delete", "--prefix", "k", "--timeout", "2500ms")).isEqualTo(1);
     assertThat(complaint()).contains("2500 ms", "because of the test");
     assertThat(node.received).hasSizeGreaterThan(1);
   }
@@ -755,9 +728,7 @@ class OneShotTest {
                     : request.header("Authorization").equals("Basic YW5uOnNlOmNyZXQ=")
                         ? new Reply(200, Map.of(), "good".getBytes(StandardCharsets.UTF_8))
                         : Reply.problem(401, "unauthorized", ""));
-    String[] put = {
-      "txn", "then", "put", "k", "v", "--password-file", password.toString(), "--user"
-    };
+    String[] put = {"delete", "--prefix", "k", "--password-file", password.toString(), "--user"};
     assertThat(run(with(put, "ann"))).isZero();
     assertThat(node.received)
         .extracting(request -> request.header("Authorization"))

@@ -144,15 +144,6 @@ class WatchCommandTest {
   }
 
   @Test
-  void compactPrintsTheCompactedRevision() {
-    FakeNode node = node(request -> Reply.json(200, "{\"compacted\":9}"));
-    assertThat(run("compact", "9")).isZero();
-    assertThat(printed()).isEqualTo("compacted up to revision 9\n");
-    assertThat(node.received.get(0).method()).isEqualTo("POST");
-    assertThat(node.received.get(0).target()).startsWith("/v1/compact?revision=9&timeout=");
-  }
-
-  @Test
   void sessionsAreListedPageByPageWithTheirClients() {
     FakeNode node = node(WatchCommandTest::sessions);
     assertThat(run("sessions")).as(err.toString()).isZero();
@@ -232,12 +223,5 @@ class WatchCommandTest {
     assertThat(printed()).contains("root", "info");
     assertThat(err.toString()).contains(second.address() + ": because of the test");
     assertThat(run("log-level", "synod.events")).isEqualTo(2);
-  }
-
-  @Test
-  void aCompactionThatIsRefusedSaysWhy() {
-    node(request -> Reply.problem(409, "conflict", ""));
-    assertThat(run("compact", "9")).isEqualTo(1);
-    assertThat(err.toString()).contains("because of the test");
   }
 }
