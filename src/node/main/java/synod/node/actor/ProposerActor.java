@@ -170,6 +170,7 @@ public final class ProposerActor implements RoleHandler<ProposerMessage> {
       finishHandOver();
     }
     node.status().load().proposer(proposer.submissionsQueued(), proposer.slotsInFlight());
+    node.status().load().electionTimer(proposer.electionTimer());
     boolean leads = proposer.phase() == Proposer.Phase.LEADING;
     if (plannedStop.isPresent() && (!leads || proposer.slotsInFlight() > 0)) {
       if (leads) {
@@ -202,6 +203,7 @@ public final class ProposerActor implements RoleHandler<ProposerMessage> {
     }
     finishHandOver();
     node.status().load().proposer(0, 0);
+    node.status().load().electionTimer(Optional.empty());
     node.status().load().contacts(Map.of());
     node.status().update(view -> view.withProposer(view.leader(), false, false));
   }

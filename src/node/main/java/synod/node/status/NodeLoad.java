@@ -1,6 +1,7 @@
 package synod.node.status;
 
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.IntSupplier;
 import synod.concurrent.LatencyHistogram;
 import synod.paxos.proposer.Proposer;
@@ -23,6 +24,7 @@ public final class NodeLoad {
   private volatile int slotsInFlight;
   private volatile long slotsInLog;
   private volatile Map<String, Proposer.Contact> contacts = Map.of();
+  private volatile Optional<Proposer.ElectionTimer> electionTimer = Optional.empty();
   private volatile IntSupplier writesQueued = () -> 0;
 
   public MemberHeaps heaps() {
@@ -71,6 +73,15 @@ public final class NodeLoad {
 
   public void contacts(Map<String, Proposer.Contact> seen) {
     contacts = Map.copyOf(seen);
+  }
+
+  /** The local proposer's timer, on the node's monotonic clock; empty if it leads or is stopped. */
+  public Optional<Proposer.ElectionTimer> electionTimer() {
+    return electionTimer;
+  }
+
+  public void electionTimer(Optional<Proposer.ElectionTimer> running) {
+    electionTimer = running;
   }
 
   public void acceptor(long slots) {

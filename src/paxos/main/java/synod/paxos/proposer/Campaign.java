@@ -2,6 +2,7 @@ package synod.paxos.proposer;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import synod.paxos.Ballot;
 import synod.paxos.Configuration;
 import synod.paxos.DurableRecord;
@@ -23,6 +24,7 @@ final class Campaign implements ProposerState {
   private final long write;
 
   private boolean roundDurable;
+  private final long since;
   private long deadline;
   private long repeatAt;
 
@@ -30,6 +32,7 @@ final class Campaign implements ProposerState {
     this.context = context;
     this.phase1 = phase1;
     this.write = write;
+    this.since = now;
     this.deadline = now + context.timeouts.electionTimeout();
     this.repeatAt = now + context.timeouts.prepareInterval();
   }
@@ -74,6 +77,11 @@ final class Campaign implements ProposerState {
   @Override
   public Proposer.Phase phase() {
     return Proposer.Phase.PREPARING;
+  }
+
+  @Override
+  public Optional<Proposer.ElectionTimer> electionTimer() {
+    return Optional.of(new Proposer.ElectionTimer(phase(), since, deadline));
   }
 
   @Override

@@ -1,6 +1,7 @@
 package synod.paxos.proposer;
 
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import synod.paxos.Ballot;
 import synod.paxos.Effect;
@@ -88,6 +89,11 @@ final class Following implements ProposerState {
   @Override
   public Proposer.Phase phase() {
     return Proposer.Phase.FOLLOWING;
+  }
+
+  @Override
+  public Optional<Proposer.ElectionTimer> electionTimer() {
+    return Optional.of(new Proposer.ElectionTimer(phase(), since, deadline));
   }
 
   @Override

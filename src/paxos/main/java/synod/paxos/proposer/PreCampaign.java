@@ -2,6 +2,7 @@ package synod.paxos.proposer;
 
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import synod.paxos.Effect;
 import synod.paxos.Message;
@@ -41,6 +42,7 @@ final class PreCampaign implements ProposerState {
    */
   private boolean hasWaited;
 
+  private final long since;
   private long deadline;
   private long repeatAt;
 
@@ -48,6 +50,7 @@ final class PreCampaign implements ProposerState {
     this.context = context;
     this.nonce = context.nextNonce();
     this.postponedBeforeAt = context.takePostponedAt();
+    this.since = now;
     this.deadline = now + context.timeouts.electionTimeout();
   }
 
@@ -128,6 +131,11 @@ final class PreCampaign implements ProposerState {
   @Override
   public Proposer.Phase phase() {
     return Proposer.Phase.ASKING;
+  }
+
+  @Override
+  public Optional<Proposer.ElectionTimer> electionTimer() {
+    return Optional.of(new Proposer.ElectionTimer(phase(), since, deadline));
   }
 
   @Override

@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.LongUnaryOperator;
 import java.util.function.Supplier;
@@ -51,6 +52,14 @@ public final class Proposer {
    * @param silentNanos the time since the acceptor last responded
    */
   public record Contact(long slotsBehind, long silentNanos) {}
+
+  /**
+   * The timer of a proposer that does not lead. When it expires, a follower starts an election, and
+   * a candidate abandons its attempt. The times are in nanoseconds of the caller's clock.
+   *
+   * @param since when the phase began; for a follower, normally the time of the last heartbeat
+   */
+  public record ElectionTimer(Phase phase, long since, long deadline) {}
 
   /**
    * A tick that is late by more than this duration indicates a process pause. Load alone causes
@@ -135,6 +144,11 @@ public final class Proposer {
   /** The progress of each acceptor; empty unless this proposer leads. */
   public Map<String, Contact> contacts(long now) {
     return state instanceof Leadership leadership ? leadership.contacts(now) : Map.of();
+  }
+
+  /** The running election timer; empty if this proposer leads or is not allowed to lead. */
+  public Optional<ElectionTimer> electionTimer() {
+    return context.mayLead() ? state.electionTimer() : Optional.empty();
   }
 
   /** The time at which {@link #tick} is next due, unless another event occurs first. */

@@ -1,6 +1,7 @@
 package synod.paxos.proposer;
 
 import java.util.List;
+import java.util.Optional;
 import synod.paxos.Effect;
 import synod.paxos.ProtocolEvent;
 
@@ -13,6 +14,11 @@ sealed interface ProposerState permits Following, PreCampaign, Campaign, Leaders
 
   /** When {@link #tick} is next due. */
   long wakeUpAt();
+
+  /** The election timer, if this phase has one. */
+  default Optional<Proposer.ElectionTimer> electionTimer() {
+    return Optional.empty();
+  }
 
   /** Handles the timeouts that have expired. */
   ProposerState tick(long now, List<Effect> effects);

@@ -63,6 +63,20 @@ class ProposerTest {
   }
 
   @Test
+  void theElectionTimerRestartsWithEachHeartbeatAndShowsTheRealDeadline() {
+    proposer = started(0, bound -> bound / 2);
+    now = millis(30);
+    heartbeat(OTHER);
+    Proposer.ElectionTimer timer = proposer.electionTimer().orElseThrow();
+
+    missTheLeader();
+
+    assertThat(timer).isEqualTo(new Proposer.ElectionTimer(Phase.FOLLOWING, millis(30), now));
+    assertThat(proposer.electionTimer())
+        .contains(new Proposer.ElectionTimer(Phase.ASKING, now, now + millis(150)));
+  }
+
+  @Test
   void evidenceThatASilentLeaderIsDownIsNotAFalseAlarm() {
     heartbeat(OTHER);
     long heardAt = now;

@@ -1,10 +1,12 @@
 package synod.http.live;
 
+import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -19,6 +21,7 @@ import synod.node.message.LiveView;
 import synod.node.message.RelayMessage;
 import synod.node.service.NodeServices;
 import synod.node.status.NodeStatus;
+import synod.paxos.proposer.Proposer;
 import synod.wire.PeerTraffic;
 
 /**
@@ -52,8 +55,8 @@ public final class ClusterView implements LiveView, AutoCloseable {
   private static final long KEEP_ALIVE_NANOS = TimeUnit.SECONDS.toNanos(5);
 
   /**
-   * Time without a report after which a node is considered unresponsive. Twice the keep-alive
-   * interval.
+   * Time without a report after which readers are notified. Twice the keep-alive interval. Silence
+   * does not mean that the node is down: the peers' connections in the progress events show that.
    */
   private static final long SILENT_NANOS = TimeUnit.MILLISECONDS.toNanos(1300);
 
@@ -152,7 +155,14 @@ public final class ClusterView implements LiveView, AutoCloseable {
     json.putPOJO("slots", StatusJson.Slots.of(view)).put("revision", view.revision());
     ObjectNode heartbeats = json.putObject("heartbeats");
     Map<String, PeerTraffic> peers = services.status().load().peers();
-    peers.forEach((peer, traffic) -> heartbeats.put(peer, traffic.receivedHeartbeats()));
+    ArrayNode connected = json.putArray("connected");
+    peers.forEach(
+        (peer, traffic) -> {
+          heartbeats.put(peer, traffic.receivedHeartbeats());
+          if (traffic.isConnected()) {
+            connected.add(peer);
+          }
+        });
     progress.add(StreamEvent.of(json.put("moment", moment)));
   }
 
@@ -168,6 +178,7 @@ public final class ClusterView implements LiveView, AutoCloseable {
       lastStatusAt = now;
       news.add(status());
     }
+    services.status().load().electionTimer().map(this::timer).ifPresent(news::add);
     news.addAll(progress);
     news.addAll(collector.load().news(name()));
     progress.clear();
@@ -246,6 +257,15 @@ public final class ClusterView implements LiveView, AutoCloseable {
     ObjectNode json = EventJson.head("status", name());
     json.set("status", status);
     return StreamEvent.of(json);
+  }
+
+  private StreamEvent timer(Proposer.ElectionTimer timer) {
+    long remaining = Math.max(0, timer.deadline() - System.nanoTime());
+    return StreamEvent.of(
+        EventJson.head("timer", name())
+            .put("phase", timer.phase().name().toLowerCase(Locale.ROOT))
+            .put("timeoutMillis", TimeUnit.NANOSECONDS.toMillis(timer.deadline() - timer.since()))
+            .put("remainingMillis", TimeUnit.NANOSECONDS.toMillis(remaining)));
   }
 
   /** An event that this node reports about another node. */

@@ -27,9 +27,9 @@ record StreamEvent(
     String node, long number, String kind, long from, long upTo, Set<String> keys, byte[] json) {
   private static final int VERSION = 1;
 
-  /** The event kinds that occur for every slot, or every second while slots are being chosen. */
+  /** The event kinds that occur for every slot, or periodically. */
   private static final Set<String> FREQUENT =
-      Set.of("accepted", "chosen", "applied", "commands", "progress", "rates", "load");
+      Set.of("accepted", "chosen", "applied", "commands", "progress", "rates", "load", "timer");
 
   /**
    * An event without a number, slots or keys.
