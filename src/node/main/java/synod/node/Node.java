@@ -217,7 +217,12 @@ public final class Node {
             ReconfigurationActor.create(node, participation, peers, roles.gateway()),
             ReconfigurationActor.NAME),
         spawn(LeaderTransferActor.create(node, peers), LeaderTransferActor.NAME),
-        spawn(RelayActor.create(node.config(), participation::members), RelayActor.NAME));
+        spawn(
+            RelayActor.create(
+                node.config(),
+                participation::members,
+                relay -> peers.connect(RelayActor.NAME, relay)),
+            RelayActor.NAME));
   }
 
   private <M> ActorRef<M> spawn(Behavior<M> behavior, String name) {

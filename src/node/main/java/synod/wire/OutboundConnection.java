@@ -36,6 +36,9 @@ final class OutboundConnection {
    */
   private static final int MAX_WAITING_BYTES = 8 << 20;
 
+  /** The queue size in bytes above which the connection counts as congested. */
+  private static final int CONGESTED_BYTES = 256 << 10;
+
   private static final long RETRY_MILLIS = 250;
 
   /**
@@ -122,6 +125,15 @@ final class OutboundConnection {
       traffic.sent.addAndGet(frame.size());
     } else {
       countDropped();
+    }
+  }
+
+  /** A frame that is skipped here is not counted as dropped, because the store does not need it. */
+  void writeUnlessCongested(ByteWriter frame) {
+    if (isUp
+        && MAX_WAITING_BYTES - attempt.dialed.channel().bytesBeforeUnwritable()
+            <= CONGESTED_BYTES) {
+      write(frame);
     }
   }
 

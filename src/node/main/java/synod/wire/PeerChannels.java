@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -139,18 +140,31 @@ public final class PeerChannels {
       long size = MessageCodec.sizeOf(message);
       ByteWriter frame = ByteWriter.sharing((int) Math.min(size, 2 * ByteWriter.SHARED_BYTES));
       MessageCodec.write(frame.oneByte(Frame.MESSAGE), role, message);
-      write(link, frame, MAX_FRAME_BYTES);
+      write(link, frame, MAX_FRAME_BYTES, OutboundConnection::write);
     }
   }
 
   /** Sends a message to an actor. The message may be lost. */
   public void send(String to, ActorMessage message) {
+    send(to, message, OutboundConnection::write);
+  }
+
+  private void send(
+      String to, ActorMessage message, BiConsumer<OutboundConnection, ByteWriter> how) {
     OutboundConnection link = connected(to);
     if (link != null) {
       ByteWriter frame = new ByteWriter().oneByte(Frame.ACTOR_MESSAGE);
       frame.string(message.actor()).string(message.type()).raw(message.content());
-      write(link, frame, MAX_ACTOR_MESSAGE_BYTES);
+      write(link, frame, MAX_ACTOR_MESSAGE_BYTES, how);
     }
+  }
+
+  /**
+   * Sends a message to an actor, but drops the message if the connection has a backlog. Such
+   * messages therefore cannot fill the buffer, or take bandwidth from Paxos messages that wait.
+   */
+  public void sendUnlessCongested(String to, ActorMessage message) {
+    send(to, message, OutboundConnection::writeUnlessCongested);
   }
 
   /**
@@ -165,13 +179,17 @@ public final class PeerChannels {
     return link;
   }
 
-  private void write(OutboundConnection link, ByteWriter frame, int maxBytes) {
+  private void write(
+      OutboundConnection link,
+      ByteWriter frame,
+      int maxBytes,
+      BiConsumer<OutboundConnection, ByteWriter> how) {
     if (frame.size() > maxBytes) {
       LOG.error("a message of {} bytes is too large to send to {}", frame.size(), link.name());
     } else if (loop.inEventLoop()) {
-      link.write(frame);
+      how.accept(link, frame);
     } else {
-      loop.execute(() -> link.write(frame));
+      loop.execute(() -> how.accept(link, frame));
     }
   }
 

@@ -2,11 +2,9 @@ package synod.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import akka.actor.ExtendedActorSystem;
 import akka.actor.PoisonPill;
 import akka.actor.typed.javadsl.Adapter;
 import akka.actor.typed.javadsl.AskPattern;
-import akka.remote.RemoteActorRefProvider;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -21,7 +19,6 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import scala.Option;
 import synod.model.internal.Result;
 import synod.model.request.Outcome;
 import synod.node.config.NodeConfig;
@@ -200,17 +197,10 @@ class MembersClusterTest {
   @Test
   void theMembersCanBeChangedAfterAkkaHasQuarantinedANode() throws Exception {
     try (TestCluster cluster = new TestCluster(directory, 2, "").startAll()) {
-      TestCluster.await(() -> cluster.status("n1").members().contains("n2"), "n2 has joined");
-      ExtendedActorSystem victim = classicSystem(cluster, "n2");
-      ((RemoteActorRefProvider) classicSystem(cluster, "n1").provider())
-          .quarantine(victim.provider().getDefaultAddress(), Option.apply(victim.uid()), "a test");
+      cluster.quarantine("n1", "n2");
 
       assertDone(cluster.change("n1", cluster.members("n1").nodes()));
     }
-  }
-
-  private static ExtendedActorSystem classicSystem(TestCluster cluster, String node) {
-    return (ExtendedActorSystem) Adapter.toClassic(cluster.node(node).services().system());
   }
 
   private static CompletableFuture<MembersMessage.Seen> look(NodeServices services) {

@@ -10,6 +10,7 @@ import synod.node.cluster.RelayActor;
 import synod.node.config.Members;
 import synod.node.config.NodeConfig;
 import synod.node.message.RelayMessage;
+import synod.node.runtime.PeerActors;
 import synod.node.status.InCluster;
 import synod.node.status.NodeEvent;
 import synod.node.status.NodeEvents;
@@ -32,9 +33,12 @@ public final class NodeControls {
     events.publish(event);
   }
 
-  /** Returns the relay actor's behavior for a node with this configuration. */
+  /** Returns the relay actor's behavior for a node that cannot reach any other node. */
   public static Behavior<RelayMessage> relay(NodeConfig config) {
-    return RelayActor.create(config, () -> Members.of(config));
+    return RelayActor.create(
+        config,
+        () -> Members.of(config),
+        relay -> new PeerActors(config.self().name(), () -> Members.of(config), (to, lost) -> {}));
   }
 
   public static void update(NodeStatus status, UnaryOperator<View> change) {

@@ -1,7 +1,10 @@
 package synod.node;
 
+import akka.actor.ExtendedActorSystem;
 import akka.actor.typed.ActorRef;
+import akka.actor.typed.javadsl.Adapter;
 import akka.actor.typed.javadsl.AskPattern;
+import akka.remote.RemoteActorRefProvider;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import java.io.IOException;
@@ -22,6 +25,7 @@ import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import scala.Option;
 import synod.model.internal.Command;
 import synod.model.internal.FormatVersion;
 import synod.model.internal.Query;
@@ -321,6 +325,18 @@ public final class TestCluster implements AutoCloseable {
       Thread.onSpinWait();
       java.util.concurrent.locks.LockSupport.parkNanos(5_000_000);
     }
+  }
+
+  /** Makes Akka's remoting on one node drop all messages to and from another node's process. */
+  public void quarantine(String by, String victim) {
+    await(() -> status(by).members().contains(victim), victim + " has joined");
+    ExtendedActorSystem other = classicSystem(victim);
+    ((RemoteActorRefProvider) classicSystem(by).provider())
+        .quarantine(other.provider().getDefaultAddress(), Option.apply(other.uid()), "a test");
+  }
+
+  private ExtendedActorSystem classicSystem(String name) {
+    return (ExtendedActorSystem) Adapter.toClassic(node(name).services().system());
   }
 
   @Override

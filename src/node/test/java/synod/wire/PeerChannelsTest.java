@@ -89,6 +89,33 @@ class PeerChannelsTest {
   }
 
   @Test
+  void aCongestedConnectionDropsReportsButNoOtherMessages() throws IOException {
+    TestPeer a = peer("a");
+    TestPeer b = peer("b");
+    a.connectTo("b", b.port);
+    await(() -> a.reaches(b));
+
+    // Nothing is flushed during a task of the loop, so the large value is a backlog.
+    a.loop.execute(
+        () -> {
+          a.channels.sendUnlessCongested("b", toActor("report before"));
+          a.channels.send("b", Role.ACCEPTOR, accept(1, 1 << 20));
+          a.channels.sendUnlessCongested("b", toActor("report during"));
+          a.channels.send("b", toActor("request"));
+          a.channels.send("b", Role.ACCEPTOR, accept(2, 1));
+        });
+    await(() -> b.slots().size() == 2);
+    a.channels.sendUnlessCongested("b", toActor("report after"));
+
+    await(() -> b.probes.contains("report after"));
+    assertThat(b.probes).contains("report before", "request").doesNotContain("report during");
+  }
+
+  private static PeerChannels.ActorMessage toActor(String actor) {
+    return new PeerChannels.ActorMessage(actor, "", new byte[0]);
+  }
+
+  @Test
   void aPeerThatHasEndedIsReportedAsDown() throws IOException {
     TestPeer a = peer("a");
     TestPeer b = peer("b");

@@ -27,12 +27,15 @@ final class TestPeer implements PeerChannels.Local {
   final List<String> refusals = new CopyOnWriteArrayList<>();
   final List<String> vanished = new CopyOnWriteArrayList<>();
   final Set<String> down = ConcurrentHashMap.newKeySet();
+
+  /** The names of the actors for which messages have arrived. */
+  final Set<String> probes = ConcurrentHashMap.newKeySet();
+
   volatile String cluster = "cluster";
 
   private final String name;
   private final long incarnation = INCARNATIONS.incrementAndGet();
   private final Map<String, PeerChannels.Peer> peers = new HashMap<>();
-  private final Set<String> probes = ConcurrentHashMap.newKeySet();
 
   TestPeer(String name, Optional<Encryption> encryption) throws IOException {
     this.name = name;

@@ -1,5 +1,6 @@
 package synod.node.cluster;
 
+import akka.actor.typed.ActorRef;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.javadsl.AbstractBehavior;
 import akka.actor.typed.javadsl.ActorContext;
@@ -11,6 +12,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import synod.node.config.Members;
 import synod.node.config.NodeConfig;
@@ -20,8 +22,9 @@ import synod.node.runtime.PeerActors;
 
 /**
  * Sends this node's status reports, in short batches, to the nodes through which clients watch the
- * cluster. Also forwards requests between nodes. It uses the existing peer connections and their
- * certificates. The actor is idle while no client is watching, and does not resend lost messages.
+ * cluster. Also forwards requests between nodes. It uses the peer channel, which drops reports
+ * while it is congested. The actor is idle while no client is watching, and does not resend lost
+ * messages.
  */
 public final class RelayActor extends AbstractBehavior<RelayMessage> {
   public static final String NAME = "relay";
@@ -74,22 +77,28 @@ public final class RelayActor extends AbstractBehavior<RelayMessage> {
       ActorContext<RelayMessage> context,
       TimerScheduler<RelayMessage> timers,
       NodeConfig config,
-      Supplier<Members> members) {
+      Supplier<Members> members,
+      PeerActors peers) {
     super(context);
     this.timers = timers;
     this.config = config;
     this.members = members;
     this.fingerprint = config.fingerprint();
-    this.peers = new PeerActors(context.getSystem(), config, members, "/system/" + NAME);
+    this.peers = peers;
   }
 
   /**
    * @param members supplies the current members
+   * @param connect connects the given actor to the relays of the other nodes
    */
-  public static Behavior<RelayMessage> create(NodeConfig config, Supplier<Members> members) {
+  public static Behavior<RelayMessage> create(
+      NodeConfig config, Supplier<Members> members, Function<ActorRef<?>, PeerActors> connect) {
     return Behaviors.setup(
         context ->
-            Behaviors.withTimers(timers -> new RelayActor(context, timers, config, members)));
+            Behaviors.withTimers(
+                timers ->
+                    new RelayActor(
+                        context, timers, config, members, connect.apply(context.getSelf()))));
   }
 
   @Override

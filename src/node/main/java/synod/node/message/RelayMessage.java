@@ -43,5 +43,10 @@ public sealed interface RelayMessage {
    *     {@link LiveView#askedForProgress}; 0 otherwise
    */
   record FromNode(String fingerprint, String from, Kind kind, long id, byte[] bytes)
-      implements RelayMessage, CborSerializable {}
+      implements RelayMessage, CborSerializable {
+    @Override
+    public boolean yieldsToPaxos() {
+      return kind == Kind.REPORT;
+    }
+  }
 }

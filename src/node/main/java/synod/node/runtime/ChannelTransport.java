@@ -8,9 +8,10 @@ import akka.serialization.SerializerWithStringManifest;
 import java.io.NotSerializableException;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Queue;
 import java.util.Set;
+import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Semaphore;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import synod.node.config.Members;
@@ -47,7 +48,7 @@ public final class ChannelTransport implements PeerTransport, PeerChannels.Local
   private final PeerPort port;
   private final PeerChannels channels;
   private final Map<String, ActorRef<CborSerializable>> actors = new ConcurrentHashMap<>();
-  private final Semaphore undecoded = new Semaphore(MAX_UNDECODED);
+  private final Queue<Runnable> undecoded = new ArrayBlockingQueue<>(MAX_UNDECODED);
 
   /** The senders whose refusal has been logged. */
   private final Set<String> refusals = ConcurrentHashMap.newKeySet();
@@ -106,8 +107,13 @@ public final class ChannelTransport implements PeerTransport, PeerChannels.Local
   public void send(String to, String actor, CborSerializable message) {
     if (system != null) {
       SerializerWithStringManifest cbor = serializer();
-      channels.send(
-          to, new PeerChannels.ActorMessage(actor, cbor.manifest(message), cbor.toBinary(message)));
+      var encoded =
+          new PeerChannels.ActorMessage(actor, cbor.manifest(message), cbor.toBinary(message));
+      if (message.yieldsToPaxos()) {
+        channels.sendUnlessCongested(to, encoded);
+      } else {
+        channels.send(to, encoded);
+      }
     }
   }
 
@@ -139,10 +145,18 @@ public final class ChannelTransport implements PeerTransport, PeerChannels.Local
   @Override
   public void receive(String from, PeerChannels.ActorMessage message) {
     ActorRef<CborSerializable> actor = actors.get(message.actor());
-    if (actor != null && system != null && undecoded.tryAcquire()) {
+    if (actor != null && system != null && undecoded.offer(() -> deliver(from, message, actor))) {
       // Deserialize on another thread: Jackson is slow on first use and must not delay the roles.
-      system.executionContext().execute(() -> deliver(from, message, actor));
+      system.executionContext().execute(this::deliverNext);
     }
+  }
+
+  /**
+   * Delivers the oldest message. The lock keeps the pool's threads from reordering messages: the
+   * live page would discard a report that was overtaken. The loop never takes this lock.
+   */
+  private synchronized void deliverNext() {
+    undecoded.remove().run();
   }
 
   private void deliver(
@@ -152,8 +166,6 @@ public final class ChannelTransport implements PeerTransport, PeerChannels.Local
       actor.tell((CborSerializable) serializer().fromBinary(message.content(), message.type()));
     } catch (NotSerializableException | RuntimeException e) {
       LOG.warn("a message from {} can't be decoded and is dropped: {}", from, e.toString());
-    } finally {
-      undecoded.release();
     }
   }
 

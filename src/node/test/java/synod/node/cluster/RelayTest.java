@@ -59,6 +59,21 @@ class RelayTest {
     }
   }
 
+  @Test
+  void reportsAndRequestsArriveAfterAkkaHasQuarantinedANode() throws Exception {
+    try (TestCluster cluster = new TestCluster(directory, 2, "").startAll()) {
+      cluster.quarantine("n1", "n2");
+      Shown first = show(cluster.node("n1"));
+      show(cluster.node("n2"));
+
+      first.relay.tell(new RelayMessage.WatchingHere(true));
+      TestCluster.await(() -> first.seen.containsKey("n2"), "n2 is seen");
+      CompletableFuture<byte[]> answer = new CompletableFuture<>();
+      first.relay.tell(new RelayMessage.Ask("n2", bytes("this"), answer));
+      assertThat(answer.get(10, TimeUnit.SECONDS)).isEqualTo(bytes("n2 was asked this"));
+    }
+  }
+
   /** Reports are produced by the live page's code, whose errors must not stop the relay. */
   @Test
   void aFailureIsFollowedByTheNextReport() throws Exception {
