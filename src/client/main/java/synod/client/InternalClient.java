@@ -32,11 +32,21 @@ public final class InternalClient {
     return client.operations();
   }
 
-  /** Executes a query of the current revision that the supported API does not offer. */
-  public static <T> Pending<T> read(
-      SynodClient client, Query query, ReadOptions options, Function<Query.Answer, T> reader) {
+  /**
+   * Reads only the first part of a range. Unlike {@link SynodClient#range}, this needs a bounded
+   * amount of memory however large the values are.
+   */
+  public static Pending<Query.RangeAnswer> readPage(
+      SynodClient client, Query.Range query, ReadOptions options) {
+    Function<Query.Answer, Query.RangeAnswer> page =
+        answer -> {
+          if (answer instanceof Query.Unreadable unreadable) {
+            throw RangeReading.unreadable(query.revision(), unreadable);
+          }
+          return (Query.RangeAnswer) answer;
+        };
     return Pending.delivered(
-        client.operations().read(options.operation(query), options.timeout, reader),
+        client.operations().read(options.operation(query), options.timeout, page),
         client.scheduler().completions());
   }
 

@@ -55,7 +55,8 @@ final class RangeReading {
 
   private CompletionStage<RangeReading> take(Query.Answer answer) {
     if (answer instanceof Query.Unreadable unreadable) {
-      throw unreadable(unreadable);
+      throw unreadable(
+          query.revision() == Query.Range.PRESENT ? readAt : query.revision(), unreadable);
     }
     Query.RangeAnswer part = (Query.RangeAnswer) answer;
     entries.addAll(part.entries());
@@ -106,8 +107,7 @@ final class RangeReading {
     return new Operation.StaleRead(new Query.Range(rest, readAt, query.changes()), readAt);
   }
 
-  private RefusedException unreadable(Query.Unreadable answer) {
-    long wanted = query.revision() == Query.Range.PRESENT ? readAt : query.revision();
+  static RefusedException unreadable(long wanted, Query.Unreadable answer) {
     return wanted < answer.oldest()
         ? new CompactedException(wanted, answer.oldest() - 1)
         : new RefusedException(

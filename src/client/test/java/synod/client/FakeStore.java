@@ -2,10 +2,10 @@ package synod.client;
 
 import java.nio.charset.StandardCharsets;
 import java.util.List;
-import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Function;
 import synod.model.KeyValue;
+import synod.model.Selection;
 import synod.model.internal.Command;
 import synod.model.internal.Query;
 import synod.model.internal.Result;
@@ -62,15 +62,12 @@ public final class FakeStore implements Function<Request, Outcome> {
     if (query instanceof Query.Get get) {
       return new Query.KeyAnswer(keys.get(text(get.key())), revision);
     }
-    Query.ListKeys list = (Query.ListKeys) query;
+    Selection selection = ((Query.Range) query).selection();
     List<KeyValue> found =
-        keys.tailMap(text(list.after()), false).entrySet().stream()
-            .filter(entry -> entry.getKey().startsWith(text(list.prefix())))
-            .limit(list.limit() + 1L)
-            .map(Map.Entry::getValue)
-            .toList();
-    boolean more = found.size() > list.limit();
-    return new Query.PageAnswer(more ? found.subList(0, list.limit()) : found, more, revision);
+        keys.values().stream().filter(entry -> selection.range().contains(entry.key())).toList();
+    boolean more = selection.limit() > 0 && found.size() > selection.limit();
+    List<KeyValue> page = more ? found.subList(0, selection.limit()) : found;
+    return new Query.RangeAnswer(page, more, found.size(), null, revision, revision);
   }
 
   private static String text(byte[] key) {

@@ -107,8 +107,6 @@ public final class ReadView implements AutoCloseable {
       return new Query.RevisionsAnswer(compacted(), revision());
     } else if (query instanceof Query.Get get) {
       return KeyQueries.get(keys(), get);
-    } else if (query instanceof Query.ListKeys list) {
-      return KeyQueries.list(keys(), list);
     } else if (query instanceof Query.Range range) {
       return KeyQueries.range(keys(), range);
     } else if (query instanceof Query.ListChanges list) {

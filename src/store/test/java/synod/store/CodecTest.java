@@ -491,7 +491,6 @@ class CodecTest {
         blobs().map(Query.Get::new),
         blobs().map(Query.Revisions::new),
         Combinators.combine(selections(), longs(), Arbitraries.integers()).as(Query.Range::new),
-        Combinators.combine(blobs(), blobs(), Arbitraries.integers()).as(Query.ListKeys::new),
         Combinators.combine(blobs(), longs(), Arbitraries.integers(), Arbitraries.integers())
             .as(Query.ListChanges::new),
         Combinators.combine(names(), sessionIds().injectNull(0.5), Arbitraries.integers())
@@ -518,8 +517,6 @@ class CodecTest {
   Arbitrary<Query.Answer> answers() {
     return Arbitraries.oneOf(
         Combinators.combine(keyValues().injectNull(0.3), longs()).as(Query.KeyAnswer::new),
-        Combinators.combine(keyValues().list().ofMaxSize(4), Arbitraries.of(true, false), longs())
-            .as(Query.PageAnswer::new),
         Combinators.combine(changes().list().ofMaxSize(4), longs(), longs(), longs())
             .as(Query.ChangesAnswer::new),
         Combinators.combine(

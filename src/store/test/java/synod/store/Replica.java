@@ -113,17 +113,8 @@ public final class Replica {
   }
 
   public List<KeyValue> keys() {
-    List<KeyValue> all = new ArrayList<>();
-    byte[] after = {};
-    while (true) {
-      Query query = new Query.ListKeys(new byte[0], after, KvLimits.MAX_LIST_LIMIT);
-      Query.PageAnswer page = (Query.PageAnswer) machine.read(query);
-      all.addAll(page.entries());
-      if (!page.more()) {
-        return all;
-      }
-      after = all.get(all.size() - 1).key();
-    }
+    Query.Range all = new Query.Range(Selection.all(KeyRange.ALL), Query.Range.PRESENT);
+    return ((Query.RangeAnswer) read(all)).entries();
   }
 
   /** Runs a range query and merges all parts of the answer. */

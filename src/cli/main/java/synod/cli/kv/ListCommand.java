@@ -12,12 +12,14 @@ import synod.cli.io.JsonOutput;
 import synod.cli.io.Text;
 import synod.cli.io.UsageException;
 import synod.cli.io.Waiting;
-import synod.cli.remote.KeyPages;
 import synod.cli.remote.StoreCommand;
 import synod.client.InternalClient;
+import synod.model.KeyRange;
 import synod.model.KeyValue;
+import synod.model.Selection.Content;
+import synod.model.internal.KvLimits;
 import synod.model.internal.Query;
-import synod.model.internal.Query.PageAnswer;
+import synod.model.internal.Query.RangeAnswer;
 
 /** {@code list}: prints one line per key, with the key and value separated by a tab. */
 @Command(
@@ -50,13 +52,13 @@ public final class ListCommand extends StoreCommand {
       names = "--from",
       paramLabel = "KEY",
       description = "Start at this key, instead of using PREFIX.")
-  private String from;
+  private String from = "";
 
   @Option(
       names = "--to",
       paramLabel = "KEY",
       description = "Stop before this key, instead of using PREFIX.")
-  private String to;
+  private String to = "";
 
   @Option(names = "--keys-only", description = "Omit the values.")
   private boolean keysOnly;
@@ -74,17 +76,12 @@ public final class ListCommand extends StoreCommand {
 
   @Override
   public int run() {
-
+    Query.Range query = query();
+    RangeAnswer page =
+        Waiting.result(InternalClient.readPage(client(), query, read.with(timeout())));
     if (count) {
-      long number =
-          ask("GET", "/v1/kv?count=true&" + range() + read.parameters()).path("count").asLong();
-      return print(JsonOutput.object().put("count", number), Long.toString(number));
+      return print(JsonOutput.object().put("count", page.count()), Long.toString(page.count()));
     }
-    boolean isPlain = from == null && to == null && revision == null && !keysOnly;
-    PageAnswer page =
-        isPlain
-            ? readPage()
-            : KeyPages.read(access().nodes(), range() + page() + read.parameters(), timeout());
     page.entries().forEach(entry -> access().knownKeys().remember(entry.key()));
     if (wantsJson()) {
       streams().line(json(page).toString());
@@ -94,47 +91,44 @@ public final class ListCommand extends StoreCommand {
       String key = Text.printable(entry.key());
       streams().line(keysOnly ? key : key + "\t" + Text.printable(entry.value()));
     }
-    if (page.more()) {
+    if (page.isTruncated()) {
       KeyValue last = page.entries().get(page.entries().size() - 1);
       say("more keys follow: --after " + Text.printable(last.key()));
     }
     return ExitCode.OK;
   }
 
-  /** Reads one page of the prefix through the client, which fails over between nodes. */
-  private PageAnswer readPage() {
-    Query query = new Query.ListKeys(Text.utf8(prefix), Text.utf8(after), limit);
-    return Waiting.result(
-        InternalClient.read(client(), query, read.with(timeout()), PageAnswer.class::cast));
+  private Query.Range query() {
+    if (limit < 1 || limit > KvLimits.MAX_LIST_LIMIT) {
+      throw new UsageException("--limit: from 1 to " + KvLimits.MAX_LIST_LIMIT + ", not " + limit);
+    }
+    if (revision != null && revision < 0) {
+      throw new UsageException("--revision: at least 0, not " + revision);
+    }
+    Content content = count ? Content.COUNT : keysOnly ? Content.KEYS : Content.ALL;
+    long at = revision == null ? Query.Range.PRESENT : revision;
+    return Query.Range.page(range(), Text.utf8(after), limit, content, at);
   }
 
-  /** The selected key range, as query parameters of {@code GET /v1/kv}. */
-  private String range() {
-    if (!prefix.isEmpty() && (from != null || to != null)) {
+  private KeyRange range() {
+    if (from.isEmpty() && to.isEmpty()) {
+      return KeyRange.withPrefix(Text.utf8(prefix));
+    }
+    if (!prefix.isEmpty()) {
       throw new UsageException("give a PREFIX, or --from and --to, and not both");
     }
-    String range =
-        from == null && to == null
-            ? "prefix=" + encoded(prefix)
-            : "from=" + encoded(from) + "&to=" + encoded(to);
-    return revision == null ? range : range + "&revision=" + revision;
+    return new KeyRange(
+        from.isEmpty() ? KeyRange.ALL.key() : Text.utf8(from),
+        to.isEmpty() ? KeyRange.ALL.end() : Text.utf8(to));
   }
 
-  private String page() {
-    return "&after=" + encoded(after) + "&limit=" + limit + "&keys-only=" + keysOnly;
-  }
-
-  private static String encoded(String text) {
-    return text == null ? "" : Text.percentEncoded(text);
-  }
-
-  private ObjectNode json(PageAnswer page) {
+  private ObjectNode json(RangeAnswer page) {
     ObjectNode json = JsonOutput.object();
     ArrayNode entries = json.putArray("entries");
     for (KeyValue entry : page.entries()) {
       ObjectNode shown = JsonOutput.of(entry);
       entries.add(keysOnly ? shown.without(List.of("value", "value64")) : shown);
     }
-    return json.put("more", page.more()).put("revision", page.revision());
+    return json.put("more", page.isTruncated()).put("revision", page.readAt());
   }
 }

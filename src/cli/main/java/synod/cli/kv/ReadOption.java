@@ -15,11 +15,6 @@ final class ReadOption {
       description = "Like --stale, but wait until the replica has reached this revision.")
   private long minRevision;
 
-  /** Returns these options as query parameters of the HTTP API, each preceded by an ampersand. */
-  String parameters() {
-    return stale || minRevision > 0 ? "&consistency=stale&min-revision=" + minRevision : "";
-  }
-
   ReadOptions with(Duration timeout) {
     ReadOptions options =
         stale || minRevision > 0 ? ReadOptions.staleFrom(minRevision) : ReadOptions.LINEARIZABLE;

@@ -34,8 +34,10 @@ import synod.cli.Main;
 import synod.cli.io.Streams;
 import synod.cli.kv.FakeNode.Received;
 import synod.cli.kv.FakeNode.Reply;
+import synod.model.KeyRange;
 import synod.model.KeyValue;
 import synod.model.Reason;
+import synod.model.Selection.Content;
 import synod.model.internal.Command;
 import synod.model.internal.Command.Condition;
 import synod.model.internal.Query;
@@ -442,33 +444,43 @@ class OneShotTest {
         List.of(
             new KeyValue(utf8("a"), utf8("1"), 1, 1, 1, 0),
             new KeyValue(utf8("b\n"), new byte[] {-1}, 2, 2, 1, 0));
-    FakeNode node = gateway(answered(new Query.PageAnswer(entries, true, 9)));
+    FakeNode node = gateway(answered(new Query.RangeAnswer(entries, true, 3, null, 9, 9)));
     assertThat(run("list", "p q", "--limit", "2", "--after", "x/y")).isZero();
     assertThat(printed()).isEqualTo("a\t1\nb\\n\t\\xff\n");
     assertThat(complaint()).isEqualTo("synod: more keys follow: --after b\\n\n");
     assertThat(((Operation.LinearizableRead) node.operations().get(0)).query())
         .usingRecursiveComparison()
-        .isEqualTo(new Query.ListKeys(utf8("p q"), utf8("x/y"), 2));
+        .isEqualTo(
+            Query.Range.page(
+                KeyRange.withPrefix(utf8("p q")),
+                utf8("x/y"),
+                2,
+                Content.ALL,
+                Query.Range.PRESENT));
   }
 
   @Test
   void listAsksForRangesCountsAndThePast() {
-    FakeNode node =
-        node(
-            Reply.json(
-                200,
-                "{\"count\":3,\"entries\":[{\"key64\":\"YQ==\"}],\"more\":false,\"revision\":9}"));
+    List<KeyValue> entries = List.of(new KeyValue(utf8("a"), utf8(""), 1, 1, 1, 0));
+    FakeNode node = gateway(answered(new Query.RangeAnswer(entries, false, 3, null, 9, 9)));
     assertThat(run("list", "p", "--count", "--revision", "8")).isZero();
     assertThat(run("list", "--from", "a", "--to", "b c", "--keys-only")).isZero();
     assertThat(printed()).isEqualTo("3\na\n");
 
-    assertThat(node.received)
-        .extracting(Received::target)
-        .satisfiesExactly(
-            count -> assertThat(count).startsWith("/v1/kv?count=true&prefix=p&revision=8&"),
-            range ->
-                assertThat(range)
-                    .startsWith("/v1/kv?from=a&to=b%20c&after=&limit=100&keys-only=true&"));
+    KeyRange range = new KeyRange(utf8("a"), utf8("b c"));
+    assertThat(node.operations())
+        .map(operation -> ((Operation.Read) operation).query())
+        .containsExactly(
+            Query.Range.page(KeyRange.withPrefix(utf8("p")), utf8(""), 100, Content.COUNT, 8),
+            Query.Range.page(range, utf8(""), 100, Content.KEYS, Query.Range.PRESENT));
+  }
+
+  @Test
+  void listReportsARevisionThatCannotBeRead() {
+    gateway(answered(new Query.Unreadable(5, 9)));
+    assertThat(run("list", "--revision", "4")).isEqualTo(1);
+    assertThat(run("list", "--revision", "10")).isEqualTo(1);
+    assertThat(complaint()).containsSubsequence("compacted", "in the future").hasLineCount(2);
   }
 
   // Tests of the status and chaos commands
@@ -640,6 +652,8 @@ class OneShotTest {
         "put k v --timeout 0s         | 0s",
         "put k v --wat                | --wat",
         "cas k x v                    | 'x'",
+        "list --limit 0               | from 1 to 1000, not 0",
+        "list --revision -1           | at least 0, not -1",
         "list --limit many            | many",
         "get k --http nowhere         | nowhere",
         "get k --http nowhere:99999   | nowhere:99999",
@@ -660,13 +674,12 @@ class OneShotTest {
   void anOversizedRequestIsNotSent() throws IOException {
     FakeNode node = node(APPLIED);
     assertThat(run("put", "", "v")).isEqualTo(1);
-    assertThat(run("list", "--limit", "0")).isEqualTo(1);
     Path large =
         Files.write(directory.resolve("large"), new byte[RequestLimits.HIGHEST.maxBytes() + 1]);
     assertThat(run("put", "k", "--file", large.toString())).isEqualTo(1);
     assertThat(run("put", "k", "--file", directory.resolve("missing").toString())).isEqualTo(1);
     assertThat(node.received).isEmpty();
-    assertThat(complaint().lines()).hasSize(4).allMatch(line -> line.startsWith("synod: "));
+    assertThat(complaint().lines()).hasSize(3).allMatch(line -> line.startsWith("synod: "));
   }
 
   @Test

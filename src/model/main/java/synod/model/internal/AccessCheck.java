@@ -146,9 +146,6 @@ record AccessCheck(AccessControl access, AccessControl.User user)
     if (query instanceof Query.Get get) {
       return mayRead(KeyRange.of(get.key()));
     }
-    if (query instanceof Query.ListKeys list) {
-      return mayRead(KeyRange.withPrefix(list.prefix())) || mayRead(list.within());
-    }
     if (query instanceof Query.Range range) {
       return mayRead(range.selection().range());
     }

@@ -156,11 +156,6 @@ public final class KvLimits {
     if (query instanceof Query.Get get) {
       return checkKey(get.key());
     }
-    if (query instanceof Query.ListKeys list) {
-      return outside("the limit", list.limit(), 1, MAX_LIST_LIMIT)
-          .or(() -> outside("the revision", list.revision(), Query.Range.PRESENT, Long.MAX_VALUE))
-          .or(() -> checkKey(list.within().key()));
-    }
     if (query instanceof Query.ListChanges list) {
       return outside("the revision", list.from(), 1, Long.MAX_VALUE)
           .or(() -> outside("the position", list.position(), 0, Integer.MAX_VALUE))

@@ -19,31 +19,6 @@ public sealed interface Query {
   }
 
   /**
-   * Lists the keys with a prefix, in byte order. The fields {@code revision}, {@code keysOnly} and
-   * {@code within} are used only within a node and are not encoded.
-   *
-   * @param prefix empty for all keys
-   * @param after an exclusive lower bound; empty for none
-   * @param limit the maximum number of keys, from 1 to {@link KvLimits#MAX_LIST_LIMIT}
-   * @param revision the revision to read, or {@link Range#PRESENT}
-   * @param keysOnly whether to return empty values
-   * @param within restricts the keys to this range
-   */
-  record ListKeys(
-      byte[] prefix, byte[] after, int limit, long revision, boolean keysOnly, KeyRange within)
-      implements Query {
-    public ListKeys {
-      Objects.requireNonNull(prefix, "prefix");
-      Objects.requireNonNull(after, "after");
-      Objects.requireNonNull(within, "within");
-    }
-
-    public ListKeys(byte[] prefix, byte[] after, int limit) {
-      this(prefix, after, limit, Range.PRESENT, false, KeyRange.ALL);
-    }
-  }
-
-  /**
    * Reads a range of keys at a revision, with etcd's options. Each answer is limited in size and in
    * the number of keys scanned; continue from {@link RangeAnswer#next}.
    *
@@ -61,6 +36,26 @@ public sealed interface Query {
 
     public Range(Selection selection, long revision) {
       this(selection, revision, ALL_CHANGES);
+    }
+
+    /**
+     * Returns the query for one page of a range, in key order.
+     *
+     * @param range a range with an end, not a single key
+     * @param after an exclusive lower bound, such as the last key of the previous page; empty for
+     *     none
+     * @param limit the maximum number of keys; 0 for no limit other than the size of an answer
+     */
+    public static Range page(
+        KeyRange range, byte[] after, int limit, Selection.Content content, long revision) {
+      KeyRange rest =
+          Arrays.compareUnsigned(after, range.key()) < 0
+              ? range
+              : new KeyRange(Arrays.copyOf(after, after.length + 1), range.end());
+      Selection.Bounds none = Selection.Bounds.NONE;
+      return new Range(
+          new Selection(rest, limit, Selection.SortTarget.KEY, false, none, none, content),
+          revision);
     }
   }
 
@@ -176,6 +171,11 @@ public sealed interface Query {
       entries = List.copyOf(entries);
     }
 
+    /** Whether keys were left out, because of either the limit or the size of the answer. */
+    public boolean isTruncated() {
+      return more || next != null;
+    }
+
     @Override
     public boolean equals(Object other) {
       return other instanceof RangeAnswer that
@@ -273,24 +273,6 @@ public sealed interface Query {
   record LeasesAnswer(List<OpenLease> leases, boolean more, long revision) implements Answer {
     public LeasesAnswer {
       leases = List.copyOf(leases);
-    }
-  }
-
-  /**
-   * A page of keys.
-   *
-   * @param more whether more keys follow this page
-   * @param readAt the revision that was read
-   */
-  record PageAnswer(List<KeyValue> entries, boolean more, long readAt, long revision)
-      implements Answer {
-    public PageAnswer {
-      entries = List.copyOf(entries);
-    }
-
-    /** Creates a page that was read at the current revision. */
-    public PageAnswer(List<KeyValue> entries, boolean more, long revision) {
-      this(entries, more, revision, revision);
     }
   }
 }

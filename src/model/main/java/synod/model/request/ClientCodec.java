@@ -112,9 +112,6 @@ public final class ClientCodec {
     if (query instanceof Query.Revisions revisions) {
       return revisions.prefix().length;
     }
-    if (query instanceof Query.ListKeys list) {
-      return list.prefix().length + list.after().length;
-    }
     if (query instanceof Query.Range range) {
       KeyRange keys = range.selection().range();
       return keys.key().length + keys.end().length;

@@ -14,7 +14,6 @@ import synod.model.internal.Query;
 public final class QueryCodec {
   // These type codes are part of the binary format and must never be reassigned.
   private static final int GET = 1;
-  private static final int LIST_KEYS = 2;
   private static final int LIST_CHANGES = 3;
   private static final int LIST_SESSIONS = 4;
   private static final int RANGE = 5;
@@ -23,7 +22,6 @@ public final class QueryCodec {
   private static final int GET_REVISIONS = 8;
 
   private static final int KEY = 1;
-  private static final int PAGE = 2;
   private static final int CHANGES = 3;
   private static final int SESSIONS = 4;
   private static final int PART_OF_RANGE = 5;
@@ -37,8 +35,6 @@ public final class QueryCodec {
   public static void writeQuery(ByteWriter to, Query query) {
     if (query instanceof Query.Get get) {
       to.oneByte(GET).bytes(get.key());
-    } else if (query instanceof Query.ListKeys list) {
-      to.oneByte(LIST_KEYS).bytes(list.prefix()).bytes(list.after()).varint(list.limit());
     } else if (query instanceof Query.ListChanges list) {
       to.oneByte(LIST_CHANGES).bytes(list.prefix()).varint(list.from());
       to.varint(list.position()).varint(list.limit());
@@ -63,7 +59,6 @@ public final class QueryCodec {
     int kind = from.oneByte();
     return switch (kind) {
       case GET -> new Query.Get(from.bytes());
-      case LIST_KEYS -> new Query.ListKeys(from.bytes(), from.bytes(), FieldCodec.readInt(from));
       case LIST_CHANGES ->
           new Query.ListChanges(
               from.bytes(), from.varint(), FieldCodec.readInt(from), FieldCodec.readInt(from));
@@ -83,9 +78,6 @@ public final class QueryCodec {
   public static void writeAnswer(ByteWriter to, Query.Answer answer) {
     if (answer instanceof Query.KeyAnswer key) {
       to.oneByte(KEY).optional(key.found(), FieldCodec::writeKeyValue).varint(key.revision());
-    } else if (answer instanceof Query.PageAnswer page) {
-      to.oneByte(PAGE).list(page.entries(), FieldCodec::writeKeyValue);
-      to.bool(page.more()).varint(page.revision());
     } else if (answer instanceof Query.ChangesAnswer page) {
       to.oneByte(CHANGES).list(page.changes(), QueryCodec::writeChange);
       to.varint(page.next())
@@ -118,8 +110,6 @@ public final class QueryCodec {
     int kind = from.oneByte();
     return switch (kind) {
       case KEY -> new Query.KeyAnswer(from.optional(FieldCodec::readKeyValue), from.varint());
-      case PAGE ->
-          new Query.PageAnswer(from.list(FieldCodec::readKeyValue), from.bool(), from.varint());
       case CHANGES ->
           new Query.ChangesAnswer(
               from.list(QueryCodec::readChange),

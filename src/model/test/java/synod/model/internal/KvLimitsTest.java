@@ -35,11 +35,11 @@ class KvLimitsTest {
   }
 
   @Test
-  void listsHaveOneToAThousandKeys() {
-    assertThat(KvLimits.check(list(NOTHING, NOTHING, 1))).isEmpty();
-    assertThat(KvLimits.check(list(new byte[4096], new byte[4096], 1_000))).isEmpty();
+  void listsHaveOneToAThousandChanges() {
+    assertThat(KvLimits.check(new Query.ListChanges(NOTHING, 1, 1))).isEmpty();
+    assertThat(KvLimits.check(new Query.ListChanges(new byte[4096], 1, 1_000))).isEmpty();
     for (int limit : new int[] {0, -1, 1_001}) {
-      assertThat(KvLimits.check(list(NOTHING, NOTHING, limit)))
+      assertThat(KvLimits.check(new Query.ListChanges(NOTHING, 1, limit)))
           .contains("the limit is " + limit + "; it must be from 1 to 1000");
     }
   }
@@ -127,9 +127,5 @@ class KvLimitsTest {
 
   private static Command put(byte[] key, byte[] value) {
     return new Command.Put(key, value, Condition.NONE, false);
-  }
-
-  private static Query list(byte[] prefix, byte[] after, int limit) {
-    return new Query.ListKeys(prefix, after, limit);
   }
 }

@@ -230,8 +230,8 @@ class ClientCodecTest {
   private static Arbitrary<Query> queries() {
     Arbitrary<Query> gets = bytes().map(Query.Get::new);
     Arbitrary<Query> lists =
-        Combinators.combine(bytes(), bytes(), Arbitraries.integers().greaterOrEqual(0))
-            .as(Query.ListKeys::new);
+        Combinators.combine(bytes(), numbers(), Arbitraries.integers().greaterOrEqual(0))
+            .as(Query.ListChanges::new);
     return Arbitraries.oneOf(gets, lists);
   }
 
@@ -268,7 +268,9 @@ class ClientCodecTest {
         Combinators.combine(keyValues().injectNull(0.3), numbers()).as(Query.KeyAnswer::new);
     Arbitrary<Query.Answer> pages =
         Combinators.combine(keyValues().list().ofMaxSize(4), Arbitraries.of(true, false), numbers())
-            .as(Query.PageAnswer::new);
+            .as(
+                (entries, more, revision) ->
+                    new Query.RangeAnswer(entries, more, entries.size(), null, revision, revision));
     return Arbitraries.oneOf(keys, pages);
   }
 

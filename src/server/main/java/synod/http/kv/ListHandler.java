@@ -58,12 +58,14 @@ public final class ListHandler {
    *     page
    */
   record Page(List<KeyJson> entries, boolean more, String next, long revision) {
-    static Page of(Query.PageAnswer answer, boolean keysOnly) {
+    static Page of(Query.RangeAnswer answer, boolean keysOnly) {
       List<KeyValue> entries = answer.entries();
       return new Page(
           entries.stream().map(keysOnly ? KeyJson::withoutValue : KeyJson::of).toList(),
-          answer.more(),
-          answer.more() ? PercentEncoding.encode(entries.get(entries.size() - 1).key()) : null,
+          answer.isTruncated(),
+          answer.isTruncated()
+              ? PercentEncoding.encode(entries.get(entries.size() - 1).key())
+              : null,
           answer.readAt());
     }
   }
@@ -72,13 +74,15 @@ public final class ListHandler {
     long revision = target.number("revision", 0, Long.MAX_VALUE, Query.Range.PRESENT);
     KeyRange range = range(target);
     if (target.flag("count")) {
-      return count(request, target, new Query.Range(numberOf(range), revision));
+      return count(
+          request,
+          target,
+          Query.Range.page(range, new byte[0], 0, Selection.Content.COUNT, revision));
     }
     int limit = RequestOptions.limit(target);
     boolean keysOnly = target.flag("keys-only");
-    Query query =
-        new Query.ListKeys(
-            target.bytes("prefix"), target.bytes("after"), limit, revision, keysOnly, range);
+    Selection.Content content = keysOnly ? Selection.Content.KEYS : Selection.Content.ALL;
+    Query query = Query.Range.page(range, target.bytes("after"), limit, content, revision);
     // Large pages are slow to encode, so do that off the event loop.
     Executor executor = shared.services().system().executionContext();
     return reads.query(
@@ -91,7 +95,7 @@ public final class ListHandler {
   }
 
   private static HttpResponse answer(Outcome outcome, long revision, boolean keysOnly) {
-    Query.PageAnswer page = Problems.answer(outcome, Query.PageAnswer.class, revision);
+    Query.RangeAnswer page = Problems.answer(outcome, Query.RangeAnswer.class, revision);
     return Json.response(200, Page.of(page, keysOnly))
         .addHeader("Synod-Store-Revision", page.readAt());
   }
@@ -110,17 +114,6 @@ public final class ListHandler {
   private static byte[] bound(RequestTarget target, String name) {
     byte[] bound = target.bytes(name);
     return bound.length == 0 ? NO_BOUND : bound;
-  }
-
-  private static Selection numberOf(KeyRange range) {
-    return new Selection(
-        range,
-        0,
-        Selection.SortTarget.KEY,
-        false,
-        Selection.Bounds.NONE,
-        Selection.Bounds.NONE,
-        Selection.Content.COUNT);
   }
 
   /** The number of keys at a revision. */

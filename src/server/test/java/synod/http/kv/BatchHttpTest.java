@@ -111,7 +111,8 @@ class BatchHttpTest {
   @Test
   void aBatchOfPagesReleasesAllItsMemory() throws Exception {
     Operation page =
-        new Operation.LinearizableRead(new Query.ListKeys(new byte[0], new byte[0], 1));
+        new Operation.LinearizableRead(
+            new Query.Range(Selection.all(KeyRange.ALL), Query.Range.PRESENT));
     List<Request> pages =
         List.of(new Request(1, page, null, 5_000), new Request(2, page, null, 5_000));
 

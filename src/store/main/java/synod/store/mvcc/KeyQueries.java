@@ -1,7 +1,6 @@
 package synod.store.mvcc;
 
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.function.Function;
 import synod.model.KeyChange;
@@ -32,38 +31,10 @@ public final class KeyQueries {
     return new Query.KeyAnswer(found == null ? null : keys.keyValue(found), keys.revision());
   }
 
-  public static Query.Answer list(KeySpace keys, Query.ListKeys query) {
-    long at = query.revision() == Query.Range.PRESENT ? keys.revision() : query.revision();
-    if (!isReadable(keys, at)) {
-      return new Query.Unreadable(keys.oldestReadable(), keys.revision());
-    }
-    KeyRange prefixed = KeyRange.withPrefix(query.prefix());
-    byte[] from = max(max(prefixed.key(), query.within().key()), KeyIndex.successor(query.after()));
-    int limit = Math.max(1, Math.min(query.limit(), KvLimits.MAX_LIST_LIMIT));
-    Selection rest = Selection.all(new KeyRange(from, prefixed.end()));
-    List<KeyValue> entries = new ArrayList<>();
-    long bytes = 0;
-    for (KeyVersion version : keys.range(new Query.Range(inKeyOrder(rest, limit + 1), at))) {
-      if (!query.within().contains(version.key())) {
-        break;
-      }
-      bytes += version.key().length + (query.keysOnly() ? 0 : version.valueBytes());
-      if (entries.size() == limit || (bytes > KvLimits.MAX_PAGE_BYTES && !entries.isEmpty())) {
-        return new Query.PageAnswer(entries, true, at, keys.revision());
-      }
-      entries.add(query.keysOnly() ? version.with(NO_VALUE) : keys.keyValue(version));
-    }
-    return new Query.PageAnswer(entries, false, at, keys.revision());
-  }
-
   /** Reads from disk only for the compacted revision itself. */
   private static boolean isReadable(KeySpace keys, long at) {
     return at <= keys.revision()
         && (at > keys.compacted() || (at == keys.compacted() && at >= keys.oldestReadable()));
-  }
-
-  private static byte[] max(byte[] one, byte[] other) {
-    return Arrays.compareUnsigned(one, other) < 0 ? other : one;
   }
 
   /** Returns the whole range if it fits in one page; otherwise returns the first page. */

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import synod.model.KeyRange;
+import synod.model.Selection.Content;
 import synod.model.internal.Command;
 import synod.model.internal.Command.Condition;
 import synod.model.internal.KvLimits;
@@ -50,9 +51,10 @@ class KeysTest {
       String changed = "a" + i;
       client.applyMany(501, key -> Replica.put(key == 0 ? changed : "other" + key, value));
     }
-    Query past = new Query.ListKeys(bytes("a"), bytes(""), 100, revision, false, KeyRange.ALL);
-    Query.PageAnswer page = (Query.PageAnswer) replica.machine.read(past);
-    assertThat(page.more()).isFalse();
+    Query past =
+        Query.Range.page(KeyRange.withPrefix(bytes("a")), bytes(""), 100, Content.ALL, revision);
+    Query.RangeAnswer page = (Query.RangeAnswer) replica.machine.read(past);
+    assertThat(page.isTruncated()).isFalse();
     assertThat(page.entries()).hasSize(20).allMatch(entry -> entry.text().equals("1"));
   }
 
@@ -158,7 +160,7 @@ class KeysTest {
     client.apply(new Command.Put(high, bytes("1"), NONE, false));
     client.put("a", "1");
 
-    assertThat(((Query.PageAnswer) replica.machine.read(new Query.ListKeys(high, bytes(""), 10))))
+    assertThat(((Query.RangeAnswer) replica.machine.read(page(high, bytes(""), 10))))
         .extracting(page -> page.entries().size())
         .isEqualTo(1);
     assertThat(replica.keys()).hasSize(2);
@@ -188,7 +190,8 @@ class KeysTest {
 
   @Test
   void aPageIsBoundedInBytesButNeverEmpty() {
-    String half = "x".repeat(KvLimits.MAX_PAGE_BYTES / 2 - 1);
+    // An entry counts 100 bytes in addition to its key and value.
+    String half = "x".repeat(KvLimits.MAX_PAGE_BYTES / 2 - 101);
     String whole = "x".repeat(MIB);
     client.put("a", half);
     client.put("b", half);
@@ -206,24 +209,27 @@ class KeysTest {
     client.put("b", "1");
     assertThat(replica.machine.read(new Query.Get(bytes("none"))))
         .isEqualTo(new Query.KeyAnswer(null, 3));
-    assertThat(replica.machine.read(new Query.ListKeys(bytes("x"), bytes(""), 1)).revision())
-        .isEqualTo(3);
-    assertThat(replica.machine.read(new Query.ListKeys(bytes(""), bytes(""), 1)).revision())
-        .isEqualTo(3);
+    assertThat(replica.machine.read(page(bytes("x"), bytes(""), 1)).revision()).isEqualTo(3);
+    assertThat(replica.machine.read(page(bytes(""), bytes(""), 1)).revision()).isEqualTo(3);
   }
 
   private Result putIf(Condition condition, String value) {
     return client.apply(new Command.Put(bytes("a"), bytes(value), condition, false));
   }
 
+  private static Query page(byte[] prefix, byte[] after, int limit) {
+    return Query.Range.page(
+        KeyRange.withPrefix(prefix), after, limit, Content.ALL, Query.Range.PRESENT);
+  }
+
   private String list(String prefix, String after, int limit) {
-    Query query = new Query.ListKeys(bytes(prefix), bytes(after), limit);
-    Query.PageAnswer page = (Query.PageAnswer) replica.machine.read(query);
+    Query query = page(bytes(prefix), bytes(after), limit);
+    Query.RangeAnswer page = (Query.RangeAnswer) replica.machine.read(query);
     String keys =
         page.entries().stream()
             .map(entry -> new String(entry.key(), UTF_8))
             .collect(Collectors.joining(","));
-    return page.more() ? keys + ",…" : keys;
+    return page.isTruncated() ? keys + ",…" : keys;
   }
 
   private static Result.Applied applied(long revision, long version) {
