@@ -34,7 +34,7 @@ public final class BenchCommand extends BenchmarkCommand<BenchReport> implements
   private String base;
 
   @Mixin private LoadOptions loads;
-  @Mixin private RoundOptions rounds;
+  @Mixin private WarmRoundOptions rounds;
 
   public BenchCommand() {
     super(new BenchReport(), Map.of());
@@ -57,7 +57,8 @@ public final class BenchCommand extends BenchmarkCommand<BenchReport> implements
       List<Load> all = loads.loads().stream().map(load -> load.at(size.varied())).toList();
       int outstanding = all.stream().mapToInt(Load::outstanding).max().orElseThrow();
       List<Target> made = targets.targets(directory, size.nodes(), outstanding, loads.stale());
-      new BenchRun(made, all, loads.workload(size), report, this::say).play(rounds.rounds());
+      new BenchRun(made, all, loads.workload(size), report, this::say)
+          .play(rounds.rounds(), rounds.passes);
       made.forEach(target -> target.servers().close());
     }
   }

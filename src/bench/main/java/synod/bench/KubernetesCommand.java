@@ -54,7 +54,7 @@ final class KubernetesCommand extends BenchmarkCommand<BenchReport> {
       description = "Updates in flight; each number is a separate load (${DEFAULT-VALUE}).")
   private List<Integer> outstanding;
 
-  @Mixin private RoundOptions rounds;
+  @Mixin private WarmRoundOptions rounds;
 
   KubernetesCommand() {
     super(new BenchReport(), Map.of("--targets", "grpc,etcd"));
@@ -82,7 +82,7 @@ final class KubernetesCommand extends BenchmarkCommand<BenchReport> {
     report.compareWith(TargetName.ETCD);
     List<Target> targets = stores.names().stream().map(this::target).toList();
     new BenchRun(targets, all, KubernetesDriver.workload(objects), report, this::say)
-        .play(rounds.rounds());
+        .play(rounds.rounds(), rounds.passes);
   }
 
   private Target target(String name) {

@@ -8,7 +8,7 @@ import picocli.CommandLine.Option;
 import synod.bench.scenario.Rounds;
 
 /** Options for the number and length of rounds. */
-final class RoundOptions {
+class RoundOptions {
   @Option(
       names = "--rounds",
       paramLabel = "N",
@@ -28,7 +28,7 @@ final class RoundOptions {
       paramLabel = "SECONDS",
       defaultValue = "20",
       description =
-          "Warm-up time of each target before the first round; in bench and bench kubernetes, etcd gets a quarter of it (${DEFAULT-VALUE}).")
+          "Warm-up time of each target; in bench and bench kubernetes, the time of one pass, of which etcd gets a quarter (${DEFAULT-VALUE}).")
   private double warmUpSeconds;
 
   void check() {

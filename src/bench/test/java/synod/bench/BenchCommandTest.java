@@ -57,6 +57,7 @@ class BenchCommandTest {
             "--rounds=2",
             "--seconds=1",
             "--warm-up=0.5",
+            "--warm-up-passes=2",
             "--seed=1",
             "--dir=" + directory,
             "--json=" + directory.resolve("r.json"));

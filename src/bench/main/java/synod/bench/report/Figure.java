@@ -17,6 +17,10 @@ public enum Figure {
   SERVER_CPU("serverCpuMillisPer1000", "SERVER CPU ms/1000", 1),
   CLIENT_CPU("clientCpuMillisPer1000", "CLIENT CPU ms/1000", 1),
   CPU("cpuMillisPer1000", "CPU ms/1000", 1),
+  /**
+   * The JIT compilers' share of the servers' CPU time, which is small once the servers are warm.
+   */
+  JIT("compilerPercent", "JIT %", 0),
   /** Disk flushes per operation, summed over all servers. */
   FLUSHES("flushesPerOperation", "FLUSHES/OP", 3),
   /**

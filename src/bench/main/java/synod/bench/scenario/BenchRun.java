@@ -42,17 +42,33 @@ public record BenchRun(
   private static final int QUIET_BYTES = 64 << 10;
   private static final int QUIET_POLLS_MAX = 50;
 
+  /** A server is quiet if it uses at most this much CPU time within {@link #QUIET_TIME}. */
+  private static final Duration QUIET_CPU = QUIET_TIME.dividedBy(10);
+
+  /**
+   * Servers are warm for a workload if their JIT compilers take at most this share of the CPU time.
+   */
+  private static final int WARM_COMPILER_PERCENT = 10;
+
   public BenchRun {
     targets = new ArrayList<>(targets);
   }
 
-  /** Runs all rounds, closes the clients, and leaves the servers running. */
-  public void play(Rounds rounds) throws InterruptedException {
+  /**
+   * Runs all rounds, closes the clients, and leaves the servers running.
+   *
+   * @param warmUpPasses the maximum number of passes over all workloads before the first round
+   */
+  public void play(Rounds rounds, int warmUpPasses) throws InterruptedException {
     try {
       fill();
-      for (int round = rounds.first(); round <= rounds.count(); round++) {
-        Duration window = round == 0 ? rounds.warmUp().dividedBy(loads.size()) : rounds.window();
-        pass(round, rounds.name(round), window);
+      if (!rounds.warmUp().isZero()) {
+        for (Target target : List.copyOf(targets)) {
+          warmUp(target, rounds, warmUpPasses);
+        }
+      }
+      for (int round = 1; round <= rounds.count(); round++) {
+        round(rounds.name(round), rounds.window());
       }
     } finally {
       targets.forEach(Target::close);
@@ -76,18 +92,39 @@ public record BenchRun(
     }
   }
 
-  /** Runs every workload once on every target. Results of the warm-up round are not recorded. */
-  private void pass(int round, String name, Duration window) throws InterruptedException {
+  /**
+   * Repeats all workloads until the servers' compilers are quiet during each of them. A fixed time
+   * is not enough: a JVM compiles a method after a number of calls, so slow workloads and slow
+   * machines need longer, and each new workload invalidates code that was compiled for the others.
+   */
+  private void warmUp(Target target, Rounds rounds, int passes) throws InterruptedException {
+    // etcd has no JIT compiler, and its memory grows with every write.
+    int divisor = target.name().equals(TargetName.ETCD) ? 4 : 1;
+    Duration full = rounds.warmUp().dividedBy((long) divisor * loads.size());
+    Duration check = Collections.min(List.of(full, rounds.window()));
+    Set<Load> cold = new HashSet<>(loads);
+    try {
+      for (int pass = 1; pass <= passes && !cold.isEmpty(); pass++) {
+        progress.accept("warm-up of " + target.name() + ", pass " + pass);
+        for (Load load : loads) {
+          Duration window = cold.remove(load) ? full : check;
+          if (measure(target, load, window).get(Figure.JIT) > WARM_COMPILER_PERCENT) {
+            cold.add(load);
+          }
+        }
+      }
+    } catch (LostException e) {
+      remove(target, "in the warm-up: " + e.getMessage());
+    }
+  }
+
+  /** Measures every workload once on every target. */
+  private void round(String name, Duration window) throws InterruptedException {
     progress.accept(name);
     for (Load load : loads) {
       for (Target target : List.copyOf(targets)) {
-        // etcd has no JIT compiler, and its memory grows with every write.
-        boolean brief = round == 0 && target.name().equals(TargetName.ETCD);
         try {
-          Map<Figure, Double> figures = measure(target, load, brief ? window.dividedBy(4) : window);
-          if (round > 0) {
-            report.add(load, target.name(), figures);
-          }
+          report.add(load, target.name(), measure(target, load, window));
         } catch (LostException e) {
           remove(target, "in " + name + " at " + load.label() + ": " + e.getMessage());
         }
@@ -110,13 +147,16 @@ public record BenchRun(
     OutcomeCounts outcomes = new OutcomeCounts();
     try (Meter meter = Meter.start(target, load, workload, outcomes)) {
       Waiting.pause(rampUp(window));
+      Servers.CpuTime cpu = servers.cpuTime();
       meter.take();
       Waiting.pause(window);
       Map<Figure, Double> figures = meter.take();
+      figures.put(Figure.JIT, servers.cpuTime().compilerPercentSince(cpu));
       figures.put(Figure.RESIDENT, Processes.residentBytes(servers.pids()) / MEBIBYTE);
       figures.put(Figure.PEAK_RESIDENT, Processes.peakResidentBytes(servers.pids()) / MEBIBYTE);
       meter.finish();
       target.endLoad();
+      awaitQuietCpu(servers);
       long put = workload.bytesPut() - putBefore;
       if (put > 0 && !Double.isNaN(writtenBefore)) {
         figures.put(Figure.WRITTEN, (writtenWhenQuiet(servers) - writtenBefore) / put);
@@ -125,6 +165,20 @@ public record BenchRun(
       figures.put(Figure.FLUSHES, (after.flushes() - before.flushes()) / outcomes.successes());
       figures.put(Figure.ELECTIONS, after.elections() - before.elections());
       return figures;
+    }
+  }
+
+  /** Waits for the compilations and compactions that a workload left, which would slow the next. */
+  private static void awaitQuietCpu(Servers servers) {
+    List<Long> pids = servers.pids();
+    double used = Processes.cpuNanos(pids);
+    for (int i = 0; i < QUIET_POLLS_MAX && !Double.isNaN(used); i++) {
+      double before = used;
+      Waiting.pause(QUIET_TIME);
+      used = Processes.cpuNanos(pids);
+      if (used - before <= QUIET_CPU.multipliedBy(pids.size()).toNanos()) {
+        return;
+      }
     }
   }
 

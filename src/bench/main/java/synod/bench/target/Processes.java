@@ -1,11 +1,16 @@
 package synod.bench.target;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Reads the resource usage of processes. A result is NaN if there are no processes, if they have
@@ -13,6 +18,9 @@ import java.util.Optional;
  * /proc}.
  */
 public final class Processes {
+
+  /** The unit of the CPU times in {@code /proc}, which Linux fixes at 100 ticks per second. */
+  private static final double TICK_NANOS = 1e7;
 
   private Processes() {}
 
@@ -23,6 +31,49 @@ public final class Processes {
         .mapToDouble(time -> time.map(Duration::toNanos).map(Long::doubleValue).orElse(Double.NaN))
         .reduce(Double::sum)
         .orElse(Double.NaN);
+  }
+
+  /**
+   * CPU time that the JIT compilers of these processes have used, in nanoseconds; NaN unless all of
+   * them are JVMs. A JVM starts and ends compiler threads as it needs them, so the result is the
+   * time that no other live thread accounts for.
+   */
+  static double compilerCpuNanos(List<Long> pids) {
+    return pids.stream()
+        .mapToDouble(Processes::compilerCpuNanos)
+        .reduce(Double::sum)
+        .orElse(Double.NaN);
+  }
+
+  private static double compilerCpuNanos(long pid) {
+    Path process = Path.of("/proc", Long.toString(pid));
+    try (Stream<Path> threads = Files.list(process.resolve("task"))) {
+      Map<Boolean, List<String>> stats =
+          threads
+              .flatMap(thread -> stat(thread).stream())
+              .collect(Collectors.partitioningBy(stat -> stat.contains("CompilerThre")));
+      double others = stats.get(false).stream().mapToDouble(Processes::statCpuNanos).sum();
+      return stats.get(true).isEmpty()
+          ? Double.NaN
+          : stat(process).map(Processes::statCpuNanos).orElse(Double.NaN) - others;
+    } catch (IOException | UncheckedIOException e) {
+      return Double.NaN;
+    }
+  }
+
+  /** Reads the status line of a process or thread; empty if it has ended. */
+  private static Optional<String> stat(Path directory) {
+    try {
+      return Optional.of(Files.readString(directory.resolve("stat"), StandardCharsets.ISO_8859_1));
+    } catch (IOException e) {
+      return Optional.empty();
+    }
+  }
+
+  /** The user and system times are the 12th and 13th fields after the parenthesized name. */
+  private static double statCpuNanos(String stat) {
+    String[] fields = stat.substring(stat.lastIndexOf(')') + 2).split(" ", -1);
+    return (Long.parseLong(fields[11]) + Long.parseLong(fields[12])) * TICK_NANOS;
   }
 
   /** Mean number of bytes that these processes have written to storage since they started. */

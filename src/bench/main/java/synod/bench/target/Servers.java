@@ -110,6 +110,20 @@ public interface Servers extends AutoCloseable {
     return members().stream().flatMap(member -> member.pid().stream().boxed()).toList();
   }
 
+  /** CPU time of all members, in nanoseconds; NaN if unknown. */
+  record CpuTime(double total, double compilers) {
+    /** The JIT compilers' share of the CPU time since an earlier reading, in percent. */
+    public double compilerPercentSince(CpuTime before) {
+      return Math.max(0, 100 * (compilers - before.compilers) / (total - before.total));
+    }
+  }
+
+  /** Returns the CPU time that the members have used since they were started. */
+  default CpuTime cpuTime() {
+    List<Long> pids = pids();
+    return new CpuTime(Processes.cpuNanos(pids), Processes.compilerCpuNanos(pids));
+  }
+
   /** Names the members whose process has exited; empty if there are none. */
   default Optional<String> problem() {
     List<String> gone =

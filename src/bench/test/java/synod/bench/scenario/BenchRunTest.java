@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -13,6 +14,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import synod.bench.load.Driver;
 import synod.bench.load.KeyAccess;
 import synod.bench.load.Load;
@@ -22,6 +25,7 @@ import synod.bench.load.Workload;
 import synod.bench.report.BenchReport;
 import synod.bench.report.Reports;
 import synod.bench.target.NoServers;
+import synod.bench.target.Servers;
 import synod.bench.target.Target;
 
 @Timeout(120)
@@ -76,7 +80,7 @@ class BenchRunTest {
             Workload.uniform(10, 16, 10),
             results,
             line -> {})
-        .play(new Rounds(3, Duration.ofMillis(100), Duration.ofMillis(200)));
+        .play(new Rounds(3, Duration.ofMillis(100), Duration.ofMillis(200)), 8);
 
     // The first window of gets belongs to the warm-up, so the third belongs to round 2.
     JsonNode rounds = Reports.json(results, directory).path("rounds");
@@ -98,5 +102,38 @@ class BenchRunTest {
         .contains("round 2 of 3 at get 3", "dying did nothing", "no quorum", "skipped");
     assertThat(rounds).allMatch(round -> round.path("perSecond").asDouble() > 0);
     assertThat(rounds).allMatch(round -> round.path("serverCpuMillisPer1000").isNull());
+  }
+
+  @ParameterizedTest
+  @CsvSource({"0, 8, 1", "3, 8, 3", "100, 4, 4"})
+  void theWarmUpEndsWhenTheCompilersAreQuietOrAtItsLimit(int busyWindows, int limit, int passes)
+      throws Exception {
+    AtomicInteger readings = new AtomicInteger();
+    // Each window reads the CPU time twice.
+    Servers servers =
+        new NoServers() {
+          @Override
+          public String version() {
+            return "a";
+          }
+
+          @Override
+          public CpuTime cpuTime() {
+            int reading = readings.incrementAndGet();
+            return new CpuTime(reading, Math.min(reading, 2 * busyWindows) * 0.5);
+          }
+        };
+    Target target = new Target("jvm", servers, number -> new Dying(false));
+    List<String> progress = new ArrayList<>();
+
+    new BenchRun(
+            List.of(target),
+            List.of(PUT, GET),
+            Workload.uniform(10, 16, 10),
+            results,
+            progress::add)
+        .play(new Rounds(1, Duration.ofMillis(100), Duration.ofMillis(200)), limit);
+
+    assertThat(progress).filteredOn(line -> line.startsWith("warm-up")).hasSize(passes);
   }
 }
