@@ -30,6 +30,7 @@ import synod.cli.node.NodeCommand;
 import synod.cli.node.RestoreCommand;
 import synod.cli.node.VerifyCommand;
 import synod.cli.remote.StoreCommand;
+import synod.node.service.Endpoint;
 
 /**
  * The entry point and root command of Synod's command line. Exit codes follow picocli: 0 for
@@ -149,7 +150,19 @@ public final class Main {
     return ExitCode.USAGE;
   }
 
-  public static void main(String[] args) {
+  /**
+   * Runs {@code synod node} as this process's only task, and then exits.
+   *
+   * @param args the command line, which starts with {@code node}
+   * @param observer an additional endpoint, which receives all events of the node
+   */
+  public static void runNode(String[] args, Endpoint observer) {
+    configureProcess();
+    CommandLine synod = new CommandLine(new Main()).addSubcommand(new NodeCommand(observer));
+    System.exit(withHandlers(synod).execute(args));
+  }
+
+  private static void configureProcess() {
     // A node may restart with a new IP address. By default, the JVM would cache the old address for
     // 30 s.
     Security.setProperty("networkaddress.cache.ttl", "1");
@@ -157,6 +170,10 @@ public final class Main {
     Logging.enable();
     // Some locales format numbers with non-ASCII digits, which would corrupt addresses and files.
     Locale.setDefault(Locale.ROOT);
+  }
+
+  public static void main(String[] args) {
+    configureProcess();
     if (args.length > 0 && args[0].equals("etcd")) {
       // Bypass picocli, whose classes can't be stored in the class data archive. The etcd command
       // parses its own flags.

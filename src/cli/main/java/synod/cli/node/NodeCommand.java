@@ -11,6 +11,7 @@ import synod.etcd.EtcdServer;
 import synod.http.HttpEndpoint;
 import synod.node.config.ConfigReader;
 import synod.node.config.NodeConfig;
+import synod.node.service.Endpoint;
 
 /**
  * {@code synod node}: runs a node in this process until the node is stopped. Apart from log
@@ -39,6 +40,13 @@ public final class NodeCommand implements Runnable {
           "After synod member add, fetch the member list from this URL or HOST:PORT instead of using --cluster.")
   private String member;
 
+  private final Endpoint[] observers;
+
+  /** Creates the command. The node opens the given endpoints in addition to its server. */
+  public NodeCommand(Endpoint... observers) {
+    this.observers = observers.clone();
+  }
+
   @Override
   public void run() {
     if (member != null) {
@@ -56,6 +64,7 @@ public final class NodeCommand implements Runnable {
           out.println(
               name + " serves at " + node.self().url(node.security().clientTls().isPresent()));
           out.flush();
-        });
+        },
+        observers);
   }
 }

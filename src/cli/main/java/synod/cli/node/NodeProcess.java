@@ -2,12 +2,14 @@ package synod.cli.node;
 
 import com.typesafe.config.Config;
 import java.time.Duration;
+import java.util.stream.Stream;
 import org.jline.utils.Signals;
 import synod.cli.io.CommandFailedException;
 import synod.cli.io.Waiting;
 import synod.http.HttpEndpoint;
 import synod.node.Synod;
 import synod.node.config.NodeConfig;
+import synod.node.service.Endpoint;
 
 /** Runs a node as this process's only task, until Ctrl-C or SIGTERM. */
 final class NodeProcess {
@@ -31,15 +33,23 @@ final class NodeProcess {
    *
    * @param akka the complete configuration of the node's actor system
    * @param whenReady called once the node is ready
+   * @param others further endpoints of the node
    * @throws CommandFailedException if the node stops unexpectedly
    */
-  static void run(NodeConfig config, Config akka, HttpEndpoint endpoint, Runnable whenReady) {
+  static void run(
+      NodeConfig config,
+      Config akka,
+      HttpEndpoint endpoint,
+      Runnable whenReady,
+      Endpoint... others) {
     String name = config.self().name();
     // The log pattern uses this property to include the node name in each line.
     System.setProperty("synod.node", name);
+    Endpoint[] endpoints =
+        Stream.concat(Stream.of(endpoint), Stream.of(others)).toArray(Endpoint[]::new);
     NodeProcess process =
         new NodeProcess(
-            Synod.start(config, akka, endpoint), STOP_TIMEOUT.plus(config.timing().drainTime()));
+            Synod.start(config, akka, endpoints), STOP_TIMEOUT.plus(config.timing().drainTime()));
     Signals.register("TERM", process::stop);
     Signals.register("INT", process::stop);
     if (process.node.awaitReady()) {

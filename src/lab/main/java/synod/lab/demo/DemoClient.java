@@ -24,7 +24,7 @@ import synod.lab.workload.Tally;
 /** One client of the demo. It puts, gets and deletes the keys of capital cities. */
 final class DemoClient {
   /** The demo's data set: the capital city of each country. */
-  private static final Map<String, String> CAPITALS =
+  static final Map<String, String> CAPITALS =
       new TreeMap<>(
           Map.ofEntries(
               entry("austria", "Vienna"),
@@ -57,9 +57,6 @@ final class DemoClient {
   private final Random random;
   private long visits;
 
-  /** A successful operation, for display. */
-  record Sample(String client, String key, StoreClient.Done done) {}
-
   /**
    * Creates a client.
    *
@@ -74,11 +71,8 @@ final class DemoClient {
     this.random = random;
   }
 
-  /**
-   * Performs random operations until the run ends, and reports each successful operation as a
-   * sample.
-   */
-  void run(Pace pace, BooleanSupplier goesOn, Consumer<Sample> samples) {
+  /** Performs random operations until the run ends, and reports each successful operation. */
+  void run(Pace pace, BooleanSupplier goesOn, Consumer<StoreClient.Done> successes) {
     List<Tally.Kind> first = new ArrayList<>();
     for (Tally.Kind kind : List.of(PUT, GET, DELETE)) {
       first.addAll(Collections.nCopies(AT_LEAST, kind));
@@ -88,7 +82,7 @@ final class DemoClient {
       String country = any(COUNTRIES);
       StoreClient.Done done = perform(first.isEmpty() ? any(MIX) : first.remove(0), country);
       if (done.succeeded()) {
-        samples.accept(new Sample(client.name(), "capital/" + country, done));
+        successes.accept(done);
       }
       pace.await();
     }

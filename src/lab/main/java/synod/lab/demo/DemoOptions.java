@@ -9,7 +9,7 @@ import synod.lab.workload.WorkloadOptions;
 final class DemoOptions extends WorkloadOptions {
   @Option(
       names = "--duration",
-      defaultValue = "20s",
+      defaultValue = "10s",
       converter = Durations.class,
       description = "Minimum duration of the workload, such as 90s or 2m (${DEFAULT-VALUE}).")
   private Duration duration;

@@ -1,7 +1,6 @@
 package synod.lab.demo;
 
 import java.io.IOException;
-import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -23,6 +22,7 @@ import synod.cli.io.CommandFailedException;
 import synod.cli.io.Http;
 import synod.cli.io.HttpNode;
 import synod.cli.io.Waiting;
+import synod.lab.check.Verdict;
 import synod.lab.history.HistoryWriter;
 import synod.lab.machine.Poll;
 import synod.lab.workload.Acknowledged;
@@ -36,9 +36,8 @@ import synod.lab.workload.Tally;
 import synod.paxos.Quorums;
 
 /**
- * Runs concurrent clients against a cluster while fault injection stops roles. Prints events as
- * they happen and records every operation for the linearizability check. Used by the {@code demo}
- * and {@code exercise} commands.
+ * Runs concurrent clients against a cluster while fault injection stops roles. Records every
+ * operation for the linearizability check. Used by the {@code demo} and {@code exercise} commands.
  */
 final class DemoRun {
   /**
@@ -47,6 +46,7 @@ final class DemoRun {
    */
   static final Duration HTTP_TIMEOUT = Duration.ofSeconds(2);
 
+  private static final int BAR = 30;
   private static final double WANTED_SUCCESS = 0.95;
   private static final long WANTED_GAP_MILLIS = 4_000;
 
@@ -58,7 +58,7 @@ final class DemoRun {
       new Failover.Timeouts(
           Duration.ofMillis(1_500), HTTP_TIMEOUT, Duration.ofSeconds(8), Duration.ZERO);
 
-  private final PrintStream out = System.out;
+  private final Screen screen;
   private final DemoOptions options;
   private final String prefix;
   private final List<? extends HttpNode> nodes;
@@ -71,7 +71,6 @@ final class DemoRun {
   private final HistoryWriter history;
   private final Acknowledged acknowledged = new Acknowledged();
   private final Tally tally = new Tally();
-  private final Explanation explanation;
   private final Availability availability = new Availability();
   private final DemoChaos chaos;
   private long startNanos;
@@ -79,7 +78,7 @@ final class DemoRun {
 
   /**
    * The number of times that fault injection stopped each role during this run. Valid after {@link
-   * #play}.
+   * #readEverywhere}.
    */
   private final Map<String, Long> stops = new TreeMap<>();
 
@@ -95,8 +94,10 @@ final class DemoRun {
       String prefix,
       List<? extends HttpNode> nodes,
       Http http,
-      DemoChaos.Mode mode)
+      DemoChaos.Mode mode,
+      Screen screen)
       throws IOException {
+    this.screen = screen;
     this.options = options;
     this.prefix = prefix;
     this.nodes = nodes;
@@ -104,9 +105,7 @@ final class DemoRun {
     NodeStatuses begin = NodeStatuses.read(nodes, http);
     this.gateways = nodes.stream().filter(node -> begin.runs(node.name(), "gateway")).toList();
     this.quorums = begin.quorums();
-    begin.stops().forEach((role, before) -> stops.put(role, -before));
     this.chaos = new DemoChaos(mode, !prefix.isEmpty(), nodes, quorums, http, options.seed());
-    this.explanation = new Explanation(quorums);
     this.threads = Executors.newFixedThreadPool(options.clients());
     Path directory = Files.createTempDirectory("synod-history-");
     this.historyFile = directory.resolve("history.jsonl");
@@ -124,12 +123,37 @@ final class DemoRun {
     return acknowledged;
   }
 
+  HistoryWriter history() {
+    return history;
+  }
+
+  Http http() {
+    return http;
+  }
+
+  Quorums quorums() {
+    return quorums;
+  }
+
+  /** The number of operations that the concurrent clients have finished. */
+  long operations() {
+    return tally.total();
+  }
+
+  /** Writes the initial value of every key, and returns a description of the data. */
+  String populate() {
+    return client("setup", new Tally(), 0).populate();
+  }
+
   /**
-   * Populates the store, and runs the clients under faults for the configured duration. Then waits
-   * until the cluster has recovered, and reads every key through every node.
+   * Runs the clients under faults for the configured duration.
+   *
+   * @param observer called on this thread with the nodes' status, about ten times per second
    */
-  void play(Predicate<NodeStatuses> recovered) throws IOException, InterruptedException {
-    out.println("filled the store with " + client("setup", new Tally(), 0).populate());
+  void load(Consumer<NodeStatuses> observer) throws IOException, InterruptedException {
+    NodeStatuses.await(nodes, http, statuses -> statuses.nodes().size() == nodes.size())
+        .stops()
+        .forEach((role, before) -> stops.put(role, -before));
     startNanos = System.nanoTime();
     long end = startNanos + options.duration().toNanos();
     // A planned stop may have to wait for other roles to restart, so the plan can take longer than
@@ -138,12 +162,7 @@ final class DemoRun {
         () ->
             System.nanoTime() - end < (chaos.isDone() ? 0 : NodeStatuses.HEALTH_TIMEOUT.toNanos());
     chaos.start(startNanos, options.duration().toNanos());
-    Narrator narrator = new Narrator(quorums, startNanos, options.duration().toNanos());
-    Consumer<DemoClient.Sample> successes =
-        sample -> {
-          availability.acknowledged(sample.done().endNanos());
-          narrator.offer(sample);
-        };
+    Consumer<StoreClient.Done> successes = done -> availability.acknowledged(done.endNanos());
     List<Future<?>> working = new ArrayList<>();
     for (int i = 1; i <= options.clients(); i++) {
       DemoClient client = client("c" + i, tally, i);
@@ -151,19 +170,24 @@ final class DemoRun {
           threads.submit(() -> client.run(new Pace(options.intervalNanos()), goesOn, successes)));
     }
     try {
-      watch(working, narrator);
+      watch(working, observer);
     } finally {
       end();
-      narrator.clearBar();
-      chaos.stop();
+      screen.status("");
     }
+    chaos.stop();
+  }
+
+  /** Waits until the cluster has recovered from the faults, and reads every key at every node. */
+  void readEverywhere(Predicate<NodeStatuses> recovered) {
     NodeStatuses.await(nodes, http, recovered)
         .stops()
         .forEach((role, count) -> stops.merge(role, count, Long::sum));
     client("reader", new Tally(), 0).readEverywhere();
   }
 
-  private void watch(List<Future<?>> working, Narrator narrator) throws InterruptedException {
+  private void watch(List<Future<?>> working, Consumer<NodeStatuses> observer)
+      throws InterruptedException {
     long lookedAt = System.nanoTime();
     boolean lacked = false;
     while (working.stream().anyMatch(client -> !client.isDone())) {
@@ -175,8 +199,8 @@ final class DemoRun {
       }
       lacked = lacks;
       lookedAt = now;
-      narrator.observe(statuses, tally, now);
-      explanation.observe(statuses);
+      observer.accept(statuses);
+      showProgress(now);
       chaos.proceed(now, statuses);
       Poll.pause(Poll.INTERVAL_MILLIS);
     }
@@ -188,6 +212,13 @@ final class DemoRun {
         throw new CommandFailedException("a client failed: " + e.getCause().getMessage(), e);
       }
     }
+  }
+
+  private void showProgress(long now) {
+    int done = (int) Math.min(BAR, BAR * (now - startNanos) / options.duration().toNanos());
+    screen.status(
+        "  [%s%s] %d operations"
+            .formatted("#".repeat(done), ".".repeat(BAR - done), tally.total()));
   }
 
   /** Interrupts the clients and waits for their last requests. */
@@ -207,11 +238,8 @@ final class DemoRun {
     return new DemoClient(prefix, gateways, client, random);
   }
 
-  /**
-   * Checks the clients' success rate and the history, and verifies that all planned role stops were
-   * performed.
-   */
-  RunReport report() throws IOException {
+  /** Checks the clients' success rate, and verifies that all planned role stops were performed. */
+  RunReport report() {
     RunReport report = new RunReport(options);
     double perSecond = tally.total() * 1e9 / (endNanos - startNanos);
     long anyGap = availability.longestGapNanos(startNanos, endNanos) / 1_000_000;
@@ -234,9 +262,13 @@ final class DemoRun {
     report.line("stopped by chaos: " + describeStops());
     report.field("stops", stops);
     chaos.missed(stops).forEach(missed -> report.problem("chaos was incomplete: " + missed));
-    history.close();
-    report.checkHistory(historyFile);
     return report;
+  }
+
+  /** Ends the history, and adds the result of its check to the report. */
+  Verdict checkHistory(RunReport report) throws IOException {
+    history.close();
+    return report.checkHistory(historyFile);
   }
 
   private String describeStops() {
@@ -247,15 +279,5 @@ final class DemoRun {
             .map(role -> role.getKey() + " " + role.getValue())
             .collect(Collectors.joining(", "));
     return total == 0 ? "nothing" : total + " times (" + each + ")";
-  }
-
-  /**
-   * Prints the report and returns the exit code. If no data was lost, also prints an explanation of
-   * the run.
-   */
-  int publish(RunReport report) throws IOException {
-    return report.publish(
-        out::println,
-        "%n%s%n%nOK: nothing was lost".formatted(String.join("\n", explanation.lines())));
   }
 }

@@ -69,7 +69,8 @@ public final class ExerciseCommand implements AddedCommand {
       ask(node, "/v1/chaos", http);
     }
     String prefix = "exercise-%08x/".formatted(new Random().nextInt());
-    DemoRun run = new DemoRun(options, prefix, nodes, http, DemoChaos.Mode.ACCEPTORS);
+    DemoRun run =
+        new DemoRun(options, prefix, nodes, http, DemoChaos.Mode.ACCEPTORS, Screen.standard());
     announce(prefix, nodes, statuses.quorums());
     // Cleans up after Ctrl-C. After a normal exit the hook has nothing to do.
     Runtime.getRuntime().addShutdownHook(new Thread(() -> cleanUp(run, prefix, http)));
@@ -136,13 +137,17 @@ public final class ExerciseCommand implements AddedCommand {
 
   private int play(DemoRun run, String prefix, List<Member> nodes, Http http)
       throws IOException, InterruptedException {
-    run.play(statuses -> statuses.isWhole(nodes.size()));
+    out.println("filled the store with " + run.populate());
+    Explanation explanation = new Explanation(run.quorums());
+    run.load(explanation::observe);
+    run.readEverywhere(statuses -> statuses.isWhole(nodes.size()));
     List<HistoryAudit> audits = new ArrayList<>();
     for (HttpNode node : run.gateways()) {
       audits.add(HistoryAudit.of(node, http, prefix, run.acknowledged(), AUDIT_TIMEOUT));
     }
 
     RunReport report = run.report();
+    run.checkHistory(report);
     report.field("acknowledgedWrites", run.acknowledged().size());
     report.field("replicas", audits);
     for (HistoryAudit audit : audits) {
@@ -153,7 +158,9 @@ public final class ExerciseCommand implements AddedCommand {
             audit.missing(), audit.node());
       }
     }
-    return run.publish(report);
+    return report.publish(
+        out::println,
+        "%n%s%n%nOK: nothing was lost".formatted(String.join("\n", explanation.lines())));
   }
 
   private synchronized void cleanUp(DemoRun run, String prefix, Http http) {

@@ -1,156 +1,364 @@
 package synod.lab.demo;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import java.io.PrintStream;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.atomic.AtomicReference;
-import synod.cli.io.JsonOutput;
-import synod.lab.history.Response;
-import synod.lab.workload.NodeStatuses;
-import synod.lab.workload.StoreClient;
-import synod.lab.workload.Tally;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.function.BiConsumer;
+import synod.cli.io.Text;
+import synod.lab.demo.Screen.Tone;
+import synod.model.internal.Command;
+import synod.node.status.NodeEvent;
+import synod.paxos.Ballot;
+import synod.paxos.Entry;
+import synod.paxos.ProtocolEvent;
 import synod.paxos.Quorums;
+import synod.paxos.Role;
+import synod.store.log.EntryCodec;
 
 /**
- * Reports events as they happen: leader changes, role stops and restarts, the votes for a slot, and
- * sample operations. On a terminal, a progress bar is shown below the last line.
+ * Turns the nodes' events, which must arrive in {@linkplain CausalOrder causal order}, into
+ * sentences. It reports every election, stop and restart, whether the story planned it or not, and
+ * the votes for the one write that it {@linkplain #follow follows}. Its queries describe the
+ * cluster as the lines so far have shown it. Not thread-safe.
  */
 final class Narrator {
-  private static final int BAR = 30;
-
-  private final PrintStream out = System.out;
-  private final boolean terminal = System.console() != null;
-  private final long startNanos;
-  private final long durationNanos;
   private final Quorums quorums;
-  private String leader = "";
-  private Map<String, Long> down = Map.of();
-  private long nextSummaryAt;
-  private final AtomicReference<DemoClient.Sample> latestSample = new AtomicReference<>();
+  private final BiConsumer<Tone, String> out;
 
-  Narrator(Quorums quorums, long startNanos, long durationNanos) {
+  /** The nodes whose consecutive replies are the same, and therefore share the next line. */
+  private final SortedSet<String> group = new TreeSet<>();
 
+  private Optional<Reply> groupReply = Optional.empty();
+
+  private final SortedSet<String> upAcceptors = new TreeSet<>();
+  private final Set<Part> stopped = new HashSet<>();
+
+  /** Counts the events, so that a reply can be compared with its acceptor's latest stop. */
+  private long position;
+
+  private final Map<String, Long> acceptorStoppedAt = new HashMap<>();
+  private final Map<Answer, Long> answeredAt = new HashMap<>();
+
+  /** The votes that each promise reported. */
+  private final Map<Answer, List<Entry>> reports = new HashMap<>();
+
+  /** The ballot at which each node last won an election, while it has not abandoned the ballot. */
+  private final Map<String, Ballot> leaders = new HashMap<>();
+
+  private final Set<Ballot> prepared = new HashSet<>();
+
+  private final Set<Ballot> givenUp = new HashSet<>();
+  private final Set<Ballot> endedByStop = new HashSet<>();
+  private final Map<Long, ProtocolEvent.SlotChosen> chosen = new HashMap<>();
+  private boolean hasHadLeader;
+  private Followed followed = new Followed("");
+
+  private record Part(String node, Role role) {}
+
+  /** An acceptor's vote for a slot, or its promise if the slot is 0. */
+  private record Answer(String acceptor, Ballot ballot, long slot) {}
+
+  /** What one acceptor or several acceptors do, as the end of a sentence. */
+  private record Reply(Tone tone, String singular, String plural) {}
+
+  /** What has happened to the followed write. */
+  private static final class Followed {
+    private final String write;
+    private final Set<Answer> votes = new HashSet<>();
+    private Optional<Entry> proposedAgain = Optional.empty();
+    private boolean isChosen;
+
+    Followed(String write) {
+      this.write = write;
+    }
+
+    boolean isIn(Entry entry) {
+      return !isChosen && writes(entry).contains(write);
+    }
+  }
+
+  Narrator(Quorums quorums, BiConsumer<Tone, String> out) {
     this.quorums = quorums;
-    this.startNanos = startNanos;
-    this.durationNanos = durationNanos;
+    this.out = out;
   }
 
-  /** Submits an operation as a candidate for the next summary. Thread-safe. */
-  void offer(DemoClient.Sample sample) {
-    latestSample.set(sample);
+  /** Reports each vote for a write, such as {@code PUT capital/peru}, until it is chosen. */
+  void follow(String write) {
+    followed = new Followed(write);
   }
 
-  void observe(NodeStatuses statuses, Tally tally, long now) {
-    reportLeader(statuses, now);
-    reportStops(statuses, now);
-    if (now >= nextSummaryAt) {
-      nextSummaryAt = now + 1_000_000_000L;
-      reportProgress(statuses, now);
+  /** The acceptors that have voted for the followed write. */
+  SortedSet<String> followedVoters() {
+    return new TreeSet<>(followed.votes.stream().map(Answer::acceptor).toList());
+  }
+
+  /** The reported vote that made a new leader propose the followed write again, if any. */
+  Optional<Entry> proposedAgain() {
+    return followed.proposedAgain;
+  }
+
+  /** The highest ballot at which a proposer leads. */
+  Optional<Ballot> leader() {
+    return leaders.values().stream().max(Comparator.naturalOrder());
+  }
+
+  SortedSet<String> upAcceptors() {
+    return new TreeSet<>(upAcceptors);
+  }
+
+  boolean isStopped(String node, Role role) {
+    return stopped.contains(new Part(node, role));
+  }
+
+  /** The event in which a leader first learned that the slot is chosen, if one has. */
+  Optional<ProtocolEvent.SlotChosen> choice(long slot) {
+    return Optional.ofNullable(chosen.get(slot));
+  }
+
+  /** Names the acceptors whose votes were counted, and points out those that stopped later. */
+  String voters(ProtocolEvent.SlotChosen choice) {
+    return names(choice.acceptedBy())
+        + stoppedSince(choice.acceptedBy(), choice.ballot(), choice.slot(), "voted");
+  }
+
+  /** Prints a line of the story after all lines about the events so far. */
+  void say(Tone tone, String text) {
+    flush();
+    out.accept(tone, text);
+  }
+
+  /** Prints the line that is waiting for further acceptors with the same reply. */
+  void flush() {
+    groupReply.ifPresent(
+        reply ->
+            out.accept(
+                reply.tone(),
+                names(group) + " " + (group.size() == 1 ? reply.singular() : reply.plural())));
+    groupReply = Optional.empty();
+    group.clear();
+  }
+
+  void narrate(Observed event) {
+    position++;
+    String node = event.node();
+    Object step = event.step();
+    if (event.endsBallot()) {
+      leaders.remove(node);
     }
-    bar(tally, now);
-  }
-
-  private void reportLeader(NodeStatuses statuses, long now) {
-    String leads =
-        statuses.leader().map(name -> name + " at ballot " + statuses.ballot(name)).orElse("");
-    if (!leads.equals(leader)) {
-      line(now, leads.isEmpty() ? "no leader: an election will follow" : "LEADER  " + leads);
-      leader = leads;
+    if (step instanceof ProtocolEvent.CampaignStarted campaign) {
+      prepare(node, campaign);
+    } else if (step instanceof ProtocolEvent.PromiseSent promise) {
+      promise(node, promise);
+    } else if (step instanceof ProtocolEvent.LeaderElected elected) {
+      elect(node, elected);
+    } else if (step instanceof ProtocolEvent.SteppedDown down) {
+      givenUp.add(down.ballot());
+      say(Tone.ELECTION, node + " gives up ballot " + down.ballot() + ": " + down.reason());
+    } else if (step instanceof ProtocolEvent.EntryAccepted vote) {
+      vote(node, vote.entry());
+    } else if (step instanceof ProtocolEvent.SlotChosen choice) {
+      learn(node, choice);
+    } else if (step instanceof ProtocolEvent.AcceptorRecovered recovered) {
+      recover(node, recovered);
+    } else if (step instanceof NodeEvent.RoleResumed resumed) {
+      if (resumed.role() != Role.ACCEPTOR && stopped.remove(new Part(node, resumed.role()))) {
+        say(Tone.RECOVERY, node + "'s " + resumed.role().label() + " restarts");
+      }
+    } else {
+      event.stoppedRole().ifPresent(role -> stop(node, role));
     }
   }
 
-  private void reportStops(NodeStatuses statuses, long now) {
-    Map<String, Long> current = statuses.down();
-    List<String> gone = new ArrayList<>();
-    current.forEach(
-        (role, back) -> {
-          if (!down.containsKey(role)) {
-            gone.add(role + (back > 0 ? " (back in " + back + " ms)" : ""));
-          }
-        });
-    List<String> returned =
-        down.keySet().stream().filter(role -> !current.containsKey(role)).toList();
-    if (!gone.isEmpty()) {
-      line(
-          now,
-          "STOPPED %s; %s of %s acceptors are up, %s make a quorum"
+  private void prepare(String node, ProtocolEvent.CampaignStarted campaign) {
+    prepared.add(campaign.ballot());
+    // Without a leader, the earlier lines already show the reason.
+    String reason = leader().isPresent() ? ", because " + campaign.cause() : "";
+    say(
+        Tone.ELECTION,
+        "%s sends prepare with ballot %s for all slots from %d on%s"
+            .formatted(node, campaign.ballot(), campaign.from(), reason));
+  }
+
+  private void promise(String node, ProtocolEvent.PromiseSent promise) {
+    Answer answer = new Answer(node, promise.ballot(), 0);
+    if (answeredAt.putIfAbsent(answer, position) != null) {
+      return;
+    }
+    reports.put(answer, promise.reported());
+    if (!hasHadLeader) {
+      flush(); // The first election shows each promise on its own line.
+    }
+    String report =
+        report(promise.reported())
+            + (givenUp.contains(promise.ballot()) ? " (too late for that ballot)" : "");
+    reply(
+        node,
+        new Reply(
+            Tone.ELECTION,
+            "promises " + promise.ballot() + " and reports " + report,
+            "promise " + promise.ballot() + " and report " + report));
+  }
+
+  private String report(List<Entry> votes) {
+    if (votes.isEmpty()) {
+      return "no vote in those slots";
+    }
+    Entry shown = votes.stream().filter(followed::isIn).findFirst().orElse(votes.get(0));
+    return "a vote for %s in slot %d at %s%s"
+        .formatted(
+            describe(shown),
+            shown.slot(),
+            shown.ballot(),
+            votes.size() == 1 ? "" : ", and " + Text.count(votes.size() - 1, "other vote"));
+  }
+
+  private void elect(String node, ProtocolEvent.LeaderElected elected) {
+    Ballot ballot = elected.ballot();
+    hasHadLeader = true;
+    leaders.put(node, ballot);
+    String text =
+        "%s leads at %s with the promises of %s%s"
+            .formatted(
+                node,
+                ballot,
+                names(elected.promisedBy()),
+                stoppedSince(elected.promisedBy(), ballot, 0, "promised"));
+    Map<Long, Entry> highest = new HashMap<>();
+    for (String acceptor : elected.promisedBy()) {
+      for (Entry vote : reports.getOrDefault(new Answer(acceptor, ballot, 0), List.of())) {
+        highest.merge(vote.slot(), vote, (a, b) -> b.ballot().isAbove(a.ballot()) ? b : a);
+      }
+    }
+    Optional<Entry> again =
+        highest.values().stream().filter(followed::isIn).min(Comparator.comparingLong(Entry::slot));
+    if (again.isPresent()) {
+      followed.proposedAgain = again;
+      text += " and proposes " + followed.write + " again";
+    } else if (!highest.isEmpty()) {
+      text += " and proposes the reported values again";
+    }
+    say(Tone.ELECTION, text);
+  }
+
+  private void vote(String node, Entry entry) {
+    Answer answer = new Answer(node, entry.ballot(), entry.slot());
+    // An acceptor repeats its vote if the leader repeats its request.
+    if (answeredAt.putIfAbsent(answer, position) != null || !followed.isIn(entry)) {
+      return;
+    }
+    followed.votes.add(answer);
+    String text = " %s in slot %d at %s".formatted(followed.write, entry.slot(), entry.ballot());
+    if (endedByStop.contains(entry.ballot())) {
+      text += ", sent before " + entry.ballot().proposer() + "'s proposer stopped";
+    }
+    reply(node, new Reply(Tone.PLAIN, "accepts" + text, "accept" + text));
+  }
+
+  private void learn(String node, ProtocolEvent.SlotChosen choice) {
+    chosen.putIfAbsent(choice.slot(), choice);
+    if (!followed.isChosen
+        && choice.acceptedBy().stream()
+            .anyMatch(
+                voter ->
+                    followed.votes.contains(new Answer(voter, choice.ballot(), choice.slot())))) {
+      followed.isChosen = true;
+      say(
+          Tone.PLAIN,
+          "%s learns that slot %d is chosen at %s by %s"
+              .formatted(node, choice.slot(), choice.ballot(), voters(choice)));
+    }
+  }
+
+  private void stop(String node, Role role) {
+    if (!stopped.add(new Part(node, role))) {
+      return;
+    }
+    String text = node + "'s " + role.label() + " stops";
+    if (role == Role.ACCEPTOR) {
+      upAcceptors.remove(node);
+      acceptorStoppedAt.put(node, position);
+      text += "; " + census() + (quorums.isPhase2(upAcceptors) ? "" : ", which is not a quorum");
+    } else if (role == Role.PROPOSER) {
+      prepared.stream().filter(ballot -> ballot.proposer().equals(node)).forEach(endedByStop::add);
+    }
+    say(Tone.FAILURE, text);
+  }
+
+  private void recover(String node, ProtocolEvent.AcceptorRecovered disk) {
+    upAcceptors.add(node);
+    if (stopped.remove(new Part(node, Role.ACCEPTOR))) {
+      say(
+          Tone.RECOVERY,
+          "%s's acceptor restarts and reads its disk: %s, %s; %s"
               .formatted(
-                  String.join(", ", gone),
-                  statuses.upAcceptors().size(),
-                  quorums.size(),
-                  Math.max(quorums.phase1(), quorums.phase2())));
-    }
-    if (!returned.isEmpty()) {
-      line(now, "BACK    " + String.join(", ", returned));
-    }
-    down = current;
-  }
-
-  private void reportProgress(NodeStatuses statuses, long now) {
-    statuses.latestSlot().ifPresent(slot -> line(now, vote(slot)));
-    Optional.ofNullable(latestSample.getAndSet(null))
-        .ifPresent(sample -> line(now, describe(sample)));
-  }
-
-  private static String describe(DemoClient.Sample sample) {
-    StoreClient.Done done = sample.done();
-    Object result = done.outcome();
-    if (result instanceof Response.Applied applied) {
-      result = "revision " + applied.revision();
-    } else if (result instanceof Response.Read read) {
-      result = read.seen();
-    }
-    return String.format(
-        Locale.ROOT,
-        "%s %s %s -> %s: %s%s, %.1f ms",
-        sample.client(),
-        done.kind(),
-        sample.key(),
-        done.node(),
-        result,
-        done.slot().isEmpty() ? "" : ", slot " + done.slot(),
-        (done.endNanos() - done.startNanos()) / 1e6);
-  }
-
-  private static String vote(JsonNode slot) {
-
-    return String.format(
-        Locale.ROOT,
-        "slot %s chosen at ballot %s by the votes of %s in %.1f ms",
-        slot.path("slot").asText(),
-        slot.path("ballot").asText(),
-        String.join(" ", JsonOutput.texts(slot.path("acceptedBy"))),
-        slot.path("micros").asLong() / 1e3);
-  }
-
-  private void line(long now, String text) {
-    clearBar();
-    out.printf(Locale.ROOT, "%6.1f s  %s%n", (now - startNanos) / 1e9, text);
-  }
-
-  private void bar(Tally tally, long now) {
-    if (terminal) {
-      double share = Math.min(1, (double) (now - startNanos) / durationNanos);
-      int full = (int) Math.round(share * BAR);
-      out.printf(
-          Locale.ROOT,
-          "\r[%s%s] %3.0f %%  %d operations, %.0f/s ",
-          "#".repeat(full),
-          ".".repeat(BAR - full),
-          100 * share,
-          tally.total(),
-          tally.total() * 1e9 / Math.max(1, now - startNanos));
-      out.flush();
+                  node,
+                  disk.promised().equals(Ballot.NONE) ? "no promise" : "promise " + disk.promised(),
+                  disk.lastSlot() == 0 ? "no votes" : "votes (last: slot " + disk.lastSlot() + ")",
+                  census()));
     }
   }
 
-  void clearBar() {
-    if (terminal) {
-      out.print("\r" + " ".repeat(BAR + 45) + "\r");
+  private String census() {
+    return "%d of %d %s up"
+        .formatted(upAcceptors.size(), quorums.size(), upAcceptors.size() == 1 ? "is" : "are");
+  }
+
+  private void reply(String node, Reply reply) {
+    if (!groupReply.equals(Optional.of(reply))) {
+      flush();
     }
+    groupReply = Optional.of(reply);
+    group.add(node);
+  }
+
+  /** Returns a remark about the acceptors that have stopped since they answered, if any have. */
+  private String stoppedSince(Set<String> acceptors, Ballot ballot, long slot, String verb) {
+    List<String> gone = new ArrayList<>();
+    for (String acceptor : acceptors) {
+      long answered = answeredAt.getOrDefault(new Answer(acceptor, ballot, slot), position);
+      if (acceptorStoppedAt.getOrDefault(acceptor, 0L) > answered) {
+        gone.add(acceptor);
+      }
+    }
+    return gone.isEmpty() ? "" : " (%s %s before stopping)".formatted(names(gone), verb);
+  }
+
+  static String names(Collection<String> nodes) {
+    return String.join(", ", new TreeSet<>(nodes));
+  }
+
+  private static String describe(Entry entry) {
+    if (EntryCodec.isNoOp(entry.value())) {
+      return "a no-op (an empty command)";
+    }
+    List<String> writes = writes(entry);
+    return writes.isEmpty() ? "an internal command" : String.join(" and ", writes);
+  }
+
+  /** The clients' writes in an entry, in the form of {@link #follow}. */
+  private static List<String> writes(Entry entry) {
+    List<String> writes = new ArrayList<>();
+    if (!EntryCodec.isNoOp(entry.value())) {
+      for (var batch : EntryCodec.decode(entry.value()).batches()) {
+        for (var sent : batch.commands()) {
+          if (sent.command().bare() instanceof Command.Put put) {
+            writes.add("PUT " + new String(put.key(), UTF_8));
+          } else if (sent.command().bare() instanceof Command.Delete delete) {
+            writes.add("DELETE " + new String(delete.key(), UTF_8));
+          }
+        }
+      }
+    }
+    return writes;
   }
 }

@@ -61,10 +61,9 @@ public final class Failover {
   /**
    * The result of a request, after any retries.
    *
-   * @param node the last node contacted
    * @param response null if no definite response arrived in time
    */
-  public record Answer(HttpNode node, HttpAnswer response) {
+  public record Answer(HttpAnswer response) {
     /** The HTTP status; 0 if no definite response arrived in time. */
     public int status() {
       return response == null ? 0 : response.status();
@@ -106,14 +105,14 @@ public final class Failover {
         if (response.status() != UNAVAILABLE
             && response.status() != OUTCOME_UNKNOWN
             && response.status() != NO_SPACE) {
-          return new Answer(node, response);
+          return new Answer(response);
         }
       } catch (IOException e) {
         // The node is down or its response was lost, so try another node.
         silentUntil.put(node, System.nanoTime() + timeouts.silence().toNanos());
       }
       if (System.nanoTime() - start >= timeouts.whole().toNanos()) {
-        return new Answer(node, null);
+        return new Answer(null);
       }
       LockSupport.parkNanos(pause);
       pause = Math.min(2 * pause, LONGEST_PAUSE_NANOS);

@@ -76,7 +76,7 @@ public final class RunReport {
   }
 
   /** Checks a recorded history. The run fails unless the history is linearizable. */
-  public void checkHistory(Path file) throws IOException {
+  public Verdict checkHistory(Path file) throws IOException {
     Verdict history = HistoryFiles.check(file);
     field("recordedOperations", history.operations());
     line("history: " + (history.ok() ? history.summary() : history));
@@ -85,15 +85,18 @@ public final class RunReport {
     if (!history.ok()) {
       problem("the history could not be verified as linearizable");
     }
+    return history;
   }
 
   /** Audits the disks of stopped nodes, which must agree and hold every acknowledged write. */
-  public void auditDisks(List<LocalNode> nodes, Acknowledged acknowledged) throws IOException {
+  public List<DiskAudit> auditDisks(List<LocalNode> nodes, Acknowledged acknowledged)
+      throws IOException {
     List<DiskAudit> audits = DiskAudit.of(nodes, acknowledged);
     audits.forEach(audit -> line(audit.line(acknowledged.size())));
     field("acknowledgedWrites", acknowledged.size());
     field("replicas", audits);
     problems.addAll(DiskAudit.problems(audits));
+    return audits;
   }
 
   /**

@@ -48,17 +48,8 @@ public final class StoreClient {
    * The result of an operation.
    *
    * @param succeeded whether the operation received a definite response
-   * @param node the last node used
-   * @param slot the write's slot in the log; empty if unknown
    */
-  public record Done(
-      Tally.Kind kind,
-      Response outcome,
-      boolean succeeded,
-      String node,
-      String slot,
-      long startNanos,
-      long endNanos) {}
+  public record Done(Response outcome, boolean succeeded, long endNanos) {}
 
   public StoreClient(
       String name,
@@ -145,8 +136,7 @@ public final class StoreClient {
     } else {
       tally.failed(kind);
     }
-    String slot = response == null ? "" : response.headers().firstValue("Synod-Slot").orElse("");
-    return new Done(kind, outcome, succeeded, answer.node().name(), slot, start, end);
+    return new Done(outcome, succeeded, end);
   }
 
   private Response withoutResponse(Tally.Kind kind) {

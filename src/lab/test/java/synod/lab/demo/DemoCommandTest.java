@@ -56,7 +56,7 @@ class DemoCommandTest {
     "--duration, soon, --duration",
     "--duration, -1s, --duration",
     "--chaos, some, --chaos",
-    "--nodes, 0, --nodes",
+    "--nodes, 2, --nodes",
     "--rate, 0, --rate"
   })
   void anInvalidOptionIsReportedAndNothingStarts(String option, String value, String named) {
