@@ -144,10 +144,35 @@ maven_build() {
   mv -f "$started" "$SYNOD_STAMP"
 }
 
+# Reads Maven's output and prints a line when the build of a module begins.
+show_modules() {
+  local line begun=$SECONDS pattern='^\[INFO\] Building (.*) [^ ]+ +\[([0-9]+)/([0-9]+)\]$'
+  while IFS= read -r line; do
+    if [[ "$line" =~ $pattern ]]; then
+      say "$(printf '%4d s  module %d of %d: %s' $((SECONDS - begun)) "${BASH_REMATCH[2]}" "${BASH_REMATCH[3]}" "${BASH_REMATCH[1]}")"
+    fi
+  done
+}
+
+# build_with_progress WHAT MAVEN_ARGUMENTS...: packages the programs, and shows the progress instead of Maven's output.
+build_with_progress() {
+  local what="$1" log="$SYNOD_ROOT/target/build.log"
+  shift
+  if [[ -f "$SYNOD_JAR" ]]; then
+    say "building $what"
+  else
+    say "building $what; a first build takes about a minute on two cores, plus the time to download the libraries"
+  fi
+  mkdir -p "$SYNOD_ROOT/target"
+  if ! (set -o pipefail && maven_build -Dstyle.color=never package -pl "$WITHOUT_SPRING" "$@" 2>&1 | tee "$log" | show_modules); then
+    grep -v '^\[INFO\]' "$log" >&2 || true
+    die "the build failed; see the messages above, and $log for all of Maven's output"
+  fi
+}
+
 build_if_needed() {
   if is_built; then return 0; fi
-  say "building (the first time this downloads the libraries)"
-  maven_build -q -Dstyle.color=never package -pl "$WITHOUT_SPRING" -Dmaven.test.skip=true -Dassembly.skipAssembly=true >&2 || die "the build failed; see the messages above"
+  build_with_progress Synod -Dmaven.test.skip=true -Dassembly.skipAssembly=true
   say "built"
 }
 
@@ -171,8 +196,7 @@ build_package_if_needed() {
   # The package also has files that a build doesn't check.
   if is_built && [[ -n "$built" && -z "$(find "$SYNOD_ROOT"/{scripts,docs,README.md,CHANGELOG.md,SECURITY.md} -newer "$built" | head -n 1)" ]]; then return 0; fi
   find_build_tools
-  say "building the package (the first time this downloads the libraries)"
-  maven_build -q -Dstyle.color=never package -pl "$WITHOUT_SPRING" -Dmaven.test.skip=true >&2 || die "the build failed; see the messages above"
+  build_with_progress "the package" -Dmaven.test.skip=true
 }
 
 ensure_package() {
@@ -240,8 +264,7 @@ build_tests_if_needed() {
     [[ -z "$(find "$SYNOD_ROOT"/{pom.xml,src/*/{pom.xml,main,test}} -newer "$SYNOD_TESTS_STAMP" | head -n 1)" ]]; then
     return 0
   fi
-  say "building with the tests (the first time this downloads the libraries)"
-  maven_build -q -Dstyle.color=never package -pl "$WITHOUT_SPRING" -DskipTests -Dassembly.skipAssembly=true >&2 || die "the build failed; see the messages above"
+  build_with_progress "Synod and its tests" -DskipTests -Dassembly.skipAssembly=true
   cp -p "$SYNOD_STAMP" "$SYNOD_TESTS_STAMP"
   say "built"
 }
