@@ -281,6 +281,16 @@ class RecipesHttpTest {
   }
 
   @Test
+  void anAwaitedLeadershipHasTimeRemainingUntilItEnds() throws Exception {
+    LeaderElection election = LeaderElection.builder(client, "awaited").ttl(LONG_TTL).start();
+    Ownership leadership = election.awaitLeadership();
+    assertThat(leadership.remaining()).isPositive().isLessThanOrEqualTo(LONG_TTL);
+
+    get(election.closeAsync());
+    assertThat(leadership.remaining()).isZero();
+  }
+
+  @Test
   void aListenerWhoseTurnComesAfterTheLeadershipIsNotCalled() throws Exception {
     BlockingQueue<String> events = new LinkedBlockingQueue<>();
     LeaderElection election =
