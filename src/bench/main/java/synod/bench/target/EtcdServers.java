@@ -30,8 +30,6 @@ public final class EtcdServers implements Servers {
   private static final Duration ELECTION_TIMEOUT = Duration.ofSeconds(5);
   private static final long QUOTA_BYTES = 8L << 30;
   private static final String LOOPBACK = "127.0.0.1";
-  private static final String COLLECTIONS = "go_gc_duration_seconds_count";
-  private static final int SCRAPES_MAX = 10_000;
   private static final Path SETSID = Path.of("/usr/bin/setsid");
   private static final int TAIL_LINES = 5;
 
