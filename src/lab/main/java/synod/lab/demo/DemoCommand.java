@@ -80,7 +80,9 @@ public final class DemoCommand implements AddedCommand {
       new BufferedReader(new InputStreamReader(System.in, UTF_8));
   private Path directory;
   private LocalCluster cluster;
-  private volatile int step = 1;
+
+  /** The current step. Changed only while holding this object's lock, for the shutdown hook. */
+  private int step = 1;
 
   /** Whether the nodes have been ended. Guarded by this object, so that none starts afterwards. */
   private boolean hasEnded;
@@ -164,7 +166,9 @@ public final class DemoCommand implements AddedCommand {
       // At the end of the input, nobody is left to wait for.
       waitsForEnter = keyboard.readLine() != null;
     }
-    step++;
+    synchronized (this) {
+      step++;
+    }
     heading(title);
   }
 
