@@ -52,9 +52,9 @@ class BrokenShellsTest {
             // first.
             "nothing leaves ahead of the disk|the disk never goes back",
             50,
-            "RoleActor",
-            "if (written.incarnation() == incarnation) {",
-            "if (true) {",
+            "RoleIncarnation",
+            "this.number = lifecycle.nextIncarnation();",
+            "this.number = 1;",
             "if (Participation.writesLog(role) && failure == null) {",
             "if (false) {"),
         mistake(
@@ -77,9 +77,9 @@ class BrokenShellsTest {
             "a role that stays away after its downtime",
             "what is pending comes to its end",
             50,
-            "RoleActor",
-            "stage == Stage.DOWN && message instanceof DowntimeOver",
-            "stage == Stage.UP && message instanceof DowntimeOver"));
+            "RoleIncarnation",
+            "over -> recover()",
+            "over -> Behaviors.same()"));
   }
 
   /**
@@ -98,8 +98,8 @@ class BrokenShellsTest {
             "an earlier incarnation's read taken for this one's",
             "roles don't fail",
             200,
-            "RoleActor",
-            "lifecycle\n          .lastBlocking()\n",
+            "RoleIncarnation",
+            "lifecycle\n        .lastBlocking()\n",
             "CompletableFuture.completedStage((Object) null)\n"));
   }
 

@@ -4,11 +4,13 @@ import static akka.actor.typed.javadsl.Behaviors.supervise;
 
 import akka.actor.typed.Behavior;
 import akka.actor.typed.SupervisorStrategy;
+import akka.actor.typed.javadsl.Receive;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import synod.node.message.AcceptorMessage;
-import synod.node.runtime.NodeContext;
+import synod.node.message.RoleProtocol;
 import synod.node.runtime.Participation;
 import synod.node.runtime.RoleEnvironment;
 import synod.node.status.NodeEvent;
@@ -26,8 +28,7 @@ import synod.storage.file.StorageFailure;
  * promise or vote is sent only after its record is durable, and a restart recovers both from the
  * log.
  */
-public final class AcceptorActor implements RoleHandler<AcceptorMessage> {
-  private final NodeContext node;
+public final class AcceptorActor extends RoleActor {
   private final Participation participation;
   private final Acceptor acceptor;
   private final BlockingWork work = new BlockingWork(false);
@@ -38,16 +39,16 @@ public final class AcceptorActor implements RoleHandler<AcceptorMessage> {
    */
   public static Behavior<AcceptorMessage> create(RoleEnvironment env) {
     Behavior<AcceptorMessage> actor =
-        RoleActor.create(env, Role.ACCEPTOR, AcceptorMessage.class, () -> new AcceptorActor(env));
+        RoleIncarnation.create(env, Role.ACCEPTOR, AcceptorActor::new);
     actor = supervise(actor).onFailure(InvariantViolation.class, SupervisorStrategy.stop());
     actor = supervise(actor).onFailure(StorageFailure.class, SupervisorStrategy.stop());
     return supervise(actor).onFailure(Exception.class, RoleActor.RESTART);
   }
 
   /** Recovers the promise and the votes from the log. Runs at every start and restart. */
-  private AcceptorActor(RoleEnvironment env) {
-    this.node = env.node();
-    this.participation = env.participation();
+  private AcceptorActor(RoleIncarnation incarnation) {
+    super(incarnation);
+    this.participation = incarnation.env().participation();
     this.acceptor =
         new Acceptor(
             node.name(),
@@ -60,7 +61,19 @@ public final class AcceptorActor implements RoleHandler<AcceptorMessage> {
   }
 
   @Override
-  public void resumed() {
+  public Receive<RoleProtocol> createReceive() {
+    return newRoleReceiveBuilder()
+        .onMessage(AcceptorMessage.SpaceChanged.class, this::onSpaceChanged)
+        .build();
+  }
+
+  private Behavior<RoleProtocol> onSpaceChanged(AcceptorMessage.SpaceChanged space) {
+    acceptor.setLowSpace(space.low());
+    return proceed();
+  }
+
+  @Override
+  void resumed() {
     ProtocolEvent recovered =
         new ProtocolEvent.AcceptorRecovered(acceptor.promised(), acceptor.lastSlot());
     node.events().publish(new NodeEvent.Protocol(node.name(), Role.ACCEPTOR, recovered));
@@ -68,42 +81,33 @@ public final class AcceptorActor implements RoleHandler<AcceptorMessage> {
 
   /** Answers a prepare or accept request, on a storage thread if the log has to be read. */
   @Override
-  public List<Effect> receive(String from, Message message, long now) {
+  List<Effect> onPaxos(String from, Message message, long now) {
     return work.doOrDefer(
         () -> acceptor.readsLog(message), () -> acceptor.receive(from, message, now));
   }
 
   @Override
-  public Supplier<List<Effect>> takeBlocking() {
+  @Nullable Supplier<List<Effect>> takeBlocking() {
     return work.take();
   }
 
   @Override
-  public boolean wantsFlush() {
+  boolean wantsFlush() {
     return acceptor.wantsFlush();
   }
 
   @Override
-  public List<Effect> flush(long now) {
+  List<Effect> flush(long now) {
     return work.doOrDefer(BlockingWork.NEVER, () -> acceptor.flush(now));
   }
 
   @Override
-  public List<Effect> onMessage(AcceptorMessage message, long now) {
-    if (message instanceof AcceptorMessage.SpaceChanged space) {
-      acceptor.setLowSpace(space.low());
-      return List.of();
-    }
-    return RoleHandler.super.onMessage(message, now);
-  }
-
-  @Override
-  public List<Effect> membersChanged(long now) {
+  List<Effect> membersChanged(long now) {
     return work.doOrDefer(
         BlockingWork.NEVER,
         () ->
             enterEpoch()
-                .map(early -> receive(early.ballot().proposer(), early, now))
+                .map(early -> onPaxos(early.ballot().proposer(), early, now))
                 .orElse(List.of()));
   }
 
@@ -118,13 +122,13 @@ public final class AcceptorActor implements RoleHandler<AcceptorMessage> {
   }
 
   @Override
-  public void persisted(long id) {
+  void persisted(long id) {
     acceptor.persisted(id);
   }
 
   /** Publishes the acceptor's promise and progress in the node's status. */
   @Override
-  public void settle() {
+  void publish() {
     node.status().load().acceptor(acceptor.lastSlot() - acceptor.trimmedBelow() + 1);
     NodeStatus.View seen = node.status().view();
     if (acceptor.lastSlot() != seen.progress().acceptedSlot()

@@ -57,7 +57,7 @@ final class BlockingWork {
         });
   }
 
-  /** See {@link RoleHandler#takeBlocking}. */
+  /** See {@link RoleActor#takeBlocking}. */
   Supplier<List<Effect>> take() {
     if (deferred.isEmpty()) {
       return null;

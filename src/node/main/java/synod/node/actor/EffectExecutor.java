@@ -20,21 +20,22 @@ final class EffectExecutor {
   private final NodeContext node;
   private final Peers peers;
   private final Role role;
-  private final RoleHandler<?> handler;
+  private final LongConsumer persisted;
   private final LongConsumer onWritten;
 
   /** Writes in flight, with the effects that are waiting for them. */
   private final Deque<Effect.Persist> writing = new ArrayDeque<>();
 
   /**
+   * @param persisted reports a durable write to the role, before the effects that waited for it
    * @param onWritten receives the id of each write that has become durable, on any thread. It must
    *     make the actor call {@link #release}
    */
-  EffectExecutor(RoleEnvironment env, Role role, RoleHandler<?> handler, LongConsumer onWritten) {
+  EffectExecutor(RoleEnvironment env, Role role, LongConsumer persisted, LongConsumer onWritten) {
     this.node = env.node();
     this.peers = env.peers();
     this.role = role;
-    this.handler = handler;
+    this.persisted = persisted;
     this.onWritten = onWritten;
   }
 
@@ -46,14 +47,14 @@ final class EffectExecutor {
         persist(persist);
       } else {
         throw new IllegalStateException(
-            "the handler did not execute " + effect.getClass().getSimpleName());
+            "the role did not execute " + effect.getClass().getSimpleName());
       }
     }
   }
 
   /** Executes the effects that were waiting for writes with an id of at most {@code upTo}. */
   void release(long upTo) {
-    handler.persisted(upTo);
+    persisted.accept(upTo);
     while (!writing.isEmpty() && writing.peek().id() <= upTo) {
       writing.remove().release().forEach(this::execute);
     }
@@ -71,7 +72,7 @@ final class EffectExecutor {
     if (persist.records().isEmpty() && writing.isEmpty()) {
       // All earlier writes of this incarnation are durable, and the writes of earlier incarnations
       // ended before this incarnation started.
-      handler.persisted(persist.id());
+      persisted.accept(persist.id());
       persist.release().forEach(this::execute);
       return;
     }

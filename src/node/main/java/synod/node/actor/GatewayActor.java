@@ -7,6 +7,7 @@ import akka.actor.typed.ActorRef;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.SupervisorStrategy;
 import akka.actor.typed.javadsl.Behaviors;
+import akka.actor.typed.javadsl.Receive;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.HashMap;
@@ -20,8 +21,7 @@ import synod.model.request.Outcome;
 import synod.model.request.Reply;
 import synod.model.request.Request;
 import synod.node.message.GatewayMessage;
-import synod.node.runtime.LocalRoles;
-import synod.node.runtime.NodeContext;
+import synod.node.message.RoleProtocol;
 import synod.node.runtime.ReaderThreads;
 import synod.node.runtime.RoleEnvironment;
 import synod.node.status.NodeEvent;
@@ -37,12 +37,11 @@ import synod.storage.file.StorageFailure;
  * The entry point for client requests: its {@link Gateway} core sends writes to the leader and
  * reads to {@link LocalReads}. The actor tracks the sender of each request and batches the replies.
  */
-public final class GatewayActor implements RoleHandler<GatewayMessage>, Gateway.Output {
+public final class GatewayActor extends RoleActor implements Gateway.Output {
 
   private static final Outcome.Refused STOPPING =
       new Outcome.Refused(Reason.UNAVAILABLE, "this node is stopping; the request was not sent on");
 
-  private final NodeContext node;
   private final LocalReads reads;
 
   /** Distinguishes answers to this gateway from late answers to an earlier incarnation. */
@@ -90,21 +89,18 @@ public final class GatewayActor implements RoleHandler<GatewayMessage>, Gateway.
         Behaviors.setup(
             context -> {
               ReaderThreads threads = ReaderThreads.of(context.getSystem());
-              return RoleActor.create(
-                  env,
-                  Role.GATEWAY,
-                  GatewayMessage.class,
-                  () -> new GatewayActor(env.node(), env.roles(), threads));
+              return RoleIncarnation.create(
+                  env, Role.GATEWAY, current -> new GatewayActor(current, threads));
             });
     actor = supervise(actor).onFailure(InvariantViolation.class, SupervisorStrategy.stop());
     actor = supervise(actor).onFailure(StorageFailure.class, SupervisorStrategy.stop());
     return supervise(actor).onFailure(Exception.class, RoleActor.RESTART);
   }
 
-  GatewayActor(NodeContext node, LocalRoles roles, ReaderThreads threads) {
-    this.node = node;
+  GatewayActor(RoleIncarnation current, ReaderThreads threads) {
+    super(current);
     this.admission = new Admission(node);
-    this.reads = new LocalReads(node, roles, threads);
+    this.reads = new LocalReads(node, current.env().roles(), threads);
     this.incarnation = node.randomPositive();
     this.gateway =
         new Gateway(
@@ -116,36 +112,66 @@ public final class GatewayActor implements RoleHandler<GatewayMessage>, Gateway.
   }
 
   @Override
-  public List<Effect> receive(String from, Message message, long now) {
+  List<Effect> onPaxos(String from, Message message, long now) {
     gateway.receive(from, message, now);
     return takeEffects();
   }
 
   @Override
-  public List<Effect> onMessage(GatewayMessage message, long now) {
-    if (message instanceof GatewayMessage.ResultsHere applied) {
-      gateway.applied(applied.results(), now);
-    } else if (message instanceof GatewayMessage.Requests requests) {
-      request(requests.replyTo(), requests.requests(), now);
-    } else if (message instanceof GatewayMessage.ReadAnswers) {
-      readDone(message);
-    } else if (message instanceof GatewayMessage.ReadFailed failed) {
-      if (failed.read().incarnation() == incarnation) {
-        reads.retry(failed);
-        mayAnswer = true;
-      }
-    } else if (message instanceof GatewayMessage.ViewPublished) {
+  public Receive<RoleProtocol> createReceive() {
+    return newRoleReceiveBuilder()
+        .onMessage(GatewayMessage.Requests.class, this::onRequests)
+        .onMessage(GatewayMessage.ResultsHere.class, this::onResultsHere)
+        .onMessage(GatewayMessage.ReadAnswers.class, this::onReadAnswers)
+        .onMessage(GatewayMessage.ViewPublished.class, this::onViewPublished)
+        .onMessage(GatewayMessage.ReadFailed.class, this::onReadFailed)
+        .onMessage(GatewayMessage.LearnerResumed.class, this::onLearnerResumed)
+        .onMessage(GatewayMessage.ResultsLost.class, this::onResultsLost)
+        .onMessage(GatewayMessage.Drain.class, this::onDrain)
+        .build();
+  }
+
+  private Behavior<RoleProtocol> onRequests(GatewayMessage.Requests requests) {
+    request(requests.replyTo(), requests.requests(), node.now());
+    return perform(takeEffects());
+  }
+
+  private Behavior<RoleProtocol> onResultsHere(GatewayMessage.ResultsHere applied) {
+    gateway.applied(applied.results(), node.now());
+    return perform(takeEffects());
+  }
+
+  private Behavior<RoleProtocol> onReadAnswers(GatewayMessage.ReadAnswers answers) {
+    readDone(answers);
+    return perform(takeEffects());
+  }
+
+  private Behavior<RoleProtocol> onViewPublished(GatewayMessage.ViewPublished unused) {
+    mayAnswer = true;
+    return perform(takeEffects());
+  }
+
+  private Behavior<RoleProtocol> onReadFailed(GatewayMessage.ReadFailed failed) {
+    if (failed.read().incarnation() == incarnation) {
+      reads.retry(failed);
       mayAnswer = true;
-    } else if (message instanceof GatewayMessage.LearnerResumed) {
-      gateway.learnerRestarted();
-    } else if (message instanceof GatewayMessage.ResultsLost) {
-      gateway.resultsLost();
-    } else if (message instanceof GatewayMessage.Drain drain) {
-      awaitingDrain.add(drain.replyTo());
-    } else {
-      return RoleHandler.super.onMessage(message, now);
     }
-    return takeEffects();
+    return perform(takeEffects());
+  }
+
+  private Behavior<RoleProtocol> onLearnerResumed(GatewayMessage.LearnerResumed unused) {
+    gateway.learnerRestarted();
+    return perform(takeEffects());
+  }
+
+  private Behavior<RoleProtocol> onResultsLost(GatewayMessage.ResultsLost unused) {
+    gateway.resultsLost();
+    return perform(takeEffects());
+  }
+
+  private Behavior<RoleProtocol> onDrain(GatewayMessage.Drain drain) {
+    awaitingDrain.add(drain.replyTo());
+    return perform(takeEffects());
   }
 
   private void readDone(GatewayMessage message) {
@@ -198,30 +224,30 @@ public final class GatewayActor implements RoleHandler<GatewayMessage>, Gateway.
   }
 
   @Override
-  public boolean wantsFlush() {
+  boolean wantsFlush() {
     return gateway.wantsFlush();
   }
 
   @Override
-  public List<Effect> flush(long now) {
+  List<Effect> flush(long now) {
     gateway.flush(now);
     return takeEffects();
   }
 
   @Override
-  public List<Effect> tick(long now) {
+  List<Effect> tick(long now) {
     gateway.tick(now);
     return takeEffects();
   }
 
   @Override
-  public long wakeUpAt() {
+  long wakeUpAt() {
     return gateway.wakeUpAt();
   }
 
   /** Sends the batched replies, and publishes the numbers of failed and pending requests. */
   @Override
-  public void settle() {
+  void publish() {
     if (unknown > 0 || !refused.isEmpty()) {
       node.events()
           .publish(new NodeEvent.RequestsUnserved(node.name(), Map.copyOf(refused), unknown));
@@ -237,7 +263,7 @@ public final class GatewayActor implements RoleHandler<GatewayMessage>, Gateway.
   }
 
   @Override
-  public void close() {
+  void close() {
     node.status().load().gateway(0, 0);
   }
 

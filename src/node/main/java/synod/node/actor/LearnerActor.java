@@ -4,12 +4,14 @@ import static akka.actor.typed.javadsl.Behaviors.supervise;
 
 import akka.actor.typed.Behavior;
 import akka.actor.typed.SupervisorStrategy;
+import akka.actor.typed.javadsl.Receive;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import synod.bytes.CodecException;
@@ -18,8 +20,8 @@ import synod.node.config.NodeConfig;
 import synod.node.message.GatewayMessage;
 import synod.node.message.LearnerMessage;
 import synod.node.message.ProposerMessage;
+import synod.node.message.RoleProtocol;
 import synod.node.runtime.LocalRoles;
-import synod.node.runtime.NodeContext;
 import synod.node.runtime.Participation;
 import synod.node.runtime.RoleEnvironment;
 import synod.node.status.LogTime;
@@ -45,7 +47,7 @@ import synod.store.log.EntryCodec;
  * work that may need the disk, including all snapshot work, runs there too. Later work is queued
  * behind deferred work to preserve the order.
  */
-public final class LearnerActor implements RoleHandler<LearnerMessage> {
+public final class LearnerActor extends RoleActor {
   private static final Logger LOG = LoggerFactory.getLogger(LearnerActor.class);
 
   /**
@@ -54,7 +56,6 @@ public final class LearnerActor implements RoleHandler<LearnerMessage> {
    */
   private static final long SCRUB_BYTES = 128 << 10;
 
-  private final NodeContext node;
   private final LocalRoles roles;
   private final Participation participation;
   private final Consumer<LogTime> logTime;
@@ -79,21 +80,17 @@ public final class LearnerActor implements RoleHandler<LearnerMessage> {
    */
   public static Behavior<LearnerMessage> create(RoleEnvironment env, Consumer<LogTime> logTime) {
     Behavior<LearnerMessage> actor =
-        RoleActor.create(
-            env,
-            Role.LEARNER,
-            LearnerMessage.class,
-            () -> new LearnerActor(env.node(), env.roles(), env.participation(), logTime));
+        RoleIncarnation.create(
+            env, Role.LEARNER, incarnation -> new LearnerActor(incarnation, logTime));
     actor = supervise(actor).onFailure(InvariantViolation.class, SupervisorStrategy.stop());
     actor = supervise(actor).onFailure(StorageFailure.class, SupervisorStrategy.stop());
     return supervise(actor).onFailure(Exception.class, RoleActor.RESTART);
   }
 
-  LearnerActor(
-      NodeContext node, LocalRoles roles, Participation participation, Consumer<LogTime> logTime) {
-    this.node = node;
-    this.roles = roles;
-    this.participation = participation;
+  LearnerActor(RoleIncarnation incarnation, Consumer<LogTime> logTime) {
+    super(incarnation);
+    this.roles = incarnation.env().roles();
+    this.participation = incarnation.env().participation();
     this.logTime = logTime;
     this.snapshots = node.storage().snapshots();
     this.log = node.storage().learnerLog();
@@ -104,7 +101,7 @@ public final class LearnerActor implements RoleHandler<LearnerMessage> {
   }
 
   @Override
-  public void resumed() {
+  void resumed() {
     long before = node.status().view().appliedSlot();
     if (machine.applied() < before) {
       LOG.info(
@@ -162,7 +159,7 @@ public final class LearnerActor implements RoleHandler<LearnerMessage> {
   }
 
   @Override
-  public List<Effect> receive(String from, Message message, long now) {
+  List<Effect> onPaxos(String from, Message message, long now) {
     if (message instanceof Message.Chosen notice && !notice.ballot().isBelow(learner.leader())) {
       status.leaderHeard(now);
     }
@@ -174,7 +171,7 @@ public final class LearnerActor implements RoleHandler<LearnerMessage> {
   }
 
   @Override
-  public Supplier<List<Effect>> takeBlocking() {
+  @Nullable Supplier<List<Effect>> takeBlocking() {
     return work.take();
   }
 
@@ -194,7 +191,7 @@ public final class LearnerActor implements RoleHandler<LearnerMessage> {
         snapshotting.verify(whole.snapshot());
       } else if (effect instanceof Effect.Send send
           && send.message() instanceof Message.Durable
-          && participation.isNamesake()) {
+          && participation.isOtherDiskRegistered()) {
         continue; // acceptors would attribute the message to the other disk
       } else {
         others.addAll(work.doOrDefer(BlockingWork.NEVER, () -> List.of(effect)));
@@ -204,27 +201,54 @@ public final class LearnerActor implements RoleHandler<LearnerMessage> {
   }
 
   @Override
-  public List<Effect> onMessage(LearnerMessage message, long now) {
-    if (message instanceof LearnerMessage.DigestQuery query) {
-      digests.ask(query.replyTo());
-    } else if (message instanceof LearnerMessage.ReportQuery query) {
-      query.replyTo().tell(new LearnerMessage.Report(machine.report(), machine.revision()));
-    } else if (message instanceof LearnerMessage.Scrub scrub) {
-      work.runOrDefer(BlockingWork.ALWAYS, () -> scrub(scrub.steps()));
-    } else if (message instanceof LearnerMessage.ReclaimSpace reclaim) {
-      work.runOrDefer(BlockingWork.ALWAYS, () -> snapshotting.reclaimSpace(reclaim.merges()));
-    } else if (message instanceof LearnerMessage.SnapshotTaken taken) {
-      return work.doOrDefer(BlockingWork.ALWAYS, () -> taken(taken.snapshot()));
-    } else if (message instanceof LearnerMessage.SnapshotKept kept) {
-      return execute(learner.snapshotKept(kept.snapshot(), kept.upTo(), now));
-    } else if (message instanceof LearnerMessage.SnapshotVerified verified) {
-      return work.doOrDefer(BlockingWork.ALWAYS, () -> install(verified.snapshot(), now));
-    } else if (message instanceof LearnerMessage.SnapshotUnusable unusable) {
-      return learner.snapshotFailed(unusable.snapshot(), unusable.reason(), now);
-    } else {
-      return RoleHandler.super.onMessage(message, now);
-    }
-    return List.of();
+  public Receive<RoleProtocol> createReceive() {
+    return newRoleReceiveBuilder()
+        .onMessage(LearnerMessage.DigestQuery.class, this::onDigestQuery)
+        .onMessage(LearnerMessage.ReportQuery.class, this::onReportQuery)
+        .onMessage(LearnerMessage.Scrub.class, this::onScrub)
+        .onMessage(LearnerMessage.ReclaimSpace.class, this::onReclaimSpace)
+        .onMessage(LearnerMessage.SnapshotTaken.class, this::onSnapshotTaken)
+        .onMessage(LearnerMessage.SnapshotKept.class, this::onSnapshotKept)
+        .onMessage(LearnerMessage.SnapshotVerified.class, this::onSnapshotVerified)
+        .onMessage(LearnerMessage.SnapshotUnusable.class, this::onSnapshotUnusable)
+        .build();
+  }
+
+  private Behavior<RoleProtocol> onDigestQuery(LearnerMessage.DigestQuery query) {
+    digests.ask(query.replyTo());
+    return proceed();
+  }
+
+  private Behavior<RoleProtocol> onReportQuery(LearnerMessage.ReportQuery query) {
+    query.replyTo().tell(new LearnerMessage.Report(machine.report(), machine.revision()));
+    return proceed();
+  }
+
+  private Behavior<RoleProtocol> onScrub(LearnerMessage.Scrub scrub) {
+    work.runOrDefer(BlockingWork.ALWAYS, () -> scrub(scrub.steps()));
+    return proceed();
+  }
+
+  private Behavior<RoleProtocol> onReclaimSpace(LearnerMessage.ReclaimSpace reclaim) {
+    work.runOrDefer(BlockingWork.ALWAYS, () -> snapshotting.reclaimSpace(reclaim.merges()));
+    return proceed();
+  }
+
+  private Behavior<RoleProtocol> onSnapshotTaken(LearnerMessage.SnapshotTaken taken) {
+    return perform(work.doOrDefer(BlockingWork.ALWAYS, () -> taken(taken.snapshot())));
+  }
+
+  private Behavior<RoleProtocol> onSnapshotKept(LearnerMessage.SnapshotKept kept) {
+    return perform(execute(learner.snapshotKept(kept.snapshot(), kept.upTo(), node.now())));
+  }
+
+  private Behavior<RoleProtocol> onSnapshotVerified(LearnerMessage.SnapshotVerified verified) {
+    long now = node.now();
+    return perform(work.doOrDefer(BlockingWork.ALWAYS, () -> install(verified.snapshot(), now)));
+  }
+
+  private Behavior<RoleProtocol> onSnapshotUnusable(LearnerMessage.SnapshotUnusable unusable) {
+    return perform(learner.snapshotFailed(unusable.snapshot(), unusable.reason(), node.now()));
   }
 
   private void scrub(int steps) {
@@ -253,7 +277,7 @@ public final class LearnerActor implements RoleHandler<LearnerMessage> {
     }
     // Update the status before sending results, because responses take their revision from the
     // status.
-    settle();
+    publish();
     if (!ours.isEmpty()) {
       roles.gateway().send(new GatewayMessage.ResultsHere(ours));
     }
@@ -341,7 +365,7 @@ public final class LearnerActor implements RoleHandler<LearnerMessage> {
     digests.interrupt();
     snapshots.install(snapshot);
     begin();
-    settle();
+    publish();
     roles.gateway().send(new GatewayMessage.ResultsLost());
     roles.viewPublished();
     snapshotting.makeStateAvailable(machine);
@@ -351,35 +375,35 @@ public final class LearnerActor implements RoleHandler<LearnerMessage> {
   // Time
 
   @Override
-  public boolean wantsFlush() {
+  boolean wantsFlush() {
     return digests.isWanted();
   }
 
   @Override
-  public List<Effect> flush(long now) {
+  List<Effect> flush(long now) {
     work.runOrDefer(BlockingWork.ALWAYS, () -> digests.step(machine));
     return List.of();
   }
 
   @Override
-  public List<Effect> tick(long now) {
+  List<Effect> tick(long now) {
     log.tick();
     // A tick may deliver values, which must be applied after the values of deferred messages.
     return work.doOrDefer(BlockingWork.NEVER, () -> execute(learner.tick(now)));
   }
 
   @Override
-  public long wakeUpAt() {
+  long wakeUpAt() {
     return learner.wakeUpAt();
   }
 
   @Override
-  public void settle() {
+  void publish() {
     status.show(learner, machine);
   }
 
   @Override
-  public void close() {
+  void close() {
     digests.interrupt();
     log.flush();
     status.ended();

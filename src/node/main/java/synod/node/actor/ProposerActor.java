@@ -6,6 +6,7 @@ import akka.Done;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.SupervisorStrategy;
+import akka.actor.typed.javadsl.Receive;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -16,10 +17,9 @@ import org.slf4j.LoggerFactory;
 import synod.bytes.CodecException;
 import synod.node.message.ProposerMessage;
 import synod.node.message.RoleMessage;
-import synod.node.runtime.NodeContext;
+import synod.node.message.RoleProtocol;
 import synod.node.runtime.Peers;
 import synod.node.runtime.RoleEnvironment;
-import synod.node.runtime.RoleRef;
 import synod.node.status.LogTime;
 import synod.paxos.Effect;
 import synod.paxos.InvariantViolation;
@@ -36,12 +36,10 @@ import synod.store.log.LogClock;
  * The Paxos proposer: campaigns for leadership and, as leader, gets the gateways' commands chosen,
  * using the {@link Proposer} core. Its round is durable, so a restart never reuses a ballot.
  */
-public final class ProposerActor implements RoleHandler<ProposerMessage> {
+public final class ProposerActor extends RoleActor {
   private static final Logger LOG = LoggerFactory.getLogger(ProposerActor.class);
 
-  private final NodeContext node;
   private final Peers peers;
-  private final RoleRef<ProposerMessage> self;
   private final Proposer proposer;
 
   /** Whether the node's status shows this proposer as the leader. */
@@ -62,18 +60,18 @@ public final class ProposerActor implements RoleHandler<ProposerMessage> {
    */
   public static Behavior<ProposerMessage> create(RoleEnvironment env, Supplier<LogTime> logTime) {
     Behavior<ProposerMessage> actor =
-        RoleActor.create(
-            env, Role.PROPOSER, ProposerMessage.class, () -> new ProposerActor(env, logTime));
+        RoleIncarnation.create(
+            env, Role.PROPOSER, incarnation -> new ProposerActor(incarnation, logTime));
     actor = supervise(actor).onFailure(InvariantViolation.class, SupervisorStrategy.stop());
     actor = supervise(actor).onFailure(StorageFailure.class, SupervisorStrategy.stop());
     return supervise(actor).onFailure(Exception.class, RoleActor.RESTART);
   }
 
   /** Recovers the last round from the log. Runs at every start and restart. */
-  private ProposerActor(RoleEnvironment env, Supplier<LogTime> logTime) {
-    this.node = env.node();
+  private ProposerActor(RoleIncarnation incarnation, Supplier<LogTime> logTime) {
+    super(incarnation);
+    RoleEnvironment env = incarnation.env();
     this.peers = env.peers();
-    this.self = env.roles().proposer();
     this.proposer =
         new Proposer(
             node.name(),
@@ -92,12 +90,35 @@ public final class ProposerActor implements RoleHandler<ProposerMessage> {
   }
 
   @Override
-  public void resumed() {
+  public Receive<RoleProtocol> createReceive() {
+    return newRoleReceiveBuilder()
+        .onMessage(ProposerMessage.HandOver.class, this::onHandOver)
+        .onMessage(ProposerMessage.LearnerWentBack.class, this::onLearnerWentBack)
+        .onMessage(ProposerMessage.StopAfterProposing.class, this::onStopAfterProposing)
+        .build();
+  }
+
+  private Behavior<RoleProtocol> onHandOver(ProposerMessage.HandOver handOver) {
+    awaitingHandOver.add(handOver.replyTo());
+    return perform(proposer.handOver(node.now()));
+  }
+
+  private Behavior<RoleProtocol> onLearnerWentBack(ProposerMessage.LearnerWentBack unused) {
+    throw new IntendedRestart("the learner has lost its latest commits");
+  }
+
+  private Behavior<RoleProtocol> onStopAfterProposing(ProposerMessage.StopAfterProposing stop) {
+    plannedStop = Optional.of(new RoleMessage.Stop(stop.downtime()));
+    return proceed();
+  }
+
+  @Override
+  void resumed() {
     proposer.start(node.now());
   }
 
   @Override
-  public List<Effect> receive(String from, Message message, long now) {
+  List<Effect> onPaxos(String from, Message message, long now) {
     if (message instanceof Message.Submit submit && proposer.phase() == Proposer.Phase.LEADING) {
       try {
         CommandCodec.requireApplicable(submit.commands(), node.formatVersion());
@@ -122,31 +143,17 @@ public final class ProposerActor implements RoleHandler<ProposerMessage> {
   }
 
   @Override
-  public List<Effect> onMessage(ProposerMessage message, long now) {
-    if (message instanceof ProposerMessage.HandOver handOver) {
-      awaitingHandOver.add(handOver.replyTo());
-      return proposer.handOver(now);
-    } else if (message instanceof ProposerMessage.LearnerWentBack) {
-      throw new IntendedRestart("the learner has lost its latest commits");
-    } else if (message instanceof ProposerMessage.StopAfterProposing stop) {
-      plannedStop = Optional.of(new RoleMessage.Stop(stop.downtime()));
-      return List.of();
-    }
-    return RoleHandler.super.onMessage(message, now);
-  }
-
-  @Override
-  public boolean wantsFlush() {
+  boolean wantsFlush() {
     return proposer.wantsFlush();
   }
 
   @Override
-  public List<Effect> flush(long now) {
+  List<Effect> flush(long now) {
     return proposer.flush(now);
   }
 
   @Override
-  public List<Effect> tick(long now) {
+  List<Effect> tick(long now) {
     List<Effect> effects = proposer.tick(now);
     // Update the acceptors' progress here so that it stays current while the leader is idle.
     node.status().load().contacts(proposer.contacts(now));
@@ -154,18 +161,18 @@ public final class ProposerActor implements RoleHandler<ProposerMessage> {
   }
 
   @Override
-  public long wakeUpAt() {
+  long wakeUpAt() {
     return proposer.wakeUpAt();
   }
 
   @Override
-  public void persisted(long id) {
+  void persisted(long id) {
     proposer.persisted(id);
   }
 
   /** Publishes the proposer's load and leadership in the node's status. */
   @Override
-  public void settle() {
+  void publish() {
     if (!proposer.isHandingOver()) {
       finishHandOver();
     }
@@ -175,7 +182,7 @@ public final class ProposerActor implements RoleHandler<ProposerMessage> {
     if (plannedStop.isPresent() && (!leads || proposer.slotsInFlight() > 0)) {
       if (leads) {
         // The votes for a slot that was proposed in this turn arrive after this message.
-        self.send(plannedStop.get());
+        getContext().getSelf().tell(plannedStop.get());
       }
       plannedStop = Optional.empty();
     }
@@ -195,7 +202,7 @@ public final class ProposerActor implements RoleHandler<ProposerMessage> {
   }
 
   @Override
-  public void close() {
+  void close() {
     for (Effect effect : proposer.stop()) {
       if (effect instanceof Effect.Send send) {
         peers.send(send.node(), send.role(), send.message());

@@ -1,53 +1,33 @@
 package synod.node.actor;
 
-import akka.Done;
+import akka.actor.typed.ActorRef;
 import akka.actor.typed.Behavior;
-import akka.actor.typed.PostStop;
-import akka.actor.typed.PreRestart;
 import akka.actor.typed.SupervisorStrategy;
 import akka.actor.typed.javadsl.AbstractBehavior;
-import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
-import akka.actor.typed.javadsl.Receive;
-import akka.actor.typed.javadsl.TimerScheduler;
+import akka.actor.typed.javadsl.ReceiveBuilder;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
-import java.util.function.BiFunction;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.event.Level;
 import synod.node.config.HeapBudget;
-import synod.node.message.GatewayMessage;
-import synod.node.message.ProposerMessage;
 import synod.node.message.RoleMessage;
-import synod.node.message.RoleMessage.DowntimeOver;
+import synod.node.message.RoleProtocol;
 import synod.node.runtime.NodeContext;
-import synod.node.runtime.NodeDispatchers;
-import synod.node.runtime.Participation;
-import synod.node.runtime.RoleEnvironment;
-import synod.node.runtime.RoleLifecycle;
 import synod.paxos.Effect;
-import synod.paxos.InvariantViolation;
-import synod.paxos.Role;
-import synod.storage.file.StorageFailure;
-import synod.storage.file.TransientStorageFailure;
+import synod.paxos.Message;
 
 /**
- * The restart and persistence logic shared by {@link ProposerActor}, {@link AcceptorActor}, {@link
- * LearnerActor} and {@link GatewayActor}.
+ * The behavior of a running role: the base class of {@link ProposerActor}, {@link AcceptorActor},
+ * {@link LearnerActor} and {@link GatewayActor}. A subclass passes messages to its core, and this
+ * class performs the resulting effects and schedules flushes, timeouts and blocking work.
  *
- * <p>The actor passes each message to the role's {@link RoleHandler}, and the resulting effects to
- * an {@link EffectExecutor}. Work that may block on the disk runs on a storage thread while later
- * messages wait.
- *
- * <p>A stopped role loses every message that arrives during its downtime. It then waits for all
- * reads and writes of its earlier incarnations, recovers its durable state, and resumes. The actor
- * is restarted rather than respawned, so that its address stays valid.
- *
- * @param <M> the role's protocol; the behavior is narrowed to it to hide the internal messages
+ * <p>{@link RoleIncarnation} creates a new instance after every restart. The constructor and
+ * {@linkplain #takeBlocking blocking work} run on a storage thread. Everything else runs on the
+ * actor's thread and must not block.
  */
-final class RoleActor<M> extends AbstractBehavior<Object> {
+abstract class RoleActor extends AbstractBehavior<RoleProtocol> {
   /**
    * Delay before the supervisor restarts a role. The restarted actor then waits for the rest of the
    * downtime.
@@ -63,331 +43,224 @@ final class RoleActor<M> extends AbstractBehavior<Object> {
           .withStashCapacity(0)
           .withLogLevel(Level.DEBUG);
 
-  private enum Stage {
-    /** The role was stopped by the chaos scheduler. */
-    DOWN,
-    /** The role is waiting to learn whether this node has joined its cluster and may vote. */
-    UNSETTLED,
-    /** The role is waiting for the reads and writes of its earlier incarnations to end. */
-    RECOVERING,
-    /** The role is handling messages. */
-    UP,
-    /** The role is running blocking work on a storage thread; later messages are queued. */
-    BLOCKING,
-    /** The role has lost its data and does not participate. */
-    FORGOTTEN
-  }
+  private record Written(long incarnation, long id) implements RoleProtocol.Internal {}
+
+  private record Flush() implements RoleProtocol.Internal {}
+
+  private record WakeUp() implements RoleProtocol.Internal {}
 
   /**
-   * All reads and writes of earlier incarnations have ended.
-   *
-   * @param failure an unhandled failure of an earlier incarnation's last blocking work
+   * The result of blocking work. The effects are valid only if there is no failure. Results for
+   * earlier incarnations arrive, and are dropped, before this incarnation is running.
    */
-  private record Recovered(long incarnation, Throwable failure) {}
+  private record Unblocked(List<Effect> effects, @Nullable Throwable failure)
+      implements RoleProtocol.Internal {}
 
-  private record Created(long incarnation, RoleHandler<?> handler, Throwable failure) {}
+  private static final Flush FLUSH = new Flush();
+  private static final WakeUp WAKE_UP = new WakeUp();
 
-  private record Written(long incarnation, long id) {}
+  final NodeContext node;
+  private final RoleIncarnation incarnation;
+  private final EffectExecutor executor;
 
-  /**
-   * The result of blocking work. Results for earlier incarnations arrive before {@link Recovered},
-   * and are ignored.
-   */
-  private record Unblocked(List<Effect> effects, Throwable failure) {}
+  /** The behavior while blocking work runs. It queues the other messages in {@link #waiting}. */
+  private final Behavior<RoleProtocol> blocked;
 
-  private enum Signal {
-    WAKE_UP,
-    FLUSH
-  }
-
-  private final RoleEnvironment env;
-  private final NodeContext node;
-  private final Role role;
-  private final RoleLifecycle lifecycle;
-  private final Class<M> protocol;
-  private final Supplier<RoleHandler<M>> factory;
-  private final TimerScheduler<Object> timers;
-
-  /** Distinguishes completion messages for this incarnation from those for earlier incarnations. */
-  private final long incarnation;
-
-  private Stage stage;
-  private RoleHandler<M> handler;
-  private EffectExecutor effects;
-
-  /** Messages that arrived while {@link Stage#BLOCKING}. */
+  /** Akka's stash would not do, because it cannot limit bytes or drop repeated requests. */
   private final WaitingMessages waiting;
 
+  private boolean isBlocked;
   private boolean flushQueued;
-  private long wakeUpAt = Long.MAX_VALUE;
+  private long timerDue = Long.MAX_VALUE;
 
-  private RoleActor(
-      ActorContext<Object> context,
-      TimerScheduler<Object> timers,
-      RoleEnvironment env,
-      Role role,
-      Class<M> protocol,
-      Supplier<RoleHandler<M>> factory) {
-    super(context);
-    this.env = env;
-    this.node = env.node();
-    this.role = role;
-    this.lifecycle = env.roles().lifecycle(role);
-    this.protocol = protocol;
-    this.factory = factory;
-    this.timers = timers;
+  RoleActor(RoleIncarnation incarnation) {
+    super(incarnation.context());
+    this.incarnation = incarnation;
+    this.node = incarnation.env().node();
+    ActorRef<RoleProtocol> self = getContext().getSelf();
+    this.executor =
+        new EffectExecutor(
+            incarnation.env(),
+            incarnation.role(),
+            this::persisted,
+            id -> self.tell(new Written(incarnation.number(), id)));
     this.waiting = new WaitingMessages(node.config().budget(HeapBudget.REPLICATION));
+    this.blocked =
+        incarnation
+            .withInterruptions(newReceiveBuilder().onMessage(Unblocked.class, this::onUnblocked))
+            .onAnyMessage(this::onMessageWhileBlocked)
+            .build();
+  }
 
-    this.incarnation = lifecycle.nextIncarnation();
-    long downtime = lifecycle.downtimeLeft();
-    if (downtime > 0) {
-      stage = Stage.DOWN;
-      timers.startSingleTimer(new DowntimeOver(), Duration.ofNanos(downtime));
-    } else {
-      begin();
+  /** Returns the first behavior of the running role. */
+  final Behavior<RoleProtocol> start() {
+    resumed();
+    // The role has missed any membership changes that were announced since it was created.
+    executor.execute(membersChanged(node.now()));
+    proceed();
+    return isBlocked ? blocked : this;
+  }
+
+  /** Returns a builder with the messages that all roles handle. A role adds its own messages. */
+  final ReceiveBuilder<RoleProtocol> newRoleReceiveBuilder() {
+    ReceiveBuilder<RoleProtocol> frequent =
+        newReceiveBuilder()
+            .onMessage(RoleMessage.FromHere.class, this::onFromHere)
+            .onMessage(RoleMessage.FromPeer.class, this::onFromPeer)
+            .onMessage(Flush.class, this::onFlush)
+            .onMessage(Written.class, this::onWritten)
+            .onMessage(WakeUp.class, this::onWakeUp);
+    return incarnation
+        .withInterruptions(frequent)
+        .onMessage(RoleMessage.MembershipChanged.class, this::onMembershipChanged)
+        .onMessage(RoleMessage.DowntimeOver.class, notStopped -> proceed())
+        .onMessage(RoleProtocol.Internal.class, ofAnEarlierStage -> proceed());
+  }
+
+  private Behavior<RoleProtocol> onFromHere(RoleMessage.FromHere here) {
+    return perform(onPaxos(node.name(), here.message(), node.now()));
+  }
+
+  private Behavior<RoleProtocol> onFromPeer(RoleMessage.FromPeer sent) {
+    return perform(onPaxos(sent.peer(), sent.message(), node.now()));
+  }
+
+  private Behavior<RoleProtocol> onFlush(Flush unused) {
+    flushQueued = false;
+    return perform(flush(node.now()));
+  }
+
+  private Behavior<RoleProtocol> onWritten(Written written) {
+    if (written.incarnation() == incarnation.number()) {
+      executor.release(written.id());
     }
-    if (lifecycle.storageFailure() != null) {
-      // Resend StorageLost: the original may have been lost between two incarnations.
-      context.getSelf().tell(new RoleMessage.StorageLost(lifecycle.storageFailure()));
-    }
+    return proceed();
   }
 
-  /**
-   * Returns the unsupervised behavior of a role.
-   *
-   * @param factory creates each incarnation's handler from the durable state; may block
-   */
-  static <M> Behavior<M> create(
-      RoleEnvironment env, Role role, Class<M> protocol, Supplier<RoleHandler<M>> factory) {
-    return Behaviors.<Object>setup(
-            context ->
-                Behaviors.withTimers(
-                    timers -> new RoleActor<>(context, timers, env, role, protocol, factory)))
-        .narrow();
-  }
-
-  @Override
-  public Receive<Object> createReceive() {
-    return newReceiveBuilder()
-        .onAnyMessage(this::onAny)
-        .onSignal(PreRestart.class, signal -> onEnd())
-        .onSignal(PostStop.class, signal -> onEnd())
-        .build();
-  }
-
-  private Behavior<Object> onEnd() {
-    if (stage == Stage.BLOCKING) {
-      RoleHandler<M> working = handler;
-      lifecycle.blocks(lifecycle.lastBlocking().whenComplete((result, failure) -> working.close()));
-    } else if (handler != null) {
-      handler.close();
-    }
-    return this;
-  }
-
-  /**
-   * Dispatches a message according to the current stage, and records any failure before the
-   * supervisor handles it.
-   */
-  private Behavior<Object> onAny(Object message) {
-    try {
-      if (message instanceof RoleMessage.StorageLost lost) {
-        throw lost.cause();
-      } else if (message instanceof RoleMessage.Stop stop && stage != Stage.DOWN) {
-        lifecycle.stopped(stop.downtime());
-        throw new IntendedRestart("stopped by chaos for " + stop.downtime().toMillis() + " ms");
-      } else if (message instanceof RoleMessage.Settled && env.participation().isBarred(role)) {
-        bar();
-
-      } else if (stage == Stage.UP) {
-        onUp(message);
-      } else if (stage == Stage.BLOCKING) {
-        onBlocking(message);
-      } else {
-        onDown(message);
-      }
-      return this;
-    } catch (InvariantViolation | StorageFailure fatal) {
-      lifecycle.failedPermanently(String.valueOf(fatal.getMessage()));
-      throw fatal;
-    } catch (TransientStorageFailure shortage) {
-      lifecycle.failed(shortage, STORAGE_RETRY);
-      throw shortage;
-    } catch (IntendedRestart restart) {
-      throw restart;
-    } catch (RuntimeException failure) {
-      lifecycle.failed(failure);
-      getContext().getLog().error("{} failed and is restarted", role.label(), failure);
-      throw failure;
-    }
-  }
-
-  // While the role is down, messages from other actors are dropped.
-
-  private void onDown(Object message) {
-    if (message instanceof ProposerMessage.HandOver leaving) {
-      leaving.replyTo().tell(Done.done());
-    } else if (message instanceof GatewayMessage.Drain leaving) {
-      leaving.replyTo().tell(Done.done());
-    } else if (stage == Stage.DOWN && message instanceof DowntimeOver) {
-      begin();
-    } else if ((stage == Stage.UNSETTLED || stage == Stage.FORGOTTEN)
-        && message instanceof RoleMessage.Settled) {
-      begin();
-    } else if (stage == Stage.RECOVERING
-        && message instanceof Recovered recovered
-        && recovered.incarnation() == incarnation) {
-      create(recovered.failure());
-    } else if (stage == Stage.RECOVERING
-        && message instanceof Created created
-        && created.incarnation() == incarnation) {
-      resume(created);
-    }
-  }
-
-  /**
-   * Takes the role out of service, even if it is running. Effects that are waiting for writes in
-   * flight are never executed.
-   */
-  private void bar() {
-    onEnd();
-    handler = null;
-    lifecycle.recovering();
-    stage = Stage.FORGOTTEN;
-  }
-
-  /** Starts recovery as soon as the role may participate. */
-  private void begin() {
-    lifecycle.recovering();
-    if (env.participation().isBarred(role)) {
-      stage = Stage.FORGOTTEN;
-    } else if (!env.participation().isSettled(role)) {
-      stage = Stage.UNSETTLED;
-    } else {
-      stage = Stage.RECOVERING;
-      var self = getContext().getSelf();
-      lifecycle
-          .lastBlocking()
-          .whenComplete(
-              (done, failure) -> {
-                Runnable recovered = () -> self.tell(new Recovered(incarnation, failure));
-                if (Participation.writesLog(role) && failure == null) {
-                  node.storage().barrier(recovered);
-                } else {
-                  // Skip the barrier: either the role has no writes to wait for, or a write has
-                  // failed and the barrier would never complete.
-                  recovered.run();
-                }
-              });
-    }
-  }
-
-  private void create(Throwable earlierFailure) {
-    lifecycle.blockingEnded();
-    if (earlierFailure != null) {
-      throw BlockingWork.cause(earlierFailure);
-    }
-    block(factory, (created, failure) -> new Created(incarnation, created, failure));
-  }
-
-  private void resume(Created created) {
-    lifecycle.blockingEnded();
-    if (created.failure() != null) {
-      throw BlockingWork.cause(created.failure());
-    }
-    @SuppressWarnings("unchecked") // the handler comes from this actor's own factory
-    RoleHandler<M> recovered = (RoleHandler<M>) created.handler();
-    handler = recovered;
-    var self = getContext().getSelf();
-    effects = new EffectExecutor(env, role, handler, id -> self.tell(new Written(incarnation, id)));
-    stage = Stage.UP;
-    lifecycle.resumed(incarnation);
-    handler.resumed();
-    // The handler has missed any membership changes that were announced since it was created.
-    effects.execute(handler.membersChanged(node.now()));
-    settle();
-  }
-
-  /** Runs work on a storage thread and sends the outcome to this actor. */
-  private <T> void block(Supplier<T> work, BiFunction<T, Throwable, Object> report) {
-    var self = getContext().getSelf();
-    Executor threads = getContext().getSystem().dispatchers().lookup(NodeDispatchers.STORAGE);
-    lifecycle.blocks(
-        CompletableFuture.supplyAsync(work, threads)
-            .whenComplete((result, failure) -> self.tell(report.apply(result, failure))));
-  }
-
-  // While the role is up
-
-  private void onUp(Object message) {
+  private Behavior<RoleProtocol> onWakeUp(WakeUp unused) {
+    timerDue = Long.MAX_VALUE;
     long now = node.now();
-    if (message instanceof RoleMessage.FromHere here) {
-      effects.execute(handler.receive(node.name(), here.message(), now));
-    } else if (message instanceof RoleMessage.FromPeer sent) {
-      effects.execute(handler.receive(sent.peer(), sent.message(), now));
-    } else if (message instanceof Written written) {
-      if (written.incarnation() == incarnation) {
-        effects.release(written.id());
-      }
-    } else if (message == Signal.FLUSH) {
-      flushQueued = false;
-      effects.execute(handler.flush(now));
-    } else if (message == Signal.WAKE_UP) {
-      wakeUpAt = Long.MAX_VALUE;
-      if (handler.wakeUpAt() <= now) {
-        effects.execute(handler.tick(now));
-      }
-    } else if (message instanceof RoleMessage.Settled) {
-      effects.execute(handler.membersChanged(now));
-    } else if (!(message instanceof DowntimeOver
-        || message instanceof Recovered
-        || message instanceof RoleMessage.Stop)) {
-      effects.execute(handler.onMessage(protocol.cast(message), now));
-    }
-    settle();
+    return wakeUpAt() <= now ? perform(tick(now)) : proceed();
   }
 
-  private void onBlocking(Object message) {
-    if (!(message instanceof Unblocked ended)) {
-      waiting.add(message);
-      return;
-    }
-    lifecycle.blockingEnded();
-    stage = Stage.UP;
-    if (ended.failure() != null) {
-      throw BlockingWork.cause(ended.failure());
-    }
-    effects.execute(ended.effects());
-    while (!waiting.isEmpty()) {
-      onUp(waiting.remove());
-    }
-    if (stage == Stage.UP) {
-      settle();
-    }
+  private Behavior<RoleProtocol> onMembershipChanged(RoleMessage.MembershipChanged unused) {
+    return perform(membersChanged(node.now()));
   }
 
-  /** Schedules the handler's next step: a flush, a timeout, or blocking work. */
-  private void settle() {
+  /** Ends the handling of a message that had effects. */
+  final Behavior<RoleProtocol> perform(List<Effect> effects) {
+    executor.execute(effects);
+    return proceed();
+  }
+
+  /** Ends the handling of a message, and schedules a flush, a timeout or blocking work. */
+  final Behavior<RoleProtocol> proceed() {
     if (!waiting.isEmpty()) {
-      return; // handle the waiting messages first, so their blocking work forms one batch
+      // Handle the waiting messages first, so that their blocking work forms one batch.
+      return Behaviors.same();
     }
     // Update the status before starting more blocking work: under load, there is always more.
-    handler.settle();
-    if (!flushQueued && handler.wantsFlush()) {
+    publish();
+    if (!flushQueued && wantsFlush()) {
       // Queue the flush after all messages received so far, so that one flush covers them all.
       flushQueued = true;
-      getContext().getSelf().tell(Signal.FLUSH);
+      getContext().getSelf().tell(FLUSH);
     }
-    long due = handler.wakeUpAt();
-    if (due < wakeUpAt) {
-      wakeUpAt = due;
-      timers.startSingleTimer(
-          Signal.WAKE_UP, Duration.ofNanos(Math.max(1_000_000, due - node.now())));
+    long due = wakeUpAt();
+    if (due < timerDue) {
+      timerDue = due;
+      Duration delay = Duration.ofNanos(Math.max(1_000_000, due - node.now()));
+      incarnation.timers().startSingleTimer(WAKE_UP, delay);
     }
-    Supplier<List<Effect>> blocking = handler.takeBlocking();
-    if (blocking != null) {
-      stage = Stage.BLOCKING;
-      block(blocking, Unblocked::new);
+    Supplier<List<Effect>> work = takeBlocking();
+    if (work == null) {
+      return Behaviors.same();
     }
+    isBlocked = true;
+    incarnation.runBlocking(work, Unblocked::new);
+    return blocked;
   }
+
+  // While blocking work runs
+
+  final boolean isBlocked() {
+    return isBlocked;
+  }
+
+  private Behavior<RoleProtocol> onMessageWhileBlocked(RoleProtocol message) {
+    waiting.add(message);
+    return Behaviors.same();
+  }
+
+  private Behavior<RoleProtocol> onUnblocked(Unblocked ended) throws Exception {
+    isBlocked = false;
+    incarnation.blockingEnded(ended.failure());
+    executor.execute(ended.effects());
+    while (!waiting.isEmpty()) {
+      Behavior<RoleProtocol> next = receive(getContext(), waiting.remove());
+      if (next != Behaviors.<RoleProtocol>same() && next != Behaviors.<RoleProtocol>unhandled()) {
+        return next; // the last message has started blocking work, or the role was excluded
+      }
+    }
+    proceed();
+    return isBlocked ? blocked : this;
+  }
+
+  // What each role provides
+
+  /** Called once, when the role starts to receive messages. */
+  void resumed() {}
+
+  /** Handles a Paxos message from a role of the named node. */
+  abstract List<Effect> onPaxos(String from, Message message, long now);
+
+  /**
+   * Returns the work that earlier calls deferred because it may block on the disk, or null if there
+   * is none. No other method is called while that work runs.
+   */
+  @Nullable Supplier<List<Effect>> takeBlocking() {
+    return null;
+  }
+
+  /** Called when the cluster's members, or this node's membership status, may have changed. */
+  List<Effect> membersChanged(long now) {
+    return List.of();
+  }
+
+  /** Whether {@link #flush} has work to do. */
+  boolean wantsFlush() {
+    return false;
+  }
+
+  /** Performs the work that was batched while the queued messages were being handled. */
+  List<Effect> flush(long now) {
+    return List.of();
+  }
+
+  /** Handles expired timeouts. */
+  List<Effect> tick(long now) {
+    return List.of();
+  }
+
+  /** The time at which {@link #tick} should next be called. */
+  long wakeUpAt() {
+    return Long.MAX_VALUE;
+  }
+
+  /** Called when all writes up to this {@link Effect.Persist#id()} are durable. */
+  void persisted(long id) {
+    throw new IllegalStateException("this role writes nothing");
+  }
+
+  /**
+   * Publishes what the last message has changed, such as the role's status. Called after the
+   * message's effects have been executed, and before any deferred work.
+   */
+  void publish() {}
+
+  /**
+   * Ends this incarnation. If blocking work is running, the call is made on the storage thread
+   * after the work has finished.
+   */
+  void close() {}
 }

@@ -4,6 +4,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import synod.node.config.HeapBudget;
 import synod.node.message.RoleMessage;
+import synod.node.message.RoleProtocol;
 import synod.paxos.Message;
 
 /**
@@ -21,7 +22,7 @@ final class WaitingMessages {
   /** Estimated heap size of an entry, without its value. */
   private static final int ENTRY_BYTES = 96;
 
-  private final Deque<Object> queue = new ArrayDeque<>();
+  private final Deque<RoleProtocol> queue = new ArrayDeque<>();
   private final long maxValueBytes;
   private long valueBytes;
 
@@ -32,7 +33,7 @@ final class WaitingMessages {
     this.maxValueBytes = budget / BUDGET_SHARES;
   }
 
-  void add(Object message) {
+  void add(RoleProtocol message) {
     long bytes = valueBytes(message);
     if (bytes > 0 && valueBytes >= maxValueBytes) {
       return;
@@ -52,25 +53,28 @@ final class WaitingMessages {
     return queue.isEmpty();
   }
 
-  Object remove() {
-    Object message = queue.remove();
+  RoleProtocol remove() {
+    RoleProtocol message = queue.remove();
     valueBytes -= valueBytes(message);
     return message;
   }
 
-  private static boolean isFetchChosen(Object message, String peer) {
+  private static boolean isFetchChosen(RoleProtocol message, String peer) {
     return message instanceof RoleMessage.FromPeer sent
         && sent.message() instanceof Message.FetchChosen
         && sent.peer().equals(peer);
   }
 
   /** The heap size of the values in a message for a learner; 0 for any other message. */
-  private static long valueBytes(Object message) {
+  private static long valueBytes(RoleProtocol message) {
     if (message instanceof RoleMessage.FromHere here) {
       return valueBytes(here.message());
-    } else if (message instanceof RoleMessage.FromPeer sent) {
-      return valueBytes(sent.message());
-    } else if (message instanceof Message.AcceptedEntries accepted) {
+    }
+    return message instanceof RoleMessage.FromPeer sent ? valueBytes(sent.message()) : 0;
+  }
+
+  private static long valueBytes(Message message) {
+    if (message instanceof Message.AcceptedEntries accepted) {
       return accepted.entries().stream().mapToLong(entry -> size(entry.value())).sum();
     } else if (message instanceof Message.ChosenValues chosen) {
       return chosen.values().stream().mapToLong(WaitingMessages::size).sum();

@@ -184,7 +184,9 @@ public final class FormationActor extends AbstractBehavior<FormationActor.Comman
     members = participation.members();
     marks =
         new DiskMarks(
-            participation.isNamesake() ? node.storage().disk() : members.markedAs(node.name()),
+            participation.isOtherDiskRegistered()
+                ? node.storage().disk()
+                : members.markedAs(node.name()),
             members.quorumsOfDisks(),
             node.incarnation(),
             node.storage().histories(),
@@ -311,7 +313,7 @@ public final class FormationActor extends AbstractBehavior<FormationActor.Comman
         if (!node.config().learnsAfterDiskLoss()) {
           // Takes the node out of service without changing its stored membership status.
           participation.diskLost(loss.withAdvice());
-          roles.broadcast(new RoleMessage.Settled());
+          roles.broadcast(new RoleMessage.MembershipChanged());
           return;
         }
         LOG.warn(
@@ -322,7 +324,7 @@ public final class FormationActor extends AbstractBehavior<FormationActor.Comman
       formation.advanced(step.get());
       participation.standing(step.get());
       if (step.get().standing().isSettled()) {
-        roles.broadcast(new RoleMessage.Settled());
+        roles.broadcast(new RoleMessage.MembershipChanged());
       }
     }
     if (marked == null && isVoter() && marks.mayMark(node.now())) {
@@ -330,7 +332,7 @@ public final class FormationActor extends AbstractBehavior<FormationActor.Comman
     }
     if (!participation.isDiskConfirmed() && marks.mayVote()) {
       participation.diskConfirmed();
-      roles.broadcast(new RoleMessage.Settled());
+      roles.broadcast(new RoleMessage.MembershipChanged());
     }
   }
 

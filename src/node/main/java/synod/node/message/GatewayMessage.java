@@ -10,7 +10,7 @@ import synod.model.request.Request;
 import synod.store.log.AppliedCommand;
 
 /** The protocol of the gateway actor. Paxos messages arrive as a {@link RoleMessage}. */
-public sealed interface GatewayMessage
+public sealed interface GatewayMessage extends RoleProtocol
     permits RoleMessage,
         GatewayMessage.Requests,
         GatewayMessage.Drain,

@@ -5,7 +5,7 @@ import synod.model.internal.Command;
 import synod.paxos.Snapshot;
 
 /** The protocol of the learner actor. Paxos messages arrive as a {@link RoleMessage}. */
-public sealed interface LearnerMessage
+public sealed interface LearnerMessage extends RoleProtocol
     permits RoleMessage,
         LearnerMessage.ReclaimSpace,
         LearnerMessage.SnapshotTaken,

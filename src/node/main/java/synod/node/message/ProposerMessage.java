@@ -5,7 +5,7 @@ import akka.actor.typed.ActorRef;
 import java.time.Duration;
 
 /** The protocol of the proposer actor. Paxos messages arrive as a {@link RoleMessage}. */
-public sealed interface ProposerMessage
+public sealed interface ProposerMessage extends RoleProtocol
     permits RoleMessage,
         ProposerMessage.HandOver,
         ProposerMessage.LearnerWentBack,

@@ -13,7 +13,7 @@ public sealed interface RoleMessage
         RoleMessage.Stop,
         RoleMessage.DowntimeOver,
         RoleMessage.StorageLost,
-        RoleMessage.Settled {
+        RoleMessage.MembershipChanged {
   /** A Paxos message from another role of this node. */
   record FromHere(Message message) implements RoleMessage {}
 
@@ -30,5 +30,5 @@ public sealed interface RoleMessage
   record StorageLost(RuntimeException cause) implements RoleMessage {}
 
   /** The cluster's members, or this node's membership status, became known or changed. */
-  record Settled() implements RoleMessage {}
+  record MembershipChanged() implements RoleMessage {}
 }

@@ -57,14 +57,14 @@ public final class Participation {
     showMembership();
     onMembersChanged.run();
     node.events().publish(new NodeEvent.EpochBegan(node.name(), next));
-    roles.broadcast(new RoleMessage.Settled());
+    roles.broadcast(new RoleMessage.MembershipChanged());
   }
 
   /**
    * Whether the current epoch registers a different disk for this node's acceptor. If so, another
    * node with the same name may be running, and this node must not send messages under that name.
    */
-  public boolean isNamesake() {
+  public boolean isOtherDiskRegistered() {
     return !members
         .disks()
         .getOrDefault(node.name(), node.storage().disk())
@@ -86,12 +86,12 @@ public final class Participation {
   }
 
   /** Whether a role must not participate because the node has lost its data. */
-  public boolean isBarred(Role role) {
+  public boolean isExcluded(Role role) {
     return diskLost || (writesLog(role) && standing.standing() == Standing.FORGOTTEN);
   }
 
   /** Whether enough is known about the cluster and this node's disk for a role to start. */
-  public boolean isSettled(Role role) {
+  public boolean mayStart(Role role) {
     return standing.standing().isSettled() && !(writesLog(role) && isVoter() && !diskConfirmed);
   }
 
@@ -157,7 +157,7 @@ public final class Participation {
   public void diskLost(String reason) {
     if (!diskLost) {
       diskLost = true;
-      node.config().self().roles().forEach(role -> roles.lifecycle(role).bar(reason));
+      node.config().self().roles().forEach(role -> roles.lifecycle(role).exclude(reason));
     }
   }
 }

@@ -29,7 +29,7 @@ public final class RoleLifecycle {
   private volatile RuntimeException storageFailure;
 
   /** Whether the role stays out of service, even if it restarts. */
-  private volatile boolean barred;
+  private volatile boolean excluded;
 
   RoleLifecycle(NodeContext node, Role role, RoleRef<? super RoleMessage> address) {
     this.address = address;
@@ -130,8 +130,8 @@ public final class RoleLifecycle {
   }
 
   /** Keeps the role out of service, even across restarts, because the node has lost its disk. */
-  void bar(String reason) {
-    barred = true;
+  void exclude(String reason) {
+    excluded = true;
     failedPermanently(reason);
   }
 
@@ -155,12 +155,14 @@ public final class RoleLifecycle {
     node.status()
         .update(
             view ->
-                view.withRole(role, old -> barred ? old : old.in(NodeStatus.RoleState.RECOVERING)));
+                view.withRole(
+                    role, old -> excluded ? old : old.in(NodeStatus.RoleState.RECOVERING)));
   }
 
   public void resumed(long incarnation) {
     node.status()
-        .update(view -> view.withRole(role, old -> barred ? old : old.in(NodeStatus.RoleState.UP)));
+        .update(
+            view -> view.withRole(role, old -> excluded ? old : old.in(NodeStatus.RoleState.UP)));
     node.events().publish(new NodeEvent.RoleResumed(node.name(), role, incarnation));
   }
 }

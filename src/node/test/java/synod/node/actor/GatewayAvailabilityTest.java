@@ -50,13 +50,14 @@ class GatewayAvailabilityTest {
   void start() {
     roles.gateway().bind(self.getRef());
     new KvStateMachine(new MemoryStore(), FormatVersion.LATEST, node.views());
-    gateway = new GatewayActor(node, roles, new ReaderThreads(readers::add, readers::add));
+    ReaderThreads threads = new ReaderThreads(readers::add, readers::add);
+    gateway =
+        DetachedRole.create(
+            node, roles, Role.GATEWAY, current -> new GatewayActor(current, threads));
   }
 
-  /** Handles a message in the same steps as the actor. */
   private void receive(GatewayMessage message) {
-    gateway.onMessage(message, NOW);
-    gateway.settle();
+    DetachedRole.deliver(gateway, message);
   }
 
   private void read(long id) {

@@ -19,7 +19,6 @@ import synod.node.config.NodeConfig;
 import synod.node.message.LearnerMessage;
 import synod.node.runtime.LocalRoles;
 import synod.node.runtime.NodeContext;
-import synod.node.runtime.Participation;
 import synod.paxos.Ballot;
 import synod.paxos.Effect;
 import synod.paxos.Message;
@@ -47,7 +46,7 @@ class LearnerReplicaTest {
     FakeStorage storage = new FakeStorage();
     LearnerActor learner = learner(storage);
 
-    learner.receive("n1", new Message.ChosenHere(1, Ballot.NONE, raiseTo(NEXT_VERSION)), NOW);
+    learner.onPaxos("n1", new Message.ChosenHere(1, Ballot.NONE, raiseTo(NEXT_VERSION)), NOW);
     Optional.ofNullable(learner.takeBlocking()).ifPresent(Supplier::get);
     MemoryStore disk = (MemoryStore) storage.state();
     disk.crash(disk.unflushedCommits());
@@ -65,7 +64,7 @@ class LearnerReplicaTest {
     LearnerActor learner = learner(node, new LocalRoles(node));
     Command put = new Command.Put(new byte[1], new byte[1], Command.Condition.NONE, false);
 
-    learner.receive("n1", new Message.ChosenHere(1, Ballot.NONE, firstEntry(List.of(put))), NOW);
+    learner.onPaxos("n1", new Message.ChosenHere(1, Ballot.NONE, firstEntry(List.of(put))), NOW);
     Optional.ofNullable(learner.takeBlocking()).ifPresent(Supplier::get);
 
     assertThat(node.status().view().revision()).isEqualTo(2);
@@ -103,8 +102,7 @@ class LearnerReplicaTest {
     roles.learner().bind(self.getRef());
     LearnerActor learner = learner(node, roles);
 
-    learner.onMessage(new LearnerMessage.Scrub(steps), NOW);
-    Optional.ofNullable(learner.takeBlocking()).ifPresent(Supplier::get);
+    DetachedRole.deliver(learner, new LearnerMessage.Scrub(steps));
 
     return self.getAllReceived();
   }
@@ -129,7 +127,8 @@ class LearnerReplicaTest {
   }
 
   private static LearnerActor learner(NodeContext node, LocalRoles roles) {
-    return new LearnerActor(node, roles, new Participation(node, roles), logTime -> {});
+    return DetachedRole.create(
+        node, roles, Role.LEARNER, incarnation -> new LearnerActor(incarnation, logTime -> {}));
   }
 
   private static NodeContext node(FakeStorage storage) {

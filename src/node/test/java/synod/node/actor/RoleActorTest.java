@@ -9,6 +9,7 @@ import akka.actor.testkit.typed.javadsl.TestProbe;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.javadsl.Behaviors;
+import akka.actor.typed.javadsl.Receive;
 import com.typesafe.config.ConfigFactory;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -25,6 +26,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -47,6 +49,7 @@ import synod.node.message.GatewayMessage;
 import synod.node.message.LearnerMessage;
 import synod.node.message.ProposerMessage;
 import synod.node.message.RoleMessage;
+import synod.node.message.RoleProtocol;
 import synod.node.runtime.LocalRoles;
 import synod.node.runtime.NodeContext;
 import synod.node.runtime.Participation;
@@ -182,8 +185,20 @@ public class RoleActorTest {
     return address.actor();
   }
 
-  private Behavior<RoleMessage> asGateway(RoleHandler<RoleMessage> handler) {
-    return RoleActor.create(env(), Role.GATEWAY, RoleMessage.class, () -> handler);
+  private Behavior<RoleMessage> asGateway(Function<RoleIncarnation, RoleActor> factory) {
+    return RoleIncarnation.create(env(), Role.GATEWAY, factory);
+  }
+
+  /** A role without messages of its own. */
+  private abstract static class PlainRole extends RoleActor {
+    PlainRole(RoleIncarnation incarnation) {
+      super(incarnation);
+    }
+
+    @Override
+    public Receive<RoleProtocol> createReceive() {
+      return newRoleReceiveBuilder().build();
+    }
   }
 
   private void awaitState(Role role, NodeStatus.RoleState state) {
@@ -346,78 +361,78 @@ public class RoleActorTest {
     assertThat(begun).hasSize(2).containsOnly(begun.get(0));
   }
 
-  /**
-   * A busy role must still be settled, or its status would be stale and its timers would not fire.
-   */
+  /** A busy role must still publish its status and set its timers. */
   @Test
-  void aRoleIsSettledThoughThereIsAlwaysMoreWorkThatMayBlock() throws Exception {
+  void aRolePublishesItsStatusThoughThereIsAlwaysMoreWorkThatMayBlock() throws Exception {
     BlockingQueue<CompletableFuture<List<Effect>>> begun = new LinkedBlockingQueue<>();
-    AtomicLong settled = new AtomicLong();
-    RoleHandler<RoleMessage> busy =
-        new RoleHandler<>() {
-          private boolean hasWork;
+    AtomicLong published = new AtomicLong();
+    Function<RoleIncarnation, RoleActor> busy =
+        incarnation ->
+            new PlainRole(incarnation) {
+              private boolean hasWork;
 
-          @Override
-          public List<Effect> receive(String from, Message message, long now) {
-            hasWork = true;
-            return List.of();
-          }
+              @Override
+              public List<Effect> onPaxos(String from, Message message, long now) {
+                hasWork = true;
+                return List.of();
+              }
 
-          @Override
-          public Supplier<List<Effect>> takeBlocking() {
-            boolean taken = hasWork;
-            hasWork = false;
-            return taken
-                ? () -> {
-                  CompletableFuture<List<Effect>> work = new CompletableFuture<>();
-                  begun.add(work);
-                  return work.join();
-                }
-                : null;
-          }
+              @Override
+              public Supplier<List<Effect>> takeBlocking() {
+                boolean taken = hasWork;
+                hasWork = false;
+                return taken
+                    ? () -> {
+                      CompletableFuture<List<Effect>> work = new CompletableFuture<>();
+                      begun.add(work);
+                      return work.join();
+                    }
+                    : null;
+              }
 
-          @Override
-          public void settle() {
-            settled.incrementAndGet();
-          }
-        };
+              @Override
+              public void publish() {
+                published.incrementAndGet();
+              }
+            };
     ActorRef<RoleMessage> actor = kit.spawn(asGateway(busy), "busy");
     awaitState(Role.GATEWAY, NodeStatus.RoleState.UP);
     RoleMessage message = new RoleMessage.FromHere(new Message.ProgressQuery());
     actor.tell(message);
     for (int i = 0; i < 3; i++) {
       CompletableFuture<List<Effect>> work = begun.poll(10, TimeUnit.SECONDS);
-      long before = settled.get();
+      long before = published.get();
       actor.tell(message);
       work.complete(List.of());
-      TestCluster.await(() -> settled.get() > before, "the role is settled");
+      TestCluster.await(() -> published.get() > before, "the status is published");
     }
     begun.poll(10, TimeUnit.SECONDS).complete(List.of());
   }
 
-  /** Closing the handler frees native memory that blocking work may still be using. */
+  /** Closing a role frees native memory that blocking work may still be using. */
   @Test
-  void aHandlerIsClosedOnlyWhenItsBlockingWorkHasEnded() {
+  void aRoleIsClosedOnlyWhenItsBlockingWorkHasEnded() {
     CompletableFuture<List<Effect>> work = new CompletableFuture<>();
     CompletableFuture<Void> closed = new CompletableFuture<>();
-    RoleHandler<RoleMessage> blocking =
-        new RoleHandler<>() {
-          @Override
-          public List<Effect> receive(String from, Message message, long now) {
-            return List.of();
-          }
+    Function<RoleIncarnation, RoleActor> blocking =
+        incarnation ->
+            new PlainRole(incarnation) {
+              @Override
+              public List<Effect> onPaxos(String from, Message message, long now) {
+                return List.of();
+              }
 
-          @Override
-          public Supplier<List<Effect>> takeBlocking() {
-            return work::join;
-          }
+              @Override
+              public Supplier<List<Effect>> takeBlocking() {
+                return work::join;
+              }
 
-          @Override
-          public void close() {
-            assertThat(work).isCompleted();
-            closed.complete(null);
-          }
-        };
+              @Override
+              public void close() {
+                assertThat(work).isCompleted();
+                closed.complete(null);
+              }
+            };
     ActorRef<RoleMessage> actor = kit.spawn(asGateway(blocking), "blocking");
     awaitState(Role.GATEWAY, NodeStatus.RoleState.UP);
 
@@ -770,7 +785,7 @@ public class RoleActorTest {
 
     storage.advance(new Formation.Report(Formation.Standing.FORGOTTEN, "cluster"));
     participation.standing(storage.standing());
-    acceptor.tell(new RoleMessage.Settled());
+    acceptor.tell(new RoleMessage.MembershipChanged());
     awaitState(Role.ACCEPTOR, NodeStatus.RoleState.RECOVERING);
     storage.release();
     acceptor.tell(prepare(HIGH));
@@ -786,7 +801,7 @@ public class RoleActorTest {
     proposer.expectNoMessage(Duration.ofMillis(200));
 
     participation.diskConfirmed();
-    acceptor.tell(new RoleMessage.Settled());
+    acceptor.tell(new RoleMessage.MembershipChanged());
     awaitState(Role.ACCEPTOR, NodeStatus.RoleState.UP);
     stop(acceptor, Role.ACCEPTOR);
     awaitResumed(Role.ACCEPTOR);

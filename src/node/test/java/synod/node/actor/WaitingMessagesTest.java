@@ -7,6 +7,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import synod.node.message.RoleMessage.FromHere;
 import synod.node.message.RoleMessage.FromPeer;
+import synod.node.message.RoleProtocol;
 import synod.paxos.Ballot;
 import synod.paxos.Entry;
 import synod.paxos.Message;
@@ -17,12 +18,12 @@ class WaitingMessagesTest {
   @Test
   void valuesBeyondTheLimitAreDroppedAndOtherMessagesAreKept() {
     byte[] value = new byte[1000];
-    List<Object> values =
+    List<RoleProtocol> values =
         List.of(
             new FromHere(new Message.ChosenHere(1, Ballot.NONE, value)),
             new FromHere(new Message.AcceptedEntries(List.of(new Entry(2, Ballot.NONE, value)))),
             new FromPeer("n2", new Message.ChosenValues(3, List.of(value))));
-    Object progress = new FromPeer("n2", new Message.Progress(4, 3));
+    RoleProtocol progress = new FromPeer("n2", new Message.Progress(4, 3));
     for (int stall = 0; stall < 2; stall++) {
       values.forEach(waiting::add);
       values.forEach(waiting::add);
@@ -53,8 +54,8 @@ class WaitingMessagesTest {
     return new FromPeer(peer, new Message.FetchChosen(from));
   }
 
-  private List<Object> drain() {
-    List<Object> messages = new ArrayList<>();
+  private List<RoleProtocol> drain() {
+    List<RoleProtocol> messages = new ArrayList<>();
     while (!waiting.isEmpty()) {
       messages.add(waiting.remove());
     }

@@ -1,0 +1,46 @@
+package synod.node.actor;
+
+import akka.actor.typed.Behavior;
+import akka.actor.typed.BehaviorInterceptor;
+import akka.actor.typed.TypedActorContext;
+import synod.node.message.RoleProtocol;
+import synod.node.runtime.RoleEnvironment;
+import synod.node.runtime.RoleLifecycle;
+import synod.paxos.InvariantViolation;
+import synod.paxos.Role;
+import synod.storage.file.StorageFailure;
+import synod.storage.file.TransientStorageFailure;
+
+/** Records a role's failures in the node's status before the supervisor handles them. */
+final class FailureReporter extends BehaviorInterceptor<RoleProtocol, RoleProtocol> {
+  private final Role role;
+  private final RoleLifecycle lifecycle;
+
+  FailureReporter(RoleEnvironment env, Role role) {
+    super(RoleProtocol.class);
+    this.role = role;
+    this.lifecycle = env.roles().lifecycle(role);
+  }
+
+  @Override
+  public Behavior<RoleProtocol> aroundReceive(
+      TypedActorContext<RoleProtocol> context,
+      RoleProtocol message,
+      ReceiveTarget<RoleProtocol> target) {
+    try {
+      return target.apply(context, message);
+    } catch (InvariantViolation | StorageFailure fatal) {
+      lifecycle.failedPermanently(String.valueOf(fatal.getMessage()));
+      throw fatal;
+    } catch (TransientStorageFailure shortage) {
+      lifecycle.failed(shortage, RoleActor.STORAGE_RETRY);
+      throw shortage;
+    } catch (IntendedRestart restart) {
+      throw restart;
+    } catch (RuntimeException failure) {
+      lifecycle.failed(failure);
+      context.asJava().getLog().error("{} failed and is restarted", role.label(), failure);
+      throw failure;
+    }
+  }
+}
