@@ -24,6 +24,7 @@ import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.openqa.selenium.By;
+import org.openqa.selenium.Keys;
 import org.openqa.selenium.logging.LogEntry;
 import org.openqa.selenium.logging.LogType;
 import synod.cli.local.LocalCluster;
@@ -78,7 +79,6 @@ class LivePageTest {
     assertThat(log).noneMatch(entry -> entry.getLevel().intValue() >= 1000 && !isOfAnOutage(entry));
   }
 
-  @Tag("nightly")
   @Test
   void itShowsAStoppedAcceptorWithinASecondAndItsReturn() throws Exception {
     open("n1");
@@ -218,7 +218,6 @@ class LivePageTest {
     browser.await("locks", "backupLocklease a1[\\d,]+0primaryElectionhost-a1.[\\d,]+0$", TIMEOUT);
   }
 
-  @Tag("nightly")
   @Test
   void aClickOnANodeStopsItsAcceptor() {
     open("n1");
@@ -245,7 +244,6 @@ class LivePageTest {
     browser.await("steps", "is chosen[^]*applies it[^]*applies it", TIMEOUT);
   }
 
-  @Tag("nightly")
   @Test
   void theLogResumesAfterASlotIsSelectedAndThePointerLeaves() throws Exception {
     open("n1");
@@ -348,14 +346,16 @@ class LivePageTest {
 
   /**
    * Runs a script that can use an empty {@code model} and a function {@code take}, which feeds
-   * events to the model.
+   * events to the model, and the {@code status} of a healthy node.
    */
   private static String withModel(String script) {
     open("n1");
+    browser.leave();
     String whole =
         """
         return import('/page/model.js').then(async ({ Model }) => {
           const model = new Model();
+          const status = await (await fetch('/v1/status')).json();
           let atMicros = 0;
           const take = (kind, node, rest) => model.take({ kind, node, atMicros: ++atMicros, ...rest });
           %s
@@ -364,7 +364,6 @@ class LivePageTest {
     return (String) browser.driver().executeScript(whole.formatted(script));
   }
 
-  @Tag("nightly")
   @Test
   void thePageKeepsWorkingWhenItsNodeIsKilled() {
     open("n1");
@@ -373,7 +372,7 @@ class LivePageTest {
     try {
       browser.await("connection", "live, from n[23]", TIMEOUT);
       browser.await("summary", "is available.* 1 of 3 acceptors is down .n1.", TIMEOUT);
-      browser.await("members", "n1Unreachable[a-z]*––––––127", TIMEOUT);
+      browser.await("members", "n1Down[a-z]*––––––127", TIMEOUT);
       browser.id("follow").click();
       browser.await("steps", "is chosen", TIMEOUT);
     } finally {
@@ -383,7 +382,115 @@ class LivePageTest {
     browser.await(role("n1", "acceptor") + " === 'up'", TIMEOUT);
   }
 
-  @Tag("nightly")
+  @Test
+  void theElectionAfterALeaderFreezesIsRewoundAndSteppedThroughWithTheKeyboard() {
+    LocalNode leader = cluster.leader().orElseThrow();
+    String old = leader.name();
+    open(old.equals("n1") ? "n2" : "n1");
+    browser.await("summary", old + " leads", TIMEOUT);
+    browser.await(TIMERS + ".length === 2 && " + TIMERS + ".every(left => left > 0.5)", TIMEOUT);
+    leader.pause();
+    try {
+      browser.await("summary", "(?!" + old + ")n. leads.* 1 of 3 acceptors is down", TIMEOUT);
+      assertThat(browser.text("picture")).contains("Down");
+
+      stepUntil(Keys.ARROW_LEFT, "leads at ballot");
+      stepUntil(Keys.ARROW_LEFT, "prepares ballot");
+      assertThat(browser.text("picture")).contains("Candidate", "prepare → " + old);
+      assertThat(browser.text("picture")).doesNotContain("Down");
+      stepUntil(Keys.ARROW_LEFT, "suspects that the leader has failed");
+      assertThat(browser.driver().executeScript("return Math.min(..." + TIMERS + ")"))
+          .isEqualTo(0L);
+      stepUntil(Keys.ARROW_RIGHT, "promises to accept nothing below");
+      stepUntil(Keys.ARROW_RIGHT, "leads at ballot");
+      String successor = browser.text("step").substring(0, 2);
+      assertThat(browser.text("summary")).contains(successor + " leads");
+
+      browser.id("position").sendKeys(Keys.END);
+      assertThat(browser.text("moment")).isEqualTo("now");
+      assertThat(browser.text("picture")).contains("Down");
+    } finally {
+      leader.resume();
+    }
+    browser.await(role(old, "acceptor") + " === 'up'", TIMEOUT);
+  }
+
+  /** An expression for the share of each visible election timer that remains. */
+  private static final String TIMERS =
+      "[...document.querySelectorAll('.timer:not([hidden])')].map(ring => Number(ring.style.getPropertyValue('--left')))";
+
+  /** Presses a key on the time slider until the page describes the given step. */
+  private static void stepUntil(Keys key, String step) {
+    browser.await(
+        step,
+        () -> {
+          browser.id("position").sendKeys(key);
+          return browser.text("step").contains(step);
+        },
+        TIMEOUT);
+  }
+
+  @Test
+  void aNodeWithoutAReportIsDownOnlyIfNoOtherNodeIsConnectedToIt() {
+    String shown =
+        withModel(
+            """
+            const { summarize } = await import('/page/summary.js');
+            const shown = [];
+            const show = () => shown.push(`${model.standing('n3').text}: ${summarize(model)[1]}`);
+            const progress = (node, ...connected) => take('progress', node, { connected, moment: atMicros });
+            model.configure(status);
+            const report = (node) => take('status', node, { status: { ...status, node, leading: node === 'n1' } });
+            report('n1');
+            progress('n1', 'n2', 'n3');
+            show();
+            report('n2');
+            report('n3');
+            take('silent', 'n3');
+            progress('n1', 'n2');
+            progress('n2', 'n1', 'n3');
+            show();
+            progress('n2', 'n1');
+            show();
+            take('silent', 'n2');
+            progress('n1');
+            show();
+            return shown.join('\\n');
+            """);
+    assertThat(shown.lines())
+        .containsExactly(
+            "No report yet: Waiting for reports.",
+            "No recent report: The cluster is available.",
+            "Down: The cluster is available.",
+            "Down: Writes are blocked.");
+  }
+
+  @Test
+  void aChosenSlotNeverAppearsToLackAQuorumWhicheverReportsAreMissing() {
+    String shown =
+        withModel(
+            """
+            model.configure(status);
+            // Only one vote and a learner's report have arrived.
+            take('accepted', 'n1', { slot: 1001, ballot: '1.n1' });
+            take('applied', 'n1', { slot: 1001 });
+            // Only the leader's report has arrived.
+            take('chosen', 'n1', { slot: 1002, ballot: '1.n1', acceptedBy: ['n1', 'n3'], micros: 2 });
+            // Votes at different ballots are not a quorum, and the older one arrives last.
+            take('accepted', 'n2', { slot: 1003, ballot: '2.n2' });
+            take('accepted', 'n1', { slot: 1003, ballot: '1.n1' });
+            const { Strip } = await import('/page/strip.js');
+            const { stepsOf } = await import('/page/sequence.js');
+            const strip = new Strip(model);
+            strip.draw();
+            const marks = strip.cells.map((cell) => `${cell.button.dataset.state} ${cell.marks.map((mark) => mark.className)}`);
+            return [...marks, stepsOf(model, model.slot(1002)).map((step) => step.label)].join('; ');
+            """);
+    assertThat(shown)
+        .isEqualTo(
+            "chosen on,unreported,unreported; chosen on,,on; accepted ,on,; accept,accepted,accepted,chosen");
+  }
+
   @Test
   void thePageKeepsWorkingWhenItsNodeIsFrozen() {
     open("n2");
@@ -398,7 +505,6 @@ class LivePageTest {
     browser.await(role("n2", "acceptor") + " === 'up'", TIMEOUT);
   }
 
-  @Tag("nightly")
   @Test
   void aHiddenTabClosesItsStreamAndResumesWhereItWas() throws Exception {
     open("n1");
@@ -423,7 +529,6 @@ class LivePageTest {
                 + " }); document.dispatchEvent(new Event('visibilitychange'))");
   }
 
-  @Tag("nightly")
   @Test
   void everybodyCanUseItInLightAndDarkOnWideAndNarrowScreens() throws Exception {
     open("n1");

@@ -3,6 +3,7 @@
 import { byId, number, setAttribute, setText } from './dom.js';
 import { Members } from './members.js';
 import { Picture } from './picture.js';
+import { Player } from './player.js';
 import { Plots } from './plots.js';
 import { Sequence } from './sequence.js';
 import { Strip, latest } from './strip.js';
@@ -18,12 +19,14 @@ const BUSY_EVERY = 4;
 
 export class Board {
   /** @param controls stops roles; absent in a playback */
-  constructor(model, controls) {
+  constructor(controls) {
+    this.player = new Player(!controls, () => this.draw());
+    const { model } = this.player;
     this.model = model;
     this.plots = new Plots(model);
     this.sequence = new Sequence(model);
     this.strip = new Strip(model, (slot) => this.follow(slot));
-    this.picture = new Picture(model, (node) => controls.stop(node, 'acceptor', '10s'));
+    this.picture = new Picture(this.player, (node) => controls.stop(node, 'acceptor', '10s'));
     this.members = new Members(model, (node, role) => controls.aimAt(node, role));
     this.timeline = new Timeline(model);
     this.drawings = 0;
@@ -51,7 +54,7 @@ export class Board {
 
   /** Applies a node's response to /v1/status. */
   configure(status) {
-    this.model.configure(status);
+    this.player.addStatus(status);
     setText(byId('cluster'), `cluster “${status.cluster.name}”`);
     document.title = `Synod: ${status.cluster.name}`;
   }
@@ -63,6 +66,8 @@ export class Board {
   }
 
   draw() {
+    this.player.tick();
+    const isLive = this.player.mode === 'live';
     const [tone, verdict, reason] = summarize(this.model);
     setText(byId('verdict'), verdict);
     setText(byId('reason'), reason);
@@ -71,8 +76,8 @@ export class Board {
       return;
     }
     this.picture.draw();
-    this.members.draw();
-    if (this.model.sampleInterval === 1 || this.drawings % BUSY_EVERY === 0) {
+    this.members.draw(isLive);
+    if (!isLive || this.model.sampleInterval === 1 || this.drawings % BUSY_EVERY === 0) {
       setText(byId('progress'), `The store is at revision ${number(this.model.revision())}.`);
       setText(byId('latest'), latest(this.model));
       this.strip.draw();

@@ -15,15 +15,21 @@ const SETTLED_MILLIS = 1500;
 const SETTLED_CHECK_MILLIS = 50;
 
 const api = new Api();
+/** The present state of the cluster. The board has its own model, which the user can rewind. */
 const model = new Model();
 const controls = new Controls(api, model);
 const keys = new Keys(api, model);
 const leases = new Leases(api);
-const board = new Board(model, controls);
+const board = new Board(controls);
 const recorder = new Recorder();
-const stream = new Stream(api, (event) => model.take(event), showConnection);
+const stream = new Stream(api, take, showConnection);
 let connection = { state: 'connecting', detail: '', since: Date.now() };
 let asking = false;
+
+function take(event) {
+  model.take(event);
+  board.player.addEvent(event);
+}
 
 function showConnection(now) {
   connection = now;
@@ -51,6 +57,7 @@ async function configure() {
   asking = true;
   try {
     const status = await api.json('GET', '/v1/status');
+    model.configure(status);
     board.configure(status);
     const own = status.config.nodes.map(urlOf);
     stream.nodes(['', ...own.filter((base) => base !== location.origin)]);
@@ -77,7 +84,10 @@ byId('token-form').addEventListener('submit', (event) => {
   stream.retry();
 });
 
-const write = () => keys.write('PUT', bytesOf('slow/motion'), {}, new Date().toISOString());
+function write() {
+  board.player.goLive();
+  return keys.write('PUT', bytesOf('slow/motion'), {}, new Date().toISOString());
+}
 
 byId('write').addEventListener('click', () => write().then(() => '', (error) => `The write failed: ${error.message}`).then((text) => setText(byId('order-answer'), text)));
 

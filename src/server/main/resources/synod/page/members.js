@@ -48,7 +48,8 @@ export class Members {
     byId('members').tBodies[0].replaceChildren(...this.rows.map(({ row }) => row));
   }
 
-  draw() {
+  /** @param isLive whether the present is shown, so that roles can be stopped */
+  draw(isLive) {
     const { model } = this;
     if (this.config !== model.config) {
       this.build();
@@ -68,10 +69,10 @@ export class Members {
         const now = model.role(name, button.textContent).state;
         setAttribute(button, 'data-state', now);
         setAttribute(button, 'aria-label', `${button.textContent} of ${name}: ${now}`);
-        button.disabled = now !== 'up' || !model.may('chaos');
+        button.disabled = !isLive || now !== 'up' || !model.may('chaos');
       }
-      // Hide an unreachable node's last figures, which would be mistaken for current figures.
-      const status = model.contact(name) === 'unreachable' ? null : model.node(name).status;
+      // Hide the last figures of a node that doesn't report, which would be mistaken for current figures.
+      const status = model.contact(name) === 'heard' ? model.node(name).status : null;
       figures.forEach((cell, at) => setText(cell, status ? FIGURES[at](status, chosen) : '–'));
     }
   }

@@ -6,23 +6,15 @@ const SECONDS_KEPT = 150;
 const KEYS_KEPT = 500;
 const MOMENTS_KEPT = 8;
 
-/** A suspected node counts as unreachable after this time without an event. */
-const UNREACHABLE_MILLIS = 3000;
-
 export const ROLES = ['acceptor', 'proposer', 'learner', 'gateway'];
 
 export class Model {
-  /** @param now returns the time in milliseconds since 1970; a playback supplies its own clock */
+  /** @param now returns the time in milliseconds since 1970; the player supplies its own clock */
   constructor(now = Date.now) {
     this.now = now;
-    this.reset();
-  }
-
-  /** Forgets the configuration and all events. */
-  reset() {
     this.config = null;
     this.servedBy = null;
-    /** Nodes by name: { status, at, silentSince, reportsProgress, heartbeats } */
+    /** Nodes by name: { status, at, statusMicros, isCandidate, isSilent, noted, reportsProgress, heartbeats, connected, timer } */
     this.nodes = new Map();
     /** Progress of the nodes at moments for which not all have reported: Map(node, event) by moment, in order of arrival. */
     this.moments = new Map();
@@ -30,7 +22,7 @@ export class Model {
     this.permissions = [];
     /**
      * Slots by number: { slot, ballot, accepted: Map(node, micros), chosen, applied: Map(node, micros), commands }, and over all ballots
-     * the events { votes, firstChosen }.
+     * the events { votes, firstChosen }. `accepted` holds only votes at `ballot`, because votes at different ballots don't add up.
      */
     this.slots = new Map();
     this.news = [];
@@ -46,6 +38,14 @@ export class Model {
     this.keySlots = new Map();
     this.sampleInterval = 1;
     this.lastSeen = new Map();
+  }
+
+  /** Replaces the state with a copy of another model's state. An equal configuration is kept, so that nothing is rebuilt from it. */
+  copyFrom({ now, config, ...state }) {
+    Object.assign(this, structuredClone(state));
+    if (JSON.stringify(this.config) !== JSON.stringify(config)) {
+      this.config = config;
+    }
   }
 
   /** Stores the configuration. The object is replaced only if its content has changed. */
@@ -70,7 +70,8 @@ export class Model {
 
   node(name) {
     if (!this.nodes.has(name)) {
-      this.nodes.set(name, { name, status: null, at: 0, silentSince: null, reportsProgress: false, heartbeats: {} });
+      this.nodes.set(name, { name, status: null, at: 0, statusMicros: 0, isCandidate: false, isSilent: false, noted: 'heard',
+        reportsProgress: false, heartbeats: {}, connected: null, timer: null });
     }
     return this.nodes.get(name);
   }
@@ -86,6 +87,8 @@ export class Model {
     }
     if (TIMELINE.has(event.kind)) {
       this.addNews(event);
+    } else if (CONTACT.has(event.kind)) {
+      this.noteContacts(event.atMicros);
     }
   }
 
@@ -139,19 +142,41 @@ export class Model {
     return this.config.nodes.every(({ name, roles }) => !roles.includes('learner') || applied.has(name) || this.node(name).status?.slots.applied >= slot);
   }
 
-  /** Returns heard, suspected or unreachable. */
+  /**
+   * Returns heard, awaited (no report yet), silent (no recent report) or down. A missing report proves nothing, because a busy node reports
+   * late. A node is down only if none of the nodes that do report has a connection to it.
+   */
   contact(name) {
     const node = this.node(name);
-    if (!node.status) {
-      return 'unreachable';
-    }
-    if (node.silentSince === null) {
+    if (isHeard(node)) {
       return 'heard';
     }
-    return this.now() - node.silentSince < UNREACHABLE_MILLIS ? 'suspected' : 'unreachable';
+    const witnesses = [...this.nodes.values()].filter((each) => isHeard(each) && each.connected);
+    if (witnesses.length > 0 && !witnesses.some((each) => each.connected.includes(name))) {
+      return 'down';
+    }
+    return node.status ? 'silent' : 'awaited';
   }
 
-  /** Returns { state, backIn } with state: up, down, recovering, failed, suspected, unreachable, none. */
+  /** Adds news about the nodes whose contact has changed. */
+  noteContacts(atMicros) {
+    for (const node of this.nodes.values()) {
+      const contact = this.contact(node.name);
+      // A node that was down is not back until it reports.
+      if (contact !== node.noted && contact !== 'awaited' && !(contact === 'silent' && node.noted === 'down')) {
+        node.noted = contact;
+        this.addNews({ kind: contact, node: node.name, atMicros });
+      }
+    }
+  }
+
+  /** The latest report of a proposer's election timer: { phase, timeoutMillis, remainingMillis }; null if the timer isn't running. */
+  timer(name) {
+    const { status, timer } = this.node(name);
+    return this.role(name, 'proposer').state === 'up' && !status.leading ? timer : null;
+  }
+
+  /** Returns { state, backIn } with state: up, down, recovering, failed, forgotten, unknown, none. */
   role(name, role) {
     const node = this.node(name);
     if (this.config && !this.config.nodes.find((each) => each.name === name)?.roles.includes(role)) {
@@ -159,7 +184,7 @@ export class Model {
     }
     const contact = this.contact(name);
     if (contact !== 'heard') {
-      return { state: contact };
+      return { state: contact === 'down' ? 'down' : 'unknown' };
     }
     const reported = node.status.roles[role];
     if (role === 'acceptor' && reported.state === 'up' && node.status.cluster.membership === 'forgotten') {
@@ -181,16 +206,16 @@ export class Model {
     return best;
   }
 
-  /** Describes a node in a few words: { text, tone } with tone: leader, good, degraded, away. */
+  /** Describes a node in a few words: { text, tone } with tone: leader, good, degraded, away, unknown. */
   standing(name) {
     const contact = this.contact(name);
     if (contact !== 'heard') {
-      return { text: contact === 'suspected' ? 'Not responding' : 'Unreachable', tone: 'away' };
+      return contact === 'down' ? { text: 'Down', tone: 'away' } : { text: contact === 'silent' ? 'No recent report' : 'No report yet', tone: 'unknown' };
     }
     const leads = this.leader()?.node === name;
     const away = ROLES.filter((role) => !['up', 'none'].includes(this.role(name, role).state));
     if (away.length === 0) {
-      return { text: leads ? 'Leader' : this.config.acceptors.includes(name) ? 'Voter' : 'Non-voter', tone: leads ? 'leader' : 'good' };
+      return { text: leads ? 'Leader' : this.node(name).isCandidate ? 'Candidate' : this.config.acceptors.includes(name) ? 'Voter' : 'Non-voter', tone: leads ? 'leader' : 'good' };
     }
     const { state, backIn } = this.role(name, away[0]);
     const fault = away.length > 1 ? `${away.length} roles down` : `${away[0]} ${state === 'forgotten' ? 'lost its data' : state}`;
@@ -207,7 +232,8 @@ export class Model {
   acceptors() {
     const names = this.config?.acceptors ?? [];
     const up = names.filter((name) => this.role(name, 'acceptor').state === 'up');
-    return { all: names, up, down: names.filter((name) => !up.includes(name)) };
+    const unknown = names.filter((name) => this.role(name, 'acceptor').state === 'unknown');
+    return { all: names, up, unknown, down: names.filter((name) => !up.includes(name) && !unknown.includes(name)) };
   }
 }
 
@@ -223,10 +249,36 @@ export function isAbove(ballot, other) {
   return part !== undefined && ballot[part] > other[part];
 }
 
+const isHeard = (node) => node.status !== null && !node.isSilent;
+
+/** The acceptors that are known to have accepted a slot's value. The leader's report may arrive before or without theirs. */
+export const votersOf = ({ accepted, chosen }) => [...new Set([...accepted.keys(), ...(chosen?.acceptedBy ?? [])])];
+
+/** Shows the votes at the ballot that chose the slot or, until one has, at the highest ballot. Reports arrive in any order. */
+function countVotes(slot) {
+  slot.ballot = slot.chosen?.ballot ?? slot.votes.map((vote) => vote.ballot).reduce((a, b) => (isAbove(ballotOf(b), ballotOf(a)) ? b : a));
+  slot.accepted = new Map(slot.votes.filter((vote) => vote.ballot === slot.ballot).map((vote) => [vote.node, vote.atMicros]));
+}
+
 function contactMade(model, event) {
   const node = model.node(event.node);
-  node.silentSince = null;
+  node.isSilent = false;
   return node;
+}
+
+/**
+ * Applies an event to its node's status, which is reported up to 200 ms later. Otherwise, stepping would show a vote of an acceptor that is
+ * still down, or a proposal of a node that doesn't lead yet.
+ */
+function anticipate(model, event, change) {
+  const node = model.node(event.node);
+  if (node.status && event.atMicros > node.statusMicros) {
+    node.status = { ...node.status, ...change(node.status) };
+  }
+}
+
+function anticipateRole(model, event, state) {
+  anticipate(model, event, ({ roles }) => ({ roles: { ...roles, [event.role]: { ...roles[event.role], state, backInMillis: null } } }));
 }
 
 function showProgress({ status }, { slots, revision }) {
@@ -241,14 +293,13 @@ function forgetMoments(model, count) {
 const HANDLERS = {
   hello(model, event) {
     model.servedBy = event.node;
-    // The newly connected node reports silent nodes itself.
-    model.nodes.forEach((node) => { node.silentSince = null; });
   },
   status(model, event) {
     const node = contactMade(model, event);
     const { slots, revision } = node.reportsProgress ? node.status : event.status;
     node.status = { ...event.status, slots, revision };
     node.at = model.now();
+    node.statusMicros = event.atMicros;
   },
   progress(model, event) {
     const node = contactMade(model, event);
@@ -256,6 +307,7 @@ const HANDLERS = {
       return;
     }
     node.reportsProgress = true;
+    node.connected = event.connected;
     const sender = Object.keys(node.heartbeats).find((peer) => event.heartbeats?.[peer] > node.heartbeats[peer]);
     node.heartbeats = event.heartbeats ?? {};
     model.heartbeats.set(node.name, sender);
@@ -269,7 +321,29 @@ const HANDLERS = {
     forgetMoments(model, model.moments.size - MOMENTS_KEPT);
   },
   silent(model, event) {
-    model.node(event.node).silentSince = model.now() - 1300;
+    // The node's connections may have changed by the time it reports again.
+    Object.assign(model.node(event.node), { isSilent: true, connected: null, timer: null });
+  },
+  timer(model, event) {
+    Object.assign(model.node(event.node), { timer: event, isCandidate: event.phase === 'preparing' });
+  },
+  prepare(model, event) {
+    model.node(event.node).isCandidate = true;
+  },
+  'stepped-down'(model, event) {
+    model.node(event.node).isCandidate = false;
+    anticipate(model, event, () => ({ leading: false }));
+  },
+  'role-stopped'(model, event) {
+    anticipateRole(model, event, 'down');
+  },
+  'role-up'(model, event) {
+    anticipateRole(model, event, 'up');
+  },
+  'leader-missed'(model, event) {
+    // The timer has expired since its last report.
+    const node = model.node(event.node);
+    node.timer &&= { ...node.timer, remainingMillis: 0 };
   },
   heard(model, event) {
     contactMade(model, event);
@@ -285,12 +359,8 @@ const HANDLERS = {
   },
   accepted(model, event) {
     const slot = model.slot(event.slot);
-    if (slot.ballot !== event.ballot && slot.chosen === null) {
-      slot.accepted.clear();
-    }
-    slot.ballot = slot.chosen?.ballot ?? event.ballot;
-    slot.accepted.set(event.node, event.atMicros);
     slot.votes.push(event);
+    countVotes(slot);
     // Elections are rare, so a promise is not displaced before it is shown.
     if (model.answers.get(event.node)?.kind !== 'elected') {
       model.answers.set(event.node, event);
@@ -299,8 +369,8 @@ const HANDLERS = {
   },
   chosen(model, event) {
     const slot = model.slot(event.slot);
-    slot.ballot = event.ballot;
     slot.chosen = event;
+    countVotes(slot);
     slot.firstChosen ??= event;
     model.lastChosen = model.lastChosen?.slot > event.slot ? model.lastChosen : event;
     slot.bytes = event.bytes;
@@ -331,13 +401,18 @@ const HANDLERS = {
   },
   elected(model, event) {
     election(model, event.ballot).elected = event;
+    Object.assign(model.node(event.node), { timer: null, isCandidate: false });
+    anticipate(model, event, () => ({ leading: true, leader: ballotOf(event.ballot) }));
     // An acceptor also reports a promise when it recovers, so only this event proves that messages were exchanged.
     event.promisedBy?.forEach((name) => model.answers.set(name, event));
   },
 };
 
 const TIMELINE = new Set(['prepare', 'elected', 'stepped-down', 'leader-missed', 'role-stopped', 'role-failed',
-  'role-failed-for-good', 'role-up', 'silent', 'heard', 'space', 'quota', 'lost', 'formed']);
+  'role-failed-for-good', 'role-up', 'space', 'quota', 'lost', 'formed']);
+
+/** The events that can change a node's contact. */
+const CONTACT = new Set(['status', 'progress', 'silent', 'heard']);
 
 function election(model, ballot) {
   if (!model.elections.has(ballot)) {

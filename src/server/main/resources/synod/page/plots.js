@@ -52,20 +52,20 @@ export class Plots {
   draw() {
     // Some nodes may not have reported the latest second yet.
     const x = [...this.model.load.keys()].sort((a, b) => a - b).slice(0, -1);
-    if (x.length === 0 || x.at(-1) === this.drawn || !isSeen(byId('rate-plot').closest('.pair'))) {
+    if ((x.at(-1) ?? 0) === this.drawn || !isSeen(byId('rate-plot').closest('.pair'))) {
       return;
     }
     if (!this.rate) {
       this.build();
     }
-    this.drawn = x.at(-1);
+    this.drawn = x.at(-1) ?? 0;
     const series = (figure, of) => x.map((second) => figure([...this.model.load.get(second).values()], of));
     const [requests, slots, p50, p99] = [series(total, 'requests'), series(total, 'chosen'), series(percentile, 0.5), series(percentile, 0.99)];
     this.rate.setData([x, requests, slots]);
     this.latency.setData([x, p50, p99]);
-    setText(byId('requests'), number(requests.at(-1)));
-    setText(byId('slots'), number(slots.at(-1)));
-    setText(byId('median'), p50.at(-1) === null ? '–' : duration(p50.at(-1)));
-    setText(byId('tail'), p99.at(-1) === null ? '–' : duration(p99.at(-1)));
+    setText(byId('requests'), x.length === 0 ? '–' : number(requests.at(-1)));
+    setText(byId('slots'), x.length === 0 ? '–' : number(slots.at(-1)));
+    setText(byId('median'), p50.at(-1) ? duration(p50.at(-1)) : '–');
+    setText(byId('tail'), p99.at(-1) ? duration(p99.at(-1)) : '–');
   }
 }

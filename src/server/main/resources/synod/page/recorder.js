@@ -1,5 +1,5 @@
-// Records a run as a file for `synod playback`. Each line is a JSON object: first the header, then { at, status } for a configuration or { at,
-// event }, where `at` is the browser's arrival time in milliseconds.
+// Records a run as a file for `synod playback`. Each line is a JSON object: first the header, then { status } for a configuration or
+// { event }. The playback feeds them to the same player that rewinds the live page.
 
 import { Api } from './api.js';
 import { byId, clock, el, setHidden, setText } from './dom.js';
@@ -47,7 +47,7 @@ export class Recorder {
     if (!this.stream) {
       return;
     }
-    const line = `${JSON.stringify({ at: Date.now(), ...entry })}\n`;
+    const line = `${JSON.stringify(entry)}\n`;
     this.lines.push(line);
     this.characters += line.length;
     if (this.characters >= CHARACTERS_MAX) {

@@ -1,6 +1,7 @@
 // Slow motion: the messages of one slot as a sequence diagram, built from that slot's events.
 
 import { byId, duration, el, list, setText, svg } from './dom.js';
+import { votersOf } from './model.js';
 
 const STEP_MILLIS = 700;
 
@@ -56,17 +57,23 @@ function sharedAcceptor(model, { ballot, promisedBy, fromSlot, recoverUpTo, atMi
 }
 
 function phase2({ slot, ballot, accepted, chosen, applied }, leader) {
-  const start = chosen ? chosen.atMicros - chosen.micros : Math.min(...accepted.values());
+  const start = chosen ? chosen.atMicros - chosen.micros : Math.min(...accepted.values(), ...applied.values());
   const since = (at) => `+${duration(Math.max(0, at - start) / 1000)}`.replace(' ', '\u00a0');
   const inOrder = (times) => [...times].sort((a, b) => a[1] - b[1]);
   const isLate = (name) => chosen !== null && !chosen.acceptedBy.includes(name);
-  const votes = inOrder(accepted).map(([name, at]) => ({ from: name, to: [leader], label: 'accepted', kind: 'answer',
-    text: isLate(name) ? `${name} votes too (${since(at)}), after the quorum was reached.` : `${name} has the value on disk and votes for it (${since(at)}).` }));
+  // The leader's report names voters whose own reports may be missing.
+  const voters = votersOf({ accepted: new Map(inOrder(accepted)), chosen });
+  const when = (name) => (accepted.has(name) ? ` (${since(accepted.get(name))})` : '');
+  const votes = voters.map((name) => ({ from: name, to: [leader], label: 'accepted', kind: 'answer',
+    text: isLate(name) ? `${name} votes too${when(name)}, after the quorum was reached.` : `${name} has the value on disk and votes for it${when(name)}.` }));
+  const [learner] = applied.keys();
   return [
-    leader && { from: leader, to: [...accepted.keys()], label: 'accept', kind: 'request',
+    leader && { from: leader, to: voters, label: 'accept', kind: 'request',
       text: `Phase 2: ${leader} asks the acceptors to accept a value for slot ${slot} at ballot ${ballot}.` },
     ...votes.filter(({ from }) => !isLate(from)),
     chosen && { from: leader, to: [], label: 'chosen', kind: 'insight', text: `A quorum has accepted: slot ${slot} is chosen (${since(chosen.atMicros)}).` },
+    !chosen && learner && { from: leader ?? learner, to: [], label: 'chosen', kind: 'insight',
+      text: `A quorum has accepted slot ${slot}, but the page has not received the leader's report, so votes may be missing here.` },
     ...votes.filter(({ from }) => isLate(from)),
     ...inOrder(applied).map(([name, at]) => ({ from: name, to: [], label: 'applied', kind: 'mark', text: `The learner of ${name} applies it (${since(at)}).` })),
   ].filter(Boolean);
@@ -107,7 +114,7 @@ export class Sequence {
     const lines = steps.map((step) => el('li', { class: `later ${step.kind}` }, picture(step, lanes), el('p', {}, step.text)));
     byId('diagram').replaceChildren(...lanes.map((name) => el('b', {}, name)));
     byId('steps').replaceChildren(...lines);
-    setText(byId('motion-note'), `Slot ${this.slot.slot}, ballot ${this.slot.ballot}: ${steps.length} steps. Times count from the first accept, on each node's clock.`);
+    setText(byId('motion-note'), `Slot ${this.slot.slot}${this.slot.ballot ? `, ballot ${this.slot.ballot}` : ''}: ${steps.length} steps. Times count from the first accept, on each node's clock.`);
     const isCalm = matchMedia('(prefers-reduced-motion: reduce)').matches;
     let at = 0;
     const advance = () => {

@@ -1,10 +1,16 @@
 // The log's last slots as a strip, with a mark for each acceptor that is known to have accepted.
 
 import { byId, duration, el, list, number, setAttribute, setText } from './dom.js';
+import { votersOf } from './model.js';
 
 const WIDTH = 28;
 const FEWEST = 8;
 const MOST = 60;
+
+const hasQuorum = (slot, model) => slot.chosen !== null || slot.accepted.size >= model.config.quorums.phase2;
+
+/** Whether a slot is known to be chosen, although the reports of the votes that chose it are late or were not sampled. */
+const lacksVotes = (slot, model) => stateOf(slot, model) !== 'accepted' && !hasQuorum(slot, model);
 
 function stateOf(slot, model) {
   if (slot.commands?.noOp || (slot.chosen && slot.bytes === 0)) {
@@ -13,17 +19,20 @@ function stateOf(slot, model) {
   if (model.isAppliedEverywhere(slot)) {
     return 'applied';
   }
-  return slot.chosen || slot.applied.size > 0 ? 'chosen' : 'accepted';
+  return hasQuorum(slot, model) || slot.applied.size > 0 ? 'chosen' : 'accepted';
 }
 
 const command = (each) => `${each.op}${each.key === undefined ? '' : ` ${each.key}`}${each.value === undefined ? '' : ` = ${each.value}`}`;
 
 /** Describes a slot in text. */
 function describe(slot, model) {
-  const by = [...slot.accepted.keys()].sort();
+  const by = votersOf(slot).sort();
   const parts = [`Slot ${slot.slot}${slot.ballot ? `, ballot ${slot.ballot}` : ''}: ${stateOf(slot, model)}.`];
   if (by.length > 0) {
     parts.push(`Accepted by ${list(by)}.`);
+  }
+  if (lacksVotes(slot, model)) {
+    parts.push('A quorum has accepted it, but not all votes have been reported.');
   }
   if (slot.chosen) {
     parts.push(`Chosen by ${list(slot.chosen.acceptedBy)} in ${duration(slot.chosen.micros / 1000)}.`);
@@ -81,8 +90,9 @@ export class Strip {
       setAttribute(cell.button, 'data-state', stateOf(slot, this.model));
       setAttribute(cell.button, 'aria-pressed', String(slot.slot === this.chosen));
       setAttribute(cell.button, 'aria-label', `Slot ${slot.slot}: ${stateOf(slot, this.model)}`);
-      const voters = [...slot.accepted.keys(), ...(slot.chosen?.acceptedBy ?? [])];
-      acceptors.forEach((name, row) => cell.marks[row].classList.toggle('on', voters.includes(name)));
+      const voters = votersOf(slot);
+      const other = lacksVotes(slot, this.model) ? 'unreported' : '';
+      acceptors.forEach((name, row) => setAttribute(cell.marks[row], 'class', voters.includes(name) ? 'on' : other));
       setText(cell.number, String(slot.slot));
     });
     setAttribute(strip, 'data-long-numbers', String(slots.at(-1)?.slot > 999));

@@ -2,7 +2,7 @@
 
 import { list } from './dom.js';
 
-/** Returns [tone, verdict, reason] with tone: good, degraded, stalled, unknown. */
+/** Returns [tone, verdict, reason] with tone: good, degraded, stalled, waiting, unknown. */
 export function summarize(model) {
   const known = [...model.nodes.values()].map((node) => node.status).filter(Boolean);
   if (!model.config || known.length === 0) {
@@ -12,13 +12,20 @@ export function summarize(model) {
     return ['stalled', 'The cluster has not formed yet.', 'All of its initial members must be running.'];
   }
   const leader = model.leader();
-  const { all, up, down } = model.acceptors();
+  const { all, up, down, unknown } = model.acceptors();
   const { phase1, phase2 } = model.config.quorums;
   const needed = leader ? phase2 : Math.max(phase1, phase2);
-  const state = down.length > 0 ? `${down.length} of ${all.length} acceptors ${down.length === 1 ? 'is' : 'are'} down (${list(down)})`
-    : all.length === 1 ? 'the only acceptor is up' : `all ${all.length} acceptors are up`;
-  if (up.length < needed) {
+  const share = (names) => `${names.length} of ${all.length} acceptors ${names.length === 1 ? 'is' : 'are'}`;
+  const state = down.length > 0 ? `${share(down)} down (${list(down)})`
+    : unknown.length > 0 ? `${share(up)} known to be up`
+      : all.length === 1 ? 'the only acceptor is up' : `all ${all.length} acceptors are up`;
+  if (up.length + unknown.length < needed) {
     return ['stalled', 'Writes are blocked.', `There is no quorum of ${needed}, because ${state}. No data is lost.`];
+  }
+  const unreported = model.config.nodes.map(({ name }) => name).filter((name) => model.standing(name).tone === 'unknown');
+  const missing = `There is no current report from ${list(unreported)}.`;
+  if (up.length < needed || (!leader && unreported.length > 0)) {
+    return ['waiting', 'Waiting for reports.', `${missing} The cluster may well be available.`];
   }
   if (!leader) {
     return ['stalled', 'Electing a new leader.', `Writes resume after the election: ${state}.`];
@@ -30,6 +37,7 @@ export function summarize(model) {
   // If the leader's node fails next, its successor needs a quorum of promises.
   const spare = up.length - Math.max(phase1, phase2);
   const more = down.length > 0 ? ' more' : '';
-  const tolerance = spare <= 0 ? `One${more} failure will block writes.` : `The cluster can tolerate ${spare}${more} failure${spare > 1 ? 's' : ''}.`;
-  return [down.length === 0 ? 'good' : 'degraded', 'The cluster is available.', `${leader.node} leads, and ${state}. ${tolerance}`];
+  const tolerance = unknown.length > 0 ? missing
+    : spare <= 0 ? `One${more} failure will block writes.` : `The cluster can tolerate ${spare}${more} failure${spare > 1 ? 's' : ''}.`;
+  return [down.length + unknown.length === 0 ? 'good' : 'degraded', 'The cluster is available.', `${leader.node} leads, and ${state}. ${tolerance}`];
 }

@@ -1,6 +1,6 @@
 // The leaders and stopped roles of the last two minutes, as bars and as text.
 
-import { byId, clock, duration, el, svg } from './dom.js';
+import { byId, clock, duration, el, list, svg } from './dom.js';
 import { ballotOf, isAbove } from './model.js';
 import { isSeen } from './seen.js';
 
@@ -12,10 +12,16 @@ const LINES = 40;
 /** Interval at which the timeline moves while nothing happens; a step is hardly visible. */
 const STEP_MILLIS = 2000;
 
-function words(event) {
+/** Describes an event in a sentence without its full stop. */
+export function words(event) {
   const { ballot } = event;
   switch (event.kind) {
     case 'prepare': return `${event.node} prepares ballot ${ballot} from slot ${event.fromSlot}`;
+    case 'promised': return `${event.node} promises to accept nothing below ballot ${ballot}`;
+    case 'rejected': return `${event.node} rejects ballot ${ballot}, because it has promised ${event.promised}`;
+    case 'accepted': return `${event.node} accepts the value for slot ${event.slot} at ballot ${ballot}`;
+    case 'chosen': return `${event.node} learns that slot ${event.slot} is chosen, by the votes of ${list(event.acceptedBy)}`;
+    case 'applied': return `${event.node} applies ${event.upTo ? `slots ${event.slot} to ${event.upTo}` : `slot ${event.slot}`}`;
     case 'elected': return `${event.node} leads at ballot ${ballot}, promised by ${event.promisedBy.join(', ')}`;
     case 'stepped-down': return `${event.node} steps down from ballot ${ballot}: ${event.reason}`;
     case 'leader-missed': return `${event.node} suspects that the leader has failed`;
@@ -23,8 +29,9 @@ function words(event) {
     case 'role-failed': return `${event.role} of ${event.node} failed: ${event.reason}`;
     case 'role-failed-for-good': return `${event.role} of ${event.node} failed permanently: ${event.reason}`;
     case 'role-up': return `${event.role} of ${event.node} is up`;
-    case 'silent': return `${event.by} lost contact with ${event.node}`;
-    case 'heard': return `${event.by} regained contact with ${event.node}`;
+    case 'silent': return `${event.node} has stopped reporting`;
+    case 'down': return `${event.node} is down: no reporting node has a connection to it`;
+    case 'heard': return `${event.node} is reporting again`;
     case 'space': return event.low ? `the disk of ${event.node} is nearly full` : `the disk of ${event.node} has free space again`;
     case 'quota': return event.at.length ? `${event.node} refuses puts: the quota of ${event.at.join(', ')} is exceeded` : `${event.node} accepts puts again`;
     case 'formed': return `${event.node} joined the cluster`;
@@ -63,7 +70,9 @@ export function bars(news, now) {
     } else if (event.kind === 'role-up') {
       end(role, event.at);
     } else if (event.kind === 'silent') {
-      begin(`${event.node} contact`, { lane: event.node, from: event.at, label: 'no contact', kind: 'down' });
+      begin(`${event.node} contact`, { lane: event.node, from: event.at, label: 'no report', kind: 'silent' });
+    } else if (event.kind === 'down') {
+      begin(`${event.node} contact`, { lane: event.node, from: event.at, label: 'down', kind: 'down' });
     } else if (event.kind === 'heard') {
       end(`${event.node} contact`, event.at);
     }
@@ -112,9 +121,9 @@ export class Timeline {
     for (const bar of bars(this.model.news, now).filter((each) => each.to > now - SPAN && lanes.includes(each.lane)).reverse()) {
       const y = lanes.indexOf(bar.lane) * LANE;
       picture.append(svg('rect', { class: bar.kind, x: x(bar.from), y: y + 18, width: Math.max(3, x(bar.to) - x(bar.from) - 2), height: 4 }));
-      const left = Math.min(x(bar.from) + 2, width - 7 * bar.label.length);
+      const left = Math.min(x(bar.from) + 2, width - 8 * bar.label.length);
       // A label that would cover a later one is omitted; the list below contains it.
-      if (left + 7 * bar.label.length <= (labelled.get(bar.lane) ?? Infinity)) {
+      if (left + 8 * bar.label.length <= (labelled.get(bar.lane) ?? Infinity)) {
         labelled.set(bar.lane, left);
         picture.append(svg('text', { x: left, y: y + 14 }, bar.label));
       }

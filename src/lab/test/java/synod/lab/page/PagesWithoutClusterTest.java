@@ -67,7 +67,6 @@ class PagesWithoutClusterTest {
   }
 
   @Test
-  @Tag("nightly")
   void aRecordedRunIsPlayedForwardsAndBackwardsWhenItsClusterIsGone() throws Exception {
     PackagedNodes.use();
     LocalCluster cluster =

@@ -171,9 +171,17 @@ public final class Screenshots {
     browser.await("summary", cutOff + " leads", TIMEOUT);
     cluster.node(cutOff).pause();
     browser.await("summary", "n. leads, .* down .n.", TIMEOUT);
-    browser.await("document.querySelector('.role[data-state=unreachable]')", TIMEOUT);
     follow();
     take("cut-off", "summary", "strip", 1000, "light");
+    browser.await(
+        "a prepare",
+        () -> {
+          browser.id("back").click();
+          return browser.text("step").contains("prepares");
+        },
+        TIMEOUT);
+    take("rewind", "player", "summary", 1000, "light");
+    browser.id("live").click();
     cluster.node(cutOff).resume();
     browser.await("news", cutOff + " steps down", TIMEOUT);
     take("cut-off-returns", "timeline", "timeline", 1000, "light");

@@ -37,6 +37,7 @@ public final class PageHandler {
           Map.entry("leases.js", JAVASCRIPT),
           Map.entry("main.js", JAVASCRIPT),
           Map.entry("model.js", JAVASCRIPT),
+          Map.entry("player.js", JAVASCRIPT),
           Map.entry("plots.js", JAVASCRIPT),
           Map.entry("recorder.js", JAVASCRIPT),
           Map.entry("picture.js", JAVASCRIPT),

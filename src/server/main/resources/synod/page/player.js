@@ -1,0 +1,242 @@
+// The time slider. Keeps the events of a live cluster or of a recording, and sets the model to the state at any moment between them.
+//
+// Events are replayed in the order of their nodes' clocks, not in the order of their arrival. Each node reports in batches of its own, so
+// the news that a slot was chosen can arrive before the votes for it.
+
+import { byId, clock, setAttribute, setHidden, setText } from './dom.js';
+import { Model } from './model.js';
+import { words } from './timeline.js';
+
+/** How far a live page can be rewound. */
+const KEPT_MILLIS = 120000;
+
+/** A paused live page keeps older events too, so that its position stays valid, but no more than this number. */
+const KEPT_ENTRIES = 50000;
+
+/** The events at which stepping stops. */
+const STEPS = new Set(['leader-missed', 'prepare', 'promised', 'rejected', 'elected', 'stepped-down', 'accepted', 'chosen', 'applied',
+  'role-stopped', 'role-failed', 'role-failed-for-good', 'role-up']);
+
+const isStep = ({ event }) => STEPS.has(event?.kind);
+const apply = (model, { status, event }) => (status ? model.configure(status) : model.take(event));
+
+export class Player {
+  /**
+   * @param isRecording whether all entries are kept, and nothing follows the last one
+   * @param onJump called after the user has moved the position or changed the mode
+   */
+  constructor(isRecording, onJump) {
+    this.isRecording = isRecording;
+    this.onJump = onJump;
+    /** In order of time: { at, event } or { at, status }, where `at` is in milliseconds since 1970. */
+    this.entries = [];
+    /** Invariant: `model` has taken the discarded entries and those before this index, and `base` has taken only the discarded entries. */
+    this.next = 0;
+    this.model = new Model(() => this.now());
+    this.baseAt = 0;
+    this.base = new Model(() => this.baseAt);
+    /** One of live, playing, paused. */
+    this.mode = isRecording ? 'paused' : 'live';
+    /** The moment that is shown, unless the mode is live. */
+    this.position = 0;
+    /** The event that the user has stepped to; null after any other move. */
+    this.step = null;
+    /** The time of the earliest status. There is nothing to show before it. */
+    this.firstStatus = Infinity;
+    /** How far the serving node's clock is ahead of the browser's. */
+    this.skew = 0;
+    this.tickedAt = performance.now();
+    this.listen();
+  }
+
+  listen() {
+    const on = (id, name, act) => byId(id).addEventListener(name, (event) => { act(event); this.onJump(); });
+    on('play', 'click', () => this.toggle());
+    on('back', 'click', () => this.stepBack());
+    on('forward', 'click', () => this.stepForward());
+    on('live', 'click', () => this.goLive());
+    on('position', 'input', ({ target }) => this.slideTo(target.valueAsNumber, Number(target.max)));
+    const keys = { ArrowLeft: this.stepBack, ArrowDown: this.stepBack, ArrowRight: this.stepForward, ArrowUp: this.stepForward, ' ': this.toggle };
+    byId('position').addEventListener('keydown', (event) => {
+      if (keys[event.key] && !event.altKey && !event.metaKey) {
+        event.preventDefault();
+        keys[event.key].call(this);
+        this.onJump();
+      }
+    });
+    // The time in a hidden tab doesn't count.
+    document.addEventListener('visibilitychange', () => { this.tickedAt = performance.now(); });
+    setHidden(byId('live'), this.isRecording);
+  }
+
+  /** The moment that is shown. */
+  now() {
+    return this.mode === 'live' ? Date.now() + this.skew : this.position;
+  }
+
+  get start() {
+    return Math.min(this.end, Math.max(this.firstStatus, this.baseAt));
+  }
+
+  get end() {
+    return this.entries.at(-1)?.at ?? this.baseAt;
+  }
+
+  /** Adds a node's response to /v1/status. The first response also describes the time before it. */
+  addStatus(status) {
+    if (!this.base.config) {
+      this.base.configure(status);
+      this.model.configure(status);
+    } else {
+      this.insert(this.entries.length, { at: this.end, status });
+    }
+  }
+
+  addEvent(event) {
+    const at = event.atMicros / 1000;
+    if (event.kind === 'hello') {
+      this.skew = at - Date.now();
+    } else if (event.kind === 'status') {
+      this.firstStatus = Math.min(this.firstStatus, at);
+    }
+    const before = this.entries.findLastIndex((entry) => entry.at <= at);
+    // Events are sent again after a reconnect or a switch to another node.
+    for (let index = before; this.entries[index]?.at === at; index--) {
+      const known = this.entries[index].event;
+      if (event.n && known?.n === event.n && known.node === event.node) {
+        return;
+      }
+    }
+    this.insert(before + 1, { at, event });
+  }
+
+  insert(index, entry) {
+    this.entries.splice(index, 0, entry);
+    if (this.mode === 'live' || index < this.next) {
+      this.next++;
+      apply(this.model, entry);
+    }
+    if (!this.isRecording) {
+      this.discardOld();
+    }
+  }
+
+  discardOld() {
+    while (this.entries.length > KEPT_ENTRIES || (this.mode === 'live' && this.entries[0].at < this.end - KEPT_MILLIS)) {
+      if (this.next === 0) {
+        this.moveTo(1);
+        this.step = null;
+      }
+      const oldest = this.entries.shift();
+      this.next--;
+      this.baseAt = Math.max(this.baseAt, oldest.at);
+      apply(this.base, oldest);
+    }
+  }
+
+  /** Makes the model take exactly the given number of entries. It gets to an earlier state by starting over from the base. */
+  moveTo(count) {
+    if (count < this.next) {
+      this.model.copyFrom(this.base);
+      this.next = 0;
+    }
+    while (this.next < count) {
+      this.position = this.entries[this.next].at;
+      apply(this.model, this.entries[this.next++]);
+    }
+  }
+
+  seek(position) {
+    this.moveTo(this.entries.findLastIndex(({ at }) => at <= position) + 1);
+    this.position = position;
+    this.step = null;
+  }
+
+  pause() {
+    if (this.mode === 'live') {
+      this.position = this.end;
+    }
+    this.mode = 'paused';
+  }
+
+  /** Plays from the current position, or from the start if a recording is at its end. */
+  play() {
+    const isOutside = this.position < this.start || (this.isRecording && this.position >= this.end);
+    this.seek(isOutside ? this.start : this.position);
+    this.mode = 'playing';
+    this.tickedAt = performance.now();
+  }
+
+  toggle() {
+    if (this.mode === 'paused') {
+      this.play();
+    } else {
+      this.pause();
+    }
+  }
+
+  goLive() {
+    this.seek(this.end);
+    this.mode = 'live';
+  }
+
+  slideTo(offset, length) {
+    this.pause();
+    if (offset < length) {
+      this.seek(this.start + offset);
+    } else {
+      this.reachEnd();
+    }
+  }
+
+  reachEnd() {
+    if (this.isRecording) {
+      this.seek(this.end);
+      this.pause();
+    } else {
+      this.goLive();
+    }
+  }
+
+  stepBack() {
+    const { start, next, step } = this;
+    this.stepTo(this.entries.findLastIndex((entry, index) => index < next && entry.at >= start && entry.event !== step && isStep(entry)));
+  }
+
+  stepForward() {
+    this.stepTo(this.entries.findIndex((entry, index) => index >= this.next && isStep(entry)));
+  }
+
+  /** @param index the entry to show, or -1 to stay at the current position */
+  stepTo(index) {
+    this.pause();
+    if (index >= 0) {
+      this.moveTo(index + 1);
+      ({ at: this.position, event: this.step } = this.entries[index]);
+    }
+  }
+
+  /** Advances the position while playing, and draws the controls. */
+  tick() {
+    const passed = performance.now() - this.tickedAt;
+    this.tickedAt += passed;
+    if (this.mode === 'playing') {
+      this.seek(Math.min(this.end, this.position + passed * Number(byId('speed').value)));
+      if (this.position === this.end) {
+        this.reachEnd();
+      }
+    }
+    const isLive = this.mode === 'live';
+    const length = Math.ceil(this.end - this.start);
+    const moment = isLive ? 'now' : `${clock(this.position)}.${String(Math.floor(this.position % 1000)).padStart(3, '0')}`;
+    const note = this.step ? `${words(this.step)}.` : isLive || this.isRecording ? '' : 'This is the past. The cluster keeps running.';
+    setAttribute(byId('position'), 'max', String(length));
+    byId('position').value = isLive ? length : this.position - this.start;
+    setAttribute(byId('position'), 'aria-valuetext', moment);
+    setAttribute(byId('player'), 'data-mode', this.mode);
+    setAttribute(byId('live'), 'aria-pressed', String(isLive));
+    setText(byId('play'), this.mode === 'paused' ? 'Play' : 'Pause');
+    setText(byId('moment'), moment);
+    setText(byId('step'), note || 'Drag the slider to rewind, or step through the messages with the arrow keys.');
+  }
+}
