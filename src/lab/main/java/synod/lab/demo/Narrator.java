@@ -14,6 +14,7 @@ import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.BiConsumer;
+import java.util.stream.Stream;
 import synod.cli.io.Text;
 import synod.lab.demo.Screen.Tone;
 import synod.model.internal.Command;
@@ -60,7 +61,6 @@ final class Narrator {
   private final Set<Ballot> givenUp = new HashSet<>();
   private final Set<Ballot> endedByStop = new HashSet<>();
   private final Map<Long, ProtocolEvent.SlotChosen> chosen = new HashMap<>();
-  private boolean hasHadLeader;
   private Followed followed = new Followed("");
 
   private record Part(String node, Role role) {}
@@ -180,13 +180,23 @@ final class Narrator {
   }
 
   private void prepare(String node, ProtocolEvent.CampaignStarted campaign) {
+    List<String> rivals = contenders().map(Ballot::toString).toList();
     prepared.add(campaign.ballot());
-    // Without a leader, the earlier lines already show the reason.
-    String reason = leader().isPresent() ? ", because " + campaign.cause() : "";
+    // Without a leader, the earlier lines already show why there is an election.
+    String remark =
+        leader().isPresent()
+            ? ", because " + campaign.cause()
+            : rivals.isEmpty() ? "" : ", competing with " + names(rivals);
     say(
         Tone.ELECTION,
         "%s sends prepare with ballot %s for all slots from %d on%s"
-            .formatted(node, campaign.ballot(), campaign.from(), reason));
+            .formatted(node, campaign.ballot(), campaign.from(), remark));
+  }
+
+  /** The prepared ballots that their proposers have not abandoned. */
+  private Stream<Ballot> contenders() {
+    return prepared.stream()
+        .filter(ballot -> !givenUp.contains(ballot) && !endedByStop.contains(ballot));
   }
 
   private void promise(String node, ProtocolEvent.PromiseSent promise) {
@@ -195,8 +205,8 @@ final class Narrator {
       return;
     }
     reports.put(answer, promise.reported());
-    if (!hasHadLeader) {
-      flush(); // The first election shows each promise on its own line.
+    if (prepared.size() == 1) {
+      flush(); // An uncontested first election shows each promise on its own line.
     }
     String report =
         report(promise.reported())
@@ -224,7 +234,6 @@ final class Narrator {
 
   private void elect(String node, ProtocolEvent.LeaderElected elected) {
     Ballot ballot = elected.ballot();
-    hasHadLeader = true;
     leaders.put(node, ballot);
     String text =
         "%s leads at %s with the promises of %s%s"
@@ -247,7 +256,8 @@ final class Narrator {
     } else if (!highest.isEmpty()) {
       text += " and proposes the reported values again";
     }
-    say(Tone.ELECTION, text);
+    Ballot highestRival = contenders().max(Comparator.naturalOrder()).orElse(ballot);
+    say(Tone.ELECTION, highestRival.isAbove(ballot) ? text + ", unaware of " + highestRival : text);
   }
 
   private void vote(String node, Entry entry) {

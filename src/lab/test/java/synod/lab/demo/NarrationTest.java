@@ -40,6 +40,7 @@ class NarrationTest {
             "sent before n",
             "proposes PUT key",
             "which is not a quorum",
+            "competing with",
             "gives up ballot")) {
       assertThat(all.stream().filter(line -> line.contains(hardCase)).count())
           .as(hardCase)
