@@ -58,7 +58,7 @@ class ClientHttpTest {
   @BeforeAll
   static void start() throws Exception {
     node = new OneNode(directory);
-    client = node.connectClient();
+    client = SynodClient.connect(ClientSettings.of("127.0.0.1:" + node.uri("/").getPort()));
   }
 
   @AfterAll
@@ -174,9 +174,7 @@ class ClientHttpTest {
   @Test
   void aLeaseThatSomebodyElseRevokesIsLost() throws Exception {
     Lease lease = client.grantLease(Duration.ofSeconds(3)).await();
-    try (SynodClient other = node.connectClient()) {
-      other.keepLease(lease.id()).await().revoke().await();
-    }
+    node.send("DELETE", "/v1/leases/" + lease.name(), "");
     assertThat(lease.lost().toCompletableFuture().get(10, TimeUnit.SECONDS)).contains("has ended");
   }
 
@@ -226,7 +224,7 @@ class ClientHttpTest {
     }
     puts.forEach(Pending::await);
     long from = revision(client.put("pages/first", "").await());
-    lease.revoke().await();
+    node.send("DELETE", "/v1/leases/" + lease.name(), "");
     BlockingQueue<Notification> reported = new LinkedBlockingQueue<>();
 
     try (Watch watch =

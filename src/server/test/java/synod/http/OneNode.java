@@ -14,8 +14,6 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import synod.client.SynodClient;
-import synod.client.config.ClientSettings;
 import synod.etcd.EtcdServer;
 import synod.http.admin.Metrics;
 import synod.http.io.Json;
@@ -110,11 +108,6 @@ public final class OneNode {
 
   public NodeServices services() {
     return node.services();
-  }
-
-  /** Returns a new Java client, which the caller must close. */
-  public SynodClient connectClient() {
-    return SynodClient.connect(ClientSettings.of("127.0.0.1:" + uri("/").getPort()));
   }
 
   public URI uri(String target) {

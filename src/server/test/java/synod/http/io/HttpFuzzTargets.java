@@ -14,6 +14,7 @@ import synod.http.admin.ChaosOrder;
 import synod.http.admin.MembersHandler;
 import synod.http.kv.LeaseId;
 import synod.http.kv.SessionHandler;
+import synod.http.kv.TransactionJson;
 import synod.model.internal.AccessControl;
 import synod.model.internal.Principal;
 import synod.model.internal.Query;
@@ -30,6 +31,7 @@ public final class HttpFuzzTargets {
 
   private static final List<Class<?>> BODIES =
       List.of(
+          TransactionJson.class,
           MembersHandler.MembersJson.class,
           SessionHandler.Open.class,
           ChaosOrder.Schedule.class,
@@ -65,7 +67,10 @@ public final class HttpFuzzTargets {
     Class<?> type = selected(BODIES, input);
     MultiMap headers = MultiMap.caseInsensitiveMultiMap().add("Content-Type", HttpResponse.JSON);
     HttpRequest request = new HttpRequest("POST", "/", headers, null, "::1");
-    Json.read(request, Arrays.copyOfRange(input, 1, input.length), type);
+    Object read = Json.read(request, Arrays.copyOfRange(input, 1, input.length), type);
+    if (read instanceof TransactionJson transaction) {
+      transaction.read();
+    }
   }
 
   /** The first line is the request's target; the other lines are headers. */
