@@ -225,7 +225,7 @@ final class Story implements AutoCloseable {
     report.publish(line -> {}, "");
     screen.line(
         Tone.PLAIN,
-        "All %,d operations are linearizable: a single copy of the store would give the same results.",
+        "All %,d operations, including the final reads, are linearizable: the replicas acted as one.",
         history.operations());
     screen.line(
         Tone.PLAIN,
@@ -235,7 +235,7 @@ final class Story implements AutoCloseable {
         disks.get(0).sha256());
     screen.line(
         Tone.SUCCESS,
-        "OK: nothing was lost. Every replica has all %,d acknowledged writes.",
+        "OK: nothing was lost. Every replica has all %,d acknowledged writes (a slot can hold several).",
         run.acknowledged().size());
   }
 
