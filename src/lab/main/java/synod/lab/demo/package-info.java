@@ -1,5 +1,5 @@
 /**
- * The demo, which tells from the events of five real nodes how Paxos survives failures, and the
+ * The demo, which shows from the events of five real nodes how Paxos survives failures, and the
  * exercise, which runs the demo's workload against an existing cluster.
  *
  * <p>Internal API: may change in any release.
