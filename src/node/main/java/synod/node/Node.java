@@ -93,7 +93,7 @@ public final class Node {
 
     addShutdownTasks();
     CredentialRenewal.begin(system, node.config().security());
-    services = startServices(started.chaos());
+    services = startServices(loop, started.chaos());
     terminated = ended(started.rolesEnded()).whenComplete((done, error) -> close(loop, storage));
   }
 
@@ -203,9 +203,10 @@ public final class Node {
             .withDefaultExecutionContext(ExecutionContext.fromExecutor(loop)));
   }
 
-  private NodeServices startServices(ActorRef<ChaosMessage> chaos) {
+  private NodeServices startServices(NodeLoop loop, ActorRef<ChaosMessage> chaos) {
     return new NodeServices(
         system,
+        loop,
         node.config(),
         participation::members,
         node.status(),

@@ -49,7 +49,6 @@ public final class HttpServer {
   private final NodeServices services;
   private final Metrics metrics;
   private final EventLoop loop = new EventLoop();
-  private final LocalGateway gateway;
   private final SharedResources shared;
   private final RecentSlots recent;
   private final ClusterView view;
@@ -60,7 +59,7 @@ public final class HttpServer {
     this.services = services;
     this.metrics = metrics;
     view = new ClusterView(services, new LocalChaos(services)::receive);
-    gateway = new LocalGateway(services, loop, loop::next);
+    LocalGateway gateway = new LocalGateway(services, loop);
     MemoryBudget answers = new MemoryBudget(loop, config.budget(HeapBudget.RESPONSES));
     ClientGateway clients = new ClientGateway(gateway, services.status());
     shared =
@@ -139,7 +138,6 @@ public final class HttpServer {
   }
 
   private void close() {
-    gateway.close();
     metrics.close();
     recent.close();
     view.close();

@@ -1,8 +1,10 @@
 package synod.http;
 
+import akka.actor.typed.ActorRef;
+import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Behavior;
+import akka.actor.typed.Props;
 import akka.actor.typed.javadsl.Behaviors;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
 import synod.model.Reason;
@@ -13,11 +15,11 @@ import synod.model.internal.Result;
 import synod.model.internal.SessionId;
 import synod.model.request.Operation;
 import synod.model.request.Outcome;
-import synod.model.request.Reply;
 import synod.model.request.Request;
 import synod.node.message.GatewayMessage;
+import synod.node.status.NodeStatus;
+import synod.node.status.RequestQueue;
 import synod.store.KvStateMachine;
-import synod.store.ReadViews;
 import synod.store.backend.MemoryStore;
 import synod.store.log.AppliedCommand;
 import synod.store.log.CommandCodec;
@@ -32,48 +34,45 @@ public final class FakeGateway {
   /** Overrides the state machine's answers; null to use the state machine. */
   public volatile Function<Request, Outcome> answer;
 
-  /** Whether the gateway ignores requests, as if it were stopped. */
+  /** Whether the gateway leaves requests unanswered, as if it had no leader. */
   public volatile boolean silent;
-
-  /** Number of messages that contained requests. */
-  volatile int messages;
 
   /** Total number of requests received. */
   public volatile int requests;
 
   private final KvStateMachine machine;
+  private final RequestQueue queue;
   private final SessionId own;
   private long sequence;
   private long tag;
 
-  FakeGateway(ReadViews views) {
-    machine = new KvStateMachine(new MemoryStore(), FormatVersion.LATEST, views);
+  FakeGateway(NodeStatus status) {
+    queue = status.requests();
+    machine = new KvStateMachine(new MemoryStore(), FormatVersion.LATEST, status.views());
     Command open = new Command.OpenSession(60_000);
     own = ((Result.SessionOpened) apply(new SessionCommand(++tag, null, 0, 0, open))).session();
   }
 
-  Behavior<GatewayMessage> behavior() {
-    return Behaviors.receiveMessage(
-        message -> {
-          take((GatewayMessage.Requests) message);
-          return Behaviors.same();
-        });
+  /** Starts the gateway's actor. */
+  ActorRef<GatewayMessage> start(ActorSystem<?> system) {
+    Behavior<GatewayMessage> behavior =
+        Behaviors.receiveMessage(
+            queued -> {
+              queue.take().forEach(this::take);
+              return Behaviors.same();
+            });
+    ActorRef<GatewayMessage> actor = system.systemActorOf(behavior, "gateway", Props.empty());
+    queue.open(() -> actor.tell(new GatewayMessage.RequestsQueued()));
+    return actor;
   }
 
   @SuppressWarnings("NonAtomicOperationOnVolatileField") // the actor is the only writer
-  private void take(GatewayMessage.Requests message) {
-    messages++;
-    requests += message.requests().size();
-    if (silent) {
-      return;
-    }
-    List<Reply> replies = new ArrayList<>();
-    for (Request request : message.requests()) {
+  private void take(RequestQueue.Call call) {
+    requests++;
+    if (!silent) {
       Function<Request, Outcome> instead = answer;
-      replies.add(
-          new Reply(request.id(), instead == null ? serve(request) : instead.apply(request)));
+      call.caller().accept(instead == null ? serve(call.request()) : instead.apply(call.request()));
     }
-    message.replyTo().tell(new GatewayMessage.Replies(replies));
   }
 
   /** Executes a request on the state machine. */

@@ -168,6 +168,7 @@ class NodeHttpTest {
     NodeServices bare =
         new NodeServices(
             server.system,
+            server.services.loop(),
             ServerFixture.config(0),
             server.services.members(),
             server.status,
@@ -312,6 +313,7 @@ class NodeHttpTest {
     NodeServices taken =
         new NodeServices(
             server.system,
+            server.services.loop(),
             ServerFixture.config(server.port),
             server.services.members(),
             server.status,

@@ -43,6 +43,7 @@ import synod.node.status.NodeStatus;
 import synod.paxos.Ballot;
 import synod.paxos.Quorums;
 import synod.paxos.Role;
+import synod.wire.NodeLoop;
 
 /** An HTTP server on a free port, for a node whose actors are faked by the test. */
 public final class ServerFixture implements AutoCloseable {
@@ -50,7 +51,7 @@ public final class ServerFixture implements AutoCloseable {
 
   public final NodeEvents events = new NodeEvents();
   public final NodeStatus status = new NodeStatus("n1", Set.of(Role.values()));
-  public final FakeGateway gateway = new FakeGateway(status.views());
+  public final FakeGateway gateway = new FakeGateway(status);
   final ActorSystem<Void> system;
   final NodeServices services;
   public final int port;
@@ -82,8 +83,7 @@ public final class ServerFixture implements AutoCloseable {
                     "akka.actor.provider = local,"
                         + " akka.coordinated-shutdown.run-by-jvm-shutdown-hook = off")
                 .withFallback(ConfigFiles.DEFAULT.load()));
-    ActorRef<GatewayMessage> gatewayRef =
-        system.systemActorOf(gateway.behavior(), "gateway", Props.empty());
+    ActorRef<GatewayMessage> gatewayRef = gateway.start(system);
     ActorRef<ChaosMessage> chaos = system.systemActorOf(chaos(config), "chaos", Props.empty());
     ActorRef<LearnerMessage> learner = system.systemActorOf(learner(), "learner", Props.empty());
     ActorRef<RelayMessage> relay =
@@ -93,6 +93,7 @@ public final class ServerFixture implements AutoCloseable {
     services =
         new NodeServices(
             system,
+            new NodeLoop("http-test"),
             config,
             () -> NodeControls.members(config),
             status,
@@ -275,6 +276,7 @@ public final class ServerFixture implements AutoCloseable {
   public void close() {
     system.terminate();
     system.getWhenTerminated().toCompletableFuture().join();
+    services.loop().stop();
   }
 
   /** A response, with accessors for tests. */

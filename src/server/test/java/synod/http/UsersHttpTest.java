@@ -154,12 +154,9 @@ class UsersHttpTest {
     NodeStatus before = new NodeStatus("n1", Set.of());
     enableUsers();
     Operation write = new Operation.Write(new Command.KeepAlive());
-    try (LocalGateway gateway =
-        new LocalGateway(server.services, Runnable::run, server.system.executionContext())) {
-      new ClientGateway(gateway, before)
-          .submit(Principal.NOBODY, write, null, Duration.ofSeconds(5));
-      assertThat(sent.get(10, TimeUnit.SECONDS)).isEqualTo(write);
-    }
+    new ClientGateway(new LocalGateway(server.services, Runnable::run), before)
+        .submit(Principal.NOBODY, write, null, Duration.ofSeconds(5));
+    assertThat(sent.get(10, TimeUnit.SECONDS)).isEqualTo(write);
   }
 
   @Test

@@ -3,6 +3,7 @@ package synod.gateway;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import synod.model.Reason;
 import synod.model.internal.Command;
@@ -39,8 +40,8 @@ public final class Gateway {
     /** Asks this node's replica to answer the given queries from a read view. */
     void read(LocalRead read);
 
-    /** Replies to the request that was passed to {@link #request} with the given handle. */
-    void reply(long handle, Outcome outcome);
+    /** Delivers an outcome to the caller that was passed to {@link #request}. */
+    void reply(Consumer<Outcome> caller, Outcome outcome);
 
     /**
      * Reports the number of requests in a batch that was sent for the first time. For metrics only.
@@ -115,21 +116,21 @@ public final class Gateway {
    * Accepts or refuses a request. Call {@link #flush} when no more requests are immediately
    * available.
    *
-   * @param handle identifies the request in its reply; must be unique and not negative
+   * @param caller passed to {@link Output#reply} together with the outcome
    */
-  public void request(long handle, Request request, long now) {
+  public void request(Consumer<Outcome> caller, Request request, long now) {
     Optional<Outcome> refusal = refusal(request);
     if (refusal.isPresent()) {
-      context.output.reply(handle, refusal.get());
+      context.output.reply(caller, refusal.get());
       return;
     }
     long deadline = now + Math.min(request.timeoutMillis(), MAX_TIMEOUT_MILLIS) * 1_000_000;
     if (request.operation() instanceof Operation.Write write) {
-      writes.add(handle, deadline, write.command(), request.session());
+      writes.add(caller, deadline, write.command(), request.session());
     } else if (request.operation() instanceof Operation.LinearizableRead read) {
-      reads.addLinearizable(handle, deadline, read.query());
+      reads.addLinearizable(caller, deadline, read.query());
     } else if (request.operation() instanceof Operation.StaleRead read) {
-      reads.addStale(handle, deadline, read.query(), read.minRevision(), now);
+      reads.addStale(caller, deadline, read.query(), read.minRevision(), now);
     }
   }
 
@@ -268,6 +269,14 @@ public final class Gateway {
   public void learnerRestarted() {
     writes.resubmitAll();
     reads.learnerRestarted();
+  }
+
+  /**
+   * Answers all pending requests, because this incarnation has ended. The gateway must not be used
+   * afterwards.
+   */
+  public void stop(String reason) {
+    context.abandonAll(reason);
   }
 
   // Timers

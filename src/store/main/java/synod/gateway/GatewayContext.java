@@ -2,6 +2,7 @@ package synod.gateway;
 
 import java.util.Comparator;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 import synod.model.request.Outcome;
 import synod.paxos.Ballot;
 import synod.paxos.Message;
@@ -9,21 +10,27 @@ import synod.paxos.PaxosSettings;
 
 /** The state that a gateway's reads and writes share: the leader and the unanswered requests. */
 final class GatewayContext {
-  /** The handle of the gateway's internal commands, which have no client waiting for a reply. */
-  static final long INTERNAL = -1;
+  /** The caller of the gateway's internal commands, which have no client waiting for a reply. */
+  static final Consumer<Outcome> INTERNAL = outcome -> {};
 
   /** A request that the gateway has accepted. */
   abstract static class Accepted {
-    final long handle;
+    final Consumer<Outcome> caller;
     final long deadline;
 
-    Accepted(long handle, long deadline) {
-      this.handle = handle;
+    /** Orders requests with equal deadlines; 0 for an internal command. */
+    private long number;
+
+    Accepted(Consumer<Outcome> caller, long deadline) {
+      this.caller = caller;
       this.deadline = deadline;
     }
 
     /** Completes the request with a timeout error and stops processing it. */
     abstract void expire();
+
+    /** The outcome if the gateway stops before it has answered the request. */
+    abstract Outcome abandoned(String reason);
   }
 
   final long incarnation;
@@ -34,12 +41,13 @@ final class GatewayContext {
   Ballot leader = Ballot.NONE;
 
   private long lastId;
+  private long lastNumber;
 
   /** The clients' unanswered requests, earliest deadline first. */
   private final TreeSet<Accepted> unanswered =
       new TreeSet<>(
           Comparator.comparingLong((Accepted request) -> request.deadline)
-              .thenComparingLong(request -> request.handle));
+              .thenComparingLong(request -> request.number));
 
   GatewayContext(long incarnation, PaxosSettings settings, Gateway.Output output) {
     this.incarnation = incarnation;
@@ -57,6 +65,7 @@ final class GatewayContext {
   }
 
   void add(Accepted request) {
+    request.number = ++lastNumber;
     unanswered.add(request);
   }
 
@@ -71,13 +80,19 @@ final class GatewayContext {
   /** Replies to a request, unless it has already been answered or is internal. */
   void reply(Accepted request, Outcome outcome) {
     if (unanswered.remove(request)) {
-      output.reply(request.handle, outcome);
+      output.reply(request.caller, outcome);
     }
   }
 
   /** The earliest deadline of a request; {@link Long#MAX_VALUE} if there are no requests. */
   long nextDeadline() {
     return unanswered.isEmpty() ? Long.MAX_VALUE : unanswered.first().deadline;
+  }
+
+  void abandonAll(String reason) {
+    while (!unanswered.isEmpty()) {
+      reply(unanswered.first(), unanswered.first().abandoned(reason));
+    }
   }
 
   void expireOverdue(long now) {

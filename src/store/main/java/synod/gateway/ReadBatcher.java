@@ -4,6 +4,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import synod.gateway.Gateway.LocalRead;
@@ -31,8 +32,8 @@ final class ReadBatcher {
   private final class Read extends GatewayContext.Accepted {
     final Query query;
 
-    Read(long handle, long deadline, Query query) {
-      super(handle, deadline);
+    Read(Consumer<Outcome> caller, long deadline, Query query) {
+      super(caller, deadline);
       this.query = query;
     }
 
@@ -44,6 +45,11 @@ final class ReadBatcher {
               Reason.UNAVAILABLE, "no quorum confirmed the read, or the replica lags behind"));
       queued.remove(this);
       rounds.values().removeIf(round -> round.reads.stream().noneMatch(context::isUnanswered));
+    }
+
+    @Override
+    Outcome abandoned(String reason) {
+      return new Outcome.Refused(Reason.UNAVAILABLE, reason);
     }
   }
 
@@ -70,14 +76,14 @@ final class ReadBatcher {
     this.context = context;
   }
 
-  void addLinearizable(long handle, long deadline, Query query) {
-    Read read = new Read(handle, deadline, query);
+  void addLinearizable(Consumer<Outcome> caller, long deadline, Query query) {
+    Read read = new Read(caller, deadline, query);
     context.add(read);
     queued.add(read);
   }
 
-  void addStale(long handle, long deadline, Query query, long minRevision, long now) {
-    Read read = new Read(handle, deadline, query);
+  void addStale(Consumer<Outcome> caller, long deadline, Query query, long minRevision, long now) {
+    Read read = new Read(caller, deadline, query);
     context.add(read);
     askLearner(startRound(List.of(read), now), 0, minRevision);
   }

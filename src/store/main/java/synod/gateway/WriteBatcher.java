@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import synod.model.Reason;
 import synod.model.internal.Command;
@@ -77,8 +78,8 @@ final class WriteBatcher {
     /** The batch that contains the write; null until the write is submitted. */
     @Nullable Submission submission;
 
-    Write(long handle, long deadline, Command command, Request.@Nullable Stamp stamp) {
-      super(handle, deadline);
+    Write(Consumer<Outcome> caller, long deadline, Command command, Request.@Nullable Stamp stamp) {
+      super(caller, deadline);
       this.command = command;
       this.stamp = stamp;
       inOwnSession = stamp == null && !(command.bare() instanceof Command.OpenSession);
@@ -105,6 +106,13 @@ final class WriteBatcher {
         forget(this);
       }
     }
+
+    @Override
+    Outcome abandoned(String reason) {
+      return submission == null
+          ? new Outcome.Refused(Reason.UNAVAILABLE, reason + "; nothing was sent")
+          : new Outcome.Unknown(reason + "; the write may or may not be applied");
+    }
   }
 
   /**
@@ -120,8 +128,9 @@ final class WriteBatcher {
   }
 
   /** Queues a client's write. {@code stamp} is null if the client has no session. */
-  void add(long handle, long deadline, Command command, Request.@Nullable Stamp stamp) {
-    Write write = new Write(handle, deadline, command, stamp);
+  void add(
+      Consumer<Outcome> caller, long deadline, Command command, Request.@Nullable Stamp stamp) {
+    Write write = new Write(caller, deadline, command, stamp);
     context.add(write);
     (write.inOwnSession ? unstamped : stamped).add(write);
   }
@@ -248,12 +257,12 @@ final class WriteBatcher {
           write,
           new Outcome.Unknown(
               "the gateway's session expired; the write may or may not be applied"));
-    } else if (write.handle == INTERNAL && result instanceof Result.SessionOpened opened) {
+    } else if (write.caller == INTERNAL && result instanceof Result.SessionOpened opened) {
       session = opened.session();
       opening = false;
       lastSequence = 0;
       sessionUsedAt = now;
-    } else if (write.handle == INTERNAL && result instanceof Result.TooManySessions) {
+    } else if (write.caller == INTERNAL && result instanceof Result.TooManySessions) {
       opening = false;
       while (!unstamped.isEmpty()) {
         context.reply(
@@ -277,7 +286,7 @@ final class WriteBatcher {
       return;
     }
     for (Write write : submission.tags().stream().map(sent::get).toList()) {
-      if (write.handle != INTERNAL) {
+      if (write.caller != INTERNAL) {
         forget(write);
         context.reply(write, new Outcome.Unknown("the leader could not use the write: " + problem));
       }

@@ -9,6 +9,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -241,7 +242,7 @@ class GatewayTest {
   @MethodSource("badRequests")
   void aBadRequestIsRefusedAtOnceAndGoesNowhere(Request request) {
     serving();
-    gateway.request(++lastHandle, request, now);
+    gateway.request(output.caller(++lastHandle), request, now);
     gateway.flush(now);
 
     assertThat(output.refusal(lastHandle)).isEqualTo(Reason.INVALID);
@@ -736,7 +737,8 @@ class GatewayTest {
   }
 
   private long request(Operation operation, Request.Stamp stamp, long timeoutMillis) {
-    gateway.request(++lastHandle, new Request(lastHandle, operation, stamp, timeoutMillis), now);
+    gateway.request(
+        output.caller(++lastHandle), new Request(lastHandle, operation, stamp, timeoutMillis), now);
     return lastHandle;
   }
 
@@ -792,8 +794,12 @@ class GatewayTest {
     }
 
     @Override
-    public void reply(long handle, Outcome outcome) {
-      replies.computeIfAbsent(handle, any -> new ArrayList<>()).add(outcome);
+    public void reply(Consumer<Outcome> caller, Outcome outcome) {
+      caller.accept(outcome);
+    }
+
+    Consumer<Outcome> caller(long handle) {
+      return outcome -> replies.computeIfAbsent(handle, any -> new ArrayList<>()).add(outcome);
     }
 
     void clear() {

@@ -1,9 +1,7 @@
 package synod.sim.node;
 
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.function.Consumer;
 import synod.gateway.Gateway;
 import synod.model.internal.Query;
@@ -21,8 +19,6 @@ final class GatewayLife extends RoleLife implements Gateway.Output {
 
   private final long incarnation;
   private final Gateway gateway;
-  private final Map<Long, Consumer<Outcome>> askers = new HashMap<>();
-  private long lastHandle;
   private List<Effect> effects = new ArrayList<>();
 
   GatewayLife(SimNode node, int number) {
@@ -32,14 +28,23 @@ final class GatewayLife extends RoleLife implements Gateway.Output {
   }
 
   void request(Request request, Consumer<Outcome> asker) {
-    askers.put(++lastHandle, asker);
     Request mutated =
         new Request(
             request.id(),
             sim.mutant().request(node, request.operation()),
             request.session(),
             request.timeoutMillis());
-    gateway.request(lastHandle, mutated, node.now());
+    boolean[] isAnswered = {false};
+    Consumer<Outcome> once =
+        outcome -> {
+          if (isAnswered[0]) {
+            throw new SimulationFailure(
+                "each request is answered once", "%s answered %s twice", node, request);
+          }
+          isAnswered[0] = true;
+          asker.accept(outcome);
+        };
+    gateway.request(once, mutated, node.now());
     carryOut();
   }
 
@@ -110,12 +115,7 @@ final class GatewayLife extends RoleLife implements Gateway.Output {
   }
 
   @Override
-  public void reply(long handle, Outcome outcome) {
-    Consumer<Outcome> asker = askers.remove(handle);
-    if (asker == null) {
-      throw new SimulationFailure(
-          "each request is answered once", "%s answered request %d twice", node, handle);
-    }
-    asker.accept(outcome);
+  public void reply(Consumer<Outcome> caller, Outcome outcome) {
+    caller.accept(outcome);
   }
 }

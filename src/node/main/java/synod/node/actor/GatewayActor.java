@@ -8,13 +8,14 @@ import akka.actor.typed.Behavior;
 import akka.actor.typed.SupervisorStrategy;
 import akka.actor.typed.javadsl.Behaviors;
 import akka.actor.typed.javadsl.Receive;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.EnumMap;
-import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 import synod.gateway.Gateway;
 import synod.model.Reason;
 import synod.model.request.Outcome;
@@ -26,6 +27,7 @@ import synod.node.runtime.ReaderThreads;
 import synod.node.runtime.RoleEnvironment;
 import synod.node.status.NodeEvent;
 import synod.node.status.NodeStatus;
+import synod.node.status.RequestQueue.Call;
 import synod.paxos.Effect;
 import synod.paxos.InvariantViolation;
 import synod.paxos.Message;
@@ -35,9 +37,12 @@ import synod.storage.file.StorageFailure;
 
 /**
  * The entry point for client requests: its {@link Gateway} core sends writes to the leader and
- * reads to {@link LocalReads}. The actor tracks the sender of each request and batches the replies.
+ * reads to {@link LocalReads}. The core holds the only table of pending requests. When an
+ * incarnation ends, it answers all of them.
  */
 public final class GatewayActor extends RoleActor implements Gateway.Output {
+
+  private static final String STOPPED = "the gateway of this node was stopped";
 
   private static final Outcome.Refused STOPPING =
       new Outcome.Refused(Reason.UNAVAILABLE, "this node is stopping; the request was not sent on");
@@ -49,16 +54,15 @@ public final class GatewayActor extends RoleActor implements Gateway.Output {
 
   private final Gateway gateway;
   private final Admission admission;
-  private long lastHandle;
+
+  /** Requests that were taken from the node's queue, but not yet passed to the core. */
+  private Deque<Call> taken = new ArrayDeque<>();
 
   /**
    * Whether a read has been added or a view has been published since the waiting reads were last
    * checked.
    */
   private boolean mayAnswer;
-
-  /** The senders of pending requests, keyed by the handle that the core uses for each request. */
-  private final Map<Long, Caller> callers = new HashMap<>();
 
   /** The effects that the core has produced for the current message. */
   private List<Effect> effects = new ArrayList<>();
@@ -69,8 +73,8 @@ public final class GatewayActor extends RoleActor implements Gateway.Output {
    */
   private final List<ActorRef<Done>> awaitingDrain = new ArrayList<>();
 
-  /** Replies that are sent together after the current message has been handled. */
-  private final Map<ActorRef<GatewayMessage.Replies>, List<Reply>> replies = new LinkedHashMap<>();
+  /** Replies that are delivered after the current message has been handled. */
+  private final Deque<Answer> replies = new ArrayDeque<>();
 
   /** The number of refusals in {@link #replies}, by reason. */
   private final Map<Reason, Integer> refused = new EnumMap<>(Reason.class);
@@ -78,11 +82,11 @@ public final class GatewayActor extends RoleActor implements Gateway.Output {
   /** The number of writes with an unknown outcome in {@link #replies}. */
   private int unknown;
 
-  private record Caller(ActorRef<GatewayMessage.Replies> replyTo, long id) {}
+  private record Answer(Consumer<Outcome> caller, Outcome outcome) {}
 
   /**
    * Returns the supervised actor. It is restarted after a failure. The gateway has no durable
-   * state, so a restart loses only the requests in flight.
+   * state, so a restart only fails the requests in flight.
    */
   public static Behavior<GatewayMessage> create(RoleEnvironment env) {
     Behavior<GatewayMessage> actor =
@@ -109,6 +113,8 @@ public final class GatewayActor extends RoleActor implements Gateway.Output {
             node.config().limits().maxRequestsInFlight(),
             node.paxos(),
             this);
+    ActorRef<RoleProtocol> self = getContext().getSelf();
+    node.status().requests().open(() -> self.tell(new GatewayMessage.RequestsQueued()));
   }
 
   @Override
@@ -120,6 +126,7 @@ public final class GatewayActor extends RoleActor implements Gateway.Output {
   @Override
   public Receive<RoleProtocol> createReceive() {
     return newRoleReceiveBuilder()
+        .onMessage(GatewayMessage.RequestsQueued.class, this::onRequestsQueued)
         .onMessage(GatewayMessage.Requests.class, this::onRequests)
         .onMessage(GatewayMessage.ResultsHere.class, this::onResultsHere)
         .onMessage(GatewayMessage.ReadAnswers.class, this::onReadAnswers)
@@ -131,8 +138,15 @@ public final class GatewayActor extends RoleActor implements Gateway.Output {
         .build();
   }
 
+  private Behavior<RoleProtocol> onRequestsQueued(GatewayMessage.RequestsQueued unused) {
+    taken = node.status().requests().take();
+    admitTaken(node.now());
+    return perform(takeEffects());
+  }
+
   private Behavior<RoleProtocol> onRequests(GatewayMessage.Requests requests) {
-    request(requests.replyTo(), requests.requests(), node.now());
+    requests.requests().forEach(request -> taken.add(call(request, requests.replyTo())));
+    admitTaken(node.now());
     return perform(takeEffects());
   }
 
@@ -184,25 +198,29 @@ public final class GatewayActor extends RoleActor implements Gateway.Output {
     }
   }
 
-  private void request(ActorRef<GatewayMessage.Replies> caller, List<Request> requests, long now) {
-    gateway.overQuota(node.status().overQuota());
-    Optional<String> stopped = stoppedLearner();
+  private static Call call(Request request, ActorRef<GatewayMessage.Replies> replyTo) {
+    long id = request.id();
+    return new Call(
+        request,
+        outcome -> replyTo.tell(new GatewayMessage.Replies(List.of(new Reply(id, outcome)))));
+  }
 
+  private void admitTaken(long now) {
+    gateway.overQuota(node.status().overQuota());
+    Optional<Outcome> unavailable =
+        stoppedLearner()
+            .<Outcome>map(reason -> new Outcome.Refused(Reason.UNAVAILABLE, reason))
+            .or(() -> awaitingDrain.isEmpty() ? Optional.empty() : Optional.of(STOPPING));
     long maxTimeout = node.config().timing().requestTimeoutMax().toMillis();
-    for (Request asked : requests) {
-      Request request = asked.within(Math.min(asked.timeoutMillis(), maxTimeout));
-      Optional<Outcome> refusal = admission.refusal(request.operation());
-      if (stopped.isPresent()) {
-        reply(
-            caller,
-            new Reply(request.id(), new Outcome.Refused(Reason.UNAVAILABLE, stopped.get())));
-      } else if (!awaitingDrain.isEmpty()) {
-        reply(caller, new Reply(request.id(), STOPPING));
-      } else if (refusal.isPresent()) {
-        reply(caller, new Reply(request.id(), refusal.get()));
+    // A request is removed only after it has been handled, so that a failure cannot lose it.
+    for (; !taken.isEmpty(); taken.remove()) {
+      Call call = taken.element();
+      Request request = call.request().within(Math.min(call.request().timeoutMillis(), maxTimeout));
+      Optional<Outcome> refusal = unavailable.or(() -> admission.refusal(request.operation()));
+      if (refusal.isPresent()) {
+        reply(call.caller(), refusal.get());
       } else {
-        callers.put(++lastHandle, new Caller(caller, request.id()));
-        gateway.request(lastHandle, request, now);
+        gateway.request(call.caller(), request, now);
       }
     }
   }
@@ -254,16 +272,28 @@ public final class GatewayActor extends RoleActor implements Gateway.Output {
       refused.clear();
       unknown = 0;
     }
-    replies.forEach((caller, grouped) -> caller.tell(new GatewayMessage.Replies(grouped)));
-    replies.clear();
+    deliverReplies();
     node.status().load().gateway(gateway.inFlight(), gateway.waiting());
     if (!awaitingDrain.isEmpty() && gateway.inFlight() == 0) {
       awaitingDrain.forEach(caller -> caller.tell(Done.done()));
     }
   }
 
+  private void deliverReplies() {
+    for (Answer next = replies.poll(); next != null; next = replies.poll()) {
+      next.caller().accept(next.outcome());
+    }
+  }
+
   @Override
   void close() {
+    taken.addAll(node.status().requests().close());
+    Outcome notSent = new Outcome.Refused(Reason.UNAVAILABLE, STOPPED + "; nothing was sent");
+    while (!taken.isEmpty()) {
+      reply(taken.remove().caller(), notSent);
+    }
+    gateway.stop(STOPPED);
+    deliverReplies();
     node.status().load().gateway(0, 0);
   }
 
@@ -273,9 +303,9 @@ public final class GatewayActor extends RoleActor implements Gateway.Output {
       mayAnswer = false;
       reads.answerReached(this::readDone);
     }
-    List<Effect> taken = effects;
+    List<Effect> produced = effects;
     effects = new ArrayList<>();
-    return taken;
+    return produced;
   }
 
   // Output of the core
@@ -292,9 +322,13 @@ public final class GatewayActor extends RoleActor implements Gateway.Output {
   }
 
   @Override
-  public void reply(long handle, Outcome outcome) {
-    Caller caller = callers.remove(handle);
-    reply(caller.replyTo(), new Reply(caller.id(), outcome));
+  public void reply(Consumer<Outcome> caller, Outcome outcome) {
+    if (outcome instanceof Outcome.Refused refusal) {
+      refused.merge(refusal.reason(), 1, Integer::sum);
+    } else if (outcome instanceof Outcome.Unknown) {
+      unknown++;
+    }
+    replies.add(new Answer(caller, outcome));
   }
 
   @Override
@@ -305,14 +339,5 @@ public final class GatewayActor extends RoleActor implements Gateway.Output {
   @Override
   public void repeated(int messages) {
     effects.add(new Effect.Publish(new ProtocolEvent.MessagesRepeated(messages)));
-  }
-
-  private void reply(ActorRef<GatewayMessage.Replies> replyTo, Reply reply) {
-    if (reply.outcome() instanceof Outcome.Refused refusal) {
-      refused.merge(refusal.reason(), 1, Integer::sum);
-    } else if (reply.outcome() instanceof Outcome.Unknown) {
-      unknown++;
-    }
-    replies.computeIfAbsent(replyTo, unused -> new ArrayList<>()).add(reply);
   }
 }

@@ -13,6 +13,7 @@ import synod.store.log.AppliedCommand;
 public sealed interface GatewayMessage extends RoleProtocol
     permits RoleMessage,
         GatewayMessage.Requests,
+        GatewayMessage.RequestsQueued,
         GatewayMessage.Drain,
         GatewayMessage.ReadAnswers,
         GatewayMessage.ReadRefused,
@@ -21,12 +22,15 @@ public sealed interface GatewayMessage extends RoleProtocol
         GatewayMessage.ResultsHere,
         GatewayMessage.LearnerResumed,
         GatewayMessage.ResultsLost {
-  /** Client requests. Each one is answered once, within its timeout. */
+  /** Requests from an actor. Each one is answered once, within its timeout. */
   record Requests(List<Request> requests, ActorRef<Replies> replyTo) implements GatewayMessage {
     public Requests {
       requests = List.copyOf(requests);
     }
   }
+
+  /** Requests from non-actor code are waiting in the node's request queue. */
+  record RequestsQueued() implements GatewayMessage {}
 
   /** Replies to one or more requests, not necessarily from the same {@link Requests}. */
   record Replies(List<Reply> replies) {

@@ -1,14 +1,11 @@
 package synod.node.service;
 
-import akka.actor.typed.ActorRef;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
-import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 import synod.model.Reason;
 import synod.model.internal.Principal;
 import synod.model.internal.Query;
@@ -16,59 +13,36 @@ import synod.model.internal.Result;
 import synod.model.request.Operation;
 import synod.model.request.Outcome;
 import synod.model.request.Request;
-import synod.node.runtime.NodeDispatchers;
 import synod.node.runtime.ReaderThreads;
-import synod.node.status.NodeEvent;
 import synod.node.status.NodeStatus;
-import synod.paxos.Role;
+import synod.node.status.RequestQueue;
 import synod.storage.file.StorageFailure;
 import synod.storage.file.TransientStorageFailure;
 import synod.store.ReadView;
 import synod.store.ReadViews;
 
 /**
- * The node's gateway for non-actor code. Every request gets exactly one outcome, no later than
- * shortly after its timeout, even if the gateway fails meanwhile. Thread-safe.
+ * The node's gateway for non-actor code. Every request gets exactly one outcome, no later than its
+ * timeout, even if the gateway fails meanwhile. Requests that are submitted before the gateway next
+ * runs are handled together, so all reads of one turn of the loop share a barrier. Thread-safe.
  */
-public final class LocalGateway implements AutoCloseable {
-  /** Generates actor names, which must be unique within an actor system. */
-  private static final AtomicInteger COUNTER = new AtomicInteger();
-
-  private final ActorRef<GatewayBridge.Message> bridge;
-  private final Runnable stopListening;
+public final class LocalGateway {
+  private final boolean hasGateway;
   private final NodeStatus status;
-  private final Executor soon;
   private final Executor answers;
   private final Executor readers;
-
-  /** Requests that will be sent as one batch. */
-  private List<GatewayBridge.Submit> gathered = new ArrayList<>();
 
   /**
    * On a node without the gateway role, all requests are refused.
    *
-   * @param answers the executor on which outcomes are completed
-   * @param soon runs a task after the caller's current work, so that requests that arrive together
-   *     are batched
+   * @param answers the executor on which outcomes are completed. It is called on the node's loop,
+   *     or on a reader thread if a previous value had to be read from the disk
    */
-  public LocalGateway(NodeServices services, Executor answers, Executor soon) {
-    this.soon = soon;
+  public LocalGateway(NodeServices services, Executor answers) {
     this.answers = answers;
     readers = ReaderThreads.of(services.system()).shortReads();
     status = services.status();
-    if (services.gateway() == null) {
-      bridge = null;
-      stopListening = () -> {};
-      return;
-    }
-    bridge =
-        services
-            .system()
-            .systemActorOf(
-                GatewayBridge.create(services.gateway(), services.status(), answers),
-                "local-gateway-" + COUNTER.incrementAndGet(),
-                NodeDispatchers.LOOP);
-    stopListening = services.events().listen(this::watch);
+    hasGateway = services.gateway() != null;
   }
 
   /**
@@ -91,7 +65,7 @@ public final class LocalGateway implements AutoCloseable {
   /** Submits an operation whose principal the caller has already set. */
   CompletionStage<Outcome> submitForClient(
       Operation operation, Request.Stamp session, Duration timeout) {
-    if (bridge == null) {
+    if (!hasGateway) {
       return refused("this node runs no gateway; send the request to a node that does");
     }
     if (status.view().membership() == NodeStatus.Membership.REMOVED) {
@@ -150,7 +124,15 @@ public final class LocalGateway implements AutoCloseable {
   private CompletionStage<Outcome> forward(
       Operation operation, Request.Stamp session, Duration timeout) {
     CompletableFuture<Outcome> outcome = new CompletableFuture<>();
-    gather(new GatewayBridge.Submit(operation, session, timeout.toMillis(), outcome));
+    Request request = new Request(0, operation, session, timeout.toMillis());
+    Consumer<Outcome> caller = done -> answers.execute(() -> outcome.complete(done));
+    if (!status.requests().offer(new RequestQueue.Call(request, caller))) {
+      NodeStatus.View view = status.view();
+      return refused(
+          view.cluster().isForming() && view.live()
+              ? view.cluster().whyForming()
+              : "the gateway of this node is down; nothing was sent");
+    }
     // A retried command in a client session may be answered by a lagging replica.
     if (status.hasBeenCurrent() || session != null) {
       return outcome;
@@ -166,42 +148,5 @@ public final class LocalGateway implements AutoCloseable {
 
   private static CompletionStage<Outcome> refused(String why) {
     return CompletableFuture.completedFuture(new Outcome.Refused(Reason.UNAVAILABLE, why));
-  }
-
-  private synchronized void gather(GatewayBridge.Submit request) {
-    gathered.add(request);
-    if (gathered.size() == 1) {
-      soon.execute(this::send);
-    }
-  }
-
-  private synchronized void send() {
-    bridge.tell(new GatewayBridge.SubmitAll(gathered));
-    gathered = new ArrayList<>();
-  }
-
-  /**
-   * Closes this gateway. Pending requests still get their outcome; later requests get no answer.
-   */
-  @Override
-  public void close() {
-    stopListening.run();
-    if (bridge != null) {
-      bridge.tell(new GatewayBridge.Close());
-    }
-  }
-
-  private void watch(NodeEvent event) {
-    if (!(event instanceof NodeEvent.RoleChange change) || change.role() != Role.GATEWAY) {
-      return;
-    }
-    if (change instanceof NodeEvent.RoleResumed) {
-      bridge.tell(new GatewayBridge.GatewayResumed());
-    } else if (change instanceof NodeEvent.RoleStopped) {
-      bridge.tell(new GatewayBridge.GatewayStopped("the gateway of this node was stopped"));
-    } else {
-      String how = change instanceof NodeEvent.RoleFailed ? "failed" : "failed permanently";
-      bridge.tell(new GatewayBridge.GatewayStopped("the gateway of this node " + how));
-    }
   }
 }

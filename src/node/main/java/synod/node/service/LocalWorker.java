@@ -30,7 +30,7 @@ public final class LocalWorker implements Worker {
   private final CompletableFuture<Object> stopped = new CompletableFuture<>();
 
   public LocalWorker(NodeServices services) {
-    gateway = new LocalGateway(services, Runnable::run, Runnable::run);
+    gateway = new LocalGateway(services, Runnable::run);
     views = services.views();
     readers = ReaderThreads.of(services.system());
     defaultTimeout = services.config().timing().requestTimeout();
@@ -93,7 +93,6 @@ public final class LocalWorker implements Worker {
 
   @Override
   public void close() {
-    gateway.close();
     stopped.complete(null);
   }
 

@@ -14,10 +14,12 @@ import synod.node.message.RelayMessage;
 import synod.node.status.NodeEvents;
 import synod.node.status.NodeStatus;
 import synod.store.ReadViews;
+import synod.wire.NodeLoop;
 
 /**
  * The services that a running node provides to higher-level modules.
  *
+ * @param loop the thread that runs the roles; its tasks must not block
  * @param members supplies the current members
  * @param gateway null on a node without that role
  * @param learner answers a {@link LearnerMessage.DigestQuery}; null on a node without that role
@@ -27,6 +29,7 @@ import synod.store.ReadViews;
  */
 public record NodeServices(
     ActorSystem<?> system,
+    NodeLoop loop,
     NodeConfig config,
     Supplier<Members> members,
     NodeStatus status,

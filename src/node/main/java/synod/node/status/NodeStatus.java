@@ -276,6 +276,7 @@ public final class NodeStatus {
 
   private final NodeLoad load = new NodeLoad();
   private final ReadViews views = new ReadViews();
+  private final RequestQueue requests = new RequestQueue(() -> view().isUp(Role.GATEWAY));
 
   public NodeStatus(String node, Set<Role> roles) {
     Map<Role, RoleView> views = new EnumMap<>(Role.class);
@@ -374,6 +375,11 @@ public final class NodeStatus {
   /** The read views of this node's replica. */
   public ReadViews views() {
     return views;
+  }
+
+  /** The requests that wait for this node's gateway. */
+  public RequestQueue requests() {
+    return requests;
   }
 
   public synchronized void updateReplica(UnaryOperator<ReplicaView> change) {

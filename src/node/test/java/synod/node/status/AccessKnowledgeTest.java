@@ -47,11 +47,9 @@ class AccessKnowledgeTest {
   }
 
   private static Outcome readStale(TestCluster cluster, Duration timeout) {
-    try (LocalGateway gateway =
-        new LocalGateway(cluster.node("n1").services(), Runnable::run, Runnable::run)) {
-      Operation read = new Operation.StaleRead(new Query.Revisions(), 0);
-      return gateway.submit(read, null, timeout).toCompletableFuture().join();
-    }
+    LocalGateway gateway = new LocalGateway(cluster.node("n1").services(), Runnable::run);
+    Operation read = new Operation.StaleRead(new Query.Revisions(), 0);
+    return gateway.submit(read, null, timeout).toCompletableFuture().join();
   }
 
   @Test
