@@ -44,13 +44,13 @@ groups:
           description: "Read the reason in the node's log. The usual cause is a full disk."
           runbook_url: docs/operations.md#synodsnapshotsfail
 
-      - alert: SynodForgotten
+      - alert: SynodDataLost
         expr: synod_forgotten == 1
         labels: { severity: critical }
         annotations:
           summary: "{{ $labels.instance }} has lost its data and doesn't vote"
           description: "Admit its new disk: synod member replace NAME."
-          runbook_url: docs/operations.md#synodforgotten
+          runbook_url: docs/operations.md#synoddatalost
 
       - alert: SynodDiskMissing
         expr: max by (job) (synod_members{state="without_disk"}) > 0

@@ -134,15 +134,15 @@ class SupportedApiTest {
   @Test
   void noTypeHasTheNameOfAClassOfJavaBaseOrJUnit() {
     Module base = Object.class.getModule();
-    List<Class<?>> namesakes = new ArrayList<>();
+    List<Class<?>> sameNamed = new ArrayList<>();
     for (TypeElement type : types) {
       String name = "." + type.getSimpleName();
       for (String jdk : base.getPackages()) {
-        namesakes.add(base.isExported(jdk) ? Class.forName(base, jdk + name) : null);
+        sameNamed.add(base.isExported(jdk) ? Class.forName(base, jdk + name) : null);
       }
-      namesakes.add(Class.forName(Test.class.getModule(), Test.class.getPackageName() + name));
+      sameNamed.add(Class.forName(Test.class.getModule(), Test.class.getPackageName() + name));
     }
-    assertThat(namesakes)
+    assertThat(sameNamed)
         .filteredOn(
             type -> type != null && java.lang.reflect.Modifier.isPublic(type.getModifiers()))
         .isEmpty();

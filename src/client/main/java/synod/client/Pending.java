@@ -53,7 +53,7 @@ public final class Pending<T> extends CompletableFuture<T> {
   /** Returns a result that completes like the given stage, but with the unwrapped exception. */
   public static <T> Pending<T> of(CompletionStage<T> stage) {
     Pending<T> pending = new Pending<>();
-    stage.whenComplete(pending::settle);
+    stage.whenComplete(pending::completeWith);
     return pending;
   }
 
@@ -69,7 +69,7 @@ public final class Pending<T> extends CompletableFuture<T> {
     Pending<T> pending = new Pending<>(arrived);
     response.whenComplete(
         (result, failure) -> {
-          Runnable completion = () -> pending.settle(result, failure);
+          Runnable completion = () -> pending.completeWith(result, failure);
           pending.completion = completion;
           // A waiter clears its flag before it reads the completion, so one of the two runs it.
           if (!pending.hasWaiter.get()) {
@@ -80,7 +80,7 @@ public final class Pending<T> extends CompletableFuture<T> {
     return pending;
   }
 
-  private void settle(T result, @Nullable Throwable failure) {
+  private void completeWith(T result, @Nullable Throwable failure) {
     if (failure == null) {
       complete(result);
     } else {

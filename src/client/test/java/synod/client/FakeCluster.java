@@ -77,15 +77,15 @@ public final class FakeCluster implements ClientCore.Shell {
   /** Submits several operations at once, before the client can process any of them. */
   public void submit(List<Operation> operations, Duration timeout, Consumer<Outcome> whenDone) {
     operations.forEach(operation -> core.submit(operation, timeout, whenDone));
-    settle();
+    runUntilIdle();
   }
 
   public void close(Runnable whenDone) {
     core.close(whenDone);
-    settle();
+    runUntilIdle();
   }
 
-  private void settle() {
+  private void runUntilIdle() {
     while (flushing) {
       flushing = false;
       core.flush();
@@ -98,12 +98,12 @@ public final class FakeCluster implements ClientCore.Shell {
     if (ticking) {
       ticking = false;
       core.tick();
-      settle();
+      runUntilIdle();
     }
     if (nanos >= keepAliveAt) {
       keepAliveAt = nanos + keepAliveInterval.toNanos();
       core.keepAlive();
-      settle();
+      runUntilIdle();
     }
   }
 
@@ -145,13 +145,13 @@ public final class FakeCluster implements ClientCore.Shell {
 
   public void answer(byte[] replies) {
     core.replies(leader, replies);
-    settle();
+    runUntilIdle();
   }
 
   /** Ends the connection that carried this message. */
   public void fail(Message message, boolean isRefused) {
     core.finished(message.batch(), isRefused, "for a test");
-    settle();
+    runUntilIdle();
   }
 
   /** Responds to the open-session request that the client sent to the given node. */

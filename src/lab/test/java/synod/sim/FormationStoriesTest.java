@@ -43,7 +43,7 @@ class FormationStoriesTest {
     play(false);
 
     assertThat(stage.chosen(1)).containsExactly("first");
-    assertThat(disks.get("b").standing()).isEqualTo(Standing.FORGOTTEN);
+    assertThat(disks.get("b").standing()).isEqualTo(Standing.DATA_LOST);
   }
 
   private void play(boolean isMajorityEnough) {

@@ -119,18 +119,18 @@ class StoriesTest {
   @Test
   void aReadmittedAcceptorIsSilentInEarlierEpochs() {
     Stage right = new Stage("a");
-    forgotten(right, 2);
+    withoutOutcome(right, 2);
     assertThat(right.leads("c")).isFalse();
 
     Stage wrong = new Stage("a");
-    forgotten(wrong, 0);
+    withoutOutcome(wrong, 0);
     wrong.proposes("c", "w");
     wrong.accept("c", 1, "a");
     assertThat(wrong.chosen(1)).containsExactlyInAnyOrder("end 0", "w");
   }
 
   /** The cluster's only acceptor is removed, loses its disk, and is then added again. */
-  private static void forgotten(Stage stage, int answers) {
+  private static void withoutOutcome(Stage stage, int answers) {
     stage.enters("a", 0);
     stage.campaigns("a", 0, 1, "a");
     stage.proposes("a", "end 0");

@@ -46,7 +46,7 @@ public final class DataDirectory implements AutoCloseable {
 
   /** The membership states in which a missing acceptor log does not indicate data loss. */
   private static final Set<Standing> MAY_LACK_LOG =
-      EnumSet.of(Standing.UNFORMED, Standing.FORGOTTEN, Standing.LEARNER);
+      EnumSet.of(Standing.UNFORMED, Standing.DATA_LOST, Standing.LEARNER);
 
   private final Path path;
   private final DirectoryLock lock;

@@ -97,7 +97,7 @@ class MembersClusterTest {
       TestCluster.delete(cluster.dataDirectory("n3"));
       cluster.start("n3");
       TestCluster.await(
-          () -> cluster.status("n3").membership() == NodeStatus.Membership.FORGOTTEN,
+          () -> cluster.status("n3").membership() == NodeStatus.Membership.DATA_LOST,
           "n3 has no vote");
       TestCluster.await(() -> cluster.status("n3").ready(), "n3 has caught up");
       NodeStatus other = cluster.node("n1").services().status();

@@ -213,7 +213,7 @@ class NodeClusterTest {
       cluster.start("n3");
 
       TestCluster.await(
-          () -> cluster.status("n3").membership() == NodeStatus.Membership.FORGOTTEN,
+          () -> cluster.status("n3").membership() == NodeStatus.Membership.DATA_LOST,
           "n3 knows that it has forgotten");
       TestCluster.await(() -> cluster.status("n3").ready(), "n3 serves clients all the same");
       assertThat(cluster.get("n3", "a")).isEqualTo("1");
@@ -275,7 +275,7 @@ class NodeClusterTest {
       putBackAnOlderCopy(cluster, directory.resolve("latest"));
 
       TestCluster.await(
-          () -> cluster.status("n3").membership() == NodeStatus.Membership.FORGOTTEN,
+          () -> cluster.status("n3").membership() == NodeStatus.Membership.DATA_LOST,
           "n3 knows that it has forgotten");
       TestCluster.await(() -> cluster.status("n3").ready(), "n3 serves clients all the same");
       assertThat(cluster.get("n3", "a")).isEqualTo("2");

@@ -26,7 +26,7 @@ class SnapshotClusterTest {
       Queue<ProtocolEvent> n1 = events(cluster.node("n1"));
       Queue<ProtocolEvent> n2 = events(cluster.node("n2"));
       int written = 0;
-      while (!hasForgottenItsFirstSlots(n1) || !hasForgottenItsFirstSlots(n2)) {
+      while (!hasTrimmedItsFirstSlots(n1) || !hasTrimmedItsFirstSlots(n2)) {
         put(cluster, "before" + written++, 10);
       }
       cluster.stop("n3");
@@ -98,7 +98,7 @@ class SnapshotClusterTest {
   /**
    * Returns whether both the node's acceptor and its learner have trimmed the beginning of the log.
    */
-  private static boolean hasForgottenItsFirstSlots(Queue<ProtocolEvent> events) {
+  private static boolean hasTrimmedItsFirstSlots(Queue<ProtocolEvent> events) {
     long snapshots =
         events.stream().filter(event -> event instanceof ProtocolEvent.SnapshotTaken).count();
     // The log is kept from the second newest snapshot onward.

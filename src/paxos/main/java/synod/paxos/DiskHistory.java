@@ -52,8 +52,8 @@ public record DiskHistory(List<Mark> marks) {
     Mark mark = other.latest();
     for (int i = 0; i < marks.size(); i++) {
       if (mark.number() <= marks.get(i).number()) {
-        boolean isForgotten = i == 0 && marks.size() == PROCESSES;
-        return isForgotten || mark.number() == 0 || mark.process() == marks.get(i).process();
+        boolean isTrimmed = i == 0 && marks.size() == PROCESSES;
+        return isTrimmed || mark.number() == 0 || mark.process() == marks.get(i).process();
       }
     }
     return mark.number() == 0;

@@ -139,7 +139,7 @@ final class KeyModel implements Model<KeyState, KeyModel.Op> {
   }
 
   @Override
-  public Op forgotten(Op op) {
+  public Op withoutOutcome(Op op) {
     return observes(op) ? null : new Op(op.operation(), null);
   }
 

@@ -56,7 +56,7 @@ record TextModel(String initial) implements Model<String, TextModel.Op> {
   }
 
   @Override
-  public Op forgotten(Op op) {
+  public Op withoutOutcome(Op op) {
     return observes(op) ? null : new Op(op.kind(), op.expected(), op.value(), true, op.text());
   }
 

@@ -131,17 +131,17 @@ public final class Minimizer<S, O> {
         if (each.end() <= until || model.open(each.operation())) {
           prefix.add(each);
         } else {
-          addForgotten(each, prefix);
+          addWithoutOutcome(each, prefix);
         }
       }
     }
     return prefix;
   }
 
-  private void addForgotten(Interval<O> interval, List<Interval<O>> to) {
-    O forgotten = model.forgotten(interval.operation());
-    if (forgotten != null) {
-      to.add(new Interval<>(forgotten, interval.call(), Interval.OPEN, interval.source()));
+  private void addWithoutOutcome(Interval<O> interval, List<Interval<O>> to) {
+    O unknown = model.withoutOutcome(interval.operation());
+    if (unknown != null) {
+      to.add(new Interval<>(unknown, interval.call(), Interval.OPEN, interval.source()));
     }
   }
 
@@ -152,7 +152,7 @@ public final class Minimizer<S, O> {
       List<Interval<O>> out = known.subList(from, Math.min(known.size(), from + chunk));
       List<Interval<O>> attempt = new ArrayList<>(left);
       attempt.removeAll(out);
-      out.forEach(each -> addForgotten(each, attempt));
+      out.forEach(each -> addWithoutOutcome(each, attempt));
       if (violates(attempt)) {
         left = attempt;
       }

@@ -31,7 +31,7 @@ public interface Model<S, O> {
    * Returns a copy of the operation with an unknown outcome, which can only permit more
    * linearizations. Returns null if the copy would impose no constraint.
    */
-  O forgotten(O operation);
+  O withoutOutcome(O operation);
 
   /**
    * Returns whether every sequence of operations that is possible from state {@code b} is also

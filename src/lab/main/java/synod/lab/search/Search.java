@@ -190,7 +190,7 @@ public final class Search<S, O> {
         return null;
       }
       if (tried == 0) {
-        Step<S> only = settled();
+        Step<S> only = readOnlyStep();
         if (only != null) {
           forced = true;
           return only;
@@ -215,7 +215,7 @@ public final class Search<S, O> {
       return chains.get(chainsTried++);
     }
 
-    private Step<S> settled() {
+    private Step<S> readOnlyStep() {
       for (int operation : window.candidates()) {
         if (model.observes(what(operation))) {
           Step<S> step = openEffects.direct(state, operation, what(operation));

@@ -86,7 +86,7 @@ final class TortureRun {
             ? new EtcdWorkload(shared, directory, options.seed())
             : new HttpLoad(shared, directory, options.seed());
     torture(faults, load);
-    settle(load);
+    readAfterConvergence(load);
     try {
       load.finish();
     } catch (CommandFailedException e) {
@@ -163,7 +163,7 @@ final class TortureRun {
    * Waits until all replicas have applied the same slots, reads all keys from every node, and waits
    * for the replicas to converge again.
    */
-  private void settle(TortureLoad load) {
+  private void readAfterConvergence(TortureLoad load) {
     Runnable awaitRest =
         () -> NodeStatuses.await(lab.nodes(), lab.http(), statuses -> statuses.atRest(lab.size()));
     if (lab.nodes().stream().allMatch(LocalNode::isAlive) && attempt(awaitRest)) {

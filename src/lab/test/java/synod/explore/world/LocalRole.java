@@ -72,7 +72,7 @@ public abstract class LocalRole {
    * Performs the follow-up work that, in production, the enclosing actor performs after each call
    * to the core.
    */
-  void settle() {}
+  void proceed() {}
 
   abstract void persisted(long id);
 
@@ -98,10 +98,10 @@ public abstract class LocalRole {
     } else {
       act(input);
     }
-    settle();
+    proceed();
     while (!world.has(World.Option.SLOW_WRITES) && isWriting()) {
       complete();
-      settle();
+      proceed();
     }
     return outcome;
   }

@@ -87,7 +87,7 @@ final class ProposerRole extends LocalRole {
   }
 
   @Override
-  void settle() {
+  void proceed() {
     boolean hasRecovered = false;
     while (elected != null || core.wantsFlush()) {
       if (elected != null) {

@@ -67,7 +67,7 @@ final class GatewayLife extends RoleLife implements Gateway.Output {
 
   private void carryOut() {
     execute(takeEffects());
-    settle();
+    proceed();
   }
 
   private List<Effect> takeEffects() {

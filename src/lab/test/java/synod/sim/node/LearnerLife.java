@@ -125,7 +125,7 @@ public final class LearnerLife extends RoleLife {
     boolean isVoter = sim.mutant().admits(node.configuration(), node);
     log.release(node.disk().snapshots().oldestSlot() + 1, !isVoter);
     execute(learner.checkpointed(snapshot));
-    settle();
+    proceed();
   }
 
   @Override
@@ -142,7 +142,7 @@ public final class LearnerLife extends RoleLife {
 
   private void kept(Snapshot snapshot, long upTo) {
     execute(learner.snapshotKept(snapshot, upTo, node.now()));
-    settle();
+    proceed();
   }
 
   @Override
@@ -165,7 +165,7 @@ public final class LearnerLife extends RoleLife {
 
   private void failed(Snapshot snapshot, String reason) {
     execute(learner.snapshotFailed(snapshot, reason, node.now()));
-    settle();
+    proceed();
   }
 
   private void applyGroup(long firstSlot, List<byte[]> values) {

@@ -71,7 +71,7 @@ public final class ProposerLife extends RoleLife {
 
   void handOver() {
     execute(proposer.handOver(node.now()));
-    settle();
+    proceed();
   }
 
   @Override

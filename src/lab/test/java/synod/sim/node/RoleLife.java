@@ -81,7 +81,7 @@ public abstract class RoleLife {
               message,
               (sender, received) -> execute(receive(sender, received, node.now())));
     }
-    settle();
+    proceed();
   }
 
   public final void execute(List<Effect> decided) {
@@ -138,11 +138,11 @@ public abstract class RoleLife {
       }
     }
     sim.mutant().written(node);
-    settle();
+    proceed();
   }
 
   /** Schedules the flush and the wake-up that the core requests. */
-  final void settle() {
+  final void proceed() {
     if (node.life(role) != this) {
       return;
     }
@@ -165,7 +165,7 @@ public abstract class RoleLife {
       if (wantsFlush()) {
         execute(flush(node.now()));
       }
-      settle();
+      proceed();
     }
   }
 
@@ -175,7 +175,7 @@ public abstract class RoleLife {
       if (wakeUpAt() <= node.now()) {
         execute(tick(node.now()));
       }
-      settle();
+      proceed();
     }
   }
 }

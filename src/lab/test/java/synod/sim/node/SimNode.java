@@ -61,7 +61,7 @@ public final class SimNode extends Computer {
     sim.published(this, new ProtocolEvent.SnapshotInstalled(snapshot.slot()));
     LearnerLife life = new LearnerLife(this, ++livesBegun[Role.LEARNER.ordinal()]);
     lives[Role.LEARNER.ordinal()] = life;
-    life.settle();
+    life.proceed();
   }
 
   long incarnation() {
@@ -249,7 +249,7 @@ public final class SimNode extends Computer {
             note(role.label() + " resumes");
             RoleLife life = newLife(role, number);
             lives[role.ordinal()] = life;
-            life.settle();
+            life.proceed();
           }
         };
     if (sim.mutant().mixesLives()) {

@@ -68,18 +68,26 @@ public final class FormationActor extends AbstractBehavior<FormationActor.Comman
       String fingerprint, String from, long nonce, String clusterId, Map<String, DiskHistory> disks)
       implements Command, CborSerializable {}
 
-  /** The answer to an {@link Ask}: the sender's {@link Formation.Report} and its known marks. */
+  /**
+   * The answer to an {@link Ask}: the sender's {@link Formation.Report} and its known marks.
+   *
+   * @param standing a {@link Standing#code}
+   */
   public record Answer(
       String fingerprint,
       String from,
       long nonce,
-      Standing standing,
+      String standing,
       String clusterId,
       String restoredFrom,
       Map<String, DiskHistory> disks)
       implements Command, CborSerializable {
+    public Answer {
+      Standing.ofCode(standing); // rejects a malformed message while it is decoded
+    }
+
     private Formation.Report report() {
-      return new Formation.Report(standing, clusterId, restoredFrom);
+      return new Formation.Report(Standing.ofCode(standing), clusterId, restoredFrom);
     }
   }
 
@@ -228,7 +236,7 @@ public final class FormationActor extends AbstractBehavior<FormationActor.Comman
             question.fingerprint(),
             node.name(),
             question.nonce(),
-            marks.isSetBack() ? Standing.FORGOTTEN : self.standing(),
+            (marks.isSetBack() ? Standing.DATA_LOST : self.standing()).code(),
             self.clusterId(),
             self.restoredFrom(),
             marks.histories()));
@@ -238,7 +246,7 @@ public final class FormationActor extends AbstractBehavior<FormationActor.Comman
     if (answer.nonce() == nonce && answer.fingerprint().equals(node.config().fingerprint())) {
       formation.heard(answer.from(), answer.report());
       if (isOfThisCluster(answer.clusterId())) {
-        boolean votes = answer.standing() != Standing.FORGOTTEN;
+        boolean votes = answer.report().standing() != Standing.DATA_LOST;
         String disk = members.markedAs(answer.from());
         record(marks.answered(disk, votes, answer.disks(), node.now()), null);
       }
@@ -283,7 +291,7 @@ public final class FormationActor extends AbstractBehavior<FormationActor.Comman
   /** Whether this node's membership status has been determined. */
   private boolean isDecided() {
     return participation.isDiskLost()
-        || (formation.self().standing().isSettled()
+        || (formation.self().standing().isFormed()
             && (participation.isDiskConfirmed() || !participation.isVoter()));
   }
 
@@ -308,7 +316,7 @@ public final class FormationActor extends AbstractBehavior<FormationActor.Comman
       loadMembers();
     }
     for (var step = next(); step.isPresent() && !participation.isDiskLost(); step = next()) {
-      if (step.get().standing() == Standing.FORGOTTEN) {
+      if (step.get().standing() == Standing.DATA_LOST) {
         DiskLoss loss = new DiskLoss(node.config(), step.get().clusterId(), marks.isSetBack());
         if (!node.config().learnsAfterDiskLoss()) {
           // Takes the node out of service without changing its stored membership status.
@@ -323,7 +331,7 @@ public final class FormationActor extends AbstractBehavior<FormationActor.Comman
       node.storage().advance(step.get());
       formation.advanced(step.get());
       participation.standing(step.get());
-      if (step.get().standing().isSettled()) {
+      if (step.get().standing().isFormed()) {
         roles.broadcast(new RoleMessage.MembershipChanged());
       }
     }
@@ -339,8 +347,8 @@ public final class FormationActor extends AbstractBehavior<FormationActor.Comman
   private Optional<Formation.Report> next() {
     Standing standing = formation.self().standing();
     if (standing == Standing.MEMBER && marks.isSetBack()) {
-      return Optional.of(as(Standing.FORGOTTEN));
-    } else if (standing != Standing.MEMBER && standing.isSettled() && participation.isVoter()) {
+      return Optional.of(as(Standing.DATA_LOST));
+    } else if (standing != Standing.MEMBER && standing.isFormed() && participation.isVoter()) {
       return Optional.of(as(Standing.MEMBER)); // the node was admitted with its current disk
     }
     return formation.next(() -> ClusterId.draw(node.wallMillis(), node.random()));

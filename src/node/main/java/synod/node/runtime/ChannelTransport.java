@@ -134,7 +134,7 @@ public final class ChannelTransport implements PeerTransport, PeerChannels.Local
 
   @Override
   public String clusterId() {
-    return participation.standing().standing().isSettled() ? participation.clusterId() : "";
+    return participation.standing().standing().isFormed() ? participation.clusterId() : "";
   }
 
   @Override

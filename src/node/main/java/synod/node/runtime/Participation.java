@@ -87,12 +87,12 @@ public final class Participation {
 
   /** Whether a role must not participate because the node has lost its data. */
   public boolean isExcluded(Role role) {
-    return diskLost || (writesLog(role) && standing.standing() == Standing.FORGOTTEN);
+    return diskLost || (writesLog(role) && standing.standing() == Standing.DATA_LOST);
   }
 
   /** Whether enough is known about the cluster and this node's disk for a role to start. */
   public boolean mayStart(Role role) {
-    return standing.standing().isSettled() && !(writesLog(role) && isVoter() && !diskConfirmed);
+    return standing.standing().isFormed() && !(writesLog(role) && isVoter() && !diskConfirmed);
   }
 
   public Formation.Report standing() {
@@ -106,7 +106,7 @@ public final class Participation {
   public void standing(Formation.Report report) {
     standing = report;
     NodeStatus.Membership membership = showMembership();
-    if (report.standing().isSettled()) {
+    if (report.standing().isFormed()) {
       node.events().publish(new NodeEvent.Formed(node.name(), report.clusterId(), membership));
     }
   }
@@ -119,7 +119,7 @@ public final class Participation {
               members.node(node.name()).isPresent()
                   ? NodeStatus.Membership.MEMBER
                   : NodeStatus.Membership.REMOVED;
-          case FORGOTTEN -> NodeStatus.Membership.FORGOTTEN;
+          case DATA_LOST -> NodeStatus.Membership.DATA_LOST;
         };
     String reason = membership == NodeStatus.Membership.FORMING ? waitingFor : "";
     node.status().update(view -> view.withCluster(new InCluster(membership, clusterId(), reason)));

@@ -2,6 +2,7 @@ package synod.node.status;
 
 import java.util.Collections;
 import java.util.EnumMap;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -41,9 +42,14 @@ public final class NodeStatus {
      * The acceptor has lost its data. The node still applies chosen values, but neither votes nor
      * campaigns for leadership.
      */
-    FORGOTTEN,
+    DATA_LOST,
     /** The node was removed from the cluster and can be shut down. */
-    REMOVED
+    REMOVED;
+
+    /** The name of this status in the HTTP API, on which clients depend. */
+    public String label() {
+      return this == DATA_LOST ? "forgotten" : name().toLowerCase(Locale.ROOT);
+    }
   }
 
   /**

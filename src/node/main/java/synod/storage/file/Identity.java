@@ -117,7 +117,7 @@ public final class Identity {
     expect(directory, "node", fields.get("node"), node);
     String formed = fields.get("fingerprint");
     // The initial members may still be changed if the node has not begun to form a cluster.
-    if (!fingerprint.equals(formed) && !Standing.UNFORMED.name().equals(fields.get("standing"))) {
+    if (!fingerprint.equals(formed) && !Standing.UNFORMED.code().equals(fields.get("standing"))) {
       throw new StorageRefusedException(
           "data directory "
               + directory
@@ -127,7 +127,7 @@ public final class Identity {
               + "\" into synod.cluster");
     }
     try {
-      Standing standing = Standing.valueOf(fields.getOrDefault("standing", "(none)"));
+      Standing standing = Standing.ofCode(fields.getOrDefault("standing", "(none)"));
       return new Identity(
           file,
           cluster,
@@ -286,8 +286,8 @@ public final class Identity {
   private boolean mayFollow(Standing next) {
     return switch (standing) {
       case UNFORMED -> true;
-      case FORMING, JOINED, FORGOTTEN, LEARNER -> next == Standing.MEMBER;
-      case MEMBER -> next == Standing.FORGOTTEN;
+      case FORMING, JOINED, DATA_LOST, LEARNER -> next == Standing.MEMBER;
+      case MEMBER -> next == Standing.DATA_LOST;
     };
   }
 
@@ -323,7 +323,7 @@ public final class Identity {
     if (next == standing && nextId.equals(clusterId)) {
       return;
     }
-    String nextDisk = next == Standing.FORGOTTEN ? newDisk() : disk;
+    String nextDisk = next == Standing.DATA_LOST ? newDisk() : disk;
     replace(next, nextId, nextDisk);
   }
 
@@ -353,7 +353,7 @@ public final class Identity {
             + "\nfingerprint="
             + fingerprint
             + "\nstanding="
-            + standing
+            + standing.code()
             + "\n"
             + (clusterId.isEmpty() ? "" : "cluster-id=" + clusterId + "\n")
             + (restoredFrom.isEmpty() ? "" : "restored-from=" + restoredFrom + "\n")

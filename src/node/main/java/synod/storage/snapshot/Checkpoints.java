@@ -185,7 +185,7 @@ public final class Checkpoints {
 
   private Snapshot keep(Path unfinished) throws IOException {
     Path state = unfinished.resolve(STATE);
-    StoredPosition position = settle(state);
+    StoredPosition position = recover(state);
     synchronized (this) {
       Checkpoint same = checkpoints.get(position.applied());
       if (same != null) {
@@ -227,7 +227,7 @@ public final class Checkpoints {
   /**
    * Opens the copy once so that RocksDB runs crash recovery. Afterwards the files no longer change.
    */
-  private static StoredPosition settle(Path state) throws IOException {
+  private static StoredPosition recover(Path state) throws IOException {
     try (StateStorage copy = StateStorage.openBriefly(state)) {
       Optional<String> damage = DamageMark.read(copy);
       if (damage.isPresent()) {

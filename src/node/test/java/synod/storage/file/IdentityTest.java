@@ -3,6 +3,8 @@ package synod.storage.file;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Set;
@@ -22,15 +24,15 @@ class IdentityTest {
               Standing.FORMING,
               Standing.JOINED,
               Standing.MEMBER,
-              Standing.FORGOTTEN,
+              Standing.DATA_LOST,
               Standing.LEARNER),
           Standing.FORMING,
           Set.of(Standing.MEMBER),
           Standing.JOINED,
           Set.of(Standing.MEMBER),
           Standing.MEMBER,
-          Set.of(Standing.FORGOTTEN),
-          Standing.FORGOTTEN,
+          Set.of(Standing.DATA_LOST),
+          Standing.DATA_LOST,
           Set.of(Standing.MEMBER),
           Standing.LEARNER,
           Set.of(Standing.MEMBER));
@@ -67,9 +69,17 @@ class IdentityTest {
     identity.advance(Standing.MEMBER, "c1");
     assertThat(read().disk()).isEqualTo(disk);
 
-    identity.advance(Standing.FORGOTTEN, null);
+    identity.advance(Standing.DATA_LOST, null);
     assertThat(identity.disk()).isNotEqualTo(disk);
     assertThat(read().disk()).isEqualTo(identity.disk());
+  }
+
+  @Test
+  void lostDataIsRecordedUnderTheNameThatOlderBuildsUse() throws IOException {
+    create().advance(Standing.DATA_LOST, "c1");
+
+    assertThat(Files.readString(directory.resolve("identity"))).contains("standing=FORGOTTEN\n");
+    assertThat(read().standing()).isEqualTo(Standing.DATA_LOST);
   }
 
   @Test

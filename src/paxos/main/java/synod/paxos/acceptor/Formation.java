@@ -51,13 +51,32 @@ public final class Formation {
      * An acceptor that has lost its data. Its node still learns chosen values, but does not vote or
      * campaign.
      */
-    FORGOTTEN,
+    DATA_LOST,
     /** A node that runs no acceptor and knows which cluster it belongs to. */
     LEARNER;
 
     /** Whether a node with this status has completed cluster formation. */
-    public boolean isSettled() {
-      return this == MEMBER || this == FORGOTTEN || this == LEARNER;
+    public boolean isFormed() {
+      return this == MEMBER || this == DATA_LOST || this == LEARNER;
+    }
+
+    /** The name of this status on disk and in messages, which must never change. */
+    public String code() {
+      return this == DATA_LOST ? "FORGOTTEN" : name();
+    }
+
+    /**
+     * Returns the status with the given {@link #code}.
+     *
+     * @throws IllegalArgumentException if there is none
+     */
+    public static Standing ofCode(String code) {
+      for (Standing standing : values()) {
+        if (standing.code().equals(code)) {
+          return standing;
+        }
+      }
+      throw new IllegalArgumentException("unknown standing: " + code);
     }
   }
 
@@ -123,7 +142,7 @@ public final class Formation {
               heard.values().stream().anyMatch(report -> isOf(report, Standing.MEMBER)),
               Standing.MEMBER,
               self.clusterId());
-      case MEMBER, FORGOTTEN, LEARNER -> Optional.empty();
+      case MEMBER, DATA_LOST, LEARNER -> Optional.empty();
     };
   }
 
@@ -134,7 +153,7 @@ public final class Formation {
       if (!self.restoredFrom().isEmpty() && !isOfSameOrigin(member.get())) {
         return Optional.empty();
       }
-      Standing standing = acceptors.contains(node) ? Standing.FORGOTTEN : Standing.LEARNER;
+      Standing standing = acceptors.contains(node) ? Standing.DATA_LOST : Standing.LEARNER;
       return step(true, standing, member.get().clusterId());
     }
     if (node.equals(acceptors.first())) {
@@ -161,7 +180,7 @@ public final class Formation {
    * formation is complete.
    */
   public String waitingFor() {
-    if (self.standing().isSettled()) {
+    if (self.standing().isFormed()) {
       return "";
     }
     List<String> others =

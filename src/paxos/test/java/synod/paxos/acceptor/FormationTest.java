@@ -28,7 +28,7 @@ class FormationTest {
   void allNewAcceptorsFormOneCluster() {
     World world = new World(THREE, List.of("d"));
 
-    world.settle();
+    world.runUntilIdle();
 
     assertThat(world.standing("a")).isEqualTo(Standing.MEMBER);
     assertThat(world.standing("b")).isEqualTo(Standing.MEMBER);
@@ -41,7 +41,7 @@ class FormationTest {
   void aSingleAcceptorFormsItsClusterAlone() {
     World world = new World(new TreeSet<>(List.of("a")), List.of());
 
-    world.settle();
+    world.runUntilIdle();
 
     assertThat(world.standing("a")).isEqualTo(Standing.MEMBER);
   }
@@ -79,7 +79,7 @@ class FormationTest {
   @ParameterizedTest
   @EnumSource(
       value = Standing.class,
-      names = {"FORMING", "JOINED", "MEMBER", "FORGOTTEN"})
+      names = {"FORMING", "JOINED", "MEMBER", "DATA_LOST"})
   void aClusterDoesNotFormIfOneAcceptorHasRunBefore(Standing standing) {
     Formation founder = new Formation("a", THREE, NEW);
     founder.heard("b", NEW);
@@ -178,15 +178,15 @@ class FormationTest {
     empty.heard("a", new Report(founder, founder == Standing.UNFORMED ? null : "id"));
     empty.heard("c", new Report(Standing.MEMBER, "id"));
 
-    assertThat(empty.next(() -> "x")).contains(new Report(Standing.FORGOTTEN, "id"));
+    assertThat(empty.next(() -> "x")).contains(new Report(Standing.DATA_LOST, "id"));
   }
 
   @ParameterizedTest
   @EnumSource(
       value = Standing.class,
-      names = {"MEMBER", "FORGOTTEN", "LEARNER"})
-  void aSettledStandingNeverChanges(Standing settled) {
-    Report self = new Report(settled, "id");
+      names = {"MEMBER", "DATA_LOST", "LEARNER"})
+  void formationNeverChangesAFormedStanding(Standing formed) {
+    Report self = new Report(formed, "id");
     for (Standing b : Standing.values()) {
       for (Standing c : Standing.values()) {
         Formation formation = new Formation("a", THREE, self);
@@ -201,12 +201,12 @@ class FormationTest {
   @Test
   void aFounderThatLostItsDataDoesNotFormASecondCluster() {
     World world = new World(THREE, List.of());
-    world.settle();
+    world.runUntilIdle();
     world.wipe("a");
 
-    world.settle();
+    world.runUntilIdle();
 
-    assertThat(world.standing("a")).isEqualTo(Standing.FORGOTTEN);
+    assertThat(world.standing("a")).isEqualTo(Standing.DATA_LOST);
   }
 
   /**
@@ -309,7 +309,7 @@ class FormationTest {
       }
     }
 
-    void settle() {
+    void runUntilIdle() {
       for (int round = 0; round < 8; round++) {
         for (String node : nodes) {
           nodes.forEach(other -> ask(node, other));

@@ -306,7 +306,7 @@ public final class ClusterService {
    */
   public static boolean isLearner(NodeServices services) {
     String self = services.config().self().name();
-    return services.status().view().membership() == NodeStatus.Membership.FORGOTTEN
+    return services.status().view().membership() == NodeStatus.Membership.DATA_LOST
         || services.members().get().node(self).filter(ClusterService::isLearner).isPresent();
   }
 

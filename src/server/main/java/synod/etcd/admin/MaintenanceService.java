@@ -93,7 +93,7 @@ public final class MaintenanceService {
     }
     if (!view.live()) {
       errors.add(Probes.failedRole(view));
-    } else if (view.membership() == NodeStatus.Membership.FORGOTTEN) {
+    } else if (view.membership() == NodeStatus.Membership.DATA_LOST) {
       errors.add(
           "this member lost its data and has no vote; run \"scripts/client member replace "
               + view.node()

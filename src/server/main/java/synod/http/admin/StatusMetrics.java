@@ -113,7 +113,7 @@ final class StatusMetrics {
     scrape.gauge(
         "synod_forgotten",
         "1 for an acceptor that lost its data and has no vote",
-        view.membership() == Membership.FORGOTTEN);
+        view.membership() == Membership.DATA_LOST);
     scrape.gauge(
         "synod_unreachable",
         "Members that the Akka cluster can't reach",

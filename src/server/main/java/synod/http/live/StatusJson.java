@@ -188,7 +188,7 @@ public record StatusJson(
     }
     return new StatusJson(
         view.node(),
-        new Cluster(config.clusterName(), view.clusterId(), lower(view.membership())),
+        new Cluster(config.clusterName(), view.clusterId(), view.membership().label()),
         view.live(),
         view.ready(),
         NotReady.reason(view),

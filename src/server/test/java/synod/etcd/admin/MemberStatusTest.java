@@ -75,8 +75,8 @@ class MemberStatusTest {
   void aMemberWithoutAVoteReportsItselfAsALearner() throws Exception {
     assertThat(status()).contains("version").doesNotContain("isLearner", "errors");
 
-    InCluster forgotten = new InCluster(NodeStatus.Membership.FORGOTTEN, "id", "");
-    node.status.update(view -> view.withCluster(forgotten));
+    InCluster dataLost = new InCluster(NodeStatus.Membership.DATA_LOST, "id", "");
+    node.status.update(view -> view.withCluster(dataLost));
 
     assertThat(status()).contains("\"isLearner\":true", "has no vote", "member replace n1");
   }

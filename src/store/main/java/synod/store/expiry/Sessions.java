@@ -49,7 +49,7 @@ public final class Sessions {
   private static final int VERSION = 1;
 
   private final ChecksummedStore records;
-  private final ForgottenResults forgotten;
+  private final ObsoleteResults obsolete;
   private final Map<SessionId, Session> open = new HashMap<>();
 
   /** The number of clients' open sessions in each of the {@link #groups}. */
@@ -62,7 +62,7 @@ public final class Sessions {
 
   private Sessions(ChecksummedStore records) {
     this.records = records;
-    this.forgotten = new ForgottenResults(records);
+    this.obsolete = new ObsoleteResults(records);
   }
 
   /** Loads the open sessions, and finds the results that are still to be deleted. */
@@ -83,7 +83,7 @@ public final class Sessions {
         if (session != null && sequence > session.acknowledged()) {
           session.stored(sequence, beginResults(new ByteReader(cursor.value())));
         } else {
-          sessions.forgotten.deleteLater(id, sequence);
+          sessions.obsolete.deleteLater(id, sequence);
         }
       }
     }
@@ -95,7 +95,7 @@ public final class Sessions {
    * their TTL.
    */
   public void beginEntry(long logTime) {
-    forgotten.beginEntry();
+    obsolete.beginEntry();
     while (!byDeadline.isEmpty() && byDeadline.first().deadline() < logTime) {
       close(byDeadline.first());
     }
@@ -240,7 +240,7 @@ public final class Sessions {
     results.forEach(result -> ResultCodec.writeResult(to, result));
     byte[] record = to.toBytes();
     records.put(StoreKeys.result(session.id(), session.freshLast()), null, record);
-    forgotten.added(record.length);
+    obsolete.added(record.length);
     session.stored(session.freshLast(), results.size());
     session.clearFresh();
   }
@@ -276,7 +276,7 @@ public final class Sessions {
       }
     }
     unsaved.clear();
-    forgotten.endEntry();
+    obsolete.endEntry();
   }
 
   private void saveLater(Session session) {
@@ -290,7 +290,7 @@ public final class Sessions {
     for (long before = session.acknowledged(); before < upTo; before++) {
       long sequence = before + 1;
       if (session.keeps(sequence) && session.forget(sequence)) {
-        forgotten.delete(session.id(), sequence);
+        obsolete.delete(session.id(), sequence);
       }
     }
     if (session.freshLast() <= upTo) {

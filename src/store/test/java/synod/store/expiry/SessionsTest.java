@@ -399,7 +399,7 @@ class SessionsTest {
   void sessionsThatEndTogetherEndAtOnceAndAreDeletedLittleByLittle() {
     Replica restarting = replica;
     Replica steady = new Replica(replica.store.copy());
-    int results = 3 * ForgottenResults.RECORDS;
+    int results = 3 * ObsoleteResults.RECORDS;
     for (Replica each : List.of(restarting, steady)) {
       SessionId expiring = each.open(5_000);
       SessionId closing = each.open(TTL);
@@ -419,7 +419,7 @@ class SessionsTest {
       assertThat(each.machine.lookup(expiring, 1)).contains(EXPIRED);
       assertThat(each.machine.lookup(closing, 1)).contains(EXPIRED);
       assertThat(each.machine.lookup(acknowledging, 1)).contains(ACKNOWLEDGED);
-      assertThat(before - sessionRecords(each)).isBetween(200L, ForgottenResults.RECORDS + 10L);
+      assertThat(before - sessionRecords(each)).isBetween(200L, ObsoleteResults.RECORDS + 10L);
     }
     int entries = 0;
     while (sessionRecords(steady) > 2) {

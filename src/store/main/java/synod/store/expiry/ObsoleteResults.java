@@ -17,7 +17,7 @@ import synod.store.backend.StoreKeys;
  * <p>Invariant: after each log entry, {@link #left} contains exactly the stored records that belong
  * to no open session or have been acknowledged.
  */
-final class ForgottenResults {
+final class ObsoleteResults {
   /**
    * Maximum number of result records that one log entry deletes. The total size of the deleted
    * records is also approximately limited.
@@ -44,7 +44,7 @@ final class ForgottenResults {
 
   private record Group(SessionId session, long number) {}
 
-  ForgottenResults(ChecksummedStore records) {
+  ObsoleteResults(ChecksummedStore records) {
     this.records = records;
   }
 
