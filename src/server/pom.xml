@@ -151,6 +151,11 @@
         <dependency>
           <groupId>${project.groupId}</groupId>
           <artifactId>synod-client</artifactId>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>${project.groupId}</groupId>
+          <artifactId>synod-client</artifactId>
           <type>test-jar</type>
           <scope>test</scope>
         </dependency>

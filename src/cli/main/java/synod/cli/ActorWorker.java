@@ -13,7 +13,7 @@ import synod.akka.ClientActor;
 import synod.client.InternalClient;
 import synod.client.SynodClient;
 import synod.client.config.ClientSettings;
-import synod.client.internal.Worker;
+import synod.model.request.Worker;
 import synod.model.request.Operation;
 import synod.model.request.Outcome;
 

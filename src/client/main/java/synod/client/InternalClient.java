@@ -3,7 +3,7 @@ package synod.client;
 import java.time.Duration;
 import java.util.function.Function;
 import synod.client.internal.Operations;
-import synod.client.internal.Worker;
+import synod.model.request.Worker;
 import synod.client.thread.Scheduler;
 import synod.client.thread.SystemScheduler;
 import synod.model.internal.Query;

@@ -19,7 +19,7 @@ import synod.client.exception.UnknownOutcomeException;
 import synod.client.internal.HttpWorker;
 import synod.client.internal.Operations;
 import synod.client.internal.Refusals;
-import synod.client.internal.Worker;
+import synod.model.request.Worker;
 import synod.client.thread.Scheduler;
 import synod.client.thread.SystemScheduler;
 import synod.model.KeyChange;

@@ -14,7 +14,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
-import synod.client.internal.Worker;
+import synod.model.request.Worker;
 import synod.client.thread.Scheduler;
 import synod.model.internal.Command;
 import synod.model.internal.Query;

@@ -89,14 +89,6 @@ public final class Synod implements AutoCloseable {
   }
 
   /**
-   * Returns a client that calls this replica's gateway directly, bypassing the network. The client
-   * is closed by its {@code close} method or when the replica stops.
-   */
-  public SynodClient client() {
-    return InternalClient.create(new LocalWorker(services()));
-  }
-
-  /**
    * Waits until the replica is ready; a replica without a gateway is ready immediately.
    *
    * @return false if the replica stopped first or the thread was interrupted

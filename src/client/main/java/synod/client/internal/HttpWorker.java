@@ -24,6 +24,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import synod.model.request.Worker;
 import synod.client.config.ClientSettings;
 import synod.client.config.ClientSettings.Node;
 import synod.client.thread.SerialListener;

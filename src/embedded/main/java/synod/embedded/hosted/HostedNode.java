@@ -8,6 +8,8 @@ import synod.client.SynodClient;
 import synod.embedded.internal.NodeHandle;
 import synod.model.internal.AccessControl;
 import synod.node.Synod;
+import synod.client.InternalClient;
+import synod.node.service.LocalWorker;
 import synod.node.status.NodeStatus;
 import synod.paxos.Ballot;
 
@@ -47,7 +49,7 @@ final class HostedNode implements NodeHandle {
 
   @Override
   public SynodClient client() {
-    return node.client();
+    return InternalClient.create(new LocalWorker(node.services()));
   }
 
   @Override

@@ -13,7 +13,7 @@ import org.slf4j.helpers.NOPLogger;
 import synod.client.config.ClientSettings;
 import synod.client.internal.Batch;
 import synod.client.internal.ClientCore;
-import synod.client.internal.Worker;
+import synod.model.request.Worker;
 import synod.client.thread.Scheduler;
 import synod.model.Reason;
 import synod.model.internal.Command;

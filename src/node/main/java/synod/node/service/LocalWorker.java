@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
-import synod.client.internal.Worker;
+import synod.model.request.Worker;
 import synod.model.Transaction;
 import synod.model.internal.Command;
 import synod.model.internal.Query;
@@ -21,7 +21,7 @@ import synod.store.ReadView;
 import synod.store.ReadViews;
 import synod.store.mvcc.TransactionReads;
 
-/** Executes a client's operations through the gateway of a replica in the same JVM. */
+/** Executes a client's operations through the gateway of a replica in the same JVM. It stops when it is closed or the replica stops. */
 public final class LocalWorker implements Worker {
   private final LocalGateway gateway;
   private final ReadViews views;

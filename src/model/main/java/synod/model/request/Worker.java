@@ -1,18 +1,17 @@
-package synod.client.internal;
+package synod.model.request;
 
 import java.time.Duration;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
-import synod.model.request.Operation;
-import synod.model.request.Outcome;
+import org.jspecify.annotations.Nullable;
 
-/** Executes a client's operations. */
+/** Executes a client's operations, over the network or through a replica in the same JVM. */
 public interface Worker {
   /**
    * @param timeout the timeout, or null for the client's default
    * @param whenDone called once, unless the worker has stopped
    */
-  void submit(Operation operation, Duration timeout, Consumer<Outcome> whenDone);
+  void submit(Operation operation, @Nullable Duration timeout, Consumer<Outcome> whenDone);
 
   /**
    * Long-polls one node for the read's revision, without failover. Watches poll continuously, so a
