@@ -10,7 +10,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 import synod.node.config.ConfigFiles;
 
-/** Tests the threads that application.conf configures for Akka's connections and membership. */
+/** Tests the threads that actor-system.conf configures for Akka's connections and membership. */
 class DispatcherTest {
   /** Number of busy tasks; exceeds the dispatcher's maximum number of threads. */
   private static final int BUSY = 32;

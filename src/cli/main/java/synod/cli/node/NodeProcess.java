@@ -15,7 +15,7 @@ import synod.node.service.Endpoint;
 final class NodeProcess {
   /**
    * Shutdown timeout, counted from the end of the delay that lets clients move to other nodes. It
-   * exceeds the sum of all shutdown phase timeouts in application.conf.
+   * exceeds the sum of all shutdown phase timeouts in actor-system.conf.
    */
   private static final Duration STOP_TIMEOUT = Duration.ofSeconds(18);
 

@@ -13,7 +13,7 @@ import java.util.Map;
 /**
  * The sources of a node's configuration, highest priority first: settings given by the caller (the
  * command line), JVM system properties, the cluster file, the configuration file, the {@code
- * application.conf} in Synod's jar, and the libraries' defaults.
+ * application.conf} and {@code actor-system.conf} in Synod's jar, and the libraries' defaults.
  *
  * <p>A cluster file replaces all of {@code synod.cluster}. A configuration file only needs to
  * contain the settings that differ from the defaults.
@@ -75,6 +75,7 @@ public record ConfigFiles(Path configFile, Path clusterFile, Map<String, String>
   /** Synod's own defaults, in files that no other library reads. */
   private static Config defaults() {
     return ConfigFactory.parseResources(ConfigFiles.class, "/synod/application.conf")
+        .withFallback(ConfigFactory.parseResources(ConfigFiles.class, "/synod/actor-system.conf"))
         .withFallback(ConfigFactory.defaultReferenceUnresolved());
   }
 

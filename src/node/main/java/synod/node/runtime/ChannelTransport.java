@@ -128,7 +128,7 @@ public final class ChannelTransport implements PeerTransport, PeerChannels.Local
           SerializationExtension.get(Adapter.toClassic(system))
               .serializerFor(CborSerializable.class);
     } catch (NotSerializableException e) {
-      throw new IllegalStateException("application.conf binds no serializer", e);
+      throw new IllegalStateException("actor-system.conf binds no serializer", e);
     }
   }
 

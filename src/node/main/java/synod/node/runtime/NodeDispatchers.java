@@ -2,7 +2,7 @@ package synod.node.runtime;
 
 import akka.actor.typed.DispatcherSelector;
 
-/** The dispatchers that {@code application.conf} defines for a node. */
+/** The dispatchers that {@code actor-system.conf} defines for a node. */
 public final class NodeDispatchers {
   /** The dispatcher for actors and tasks that block on the disk. */
   public static final DispatcherSelector STORAGE =

@@ -10,7 +10,7 @@ import synod.model.internal.Query;
  * read never delays the read of a single key.
  */
 public record ReaderThreads(Executor shortReads, Executor longReads) {
-  /** The dispatchers that {@code application.conf} defines. */
+  /** The dispatchers that {@code actor-system.conf} defines. */
   public static ReaderThreads of(ActorSystem<?> system) {
     return new ReaderThreads(
         system.dispatchers().lookup(DispatcherSelector.fromConfig("synod.readers.short-reads")),
