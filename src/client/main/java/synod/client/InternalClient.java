@@ -3,10 +3,10 @@ package synod.client;
 import java.time.Duration;
 import java.util.function.Function;
 import synod.client.internal.Operations;
-import synod.model.request.Worker;
 import synod.client.thread.Scheduler;
 import synod.client.thread.SystemScheduler;
 import synod.model.internal.Query;
+import synod.model.request.Worker;
 
 /**
  * Gives Synod's other packages access to the internals of a {@link SynodClient}.

@@ -19,7 +19,6 @@ import synod.client.exception.UnknownOutcomeException;
 import synod.client.internal.HttpWorker;
 import synod.client.internal.Operations;
 import synod.client.internal.Refusals;
-import synod.model.request.Worker;
 import synod.client.thread.Scheduler;
 import synod.client.thread.SystemScheduler;
 import synod.model.KeyChange;
@@ -29,6 +28,7 @@ import synod.model.internal.Command;
 import synod.model.internal.Query;
 import synod.model.internal.Query.KeyAnswer;
 import synod.model.internal.Result;
+import synod.model.request.Worker;
 
 /**
  * The Java client. It handles sessions, retries and failover. Create one instance per process. It

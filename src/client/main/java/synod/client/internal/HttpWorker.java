@@ -24,13 +24,13 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import synod.model.request.Worker;
 import synod.client.config.ClientSettings;
 import synod.client.config.ClientSettings.Node;
 import synod.client.thread.SerialListener;
 import synod.client.thread.SystemScheduler;
 import synod.model.request.Operation;
 import synod.model.request.Outcome;
+import synod.model.request.Worker;
 
 /** The client's single thread, with its connections to the nodes' HTTP servers. */
 public final class HttpWorker implements Worker, ClientCore.Shell {

@@ -11,8 +11,8 @@ import scala.jdk.javaapi.CollectionConverters;
 
 /**
  * Prevents a node with a different cluster name, acceptors, quorums or format from joining the Akka
- * cluster. It is registered in {@code actor-system.conf}, and Akka calls it on both sides of a join.
- * A node that never tries to join bypasses this check, so protocol messages also carry the
+ * cluster. It is registered in {@code actor-system.conf}, and Akka calls it on both sides of a
+ * join. A node that never tries to join bypasses this check, so protocol messages also carry the
  * fingerprint.
  */
 public final class FingerprintChecker extends JoinConfigCompatChecker {

@@ -5,7 +5,6 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
-import synod.model.request.Worker;
 import synod.model.Transaction;
 import synod.model.internal.Command;
 import synod.model.internal.Query;
@@ -14,6 +13,7 @@ import synod.model.internal.Result;
 import synod.model.internal.TransactionAnalysis;
 import synod.model.request.Operation;
 import synod.model.request.Outcome;
+import synod.model.request.Worker;
 import synod.node.runtime.ReaderThreads;
 import synod.storage.file.StorageFailure;
 import synod.storage.file.TransientStorageFailure;
@@ -21,7 +21,10 @@ import synod.store.ReadView;
 import synod.store.ReadViews;
 import synod.store.mvcc.TransactionReads;
 
-/** Executes a client's operations through the gateway of a replica in the same JVM. It stops when it is closed or the replica stops. */
+/**
+ * Executes a client's operations through the gateway of a replica in the same JVM. It stops when it
+ * is closed or the replica stops.
+ */
 public final class LocalWorker implements Worker {
   private final LocalGateway gateway;
   private final ReadViews views;
