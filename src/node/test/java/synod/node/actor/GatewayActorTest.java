@@ -19,6 +19,7 @@ import synod.model.request.Operation;
 import synod.model.request.Outcome;
 import synod.model.request.Reply;
 import synod.model.request.Request;
+import synod.node.TestCluster;
 import synod.node.message.GatewayMessage;
 import synod.node.message.ProposerMessage;
 import synod.node.message.RoleMessage;
@@ -128,25 +129,30 @@ class GatewayActorTest {
 
   @Test
   void requestsThatTheLeaderIgnoresEndAtTheirTimeout() {
+    long start = node.context.now();
     gateway.tell(paxos(new Message.LeaderKnown(new Ballot(1, "n1", 7))));
-    long start = System.nanoTime();
-    CompletableFuture<Outcome> write =
-        offer(new Operation.Write(new Command.OpenSession(60_000)), 200);
-    CompletableFuture<Outcome> read = offer(GET, 200);
+    CompletableFuture<Outcome> write = offer(new Operation.Write(new Command.OpenSession(60_000)));
+    next(leader, Message.Submit.class);
+    CompletableFuture<Outcome> read = offer(GET);
+    next(leader, Message.ReadIndexRequest.class);
+    assertThat(write).isNotDone();
 
-    assertThat(write).succeedsWithin(TIMEOUT).isInstanceOf(Outcome.Unknown.class);
-    assertThat(read).succeedsWithin(TIMEOUT).isInstanceOf(Outcome.Refused.class);
-    assertThat(Duration.ofNanos(System.nanoTime() - start))
-        .isBetween(Duration.ofMillis(200), Duration.ofSeconds(5));
+    TestCluster.await(
+        () -> {
+          node.pass(Duration.ofMillis(100));
+          return write.isDone() && read.isDone();
+        },
+        "both requests have ended");
+
+    assertThat(write.join()).isInstanceOf(Outcome.Unknown.class);
+    assertThat(read.join()).isInstanceOf(Outcome.Refused.class);
+    assertThat(Duration.ofNanos(node.context.now() - start))
+        .isGreaterThanOrEqualTo(Duration.ofSeconds(5));
   }
 
   private CompletableFuture<Outcome> offer(Operation operation) {
-    return offer(operation, 5_000);
-  }
-
-  private CompletableFuture<Outcome> offer(Operation operation, long timeoutMillis) {
     CompletableFuture<Outcome> outcome = new CompletableFuture<>();
-    Request request = new Request(0, operation, null, timeoutMillis);
+    Request request = new Request(0, operation, null, 5_000);
     assertThat(queue.offer(new Call(request, outcome::complete))).isTrue();
     return outcome;
   }

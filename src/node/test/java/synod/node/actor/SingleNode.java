@@ -65,7 +65,7 @@ final class SingleNode implements AfterEachCallback {
     return actor;
   }
 
-  private void pass(Duration duration) {
+  void pass(Duration duration) {
     nanos.addAndGet(duration.toNanos());
     ManualTime.get(kit.system()).timePasses(duration);
   }
