@@ -112,7 +112,7 @@ final class Leadership implements ProposerState {
     }
     propose(now, effects);
     if (canStartRead()) {
-      effects.addAll(reads.start(context.nextNonce(), phase2.chosenUpTo(), retransmitAt(now)));
+      effects.addAll(reads.start(context.nextNonce(), phase2.chosenUpTo(), now, retransmitAt(now)));
     }
     return this;
   }
@@ -269,7 +269,7 @@ final class Leadership implements ProposerState {
     if (recovery != null && !recovery.phase1.isComplete()) {
       next = Math.min(next, recovery.repeatAt);
     }
-    return reads.isInFlight() ? Math.min(next, reads.repeatAt()) : next;
+    return Math.min(next, reads.wakeUpAt());
   }
 
   @Override
@@ -303,6 +303,7 @@ final class Leadership implements ProposerState {
     if (reads.isInFlight() && now >= reads.repeatAt()) {
       ProposerState.addRepeated(reads.repeat(retransmitAt(now)), effects);
     }
+    effects.addAll(reads.askOthers(now));
     effects.addAll(notices.overdue(now));
     return flush(now, effects);
   }

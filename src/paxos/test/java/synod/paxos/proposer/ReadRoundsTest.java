@@ -18,10 +18,10 @@ class ReadRoundsTest {
   private final ReadRounds rounds = new ReadRounds(MINE, Quorums.majority(List.of("a", "b", "c")));
 
   @Test
-  void aRoundAsksEveryAcceptorWithItsOwnNonce() {
+  void theFirstRoundAsksEveryAcceptorWithItsOwnNonce() {
     request(1);
 
-    List<Effect> questions = rounds.start(41, 7, 100);
+    List<Effect> questions = rounds.start(41, 7, 0, 100);
 
     assertThat(receivers(questions, Message.Heartbeat.class)).containsExactly("a", "b", "c");
     assertThat(messages(questions, Message.Heartbeat.class))
@@ -32,7 +32,7 @@ class ReadRoundsTest {
   void aConfirmedRoundAnswersAllItsReadersWithTheIndexOfItsStart() {
     request(1);
     request(2);
-    rounds.start(41, 7, 100);
+    rounds.start(41, 7, 0, 100);
 
     assertThat(ack("a", 41, MINE)).isEmpty();
     assertThat(messages(ack("c", 41, ballot(3, "b")), Message.ReadIndex.class))
@@ -43,11 +43,11 @@ class ReadRoundsTest {
   @Test
   void answersToAnEarlierRoundConfirmNothing() {
     request(1);
-    rounds.start(41, 7, 100);
+    rounds.start(41, 7, 0, 100);
     ack("a", 41, MINE);
     ack("b", 41, MINE);
     request(2);
-    rounds.start(42, 8, 200);
+    rounds.start(42, 8, 0, 200);
 
     assertThat(ack("a", 41, MINE)).isEmpty();
     assertThat(ack("b", 41, MINE)).isEmpty();
@@ -58,11 +58,11 @@ class ReadRoundsTest {
   @Test
   void votesOfThePreviousRoundAreForgotten() {
     request(1);
-    rounds.start(41, 7, 100);
+    rounds.start(41, 7, 0, 100);
     ack("a", 41, MINE);
     ack("b", 41, MINE);
     request(2);
-    rounds.start(42, 8, 200);
+    rounds.start(42, 8, 0, 200);
 
     assertThat(ack("c", 42, MINE)).isEmpty();
   }
@@ -70,7 +70,7 @@ class ReadRoundsTest {
   @Test
   void anAcceptorThatPromisedAHigherBallotDoesNotConfirm() {
     request(1);
-    rounds.start(41, 7, 100);
+    rounds.start(41, 7, 0, 100);
 
     ack("a", 41, MINE);
     assertThat(ack("b", 41, ballot(10, "b"))).isEmpty();
@@ -80,7 +80,7 @@ class ReadRoundsTest {
   @Test
   void anAcceptorConfirmsOnceAndAnUnknownNodeNever() {
     request(1);
-    rounds.start(41, 7, 100);
+    rounds.start(41, 7, 0, 100);
 
     ack("a", 41, MINE);
     assertThat(ack("a", 41, MINE)).isEmpty();
@@ -91,7 +91,7 @@ class ReadRoundsTest {
   void theConfirmingAcceptorsMustIntersectEveryPhase1Quorum() {
     ReadRounds flexible = new ReadRounds(MINE, new Quorums(List.of("a", "b", "c", "d", "e"), 2, 4));
     flexible.request("g", new Message.ReadIndexRequest(1, 1));
-    flexible.start(41, 7, 100);
+    flexible.start(41, 7, 0, 100);
 
     for (String acceptor : List.of("a", "b", "c")) {
       assertThat(flexible.acknowledge(acceptor, new Message.HeartbeatAck(MINE, 41, MINE)))
@@ -103,7 +103,7 @@ class ReadRoundsTest {
   @Test
   void readsThatArriveDuringARoundWaitForTheNext() {
     request(1);
-    rounds.start(41, 7, 100);
+    rounds.start(41, 7, 0, 100);
     request(2);
 
     assertThat(rounds.wantsRound()).isFalse();
@@ -116,7 +116,7 @@ class ReadRoundsTest {
   @Test
   void theHeartbeatIsResentWithTheSameNonceToAcceptorsThatHaveNotAnswered() {
     request(1);
-    rounds.start(41, 7, 100);
+    rounds.start(41, 7, 0, 100);
     ack("b", 41, MINE);
 
     List<Effect> repeats = rounds.repeat(200);
@@ -125,6 +125,29 @@ class ReadRoundsTest {
     assertThat(messages(repeats, Message.Heartbeat.class))
         .containsOnly(new Message.Heartbeat(MINE, 41));
     assertThat(rounds.repeatAt()).isEqualTo(200);
+  }
+
+  @Test
+  void aLaterRoundAsksTheLastConfirmersAndTheOthersOnlyIfTheseAreSlow() {
+    long delay = ReadRounds.ASK_ALL_AFTER;
+    request(1);
+    rounds.start(41, 7, 0, 10 * delay);
+    ack("a", 41, MINE);
+    ack("c", 41, MINE);
+    request(2);
+
+    assertThat(receivers(rounds.start(42, 7, 0, 10 * delay), Message.Heartbeat.class))
+        .containsExactly("a", "c");
+    ack("a", 42, MINE);
+    assertThat(rounds.wakeUpAt()).isEqualTo(delay);
+    assertThat(rounds.askOthers(delay - 1)).isEmpty();
+    assertThat(receivers(rounds.askOthers(delay), Message.Heartbeat.class)).containsExactly("b");
+    assertThat(rounds.wakeUpAt()).isEqualTo(10 * delay);
+    assertThat(ack("b", 42, MINE)).hasSize(1);
+
+    request(3);
+    assertThat(receivers(rounds.start(43, 7, delay, 11 * delay), Message.Heartbeat.class))
+        .containsExactly("a", "b");
   }
 
   private void request(long id) {
