@@ -5,6 +5,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import synod.server.read.Slices;
 import synod.store.ReadView;
+import synod.store.backend.NotInMemoryException;
 
 /**
  * One response that is being sent from a read view to a client. A transfer is owned by a reader
@@ -78,9 +79,31 @@ final class Transfer<T> {
    * Reads the planned slice if its memory is reserved or not needed, and then plans the next slice.
    */
   void step() {
+    step(view);
+  }
+
+  /**
+   * Tries to read the whole response without blocking. If that is impossible, returns false and
+   * leaves the transfer as it was before its first step.
+   */
+  boolean completeInMemory() {
+    step(view.inMemory());
+    if (failure == null ? isComplete : !(failure instanceof NotInMemoryException)) {
+      return true;
+    }
+    slices = null;
+    needed = Slices.UNPLANNED;
+    slice = null;
+    hasSlice = false;
+    isComplete = false;
+    failure = null;
+    return false;
+  }
+
+  private void step(ReadView from) {
     try {
       if (slices == null) {
-        slices = open.apply(view);
+        slices = open.apply(from);
       }
       if (needed == Slices.UNPLANNED) {
         needed = slices.plan();

@@ -32,7 +32,8 @@ import synod.store.mvcc.KeySpace;
  * Sends responses of any length, each from one pinned view. Work on a response alternates between a
  * reader thread and the event loop. The reader thread reads one slice; the event loop passes the
  * slice to the client and reserves memory for the next one. A small response takes a single step,
- * and short reads that arrive together share one task. Confined to the event loop.
+ * and short reads that arrive together share one task. A small response with one key needs no
+ * reader thread if its value is in memory. Confined to the event loop.
  *
  * <p>{@link PinnedViews} limits the number of responses that take more than one step. At that
  * limit, a read releases its view and restarts when there is capacity. The response to a write
@@ -88,7 +89,7 @@ public final class ViewReader {
    *
    * @param minSlot the slot that the view must contain, as returned by the gateway for this read
    * @param query what the client must be permitted to read, according to the view's users and roles
-   * @param open creates the slices; called on a reader thread
+   * @param open creates the slices, on any thread; may be called again to start over
    * @return a stage that completes when the receiver has taken the last slice or has stopped
    *     waiting. It fails with a {@link ViewLostException}, a {@link NotPermittedException}, or any
    *     exception that the slices throw
@@ -103,6 +104,7 @@ public final class ViewReader {
         minSlot,
         access -> access.judge(client, query),
         ReaderThreads.isShort(query),
+        ReaderThreads.isOneKey(query),
         open,
         receiver);
   }
@@ -114,6 +116,16 @@ public final class ViewReader {
       boolean isShort,
       Function<ReadView, Slices<T>> open,
       Receiver<T> receiver) {
+    return send(minSlot, permission, isShort, false, open, receiver);
+  }
+
+  private <T> CompletionStage<Void> send(
+      long minSlot,
+      Function<AccessControl, AccessControl.Verdict> permission,
+      boolean isShort,
+      boolean isOneKey,
+      Function<ReadView, Slices<T>> open,
+      Receiver<T> receiver) {
     Function<ReadView, Slices<T>> checked =
         view -> {
           if (view.applied() < minSlot) {
@@ -123,20 +135,23 @@ public final class ViewReader {
           return open.apply(view);
         };
     Transfer<T> transfer = new Transfer<>(views::pin, isShort, checked, receiver);
-    start(transfer, views.pin());
+    start(transfer, views.pin(), isOneKey);
     return transfer.done;
   }
 
   /**
    * Sends a response from the given view, and closes the view afterwards.
    *
-   * @param view the view to read; if null, the response fails
-   * @param isShort whether the response reads only single keys
+   * @param reads the ranges that the response contains
    */
-  public <T> CompletionStage<Void> send(
-      ReadView view, boolean isShort, Function<ReadView, Slices<T>> open, Receiver<T> receiver) {
+  private <T> CompletionStage<Void> send(
+      ReadView view,
+      List<Query.Range> reads,
+      Function<ReadView, Slices<T>> open,
+      Receiver<T> receiver) {
+    boolean isShort = reads.stream().allMatch(ReaderThreads::isShort);
     Transfer<T> transfer = new Transfer<>(null, isShort, open, receiver);
-    start(transfer, view);
+    start(transfer, view, isShort && reads.size() == 1);
     return transfer.done;
   }
 
@@ -173,11 +188,7 @@ public final class ViewReader {
                         ReadView view = reads.isEmpty() ? null : reservation.pin(slot);
                         return view == null
                             ? sendNow(open.apply(applied, null), receiver)
-                            : send(
-                                view,
-                                reads.stream().allMatch(ReaderThreads::isShort),
-                                same -> open.apply(applied, same.keys()),
-                                receiver);
+                            : send(view, reads, same -> open.apply(applied, same.keys()), receiver);
                       })
                   .whenComplete((sending, failure) -> reservation.close())
                   .thenCompose(sending -> sending);
@@ -195,11 +206,15 @@ public final class ViewReader {
     }
   }
 
-  private void start(Transfer<?> transfer, ReadView view) {
+  private void start(Transfer<?> transfer, ReadView view, boolean mayBeInMemory) {
     if (view == null) {
       end(transfer, new ViewLostException("this node's replica is not open"));
+      return;
+    }
+    transfer.use(view);
+    if (mayBeInMemory && transfer.completeInMemory()) {
+      stepped(transfer);
     } else {
-      transfer.use(view);
       schedule(transfer);
     }
   }
@@ -317,7 +332,7 @@ public final class ViewReader {
                 end(transfer, failure);
               } else {
                 pinned.add(transfer);
-                start(transfer, pin.get());
+                start(transfer, pin.get(), false);
               }
             });
   }

@@ -55,11 +55,35 @@ class ViewReaderTest {
 
   @Test
   void shortReadsThatArriveTogetherShareOneTask() {
-    List<CompletableFuture<Void>> reads =
-        onLoop(() -> Stream.generate(() -> read(0, "a", 100)).limit(64).toList());
+    replica.client().put("k", "large".repeat(2_000));
+    List<CompletableFuture<String>> reads =
+        onLoop(() -> Stream.generate(() -> get("k")).limit(64).toList());
 
     reads.forEach(read -> assertThat(read).succeedsWithin(SOON));
     assertThat(tasks).hasValue(1);
+  }
+
+  @Test
+  void aSmallValueNeedsAReaderThreadOnlyUntilItIsCached() {
+    Replica.Client writer = replica.client();
+    writer.put("k", "old");
+    replica.restart();
+
+    assertThat(onLoop(() -> get("k"))).succeedsWithin(SOON).isEqualTo("old");
+    assertThat(tasks).hasValue(1);
+    assertThat(onLoop(() -> get("k"))).isCompletedWithValue("old");
+    writer.put("k", "new");
+    assertThat(onLoop(() -> get("k"))).isCompletedWithValue("new");
+    assertThat(tasks).hasValue(1);
+  }
+
+  private CompletableFuture<String> get(String key) {
+    Query query = new Query.Get(Replica.bytes(key));
+    Collector<Query.Answer> answer = new Collector<>("a", () -> false);
+    return reader
+        .send(0, Principal.NODE, query, view -> Slices.single(0, () -> view.read(query)), answer)
+        .thenApply(done -> ((Query.KeyAnswer) answer.last()).found().text())
+        .toCompletableFuture();
   }
 
   @Test

@@ -26,6 +26,7 @@ import synod.store.log.EntryCodec;
 import synod.store.log.LogClock;
 import synod.store.mvcc.History;
 import synod.store.mvcc.Keys;
+import synod.store.mvcc.RecentValues;
 
 /**
  * The replicated state machine. It applies each log entry once, in order, to the keys, leases and
@@ -56,6 +57,8 @@ public final class KvStateMachine {
    */
   static final int MAX_UNCOMMITTED_BYTES = 4 * 1024 * 1024;
 
+  private static final int DEFAULT_CACHE_BYTES = 16 << 10;
+
   private final OrderedStore store;
   private final ReadViews views;
   private final Changes changes;
@@ -79,7 +82,7 @@ public final class KvStateMachine {
   }
 
   public KvStateMachine(OrderedStore store, int known, ReadViews views) {
-    this(store, known, views, Long.MAX_VALUE);
+    this(store, known, views, Long.MAX_VALUE, DEFAULT_CACHE_BYTES);
   }
 
   /**
@@ -88,10 +91,12 @@ public final class KvStateMachine {
    *
    * @param known the highest {@link FormatVersion} to accept; tests pass one above {@link
    *     FormatVersion#LATEST} to act as a newer program
+   * @param cacheBytes the heap for {@link RecentValues}
    * @throws CodecException if the stored state is malformed or has an unsupported format
    * @throws synod.store.mvcc.IndexTooLargeException if the stored keys need more than indexRoom
    */
-  public KvStateMachine(OrderedStore store, int known, ReadViews views, long indexRoom) {
+  public KvStateMachine(
+      OrderedStore store, int known, ReadViews views, long indexRoom, long cacheBytes) {
     this.store = store;
     this.views = views;
     StateRecord state = StateRecord.load(store);
@@ -101,7 +106,9 @@ public final class KvStateMachine {
     records = new ChecksummedStore(changes, scrub, state);
     history = new History(records, state);
     leases = Leases.load(records, state.logTime());
-    keys = new Keys(records, history, leases, state.revision(), indexRoom);
+    keys =
+        new Keys(
+            records, history, leases, new RecentValues(cacheBytes), state.revision(), indexRoom);
     sessions = Sessions.load(records);
     restores = Restores.load(store);
     executor = new CommandExecutor(records, keys, history, leases, state.version(), known);

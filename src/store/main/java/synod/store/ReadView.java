@@ -8,6 +8,7 @@ import synod.model.internal.AccessControl;
 import synod.model.internal.KvLimits;
 import synod.model.internal.Query;
 import synod.model.internal.Result;
+import synod.store.backend.NotInMemoryException;
 import synod.store.backend.OrderedStore;
 import synod.store.expiry.ExpiryQueries;
 import synod.store.mvcc.KeyQueries;
@@ -57,6 +58,24 @@ public final class ReadView implements AutoCloseable {
    */
   public ReadView pin() {
     return new ReadView(shared);
+  }
+
+  /**
+   * Returns a view of the same state that never blocks: a read that needs the disk throws {@link
+   * NotInMemoryException} instead. A small value that was missing is cached when another view next
+   * reads it. The returned view need not be closed.
+   */
+  public ReadView inMemory() {
+    return new ReadView(
+        new Shared(
+            NotInMemoryException.NO_DISK,
+            keys().inMemory(),
+            applied(),
+            shared.logTime(),
+            access(),
+            attributes(),
+            shared.restores(),
+            new Pins()));
   }
 
   /** The last slot applied. */

@@ -1,5 +1,6 @@
 package synod.node.actor;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -13,11 +14,13 @@ import synod.node.runtime.LocalRoles;
 import synod.node.runtime.NodeContext;
 import synod.node.runtime.ReaderThreads;
 import synod.store.ReadView;
+import synod.store.backend.NotInMemoryException;
 
 /**
  * Executes the gateway's reads on the local replica. A read waits until the published view is
- * recent enough, and is then answered from that view on a reader thread. The learner is not
- * involved, so reads and the learner never block each other. Confined to the gateway actor.
+ * recent enough, and is then answered from that view: at once if the data is in memory, and
+ * otherwise on a reader thread. The learner is not involved, so reads and the learner never block
+ * each other. Confined to the gateway actor.
  */
 final class LocalReads {
   private static final Logger LOG = LoggerFactory.getLogger(LocalReads.class);
@@ -75,14 +78,34 @@ final class LocalReads {
                   + " not here: read without a minimum revision"));
     } else if (view.applied() < read.minSlot() || view.revision() < read.minRevision()) {
       return false;
-    } else if (read.queries().stream().allMatch(Query.Revisions.class::isInstance)) {
-      now.accept(answers(read, view));
-    } else {
+    } else if (!answerFromMemory(read, view.inMemory(), now)) {
       ReadView pinned = view.pin();
       boolean isShort = read.queries().stream().allMatch(ReaderThreads::isShort);
       (isShort ? threads.shortReads() : threads.longReads()).execute(() -> read(read, pinned));
     }
     return true;
+  }
+
+  /** Tries every query even after a miss, so that the reader thread caches all missing values. */
+  private static boolean answerFromMemory(
+      Gateway.LocalRead read, ReadView view, Consumer<GatewayMessage> now) {
+    List<Query.Answer> answers = new ArrayList<>(read.queries().size());
+    boolean isComplete = true;
+    for (Query query : read.queries()) {
+      if (!(query instanceof Query.Revisions || ReaderThreads.isOneKey(query))) {
+        return false;
+      }
+      try {
+        answers.add(view.read(query));
+      } catch (NotInMemoryException e) {
+        isComplete = false;
+      }
+    }
+    if (isComplete) {
+      now.accept(
+          new GatewayMessage.ReadAnswers(read.incarnation(), read.id(), answers, view.applied()));
+    }
+    return isComplete;
   }
 
   /** Runs on a reader thread. */

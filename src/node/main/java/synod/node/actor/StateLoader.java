@@ -42,7 +42,12 @@ final class StateLoader {
     // can still delete keys.
     long room = HeapBudget.KEY_INDEX.of(heap) + HeapBudget.KEY_INDEX_COPY.of(heap);
     try {
-      return new KvStateMachine(node.storage().state(), node.formatVersion(), node.views(), room);
+      return new KvStateMachine(
+          node.storage().state(),
+          node.formatVersion(),
+          node.views(),
+          room,
+          HeapBudget.RECENT_VALUES.of(heap));
     } catch (IndexTooLargeException e) {
       String advice = HeapBudget.advice(heap, size -> HeapBudget.KEY_INDEX.of(size) >= e.bytes());
       throw new StorageFailure("the stored keys don't fit into memory: " + advice, e);

@@ -24,6 +24,9 @@ public enum HeapBudget {
   /** The older copy of the key index that is retained by a large delete or a pinned read view. */
   KEY_INDEX_COPY(15, 20),
 
+  /** The cache of small values that were recently written or read. */
+  RECENT_VALUES(2, 1),
+
   /** Idle client connections, on all ports. */
   CONNECTIONS(8, 6),
 
@@ -43,7 +46,7 @@ public enum HeapBudget {
   UNAUTHENTICATED(3, 0),
 
   /** Large responses, until the client has read them. */
-  RESPONSES(12, 4),
+  RESPONSES(10, 4),
 
   /** Small responses that etcd's clients have not read. */
   UNSENT(4, 1),

@@ -19,9 +19,14 @@ public record ReaderThreads(Executor shortReads, Executor longReads) {
 
   /** Whether a query reads at most one key. */
   public static boolean isShort(Query query) {
-    return query instanceof Query.Get
+    return isOneKey(query)
         || query instanceof Query.Revisions
-        || (query instanceof Query.Range range && range.selection().range().isOneKey())
         || (query instanceof Query.GetLease lease && lease.limit() == 0);
+  }
+
+  /** Whether a query asks for one key, and may therefore be answered from memory. */
+  public static boolean isOneKey(Query query) {
+    return query instanceof Query.Get
+        || (query instanceof Query.Range range && range.selection().range().isOneKey());
   }
 }

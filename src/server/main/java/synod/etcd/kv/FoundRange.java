@@ -12,7 +12,7 @@ import synod.store.mvcc.KeySpace;
 import synod.store.mvcc.KeyVersion;
 import synod.store.mvcc.RangeScan;
 
-/** A key range in a read view whose values have not been read yet. Used on reader threads. */
+/** A key range in a read view whose values have not been read yet. */
 public record FoundRange(KeySpace keys, RangeScan scan, boolean withValues) {
   /**
    * Returns the range that a transaction read. The view must {@link KeySpace#has contain} the

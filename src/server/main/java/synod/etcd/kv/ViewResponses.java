@@ -33,7 +33,7 @@ public final class ViewResponses {
    *
    * @param read specifies the consistency level and the keys that the caller must be allowed to
    *     read
-   * @param message builds the message; called on a reader thread
+   * @param message builds the message, on any thread
    */
   <A extends Message> CompletionStage<Answer<A>> send(
       Operation.Read read, Answers<?> call, Function<ReadView, StreamedMessage> message) {

@@ -57,7 +57,7 @@ public final class Reads {
   }
 
   /**
-   * Builds a response from one view, on a reader thread.
+   * Builds a response from one view.
    *
    * @param open plans the response, so that memory can be reserved before the data is read
    */

@@ -4,8 +4,9 @@ import java.util.function.Supplier;
 
 /**
  * A response that is read from one view, in slices. Each slice is first planned from metadata, so
- * that its memory can be reserved before any value is read. The methods are called on reader
- * threads, one at a time, and may block on the disk.
+ * that its memory can be reserved before any value is read. The methods are called one at a time.
+ * They may block on the disk, unless their view is {@linkplain synod.store.ReadView#inMemory in
+ * memory}.
  *
  * @param <T> the type of a slice
  */

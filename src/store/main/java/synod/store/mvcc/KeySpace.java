@@ -1,5 +1,7 @@
 package synod.store.mvcc;
 
+import static synod.store.backend.NotInMemoryException.NO_DISK;
+
 import java.util.HexFormat;
 import java.util.Optional;
 import java.util.function.Predicate;
@@ -7,6 +9,7 @@ import synod.model.KeyChange;
 import synod.model.KeyRange;
 import synod.model.KeyValue;
 import synod.model.internal.Query;
+import synod.store.backend.NotInMemoryException;
 import synod.store.backend.StoreKeys;
 import synod.store.backend.StoreReader;
 
@@ -16,6 +19,7 @@ import synod.store.backend.StoreReader;
  */
 public final class KeySpace {
   private final StoreReader store;
+  private final RecentValues recent;
   private final KeyIndex index;
   private final long revision;
   private final long compacted;
@@ -36,13 +40,25 @@ public final class KeySpace {
    * @param swept the revision after which all changes are still stored; at most {@code compacted}
    */
   KeySpace(
-      StoreReader store, KeyIndex index, long revision, long compacted, long swept, IndexUse use) {
+      StoreReader store,
+      RecentValues recent,
+      KeyIndex index,
+      long revision,
+      long compacted,
+      long swept,
+      IndexUse use) {
     this.use = use;
     this.store = store;
+    this.recent = recent;
     this.index = index;
     this.revision = revision;
     this.compacted = compacted;
     this.swept = swept;
+  }
+
+  /** Returns the same keys, but throws {@link NotInMemoryException} instead of using the disk. */
+  public KeySpace inMemory() {
+    return new KeySpace(NO_DISK, recent, index, revision, compacted, swept, use);
   }
 
   public long revision() {
@@ -137,9 +153,12 @@ public final class KeySpace {
     return index.extremes(range.key(), KeyIndex.end(range));
   }
 
-  /** Reads the value of a version that was found in this key space. */
+  /** Reads the value of a version that was found in this key space, into a new array. */
   public byte[] value(KeyVersion version) {
-    return stored(version.valueKey());
+    if (store == NO_DISK) {
+      recent.want(version);
+    }
+    return recent.get(version, () -> stored(version.valueKey()));
   }
 
   /** Reads the value of a version that was found in this key space, and adds its metadata. */

@@ -43,9 +43,9 @@ public record KeyVersion(
     return version == 0;
   }
 
-  /** Combines the metadata with a value. */
+  /** Combines the metadata with a value. The key is copied, because it belongs to the index. */
   public KeyValue with(byte[] value) {
-    return new KeyValue(key, value, createRevision, modRevision, version, lease);
+    return new KeyValue(key.clone(), value, createRevision, modRevision, version, lease);
   }
 
   /** Returns this version with the given array, which has the same contents, as its key. */

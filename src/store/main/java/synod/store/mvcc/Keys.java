@@ -25,6 +25,7 @@ public final class Keys {
   private final ChecksummedStore records;
   private final History history;
   private final Leases leases;
+  private final RecentValues recent;
   private KeyIndex index;
   private long indexBytes;
   private long replacedBytes;
@@ -41,10 +42,17 @@ public final class Keys {
    *
    * @throws IndexTooLargeException if the index would take more than {@code room} bytes
    */
-  public Keys(ChecksummedStore records, History history, Leases leases, long revision, long room) {
+  public Keys(
+      ChecksummedStore records,
+      History history,
+      Leases leases,
+      RecentValues recent,
+      long revision,
+      long room) {
     this.records = records;
     this.history = history;
     this.leases = leases;
+    this.recent = recent;
     this.revision = revision;
     List<KeyVersion> versions = new ArrayList<>();
     try (StoreReader.Cursor cursor =
@@ -87,6 +95,7 @@ public final class Keys {
   public KeySpace view(StoreReader snapshot) {
     return new KeySpace(
         snapshot,
+        recent,
         index,
         revision,
         history.compacted(),
@@ -127,6 +136,9 @@ public final class Keys {
             keeps ? old.valueHash() : records.putNew(StoreKeys.value(next, changes), value),
             RevisionSkipList.next(latest, next, history.compacted()));
     record(latest, created);
+    if (!keeps) {
+      recent.put(created, value);
+    }
     index = index.put(created);
     return created.version();
   }
@@ -159,7 +171,11 @@ public final class Keys {
 
   private void record(KeyVersion latest, KeyVersion next) {
     records.put(StoreKeys.key(next.key()), latest == null ? null : latest.encode(), next.encode());
-    history.add(new Change(next, latest));
+    Change change = new Change(next, latest);
+    history.add(change);
+    if (change.endsValue()) {
+      recent.remove(latest); // leaves the room to current values
+    }
     indexBytes += latest == null ? next.key().length + INDEX_OVERHEAD_BYTES : 0;
     replacedBytes += latest == null ? 0 : INDEX_OVERHEAD_BYTES;
     changes++;

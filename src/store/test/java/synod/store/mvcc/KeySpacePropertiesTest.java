@@ -72,7 +72,7 @@ class KeySpacePropertiesTest {
     ChecksummedStore records = new ChecksummedStore(changes, new Scrub(store), empty);
     History history = new History(records, empty);
     Leases leases = Leases.load(records, 0);
-    Keys keys = new Keys(records, history, leases, 1, 0);
+    Keys keys = new Keys(records, history, leases, new RecentValues(500), 1, 0);
     for (int number = 0; number < keyCount; number++) {
       put(keys, key(number), number);
     }
@@ -95,7 +95,14 @@ class KeySpacePropertiesTest {
       change(keys, 1 + random.nextInt(maxChanges));
       views.add(commit(keys));
       if (random.nextInt(10) == 0) {
-        keys = new Keys(records, history, leases, keys.revision(), keys.indexBytes());
+        keys =
+            new Keys(
+                records,
+                history,
+                leases,
+                new RecentValues(500),
+                keys.revision(),
+                keys.indexBytes());
       }
       checkAtRandom(views.get(views.size() - 1), maxChanges);
       checkAtRandom(views.get(random.nextInt(views.size())), maxChanges);

@@ -1,0 +1,78 @@
+package synod.store.mvcc;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static synod.store.Replica.bytes;
+
+import java.util.Arrays;
+import org.junit.jupiter.api.Test;
+import synod.model.KeyValue;
+import synod.model.internal.Query;
+import synod.store.ReadView;
+import synod.store.Replica;
+import synod.store.backend.NotInMemoryException;
+
+/** Tests the cache of values through the views that use it. */
+class RecentValuesTest {
+  private final Replica replica = new Replica();
+  private final Replica.Client client = replica.client();
+
+  @Test
+  void eachViewGetsItsOwnValueEvenIfAnOlderViewFillsTheCacheLast() {
+    client.put("k", "old");
+    try (ReadView before = replica.views.pin()) {
+      client.put("k", "new");
+      assertThatThrownBy(() -> get(before.inMemory(), "k"))
+          .isInstanceOf(NotInMemoryException.class);
+      assertThat(get(before, "k").text()).isEqualTo("old");
+
+      assertThat(get(before.inMemory(), "k").text()).isEqualTo("old");
+      assertThat(fromMemory("k").text()).isEqualTo("new");
+      client.delete("k");
+      assertThat(fromMemory("k")).isNull();
+    }
+  }
+
+  @Test
+  void aCallerThatModifiesAnAnswerDamagesNeitherTheIndexNorTheCache() {
+    client.put("k", "value");
+    KeyValue answer = fromMemory("k");
+    Arrays.fill(answer.key(), (byte) 'x');
+    Arrays.fill(answer.value(), (byte) 'x');
+
+    assertThat(fromMemory("k")).isEqualTo(Replica.keyValue("k", "value", 2, 2, 1));
+  }
+
+  @Test
+  void theLeastRecentlyUsedValuesAreEvictedAndAScanDoesNotBringThemBack() {
+    client.put("cold", "1");
+    client.put("hot", "2");
+    for (int i = 0; i < 100; i++) {
+      client.put("other" + i, "v".repeat(1_000));
+      assertThat(fromMemory("hot").text()).isEqualTo("2");
+    }
+    assertThat(replica.keys()).hasSize(102);
+
+    assertThatThrownBy(() -> fromMemory("cold")).isInstanceOf(NotInMemoryException.class);
+    assertThat(fromMemory("hot").text()).isEqualTo("2");
+  }
+
+  @Test
+  void aLargeValueIsNeverCached() {
+    client.put("k", "v".repeat(RecentValues.MAX_VALUE_BYTES + 1));
+    for (int attempt = 0; attempt < 2; attempt++) {
+      assertThatThrownBy(() -> fromMemory("k")).isInstanceOf(NotInMemoryException.class);
+      assertThat(replica.get("k")).isNotNull();
+    }
+  }
+
+  private KeyValue fromMemory(String key) {
+    try (ReadView view = replica.views.pin()) {
+      return get(view.inMemory(), key);
+    }
+  }
+
+  private static KeyValue get(ReadView view, String key) {
+    return ((Query.KeyAnswer) view.read(new Query.Get(bytes(key)))).found();
+  }
+}
