@@ -57,6 +57,12 @@ public final class HousekeepingActor extends AbstractBehavior<HousekeepingActor.
   /** Number of scrub steps per interval; together they read about 1 MiB. */
   private static final int SCRUB_STEPS = 8;
 
+  /**
+   * After a step of deleting compacted history, the next step waits this many times as long as the
+   * step took. These steps therefore occupy the replicas for at most about a quarter of the time.
+   */
+  private static final int SWEEP_PAUSE = 3;
+
   /** Timeout after which an unanswered command may be sent again. */
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
@@ -100,6 +106,9 @@ public final class HousekeepingActor extends AbstractBehavior<HousekeepingActor.
      */
     TICK,
 
+    /** The pause after a step of deleting compacted history is over. */
+    SWEEP,
+
     /** The gateway has started or restarted, and any earlier request to it is lost. */
     GATEWAY_RESUMED
   }
@@ -125,6 +134,7 @@ public final class HousekeepingActor extends AbstractBehavior<HousekeepingActor.
   /** The time until which a command of this actor may be in flight. */
   private long busyUntil;
 
+  private long sentAt;
   private long reportAt;
 
   /** The revision of the last state report. Tracked so that an idle store sends no new reports. */
@@ -178,6 +188,7 @@ public final class HousekeepingActor extends AbstractBehavior<HousekeepingActor.
     return newReceiveBuilder()
         .onMessageEquals(Internal.LOOK, this::onLook)
         .onMessageEquals(Internal.TICK, this::onTick)
+        .onMessageEquals(Internal.SWEEP, this::onSweep)
         .onMessageEquals(Internal.GATEWAY_RESUMED, this::onGatewayResumed)
         .onMessage(AskVersion.class, this::onAskVersion)
         .onMessage(Version.class, this::onVersion)
@@ -232,6 +243,13 @@ public final class HousekeepingActor extends AbstractBehavior<HousekeepingActor.
     long now = node.now();
     if (isCoordinator() && now >= busyUntil && logTime.get().untilDue(now) <= 0) {
       send(new Command.Tick());
+    }
+    return this;
+  }
+
+  private Behavior<Message> onSweep() {
+    if (isCoordinator() && node.now() >= busyUntil) {
+      space.sweep(node.status().replica()).ifPresent(this::send);
     }
     return this;
   }
@@ -364,7 +382,8 @@ public final class HousekeepingActor extends AbstractBehavior<HousekeepingActor.
   }
 
   private void send(Command command) {
-    busyUntil = node.now() + TIMEOUT.toNanos();
+    sentAt = node.now();
+    busyUntil = sentAt + TIMEOUT.toNanos();
     Command authorized = node.status().access().authorized(Principal.NODE, false, command);
     Request request =
         new Request(++lastId, new Operation.Write(authorized), null, TIMEOUT.toMillis());
@@ -379,8 +398,9 @@ public final class HousekeepingActor extends AbstractBehavior<HousekeepingActor.
         shareAccess();
       } else if (reply.id() == lastId) {
         busyUntil = node.now();
-        if (reply.outcome() instanceof Outcome.Written && isCoordinator()) {
-          space.sweep(node.status().replica()).ifPresent(this::send);
+        if (reply.outcome() instanceof Outcome.Written && node.status().replica().sweeping()) {
+          Duration took = Duration.ofNanos(node.now() - sentAt);
+          timers.startSingleTimer(Internal.SWEEP, took.multipliedBy(SWEEP_PAUSE));
         }
       }
     }
