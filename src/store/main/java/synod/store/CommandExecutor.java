@@ -2,6 +2,7 @@ package synod.store;
 
 import java.util.List;
 import synod.model.KeyRange;
+import synod.model.Transaction;
 import synod.model.internal.AccessControl;
 import synod.model.internal.Command;
 import synod.model.internal.FormatVersion;
@@ -101,6 +102,37 @@ final class CommandExecutor implements Command.Visitor<Result> {
     return verdict == AccessControl.Verdict.ALLOWED
         ? sent.bare().accept(this)
         : new Result.NotPermitted(verdict);
+  }
+
+  /**
+   * Whether a command is certain not to read the store. None of these commands affects the answer
+   * for a later command.
+   */
+  boolean needsNoReads(Command sent) {
+    // An ordinary user's permission for a lease is checked against the lease's stored keys.
+    boolean mayUseLeases = access.isUnrestricted(sender(sent));
+    Command command = sent.bare();
+    if (command instanceof Command.Put put) {
+      return put.lease() == 0 || mayUseLeases;
+    } else if (command instanceof Command.Transact transact) {
+      Transaction transaction = transact.transaction();
+      return transaction.comparisons().stream().allMatch(CommandExecutor::usesOnlyTheIndex)
+          && transaction.success().stream().allMatch(step -> needsNoReads(step, mayUseLeases))
+          && transaction.failure().stream().allMatch(step -> needsNoReads(step, mayUseLeases));
+    }
+    return command instanceof Command.Delete
+        || command instanceof Command.KeepAlive
+        || (command instanceof Command.RenewLeases && mayUseLeases);
+  }
+
+  private static boolean needsNoReads(Transaction.Step step, boolean mayUseLeases) {
+    return step instanceof Transaction.Read // the data is read later, from a view
+        || (step instanceof Transaction.Put put && (put.lease() == 0 || mayUseLeases))
+        || (step instanceof Transaction.Delete delete && delete.range().isOneKey());
+  }
+
+  private static boolean usesOnlyTheIndex(Transaction.Comparison comparison) {
+    return comparison.range().isOneKey() && comparison.target() != Transaction.CompareTarget.VALUE;
   }
 
   // Keys

@@ -43,6 +43,12 @@ final class EntryApplier {
    */
   private static final int SWEEP_PER_TICK = 2048;
 
+  /** The maximum total size of entries that {@link #isQuick} accepts. */
+  private static final int QUICK_BYTES = 128 << 10;
+
+  /** The maximum number of entries and operations that {@link #isQuick} accepts. */
+  private static final int QUICK_OPERATIONS = 256;
+
   private final CommandExecutor executor;
   private final Keys keys;
   private final Leases leases;
@@ -119,6 +125,43 @@ final class EntryApplier {
     if (EntryCodec.endsEpoch(entry, executor.epoch().number())) {
       executor.beginEpoch(slot + 1);
     }
+  }
+
+  /** See {@link KvStateMachine#isQuick}. */
+  boolean isQuick(List<byte[]> entries) {
+    long bytes = 0;
+    long operations = entries.size();
+    long time = logTime;
+    for (byte[] entry : entries) {
+      bytes += entry.length;
+      if (bytes > QUICK_BYTES || operations > QUICK_OPERATIONS || keys.isSweeping()) {
+        return false;
+      } else if (EntryCodec.isNoOp(entry)) {
+        continue;
+      }
+      EntryCodec.Contents contents = EntryCodec.decode(entry);
+      time = advance(time, contents.timestampMillis());
+      for (CommandCodec.Batch batch : contents.batches()) {
+        for (SessionCommand sent : batch.commands()) {
+          Session session = sessions.get(sent.session());
+          boolean isRetry = session != null && session.keeps(sent.sequence());
+          if (isRetry || !executor.needsNoReads(sent.command())) {
+            return false;
+          }
+          operations += operations(sent.command().bare());
+        }
+      }
+    }
+    return operations <= QUICK_OPERATIONS
+        && leases.nextEnd() >= time
+        && sessions.needsNoReads(time);
+  }
+
+  private static int operations(Command command) {
+    if (command instanceof Command.Transact transact) {
+      return 1 + transact.transaction().size();
+    }
+    return command instanceof Command.RenewLeases renewal ? 1 + renewal.ids().size() : 1;
   }
 
   private static long advance(long logTime, long proposed) {

@@ -178,6 +178,19 @@ public final class KvStateMachine {
     return results.list;
   }
 
+  /**
+   * Whether the next entries can be applied without blocking: they are small, and {@link #apply}
+   * will neither read the store nor wait for it. Does not block. The answer has no effect on the
+   * state.
+   */
+  public boolean isQuick(List<byte[]> entries) {
+    try {
+      return !store.isBacklogged() && applier.isQuick(entries);
+    } catch (CodecException reportedByApply) {
+      return false;
+    }
+  }
+
   private void publish(boolean hasCompacted) {
     OrderedStore.Snapshot snapshot = store.snapshot();
     ReadView.Shared state =

@@ -43,9 +43,9 @@ import synod.store.log.EntryCodec;
 
 /**
  * The Paxos learner: applies the values that the {@link Learner} core delivers to the state
- * machine, which publishes views for readers. Entries are always applied on a storage thread. Other
- * work that may need the disk, including all snapshot work, runs there too. Later work is queued
- * behind deferred work to preserve the order.
+ * machine, which publishes views for readers. Small entries are applied on the node's loop. All
+ * work that may need the disk, including all snapshot work, runs on a storage thread. Later work is
+ * queued behind deferred work to preserve the order.
  */
 public final class LearnerActor extends RoleActor {
   private static final Logger LOG = LoggerFactory.getLogger(LearnerActor.class);
@@ -184,7 +184,7 @@ public final class LearnerActor extends RoleActor {
     List<Effect> others = new ArrayList<>(effects.size());
     for (Effect effect : effects) {
       if (effect instanceof Effect.Apply values) {
-        others.addAll(work.doOrDefer(BlockingWork.ALWAYS, () -> apply(values)));
+        others.addAll(work.doOrDefer(() -> mayBlock(values), () -> apply(values)));
       } else if (effect instanceof Effect.KeepSnapshotPart part) {
         snapshotting.keep(part);
       } else if (effect instanceof Effect.InstallSnapshot whole) {
@@ -261,7 +261,15 @@ public final class LearnerActor extends RoleActor {
     }
   }
 
-  /** Records and applies chosen values, then passes the results to the gateway. Blocks. */
+  private boolean mayBlock(Effect.Apply values) {
+    return !machine.isQuick(values.values()) || divergence().isPresent();
+  }
+
+  private Optional<String> divergence() {
+    return machine.agreement().verdict(participation.members().nodesWith(Role.LEARNER));
+  }
+
+  /** Records and applies chosen values, then passes the results to the gateway. */
   private List<Effect> apply(Effect.Apply values) {
     log.append(values.entries());
     long start = node.now();
@@ -269,8 +277,7 @@ public final class LearnerActor extends RoleActor {
         applyToMachine(values.firstSlot(), values.values(), node.name()::equals);
     long applyNanos = node.now() - start;
     showState();
-    List<String> replicas = participation.members().nodesWith(Role.LEARNER);
-    machine.agreement().verdict(replicas).ifPresent(this::stopServing);
+    divergence().ifPresent(this::stopServing);
     if (node.events().entriesWanted()) {
       node.events()
           .publish(new NodeEvent.EntriesApplied(node.name(), values.firstSlot(), values.values()));
@@ -283,9 +290,12 @@ public final class LearnerActor extends RoleActor {
     }
     roles.viewPublished();
     if (snapshotting.isDue(values.entries())) {
-      snapshotting.take();
+      work.runOrDefer(BlockingWork.ALWAYS, snapshotting::take);
     }
-    node.status().load().commits().record(applyNanos + writeIfDue());
+    boolean writes = machine.wantsWrite();
+    work.runOrDefer(
+        () -> writes,
+        () -> node.status().load().commits().record(applyNanos + (writes ? writeIfDue() : 0)));
     return hasNewEpoch() ? continueInNewEpoch() : List.of();
   }
 

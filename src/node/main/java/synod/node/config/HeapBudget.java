@@ -27,6 +27,9 @@ public enum HeapBudget {
   /** The cache of small values that were recently written or read. */
   RECENT_VALUES(2, 1),
 
+  /** Applied changes that RocksDB has not received yet. */
+  WRITE_QUEUE(1, 0),
+
   /** Idle client connections, on all ports. */
   CONNECTIONS(8, 6),
 
@@ -46,7 +49,7 @@ public enum HeapBudget {
   UNAUTHENTICATED(3, 0),
 
   /** Large responses, until the client has read them. */
-  RESPONSES(10, 4),
+  RESPONSES(9, 4),
 
   /** Small responses that etcd's clients have not read. */
   UNSENT(4, 1),

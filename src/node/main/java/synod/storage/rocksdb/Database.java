@@ -24,8 +24,8 @@ import synod.store.backend.StoreReader.Cursor;
  * them. The database opens only if it contains everything that was flushed, and accepts no writes
  * after one has failed.
  *
- * <p>Not thread-safe, except for snapshots. RocksDB's exceptions are converted to {@link
- * StorageFailure} or {@link TransientStorageFailure}.
+ * <p>Writes and flushes must not overlap; any thread may read a snapshot. RocksDB's exceptions are
+ * converted to {@link StorageFailure} or {@link TransientStorageFailure}.
  */
 final class Database implements AutoCloseable {
   private final Handle handle;
@@ -41,7 +41,7 @@ final class Database implements AutoCloseable {
   private long blobBytes;
 
   /** Why the last write failed; null if it didn't. */
-  private RuntimeException failure;
+  private volatile RuntimeException failure;
 
   private Database(Handle handle, Flushes flushes) {
     this.handle = handle;
@@ -114,9 +114,13 @@ final class Database implements AutoCloseable {
 
   private void writeBatch(List<Change> changes) throws RocksDBException {
     try (WriteBatch batch = new WriteBatch(size(changes))) {
-      for (Change change : inKeyOrder(changes)) {
-        byte[] key = change.key();
-        byte[] value = change.value();
+      List<Change> sorted = inKeyOrder(changes);
+      for (int i = 0; i < sorted.size(); i++) {
+        byte[] key = sorted.get(i).key();
+        byte[] value = sorted.get(i).value();
+        if (i + 1 < sorted.size() && Arrays.equals(key, sorted.get(i + 1).key())) {
+          continue; // only a key's last change can ever be read
+        }
         if (value == null) {
           batch.delete(handle.familyOf(key), key);
         } else {
@@ -211,8 +215,11 @@ final class Database implements AutoCloseable {
     return flushes != null && failure == null && !handle.isClosed();
   }
 
-  /** Runs a write operation, unless an earlier write failed. */
-  private void attempt(Runnable write) {
+  /** Throws the exception with which a write would fail at once. Does not block. */
+  void requireWritable() {
+    if (handle.isClosed()) {
+      throw new StorageFailure("can't write " + handle.directory + ": it is closed", null);
+    }
     if (flushes == null) {
       throw new StorageFailure("can't write " + handle.directory + ": it is read-only", null);
     }
@@ -220,6 +227,11 @@ final class Database implements AutoCloseable {
       throw new TransientStorageFailure(
           "can't write " + handle.directory + " before it is reopened", failure);
     }
+  }
+
+  /** Runs a write operation, unless an earlier write failed. */
+  private void attempt(Runnable write) {
+    requireWritable();
     try {
       write.run();
     } catch (StorageFailure | TransientStorageFailure e) {

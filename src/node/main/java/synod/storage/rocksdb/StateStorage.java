@@ -17,6 +17,9 @@ import synod.store.backend.OrderedStore;
  * changes to files, and a flush is atomic across column families. RocksDB never starts a flush by
  * itself, and this class starts one only between commits.
  *
+ * <p>Small commits wait in a {@link WriteQueue}. Invariant: the queue is empty when a flush starts,
+ * so a flush covers every earlier commit, and no reader writes to the database meanwhile.
+ *
  * <p>Not thread-safe, except that any thread may read a snapshot or close the storage. Changes and
  * flushes are mutually exclusive, so no change can be staged between the check for an incomplete
  * commit and the start of a flush.
@@ -37,7 +40,11 @@ public final class StateStorage implements OrderedStore, AutoCloseable {
    */
   private static final int OVERHEAD = 128;
 
+  /** The maximum size of the commits that wait in the queue. */
+  static final long MAX_QUEUED_BYTES = 1 << 20;
+
   private final Database database;
+  private final WriteQueue queue;
 
   /**
    * The lock on the data directory if this is a stopped node's state; otherwise null. The lock is
@@ -57,6 +64,7 @@ public final class StateStorage implements OrderedStore, AutoCloseable {
 
   StateStorage(Database database, DirectoryLock lock, LongSupplier nanoTime) {
     this.database = database;
+    this.queue = new WriteQueue(database);
     this.lock = lock;
     this.nanoTime = nanoTime;
   }
@@ -77,37 +85,61 @@ public final class StateStorage implements OrderedStore, AutoCloseable {
 
   @Override
   public byte[] get(byte[] key) {
+    queue.drain();
     return database.get(key);
   }
 
   @Override
   public Cursor scan(byte[] from, byte[] to) {
+    queue.drain();
     return database.scan(from, to);
   }
 
   @Override
   public Snapshot snapshot() {
     requireCommitted();
-    return database.snapshot();
+    return queue.snapshot();
   }
 
   @Override
   public synchronized void stage(List<Change> changes) {
     staged = true;
-    database.write(changes);
+    enqueue(changes);
+    queue.drain();
+  }
+
+  private void enqueue(List<Change> changes) {
+    if (changes.isEmpty()) {
+      return;
+    }
+    database.requireWritable();
     if (unflushedBytes == 0) {
       unflushedSince = nanoTime.getAsLong();
     }
+    long bytes = 0;
     for (Change change : changes) {
       int value = change.value() == null ? 0 : change.value().length;
-      unflushedBytes += OVERHEAD + change.key().length + value;
+      bytes += OVERHEAD + change.key().length + value;
     }
+    unflushedBytes += bytes;
+    queue.add(changes, bytes);
   }
 
   @Override
   public synchronized void commit(List<Change> changes) {
-    stage(changes);
+    boolean writesNow = staged || isBacklogged();
+    staged = true;
+    enqueue(changes);
+    if (writesNow || queue.bytes() > MAX_QUEUED_BYTES) {
+      queue.drain();
+    }
     staged = false;
+  }
+
+  @Override
+  public boolean isBacklogged() {
+    // The last quarter leaves room for a small commit.
+    return queue.bytes() > MAX_QUEUED_BYTES * 3 / 4;
   }
 
   /**
@@ -147,6 +179,7 @@ public final class StateStorage implements OrderedStore, AutoCloseable {
 
   private synchronized void startFlush(boolean merges) {
     requireCommitted();
+    queue.drain();
     database.startFlush(merges);
     unflushedBytes = 0;
   }

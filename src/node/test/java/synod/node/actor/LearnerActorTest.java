@@ -17,6 +17,7 @@ import synod.paxos.Ballot;
 import synod.paxos.Message;
 import synod.paxos.Role;
 import synod.store.ReadView;
+import synod.store.Replica;
 import synod.store.log.CommandCodec;
 import synod.store.log.EntryCodec;
 import synod.store.log.SessionCommand;
@@ -28,8 +29,14 @@ class LearnerActorTest {
 
   @RegisterExtension final SingleNode node = new SingleNode();
   private final TestProbe<GatewayMessage> gateway = node.probe(node.roles.gateway());
+
+  /** The thread that last applied an entry. */
+  private volatile String applier;
+
   private final ActorRef<LearnerMessage> learner =
-      node.start(Role.LEARNER, LearnerActor.create(node.env, logTime -> {}));
+      node.start(
+          Role.LEARNER,
+          LearnerActor.create(node.env, logTime -> applier = Thread.currentThread().getName()));
 
   @Test
   void wakesTheGatewayWhenItHasPublishedAView() {
@@ -43,6 +50,24 @@ class LearnerActorTest {
       assertThat(view.applied()).isEqualTo(slot);
       assertThat(view.keys().value(view.keys().get(KEY))).isEqualTo(VALUE);
     }
+  }
+
+  @Test
+  void onlyAnEntryThatMayBlockIsAppliedOnAStorageThread() {
+    assertThat(threadThatApplies(1, entryThatPuts(KEY, VALUE))).contains("storage");
+    assertThat(threadThatApplies(2, put(2, VALUE))).doesNotContain("storage");
+    assertThat(threadThatApplies(3, put(3, new byte[500_000]))).contains("storage");
+  }
+
+  private String threadThatApplies(long slot, byte[] entry) {
+    learner.tell(paxos(new Message.ChosenHere(slot, Ballot.NONE, entry)));
+    next(gateway, GatewayMessage.ResultsHere.class);
+    return applier;
+  }
+
+  private static byte[] put(long sequence, byte[] value) {
+    Command put = new Command.Put(KEY, value, Command.Condition.NONE, false);
+    return Replica.entry(0, Replica.sent(new SessionId(1, 0), sequence, sequence - 1, put));
   }
 
   private static byte[] entryThatPuts(byte[] key, byte[] value) {

@@ -7,8 +7,12 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongSupplier;
@@ -129,6 +133,77 @@ class StateStorageTest {
     storage.close();
     assertThatThrownBy(() -> left.get(bytes("v"))).isInstanceOf(StorageFailure.class);
     left.close();
+  }
+
+  @Test
+  void aSnapshotContainsExactlyTheEarlierCommitsWhetherOrNotTheyWereWritten() {
+    List<OrderedStore.Snapshot> snapshots = new ArrayList<>();
+    for (int i = 0; i < 6; i++) {
+      commit("a", "" + i, "k" + i, "x", "k" + (i - 1), null);
+      snapshots.add(storage.snapshot());
+    }
+    snapshots.get(1).close();
+
+    for (int i : new int[] {2, 0, 5, 3, 4}) {
+      assertThat(rest(snapshots.get(i).scan(bytes(""), bytes("z"))))
+          .containsExactly("a=" + i, "k" + i + "=x");
+      commit("a", "later");
+    }
+    assertThatThrownBy(() -> snapshots.get(1).get(bytes("a")))
+        .isInstanceOf(IllegalStateException.class);
+  }
+
+  @Test
+  void readersSeeTheirOwnCommitWhileTheOwnerCommitsAndFlushes() {
+    ExecutorService readers = Executors.newFixedThreadPool(3);
+    List<Future<?>> reads = new ArrayList<>();
+    for (int i = 0; i < 5_000; i++) {
+      byte[] value = bytes("" + i);
+      storage.commit(List.of(new Change(bytes("a"), value), new Change(bytes("v"), value)));
+      OrderedStore.Snapshot snapshot = storage.snapshot();
+      Runnable read =
+          () -> {
+            try (snapshot) {
+              assertThat(snapshot.get(bytes("a"))).isEqualTo(value);
+              assertThat(snapshot.get(bytes("v"))).isEqualTo(value);
+            }
+          };
+      reads.add(readers.submit(i % 3 == 0 ? snapshot::close : read));
+      if (i % 1_000 == 0) {
+        storage.write();
+      }
+    }
+    readers.shutdown();
+
+    reads.forEach(read -> assertThat(read).succeedsWithin(Duration.ofSeconds(30)));
+    close();
+    open();
+    assertThat(get("a")).isEqualTo("4999");
+  }
+
+  /** The log is trimmed up to a checkpoint, so a checkpoint must not lack any earlier commit. */
+  @Test
+  void theFilesOfACheckpointContainTheCommitsThatWereStillQueued() {
+    commit("a", "1", "v", "1");
+    Supplier<PinnedFiles> pinned = storage.pin();
+    commit("a", "2");
+    pinned.get().close();
+
+    try (StateStorage crashed = StateStorage.open(Directories.copy(database(), copied()))) {
+      assertThat(rest(crashed.scan(bytes(""), bytes("z")))).containsExactly("a=1", "v=1");
+    }
+  }
+
+  @Test
+  void theCommitAfterABacklogEmptiesTheQueue() {
+    int commits = 0;
+    while (!storage.isBacklogged()) {
+      commit("v" + commits++, "v".repeat(1_000));
+    }
+    assertThat(commits * 1_000L).isBetween(500_000L, StateStorage.MAX_QUEUED_BYTES);
+
+    commit("a", "1");
+    assertThat(storage.isBacklogged()).isFalse();
   }
 
   @Test

@@ -32,6 +32,14 @@ public interface OrderedStore extends StoreReader {
    */
   Snapshot snapshot();
 
+  /**
+   * Whether the next commit will first write earlier commits that are waiting in memory. Otherwise
+   * a small commit and a snapshot take very little time. Does not block.
+   */
+  default boolean isBacklogged() {
+    return false;
+  }
+
   /** Whether the caller should now call {@link #write()}. Does not block. */
   default boolean wantsWrite() {
     return false;

@@ -1,11 +1,14 @@
 package synod.store.expiry;
 
+import java.nio.ByteBuffer;
 import java.util.BitSet;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.TreeMap;
 import synod.model.internal.SessionId;
 import synod.store.backend.ChecksummedStore;
+import synod.store.backend.RecordHash;
 import synod.store.backend.StoreKeys;
 
 /**
@@ -35,17 +38,42 @@ final class ObsoleteResults {
   /** The number of consecutive sequence numbers whose records are tracked in one bit set. */
   private static final int GROUP = 1024;
 
+  /** The maximum number of summaries. Each takes about 150 bytes of heap. */
+  static final int SUMMARIES = 2048;
+
   private final ChecksummedStore records;
   private final Map<Group, BitSet> left =
       new TreeMap<>(Comparator.comparing(Group::session).thenComparingLong(Group::number));
 
+  /** What is needed to delete a record without reading it, for some of the stored records. */
+  private final Map<ByteBuffer, Summary> summaries = new HashMap<>();
+
+  /** The number of stored records that are not in {@link #summaries}. */
+  private long unsummarized;
+
   private long recordsAllowed;
   private long bytesAllowed;
+
+  private record Summary(long hash, int length) {}
 
   private record Group(SessionId session, long number) {}
 
   ObsoleteResults(ChecksummedStore records) {
     this.records = records;
+  }
+
+  /** Must be called for every stored record, when it is written or loaded. */
+  void stored(byte[] key, long hash, int length) {
+    if (summaries.size() < SUMMARIES) {
+      summaries.put(ByteBuffer.wrap(key), new Summary(hash, length));
+    } else {
+      unsummarized++;
+    }
+  }
+
+  /** Whether every stored record can be deleted without being read. */
+  boolean needsNoReads() {
+    return unsummarized == 0;
   }
 
   void beginEntry() {
@@ -104,9 +132,14 @@ final class ObsoleteResults {
 
   private void deleteNow(SessionId session, long sequence) {
     byte[] key = StoreKeys.result(session, sequence);
-    byte[] result = records.get(key);
-    records.delete(key, result);
+    Summary summary = summaries.remove(ByteBuffer.wrap(key));
+    if (summary == null) {
+      byte[] result = records.get(key);
+      summary = new Summary(RecordHash.of(key, result), result.length);
+      unsummarized--;
+    }
+    records.deleteUnread(key, summary.hash(), summary.length());
     recordsAllowed--;
-    bytesAllowed -= result.length;
+    bytesAllowed -= summary.length();
   }
 }

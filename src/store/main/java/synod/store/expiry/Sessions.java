@@ -16,6 +16,7 @@ import synod.model.internal.Result;
 import synod.model.internal.SessionId;
 import synod.model.request.ResultCodec;
 import synod.store.backend.ChecksummedStore;
+import synod.store.backend.RecordHash;
 import synod.store.backend.StoreKeys;
 import synod.store.backend.StoreReader;
 
@@ -77,11 +78,14 @@ public final class Sessions {
     try (StoreReader.Cursor cursor =
         records.scan(StoreKeys.start(StoreKeys.RESULTS), StoreKeys.end(StoreKeys.RESULTS))) {
       while (cursor.next()) {
-        SessionId id = StoreKeys.sessionId(cursor.key());
-        long sequence = StoreKeys.sequence(cursor.key());
+        byte[] key = cursor.key();
+        byte[] record = cursor.value();
+        sessions.obsolete.stored(key, RecordHash.of(key, record), record.length);
+        SessionId id = StoreKeys.sessionId(key);
+        long sequence = StoreKeys.sequence(key);
         Session session = sessions.get(id);
         if (session != null && sequence > session.acknowledged()) {
-          session.stored(sequence, beginResults(new ByteReader(cursor.value())));
+          session.stored(sequence, beginResults(new ByteReader(record)));
         } else {
           sessions.obsolete.deleteLater(id, sequence);
         }
@@ -99,6 +103,12 @@ public final class Sessions {
     while (!byDeadline.isEmpty() && byDeadline.first().deadline() < logTime) {
       close(byDeadline.first());
     }
+  }
+
+  /** Whether no session expires by the given log time, and results can be deleted unread. */
+  public boolean needsNoReads(long logTime) {
+    return (byDeadline.isEmpty() || byDeadline.first().deadline() >= logTime)
+        && obsolete.needsNoReads();
   }
 
   /** Opens a session, unless a limit on open sessions has been reached. */
@@ -239,7 +249,8 @@ public final class Sessions {
     ByteWriter to = new ByteWriter(session.freshBytes()).oneByte(VERSION).varint(results.size());
     results.forEach(result -> ResultCodec.writeResult(to, result));
     byte[] record = to.toBytes();
-    records.put(StoreKeys.result(session.id(), session.freshLast()), null, record);
+    byte[] key = StoreKeys.result(session.id(), session.freshLast());
+    obsolete.stored(key, records.putNew(key, record), record.length);
     obsolete.added(record.length);
     session.stored(session.freshLast(), results.size());
     session.clearFresh();

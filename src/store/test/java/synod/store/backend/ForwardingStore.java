@@ -36,6 +36,11 @@ public class ForwardingStore implements OrderedStore {
   }
 
   @Override
+  public boolean isBacklogged() {
+    return target.isBacklogged();
+  }
+
+  @Override
   public boolean wantsWrite() {
     return target.wantsWrite();
   }
