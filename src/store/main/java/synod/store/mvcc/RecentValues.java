@@ -4,6 +4,7 @@ import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A cache of small values that were recently written or read, shared by all views of one state
@@ -53,7 +54,7 @@ public final class RecentValues {
     return loaded;
   }
 
-  private synchronized byte[] cached(KeyVersion version) {
+  private synchronized byte @Nullable [] cached(KeyVersion version) {
     return values.get(new Id(version));
   }
 
@@ -84,7 +85,7 @@ public final class RecentValues {
     }
   }
 
-  private static long size(byte[] value) {
+  private static long size(byte @Nullable [] value) {
     return value == null ? 0 : ENTRY_BYTES + value.length;
   }
 }
