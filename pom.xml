@@ -115,6 +115,8 @@
 
     <!-- Everything that javac knows to warn about is an error. -->
     <lint>all</lint>
+    <!-- NullAway checks all main code except these packages and their subpackages. -->
+    <nullaway.unchecked>synod.bench,synod.lab,synod.etcd,synod.http,synod.server</nullaway.unchecked>
     <!-- Flags for the short-lived JVMs of the build, as in scripts/lib.sh. The optimizing compiler and the verification of bytecode take
          a large share of their processor time. -->
     <short.lived.flags>-XX:TieredStopAtLevel=1 -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote</short.lived.flags>
@@ -931,7 +933,7 @@ has passed). 2.8.6 is under the BSL until 2027-06-27, and from 2.8.8 on an actor
     </profile>
     <profile>
       <!--
-        Runs Error Prone while the main code is compiled, and NullAway in the packages that are @NullMarked. The flags in .mvn/jvm.config
+        Runs Error Prone and NullAway (which trusts picocli to set its fields) while the main code is compiled. The flags in .mvn/jvm.config
         give Error Prone access to javac's internals. All checks that are errors by default are on. Its warnings are off, except for the
         checks listed below: most concern style, and together they would double the time of the analysis. It also checks the Javadoc
         of internal packages, which is not published.
@@ -963,7 +965,9 @@ has passed). 2.8.6 is under the BSL until 2027-06-27, and from 2.8.8 on an actor
                     <arg>-XDcompilePolicy=simple</arg>
                     <arg>--should-stop=ifError=FLOW</arg>
                     <arg>
-                      -Xplugin:ErrorProne -XepExcludedPaths:.*/generated-sources/.* -XepOpt:NullAway:OnlyNullMarked=true -XepDisableAllWarnings
+                      -Xplugin:ErrorProne -XepExcludedPaths:.*/generated-sources/.* -XepDisableAllWarnings
+                      -XepOpt:NullAway:AnnotatedPackages=synod -XepOpt:NullAway:UnannotatedSubPackages=${nullaway.unchecked}
+                      -XepOpt:NullAway:ExcludedFieldAnnotations=picocli.CommandLine.*
                       -Xep:DefaultCharset:ERROR -Xep:DoubleCheckedLocking:ERROR -Xep:FallThrough:ERROR -Xep:Finally:ERROR
                       -Xep:MissingCasesInEnumSwitch:ERROR -Xep:MissingOverride:ERROR -Xep:NarrowCalculation:ERROR
                       -Xep:NonAtomicVolatileUpdate:ERROR -Xep:NullAway:ERROR -Xep:StreamResourceLeak:ERROR -Xep:StringCaseLocaleUsage:ERROR

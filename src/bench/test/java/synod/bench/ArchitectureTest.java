@@ -136,6 +136,7 @@ class ArchitectureTest {
           "synod.store..",
           "synod.bytes..",
           "synod.model..",
+          "synod.concurrent..",
           "synod.node.config..",
           "org.rocksdb..",
           "org.slf4j..");

@@ -9,6 +9,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 import synod.akka.ClientActor;
 import synod.client.InternalClient;
 import synod.client.SynodClient;
@@ -58,7 +59,7 @@ final class ActorWorker implements Worker {
   }
 
   @Override
-  public void submit(Operation operation, Duration timeout, Consumer<Outcome> whenDone) {
+  public void submit(Operation operation, @Nullable Duration timeout, Consumer<Outcome> whenDone) {
     Function<SynodClient, CompletionStage<Outcome>> execute =
         client -> InternalClient.operations(client).outcome(operation, timeout);
     started.thenAccept(

@@ -1,5 +1,7 @@
 package synod.cli;
 
+import static java.util.Objects.requireNonNull;
+
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -17,6 +19,7 @@ import org.jline.terminal.Terminal;
 import org.jline.terminal.Terminal.Signal;
 import org.jline.utils.AttributedString;
 import org.jline.utils.AttributedStyle;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ExitCode;
 import synod.cli.io.Streams;
 import synod.cli.remote.ClusterAccess;
@@ -31,10 +34,10 @@ final class Console {
   private final Terminal terminal;
   private final boolean coloured;
   private final Path historyFile;
-  private volatile LineReader reader;
+  private volatile @Nullable LineReader reader;
 
   /** The thread that is running a command; null between commands. */
-  private Thread running;
+  private @Nullable Thread running;
 
   /**
    * @param coloured false to disable colours even if the terminal supports them
@@ -107,7 +110,7 @@ final class Console {
 
   private List<String> history() {
     List<String> lines = new ArrayList<>();
-    for (History.Entry entry : reader.getHistory()) {
+    for (History.Entry entry : requireNonNull(reader).getHistory()) {
       lines.add("%4d  %s".formatted(entry.index() + 1, entry.line()));
     }
     return lines;

@@ -31,6 +31,7 @@ import synod.client.SynodClient;
 import synod.client.config.ClientSettings;
 import synod.client.config.ClientSettings.Failover;
 import synod.client.exception.RefusedException;
+import synod.concurrent.Causes;
 
 /** {@code console}: reads and runs commands from a terminal or a pipe. */
 @Command(
@@ -77,7 +78,7 @@ public final class ConsoleCommand implements Callable<Integer> {
     } catch (UsageException e) {
       throw new ParameterException(spec.commandLine(), e.getMessage(), e);
     } catch (RefusedException e) {
-      throw new CommandFailedException(e.getMessage(), e);
+      throw new CommandFailedException(Causes.message(e), e);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     } finally {

@@ -1,5 +1,7 @@
 package synod.cli;
 
+import static java.util.Objects.requireNonNull;
+
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -76,7 +78,7 @@ final class ConsoleCompleter implements Completer {
   }
 
   private Stream<String> subcommands(String group) {
-    return commands.get(group).get().getSubcommands().keySet().stream();
+    return requireNonNull(commands.get(group)).get().getSubcommands().keySet().stream();
   }
 
   private Stream<String> nodes() {

@@ -30,6 +30,7 @@ import synod.cli.node.NodeCommand;
 import synod.cli.node.RestoreCommand;
 import synod.cli.node.VerifyCommand;
 import synod.cli.remote.StoreCommand;
+import synod.concurrent.Causes;
 import synod.node.service.Endpoint;
 
 /**
@@ -136,7 +137,7 @@ public final class Main {
       String fault =
           group && !isOption
               ? "there is no command " + typed
-              : isOption ? "unknown option " + typed : wrong.getMessage().split("\\R", 2)[0];
+              : isOption ? "unknown option " + typed : Causes.message(wrong).split("\\R", 2)[0];
       String meant =
           Spelling.nearest(typed, known).map(near -> "; did you mean " + near + "?").orElse("");
       err.println(name + ": " + fault + meant + " (" + name + " --help says more)");

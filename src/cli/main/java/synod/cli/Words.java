@@ -3,6 +3,7 @@ package synod.cli;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Splits a line into words as a shell does: at whitespace, except within quotes. Within single
@@ -14,7 +15,7 @@ import java.util.Optional;
 final class Words {
   private final String line;
   private final List<String> words = new ArrayList<>();
-  private StringBuilder word;
+  private @Nullable StringBuilder word;
   private int at;
 
   private Words(String line) {
@@ -49,7 +50,7 @@ final class Words {
         word = new StringBuilder();
       }
       if (c == '\'' || c == '"') {
-        if (!quoted(c)) {
+        if (!quoted(word, c)) {
           return false;
         }
       } else {
@@ -61,7 +62,7 @@ final class Words {
   }
 
   /** Reads a quoted string. Returns false if the closing quote is missing. */
-  private boolean quoted(char quote) {
+  private boolean quoted(StringBuilder word, char quote) {
     while (at < line.length()) {
       char c = line.charAt(at++);
       if (c == quote) {

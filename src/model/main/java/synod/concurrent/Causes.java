@@ -1,5 +1,6 @@
 package synod.concurrent;
 
+import java.util.Objects;
 import java.util.concurrent.CompletionException;
 
 /** Finds the causes of failures. */
@@ -16,6 +17,11 @@ public final class Causes {
       cause = cause.getCause();
     }
     return cause;
+  }
+
+  /** Returns the message of an exception, or the name of its class if it has no message. */
+  public static String message(Throwable failure) {
+    return Objects.requireNonNullElse(failure.getMessage(), failure.getClass().getName());
   }
 
   /** Returns the last exception in the chain of causes. */

@@ -3,7 +3,4 @@
  *
  * <p>Internal API: may change in any release.
  */
-@NullMarked
 package synod.concurrent;
-
-import org.jspecify.annotations.NullMarked;

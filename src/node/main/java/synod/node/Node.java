@@ -21,6 +21,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import scala.concurrent.ExecutionContext;
@@ -306,7 +307,7 @@ public final class Node {
    * step fails.
    */
   private <M> void addTask(
-      String phase, String name, ActorRef<M> role, Function<ActorRef<Done>, M> message) {
+      String phase, String name, @Nullable ActorRef<M> role, Function<ActorRef<Done>, M> message) {
     if (role != null) {
       CoordinatedShutdown.get(system)
           .addTask(

@@ -1,5 +1,7 @@
 package synod.node;
 
+import static java.util.Objects.requireNonNull;
+
 import akka.Done;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.Behavior;
@@ -150,7 +152,7 @@ final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
   }
 
   private Behavior<Command> onTerminated(Terminated ended) {
-    Role role = roleOf.get(ended.getRef());
+    Role role = requireNonNull(roleOf.get(ended.getRef()));
     roles.lifecycle(role).ended("it ended with an error that this node's log may show");
     if (role == Role.LEARNER) {
       node.storage().learnerLog().abandon();
@@ -158,7 +160,7 @@ final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
     if (role == Role.LEARNER && roles.proposer().actor() != null) {
       // A leader needs the local learner to supply chosen values to the other nodes.
       getContext().stop(roles.proposer().actor());
-      String why = node.status().view().roles().get(Role.LEARNER).detail();
+      String why = node.status().view().role(Role.LEARNER).detail();
       roles
           .lifecycle(Role.PROPOSER)
           .ended("it can't lead without this node's learner, which failed: " + why);

@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import synod.concurrent.Causes;
 import synod.node.config.Addresses;
 import synod.node.config.ConfigFiles;
 import synod.node.config.ConfigReader;
@@ -74,7 +75,7 @@ public final class Synod implements AutoCloseable {
         endpoint.open(node.services()).toCompletableFuture().join();
       }
     } catch (CompletionException e) {
-      StartException failure = new StartException(e.getCause().getMessage(), e);
+      StartException failure = new StartException(Causes.message(Causes.unwrap(e)), e);
       FailedStart.close(failure, () -> node.stop().toCompletableFuture().join());
       throw failure;
     }

@@ -65,7 +65,7 @@ public final class DataDirectory implements AutoCloseable {
    * @throws StorageRefusedException if the parent cannot be created
    */
   public static void makeParent(Path dataDirectory) {
-    Path parent = dataDirectory.getParent();
+    Path parent = DurableFiles.parent(dataDirectory);
     if (Files.isDirectory(parent)) {
       return;
     }

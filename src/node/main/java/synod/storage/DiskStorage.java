@@ -1,13 +1,17 @@
 package synod.storage;
 
+import static java.util.Objects.requireNonNull;
+
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import synod.concurrent.Causes;
 import synod.node.config.NodeConfig;
 import synod.paxos.DiskHistory;
 import synod.paxos.DurableRecord;
@@ -47,7 +51,7 @@ public final class DiskStorage implements NodeStorage {
    * The learner's state; null while its files cannot be opened. It is replaced when a snapshot is
    * installed and after an incomplete commit. Used only by the learner.
    */
-  private StateStorage state;
+  private @Nullable StateStorage state;
 
   private final AcceptorLogWriter writer;
   private final LearnerLog learnerLog;
@@ -202,17 +206,15 @@ public final class DiskStorage implements NodeStorage {
       state.close();
       state = null;
     }
-    if (state == null) {
-      openStateAgain();
-    }
-    return state;
+    return state == null ? openStateAgain() : state;
   }
 
-  private void openStateAgain() {
+  private StateStorage openStateAgain() {
     try {
       state = directory.openState();
+      return state;
     } catch (StorageRefusedException e) {
-      throw TransientStorageFailure.or(e.getMessage(), e);
+      throw TransientStorageFailure.or(Causes.message(e), e);
     }
   }
 
@@ -222,24 +224,28 @@ public final class DiskStorage implements NodeStorage {
   }
 
   private final class LearnerState implements DiskSnapshots.State {
+    private StateStorage opened() {
+      return requireNonNull(state, "the state could not be opened again");
+    }
+
     @Override
     public Supplier<PinnedFiles> pin() {
-      return state.pin();
+      return opened().pin();
     }
 
     @Override
     public void dropDeleted() {
-      state.dropDeleted();
+      opened().dropDeleted();
     }
 
     @Override
     public long applied() {
-      return StoredPosition.read(state).applied();
+      return StoredPosition.read(opened()).applied();
     }
 
     @Override
     public void replace(Runnable meanwhile) {
-      state.close();
+      opened().close();
       state = null;
       try {
         meanwhile.run();

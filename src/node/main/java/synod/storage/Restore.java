@@ -102,7 +102,7 @@ public final class Restore {
     try {
       identify(restored, config, Files.readString(restored.resolve(ORIGIN)));
       Files.move(restored, data);
-      DurableFiles.syncDirectory(data.toAbsolutePath().getParent());
+      DurableFiles.syncDirectory(DurableFiles.parent(data));
       Files.delete(data.resolve(ORIGIN));
     } catch (IOException e) {
       throw new StorageRefusedException("restored data in " + restored + " can't be used: " + e, e);

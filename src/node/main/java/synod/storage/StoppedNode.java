@@ -1,5 +1,7 @@
 package synod.storage;
 
+import static java.util.Objects.requireNonNull;
+
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
@@ -56,7 +58,7 @@ public final class StoppedNode {
         Identity.clusterIdIn(data)
             .ifPresent(id -> Renumbering.carryOut(state, ClusterId.formedAtMillis(id)));
         replay(log, new KvStateMachine(state, FormatVersion.LATEST, views));
-        try (ReadView view = views.pin()) {
+        try (ReadView view = requireNonNull(views.pin())) {
           write(view, file);
         }
       }

@@ -9,6 +9,7 @@ import io.netty.handler.codec.ByteToMessageDecoder;
 import io.netty.handler.codec.CorruptedFrameException;
 import java.net.InetSocketAddress;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -54,7 +55,7 @@ final class AkkaConnection extends ByteToMessageDecoder {
   private final Target target;
 
   /** The connection to Akka; null until the first frame is complete. */
-  private Channel akka;
+  private @Nullable Channel akka;
 
   private boolean hasFailed;
 
@@ -102,7 +103,7 @@ final class AkkaConnection extends ByteToMessageDecoder {
       return;
     }
     if (akka == null) {
-      connect(context.channel());
+      akka = connect(context.channel());
     }
     if (akka.isWritable()) {
       akka.write(in.readBytes(bytes), akka.voidPromise());
@@ -120,15 +121,16 @@ final class AkkaConnection extends ByteToMessageDecoder {
     }
   }
 
-  private void connect(Channel peer) {
+  private Channel connect(Channel peer) {
     port.identified(peer);
     target.open().add(peer);
     int maxQueuedBytes = target.maxFrameBytes() + target.maxFrameBytes() / 4;
     ChannelFuture connected = port.connect(target.address(), maxQueuedBytes, new Discard());
-    akka = connected.channel();
-    connected.addListener(done -> akka.flush());
-    akka.closeFuture().addListener(closed -> peer.close());
-    peer.closeFuture().addListener(closed -> akka.close());
+    Channel local = connected.channel();
+    connected.addListener(done -> local.flush());
+    local.closeFuture().addListener(closed -> peer.close());
+    peer.closeFuture().addListener(closed -> local.close());
+    return local;
   }
 
   @Override

@@ -6,6 +6,7 @@ import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.handler.timeout.ReadTimeoutHandler;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import synod.bytes.ByteReader;
@@ -36,14 +37,14 @@ final class InboundConnection extends SimpleChannelInboundHandler<byte[]> {
 
   private final PeerChannels channels;
   private final FrameCodec frames;
-  private String from;
-  private PeerTraffic traffic;
+  private @Nullable String from;
+  private @Nullable PeerTraffic traffic;
   private String cluster = "";
   private boolean isRefused;
   private long pongAt = System.nanoTime();
 
   /** The last heartbeat received for this node's proposer, or null. */
-  private Message.Heartbeat heartbeat;
+  private Message.@Nullable Heartbeat heartbeat;
 
   private long heartbeatAt;
 
@@ -68,11 +69,11 @@ final class InboundConnection extends SimpleChannelInboundHandler<byte[]> {
     int kind = reader.oneByte();
     if (isRefused) {
       return;
-    } else if (from == null) {
+    } else if (from == null || traffic == null) {
       onHello(context, kind, reader);
     } else if (kind == Frame.MESSAGE) {
       traffic.received.addAndGet(frame.length);
-      onMessage(reader);
+      onMessage(from, traffic, reader);
     } else if (kind == Frame.PING && context.channel().isWritable()) {
       channels.loop().write(context.channel(), Frame.of(Frame.ECHO, reader.varint()));
     } else if (kind == Frame.CLUSTER) {
@@ -107,6 +108,7 @@ final class InboundConnection extends SimpleChannelInboundHandler<byte[]> {
   @Override
   public void channelReadComplete(ChannelHandlerContext context) {
     if (frames.isIncomplete()
+        && from != null
         && heartbeat != null
         && System.nanoTime() - heartbeatAt < TimeUnit.SECONDS.toNanos(REDELIVERY_SECONDS)) {
       channels.local().receive(from, Role.PROPOSER, heartbeat);
@@ -152,7 +154,7 @@ final class InboundConnection extends SimpleChannelInboundHandler<byte[]> {
    * Handles a message. Drops messages from other clusters, and messages of unknown kinds, which a
    * newer version may send.
    */
-  private void onMessage(ByteReader reader) {
+  private void onMessage(String from, PeerTraffic traffic, ByteReader reader) {
     String own = channels.local().clusterId();
     if (own.isEmpty() || cluster.isEmpty()) {
       return;

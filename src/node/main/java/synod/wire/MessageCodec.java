@@ -1,5 +1,7 @@
 package synod.wire;
 
+import static java.util.Objects.requireNonNull;
+
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -240,7 +242,7 @@ public final class MessageCodec {
   /** Appends a message and its destination role to the writer. */
   static void write(ByteWriter to, Role role, Message message) {
 
-    Kind kind = BY_TYPE.get(message.getClass());
+    Kind kind = requireNonNull(BY_TYPE.get(message.getClass()));
     kind.write().accept(to.oneByte(ROLES.indexOf(role)).oneByte(kind.number()), message);
   }
 

@@ -1,5 +1,7 @@
 package synod.wire;
 
+import static java.util.Objects.requireNonNull;
+
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
@@ -11,6 +13,7 @@ import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetSocketAddress;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import synod.bytes.ByteReader;
@@ -62,12 +65,12 @@ final class OutboundConnection {
   private final PeerTraffic traffic;
 
   /** The peer; null once its address has changed or it is no longer known. */
-  private PeerChannels.Peer peer;
+  private PeerChannels.@Nullable Peer peer;
 
   /** The current attempt or connection; null during the delay before a retry, and when idle. */
-  private Attempt attempt;
+  private @Nullable Attempt attempt;
 
-  private Future<?> retry;
+  private @Nullable Future<?> retry;
   private volatile boolean isUp;
 
   /** Whether a connection was needed since the last attempt began. */
@@ -96,8 +99,12 @@ final class OutboundConnection {
    * @param next the peer's new record; null if it is no longer known
    * @return false if this connection has ended permanently, because the address has changed
    */
-  boolean update(PeerChannels.Peer next) {
-    boolean stays = next != null && next.host().equals(peer.host()) && next.port() == peer.port();
+  boolean update(PeerChannels.@Nullable Peer next) {
+    boolean stays =
+        peer != null
+            && next != null
+            && next.host().equals(peer.host())
+            && next.port() == peer.port();
     peer = stays ? next : null;
     if (!stays && attempt != null) {
       attempt.end(0);
@@ -120,7 +127,7 @@ final class OutboundConnection {
   }
 
   void write(ByteWriter frame) {
-    if (isUp && attempt.dialed.channel().isWritable()) {
+    if (isUp && attempt != null && attempt.channel().isWritable()) {
       attempt.write(frame);
       traffic.sent.addAndGet(frame.size());
     } else {
@@ -131,8 +138,8 @@ final class OutboundConnection {
   /** A frame that is skipped here is not counted as dropped, because the store does not need it. */
   void writeUnlessCongested(ByteWriter frame) {
     if (isUp
-        && MAX_WAITING_BYTES - attempt.dialed.channel().bytesBeforeUnwritable()
-            <= CONGESTED_BYTES) {
+        && attempt != null
+        && MAX_WAITING_BYTES - attempt.channel().bytesBeforeUnwritable() <= CONGESTED_BYTES) {
       write(frame);
     }
   }
@@ -149,7 +156,7 @@ final class OutboundConnection {
     boolean isNewProcess = heardIncarnation != incarnation;
     heardIncarnation = incarnation;
     isRequested = true;
-    if (isUp) {
+    if (isUp && attempt != null) {
       attempt.checkSilence();
     } else if (attempt != null && isNewProcess && attempt.isDialing()) {
       attempt.end(0);
@@ -188,8 +195,8 @@ final class OutboundConnection {
   /** One connection attempt, from the address lookup until the connection is closed. */
   private final class Attempt extends SimpleChannelInboundHandler<byte[]> {
     private final long createdAt = System.nanoTime();
-    private ChannelFuture dialed;
-    private Future<?> pings;
+    private @Nullable ChannelFuture dialed;
+    private @Nullable Future<?> pings;
     private int silentPings;
     private long peerIncarnation;
     private String announcedCluster = "";
@@ -205,6 +212,11 @@ final class OutboundConnection {
       dialed = channels.port().connect(address, MAX_WAITING_BYTES, frames, this);
       // If no socket could be created, Netty notifies the listener on another thread.
       dialed.addListener(done -> channels.loop().execute(() -> onDialed(done)));
+    }
+
+    /** The connection, which exists once the address has been resolved. */
+    Channel channel() {
+      return requireNonNull(dialed).channel();
     }
 
     boolean isDialing() {
@@ -236,9 +248,7 @@ final class OutboundConnection {
     private void ping() {
       silentPings++;
       if (isUp) {
-        channels
-            .loop()
-            .write(dialed.channel(), Frame.of(Frame.PING, System.nanoTime() - createdAt));
+        channels.loop().write(channel(), Frame.of(Frame.PING, System.nanoTime() - createdAt));
       }
       checkSilence();
     }
@@ -249,14 +259,14 @@ final class OutboundConnection {
         end(RETRY_MILLIS);
       } else if (isUp
           && silentPings > (isReplaced ? MAX_SILENT_PINGS_IF_REPLACED : MAX_SILENT_PINGS)) {
-        LOG.info("{} does not answer at {}: reconnecting", name, dialed.channel().remoteAddress());
+        LOG.info("{} does not answer at {}: reconnecting", name, channel().remoteAddress());
         silentIncarnation = peerIncarnation;
         end(0);
       }
     }
 
     void write(ByteWriter frame) {
-      Channel channel = dialed.channel();
+      Channel channel = channel();
       String cluster = channels.local().clusterId();
       if (!cluster.equals(announcedCluster)) {
         announcedCluster = cluster;

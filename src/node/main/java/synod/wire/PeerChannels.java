@@ -1,5 +1,7 @@
 package synod.wire;
 
+import static java.util.Objects.requireNonNull;
+
 import io.netty.channel.Channel;
 import java.net.InetSocketAddress;
 import java.util.Collections;
@@ -10,6 +12,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import synod.bytes.ByteWriter;
@@ -170,7 +173,7 @@ public final class PeerChannels {
   /**
    * Returns the connection to a peer if it is up; otherwise requests a connection and returns null.
    */
-  private OutboundConnection connected(String peer) {
+  private @Nullable OutboundConnection connected(String peer) {
     OutboundConnection link = links.get(peer);
     if (link != null && !link.request()) {
       link.countDropped();
@@ -264,6 +267,6 @@ public final class PeerChannels {
     inbound
         .computeIfAbsent(hello.from(), peer -> new ConnectionLimit(MAX_INBOUND_PER_PEER))
         .add(connection);
-    links.get(hello.from()).heardFrom(hello.incarnation());
+    requireNonNull(links.get(hello.from())).heardFrom(hello.incarnation());
   }
 }

@@ -24,6 +24,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -50,7 +51,7 @@ public final class PeerPort {
   private final ConnectionLimit unidentified = new ConnectionLimit(MAX_UNIDENTIFIED);
 
   /** The destination of forwarded Akka connections; null until Akka is listening. */
-  private volatile AkkaConnection.Target akka;
+  private volatile AkkaConnection.@Nullable Target akka;
 
   public PeerPort(NodeLoop loop, Optional<Encryption> encryption) {
     this.loop = loop;

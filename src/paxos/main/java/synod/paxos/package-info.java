@@ -5,7 +5,4 @@
  *
  * <p>Internal API: may change in any release.
  */
-@NullMarked
 package synod.paxos;
-
-import org.jspecify.annotations.NullMarked;

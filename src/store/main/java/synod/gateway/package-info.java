@@ -3,7 +3,4 @@
  *
  * <p>Internal API: may change in any release.
  */
-@NullMarked
 package synod.gateway;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,6 +1,9 @@
 package synod.store;
 
+import static java.util.Objects.requireNonNull;
+
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 import synod.model.KeyRange;
 import synod.model.Transaction;
 import synod.model.internal.AccessControl;
@@ -43,10 +46,10 @@ final class CommandExecutor implements Command.Visitor<Result> {
   private MemberAttributes attributes;
 
   /** The members of the next epoch if the current entry has replaced them; otherwise null. */
-  private byte[] nextMembers;
+  private byte @Nullable [] nextMembers;
 
   /** The remaining budget for transaction comparisons in the current log entry. */
-  private ScanBudget scans;
+  private ScanBudget scans = new ScanBudget();
 
   /** The sender of the command being executed. */
   private Principal principal = Principal.NODE;
@@ -166,7 +169,7 @@ final class CommandExecutor implements Command.Visitor<Result> {
     return new Result.Applied(keys.revision(), 0, null);
   }
 
-  private static boolean holds(Command.Condition condition, KeyVersion present) {
+  private static boolean holds(Command.Condition condition, @Nullable KeyVersion present) {
     if (condition instanceof Command.Condition.ModRevision expected) {
       return expected.revision() == (present == null ? 0 : present.modRevision());
     }
@@ -174,7 +177,7 @@ final class CommandExecutor implements Command.Visitor<Result> {
         || (condition instanceof Command.Condition.Absent) == (present == null);
   }
 
-  private static Result conditionFailed(KeyVersion present) {
+  private static Result conditionFailed(@Nullable KeyVersion present) {
     return new Result.ConditionFailed(present == null ? 0 : present.modRevision());
   }
 
@@ -216,7 +219,7 @@ final class CommandExecutor implements Command.Visitor<Result> {
     leases.visitKeys(
         id,
         key -> {
-          keys.delete(keys.get(key));
+          keys.delete(requireNonNull(keys.get(key)));
           return true;
         });
     leases.remove(id);
@@ -263,7 +266,7 @@ final class CommandExecutor implements Command.Visitor<Result> {
    * Checks whether a key may move between two leases (0 means no lease). Returns the error result,
    * or null if the move is allowed.
    */
-  private Result leaseRefusal(long from, long to) {
+  private @Nullable Result leaseRefusal(long from, long to) {
     if (to != 0 && !leases.isOpen(to)) {
       return new Result.LeaseNotFound();
     }
@@ -274,7 +277,7 @@ final class CommandExecutor implements Command.Visitor<Result> {
    * Returns an error result if the sender may not write the first {@code limit} keys of a lease;
    * otherwise null.
    */
-  private Result writeRefusal(long lease, long limit) {
+  private @Nullable Result writeRefusal(long lease, long limit) {
     if (!isRestricted()) {
       return null;
     }

@@ -1,9 +1,12 @@
 package synod.store;
 
+import static java.util.Objects.requireNonNull;
+
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 import synod.model.internal.Command;
 import synod.model.internal.KvLimits;
 import synod.model.internal.Result;
@@ -143,7 +146,7 @@ final class EntryApplier {
       time = advance(time, contents.timestampMillis());
       for (CommandCodec.Batch batch : contents.batches()) {
         for (SessionCommand sent : batch.commands()) {
-          Session session = sessions.get(sent.session());
+          Session session = sent.session() == null ? null : sessions.get(sent.session());
           boolean isRetry = session != null && session.keeps(sent.sequence());
           if (isRetry || !executor.needsNoReads(sent.command())) {
             return false;
@@ -194,7 +197,8 @@ final class EntryApplier {
    * @param results null if no caller on this node is waiting for the result
    * @return null for a retry whose stored result was not loaded
    */
-  private Result applyOnce(SessionCommand sent, SessionId opened, String node, Results results) {
+  private @Nullable Result applyOnce(
+      SessionCommand sent, SessionId opened, String node, @Nullable Results results) {
     Command command = sent.command().bare();
     if (command instanceof Command.OpenSession open) {
       Session.Holder holder =
@@ -206,7 +210,7 @@ final class EntryApplier {
     if (!KvLimits.inWindow(sent.sequence(), sent.acknowledged())) {
       return new Result.OutsideWindow();
     }
-    Session session = sessions.get(sent.session());
+    Session session = sessions.get(requireNonNull(sent.session()));
     if (session == null || !session.admits(sent.command(), node, executor.access())) {
       return new Result.SessionExpired();
     }

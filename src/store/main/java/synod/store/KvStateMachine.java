@@ -1,5 +1,7 @@
 package synod.store;
 
+import static java.util.Objects.requireNonNull;
+
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
@@ -234,7 +236,7 @@ public final class KvStateMachine {
   /** Answers a query from the latest view: see {@link ReadView#read}. */
   public Query.Answer read(Query query) {
     requireUsable();
-    try (ReadView view = views.pin()) {
+    try (ReadView view = requireNonNull(views.pin())) {
       return view.read(query);
     }
   }

@@ -4,6 +4,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.LinkedHashSet;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Passes {@link ReadView}s from the state machine to readers. Thread-safe.
@@ -17,7 +18,7 @@ import java.util.Set;
  * reservation was made. The view contains everything that was readable at the start of that slot.
  */
 public final class ReadViews implements AutoCloseable {
-  private ReadView latest;
+  private @Nullable ReadView latest;
 
   /** The number of compactions that have been published. */
   private long compactions;
@@ -46,7 +47,7 @@ public final class ReadViews implements AutoCloseable {
   }
 
   /** Returns the latest view, which the caller must close; null if no view has been published. */
-  public synchronized ReadView pin() {
+  public synchronized @Nullable ReadView pin() {
     return latest == null ? null : latest.pin();
   }
 
@@ -94,7 +95,7 @@ public final class ReadViews implements AutoCloseable {
      *
      * @param slot the slot in which the write was applied
      */
-    public ReadView pin(long slot) {
+    public @Nullable ReadView pin(long slot) {
       synchronized (ReadViews.this) {
         for (ReadView view : retained) {
           if (view.applied() >= slot) {

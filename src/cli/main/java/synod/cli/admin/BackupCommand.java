@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.IDefaultValueProvider;
@@ -52,7 +53,7 @@ public final class BackupCommand extends StoreCommand {
    */
   static final class DefaultTimeout implements IDefaultValueProvider {
     @Override
-    public String defaultValue(ArgSpec option) {
+    public @Nullable String defaultValue(ArgSpec option) {
       return option instanceof OptionSpec known && known.longestName().equals("--timeout")
           ? "60s"
           : null;

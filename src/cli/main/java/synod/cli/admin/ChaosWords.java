@@ -11,6 +11,7 @@ import picocli.CommandLine.TypeConversionException;
 import synod.cli.io.Durations;
 import synod.cli.io.JsonOutput;
 import synod.cli.io.UsageException;
+import synod.concurrent.Causes;
 import synod.paxos.Role;
 
 /**
@@ -83,7 +84,7 @@ final class ChaosWords {
     try {
       return new Durations().convert(text);
     } catch (TypeConversionException e) {
-      throw new UsageException(e.getMessage());
+      throw new UsageException(Causes.message(e));
     }
   }
 }

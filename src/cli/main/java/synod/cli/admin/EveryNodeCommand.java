@@ -2,6 +2,7 @@ package synod.cli.admin;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ExitCode;
 import synod.cli.remote.NodeAnswers;
 import synod.cli.remote.NodeAnswers.NodeAnswer;
@@ -15,7 +16,7 @@ abstract class EveryNodeCommand extends StoreCommand {
    *
    * @param body the request body, or null for none
    */
-  final List<NodeAnswer> askAll(String method, String target, JsonNode body) {
+  final List<NodeAnswer> askAll(String method, String target, @Nullable JsonNode body) {
     return NodeAnswers.ask(
         access().nodes(), PresentMembers.addresses(access()), timeout(), method, target, body);
   }

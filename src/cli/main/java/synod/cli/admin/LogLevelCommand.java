@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 import synod.cli.io.JsonOutput;
@@ -27,14 +28,14 @@ public final class LogLevelCommand extends EveryNodeCommand {
       arity = "0..1",
       paramLabel = "LOGGER",
       description = "root, or a prefix of logger names, as in synod or synod.node.")
-  private String logger;
+  private @Nullable String logger;
 
   @Parameters(
       index = "1",
       arity = "0..1",
       paramLabel = "LEVEL",
       description = "trace, debug, info, warn, error, or inherit.")
-  private String level;
+  private @Nullable String level;
 
   @Override
   public int run() {
@@ -42,7 +43,7 @@ public final class LogLevelCommand extends EveryNodeCommand {
       throw new UsageException("log-level takes a logger and its level, or nothing");
     }
     List<NodeAnswer> answers =
-        logger == null
+        logger == null || level == null
             ? askAll("GET", "/v1/log-level", null)
             : askAll(
                 "PUT",

@@ -3,6 +3,7 @@ package synod.cli.admin;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -36,7 +37,7 @@ public final class SessionsCommand extends StoreCommand {
       names = "--client",
       paramLabel = "ADDRESS",
       description = "Select only the sessions of this client.")
-  private String client;
+  private @Nullable String client;
 
   @Option(
       names = "--close",

@@ -1,5 +1,7 @@
 package synod.cli.etcd;
 
+import static java.util.Objects.requireNonNull;
+
 import java.math.BigDecimal;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -183,7 +185,7 @@ public final class EtcdFlags {
     try {
       return text(name).map(value -> new BigDecimal(value).longValueExact());
     } catch (NumberFormatException | ArithmeticException e) {
-      throw invalid(name, given.get(name), "is not a number");
+      throw invalid(name, text(name).orElseThrow(), "is not a number");
     }
   }
 
@@ -199,7 +201,7 @@ public final class EtcdFlags {
       if (!part.region(at, text.length()).lookingAt()) {
         throw invalid(name, text, "must be like 500ms, 10m or 1h30m");
       }
-      nanos += Double.parseDouble(part.group(1)) * NANOS.get(part.group(2));
+      nanos += Double.parseDouble(part.group(1)) * requireNonNull(NANOS.get(part.group(2)));
     }
     return Duration.ofNanos((long) nanos);
   }

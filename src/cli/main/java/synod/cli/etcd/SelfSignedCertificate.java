@@ -41,7 +41,7 @@ final class SelfSignedCertificate {
         Path directory = Files.createTempDirectory(NAME);
         try {
           String pem = generate(directory.resolve("keys"), hosts, years);
-          DurableFiles.createDirectories(file.toAbsolutePath().getParent());
+          DurableFiles.createDirectories(DurableFiles.parent(file));
           DurableFiles.replace(file, pem);
         } finally {
           DurableFiles.deleteTree(directory);

@@ -14,6 +14,7 @@ import java.util.Optional;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLParameters;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The HTTP/1.1 client used by all commands, tests and benchmarks. Supports TLS and bearer tokens.
@@ -65,7 +66,7 @@ public final class Http {
    *
    * @param json a JSON tree, map or record; null for no body
    */
-  public static HttpRequest.Builder request(String method, String url, Object json) {
+  public static HttpRequest.Builder request(String method, String url, @Nullable Object json) {
     return json == null
         ? request(url).method(method, BodyPublishers.noBody())
         : request(url)

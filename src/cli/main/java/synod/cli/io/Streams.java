@@ -6,6 +6,7 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A command's input and output. These are byte streams, because stored values may be binary. Text
@@ -13,7 +14,7 @@ import java.nio.charset.StandardCharsets;
  *
  * @param in the input; null if values can't be read from standard input
  */
-public record Streams(InputStream in, OutputStream out, Format format) {
+public record Streams(@Nullable InputStream in, OutputStream out, Format format) {
   /** Format of printed values. */
   public enum Format {
     /** Values are printed unchanged, for use by other programs. */

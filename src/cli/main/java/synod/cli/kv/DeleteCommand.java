@@ -1,6 +1,7 @@
 package synod.cli.kv;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -31,7 +32,7 @@ public final class DeleteCommand extends WriteCommand {
       names = "--if-revision",
       paramLabel = "N",
       description = "Delete only if the key is at this revision.")
-  private Long revision;
+  private @Nullable Long revision;
 
   @Option(
       names = "--prefix",

@@ -1,5 +1,6 @@
 package synod.cli.kv;
 
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.Mixin;
@@ -27,7 +28,7 @@ public final class GetCommand extends StoreCommand {
       names = "--revision",
       paramLabel = "N",
       description = "Read the value as of this store revision.")
-  private Long revision;
+  private @Nullable Long revision;
 
   @Mixin private ReadOption read;
 

@@ -3,6 +3,7 @@ package synod.cli.kv;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.Mixin;
@@ -70,7 +71,7 @@ public final class ListCommand extends StoreCommand {
       names = "--revision",
       paramLabel = "N",
       description = "List the keys as of this store revision.")
-  private Long revision;
+  private @Nullable Long revision;
 
   @Mixin private ReadOption read;
 

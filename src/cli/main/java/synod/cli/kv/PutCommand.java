@@ -1,5 +1,6 @@
 package synod.cli.kv;
 
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -31,13 +32,13 @@ public final class PutCommand extends WriteCommand {
       arity = "0..1",
       paramLabel = "VALUE",
       description = "The value to store.")
-  private String value;
+  private @Nullable String value;
 
   @Option(
       names = "--file",
       paramLabel = "FILE",
       description = "Read the value from a file, or from standard input if FILE is -.")
-  private String file;
+  private @Nullable String file;
 
   @ArgGroup private When when = new When();
 
@@ -45,7 +46,7 @@ public final class PutCommand extends WriteCommand {
       names = "--lease",
       paramLabel = "ID",
       description = "Attach the key to this lease, given in hexadecimal as etcdctl prints it.")
-  private String lease;
+  private @Nullable String lease;
 
   private static final class When {
     @Option(
@@ -53,7 +54,7 @@ public final class PutCommand extends WriteCommand {
         paramLabel = "N",
         description =
             "Write only if the key is at this revision; 0 means that the key must not exist.")
-    private Long revision;
+    private @Nullable Long revision;
 
     @Option(names = "--if-absent", description = "Write only if the key does not exist.")
     private boolean absent;
@@ -75,7 +76,7 @@ public final class PutCommand extends WriteCommand {
         value != null
             ? Text.utf8(value)
             : file != null ? ValueFile.read(file, streams().in()) : piped();
-    return put(key, bytes, when.addTo(options()).withLease(lease == null ? 0 : leaseId()));
+    return put(key, bytes, when.addTo(options()).withLease(lease == null ? 0 : leaseId(lease)));
   }
 
   /**
@@ -92,7 +93,7 @@ public final class PutCommand extends WriteCommand {
     return bytes;
   }
 
-  private long leaseId() {
+  private static long leaseId(String lease) {
     if (!lease.matches("0*[1-9a-fA-F]\\p{XDigit}{0,15}")) {
       throw new UsageException(lease + " is not a lease id, as printed by etcdctl lease grant");
     }

@@ -1,10 +1,13 @@
 package synod.cli.kv;
 
+import static java.util.Objects.requireNonNull;
+
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import org.jspecify.annotations.Nullable;
 import synod.cli.io.CommandFailedException;
 import synod.cli.io.UsageException;
 import synod.model.internal.RequestLimits;
@@ -22,12 +25,14 @@ final class ValueFile {
    * @param standardInput null if values can't be read from standard input
    * @throws CommandFailedException if the value can't be read or is too large
    */
-  static byte[] read(String file, InputStream standardInput) {
+  static byte[] read(String file, @Nullable InputStream standardInput) {
     if (file.equals(STANDARD_INPUT) && standardInput == null) {
       throw new UsageException("values can't be read from the standard input here");
     }
     try (InputStream in =
-        file.equals(STANDARD_INPUT) ? standardInput : Files.newInputStream(Path.of(file))) {
+        file.equals(STANDARD_INPUT)
+            ? requireNonNull(standardInput)
+            : Files.newInputStream(Path.of(file))) {
       byte[] value = in.readNBytes(RequestLimits.HIGHEST.maxBytes() + 1);
       if (value.length > RequestLimits.HIGHEST.maxBytes()) {
         throw new CommandFailedException(

@@ -1,11 +1,14 @@
 package synod.cli.kv;
 
+import static java.util.Objects.requireNonNull;
+
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.Option;
@@ -22,6 +25,7 @@ import synod.client.SynodClient;
 import synod.client.Watch;
 import synod.client.config.ClientSettings;
 import synod.client.exception.RefusedException;
+import synod.concurrent.Causes;
 import synod.model.KeyChange;
 import synod.model.Reason;
 
@@ -52,7 +56,7 @@ public final class WatchCommand extends StoreCommand {
       names = "--from",
       paramLabel = "REVISION",
       description = "The first revision to print (otherwise only new changes).")
-  private Long from;
+  private @Nullable Long from;
 
   @Option(
       names = "--count",
@@ -120,7 +124,7 @@ public final class WatchCommand extends StoreCommand {
     } catch (InterruptedException e) {
       throw new CancelledException(e);
     } catch (ExecutionException e) {
-      throw new RefusedException(Reason.INVALID, e.getCause().getMessage(), e);
+      throw new RefusedException(Reason.INVALID, Causes.message(requireNonNull(e.getCause())), e);
     }
   }
 

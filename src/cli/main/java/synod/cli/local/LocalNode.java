@@ -14,6 +14,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.BooleanSupplier;
 import javax.net.ssl.SSLHandshakeException;
+import org.jspecify.annotations.Nullable;
 import synod.cli.io.CommandFailedException;
 import synod.cli.io.Http;
 import synod.cli.io.HttpAnswer;
@@ -65,7 +66,7 @@ public final class LocalNode implements HttpNode {
    * The HTTP client. It is created lazily, so that a node can be stopped even if its TLS files have
    * been deleted.
    */
-  private volatile Http http;
+  private volatile @Nullable Http http;
 
   LocalNode(NodeConfig.Node config, LocalAccess access, LocalFiles files, NodeLauncher launcher) {
     this.config = config;

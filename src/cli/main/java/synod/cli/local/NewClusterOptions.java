@@ -1,6 +1,7 @@
 package synod.cli.local;
 
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 import synod.node.config.Ports;
 
@@ -12,7 +13,7 @@ public final class NewClusterOptions {
       names = "--nodes",
       paramLabel = "N",
       description = "Number of nodes in a new cluster (5).")
-  private Integer nodes;
+  private @Nullable Integer nodes;
 
   @Option(names = "--free-ports", description = "Use free ports instead of the default ports.")
   private boolean freePorts;
@@ -32,7 +33,7 @@ public final class NewClusterOptions {
   private int httpPort;
 
   /** Requested number of nodes; null if not given. */
-  public Integer nodes() {
+  public @Nullable Integer nodes() {
     return nodes;
   }
 

@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 import synod.cli.io.CommandFailedException;
 
 /**
@@ -25,7 +26,10 @@ import synod.cli.io.CommandFailedException;
  * @param build the {@code synod.jar} of the build to start; null for the running build
  */
 public record NodeLauncher(
-    String mainClass, List<String> jvmFlags, Map<String, List<String>> wrappers, Path build) {
+    String mainClass,
+    List<String> jvmFlags,
+    Map<String, List<String>> wrappers,
+    @Nullable Path build) {
   /** A launcher that starts nodes in the same way as {@code scripts/synod node}. */
   public static final NodeLauncher REAL = new NodeLauncher("synod.cli.Main", List.of());
 

@@ -1,31 +1,32 @@
 package synod.cli.member;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 import synod.cli.io.JsonOutput;
 
 /** Options for the address of a new or moved member. */
 final class AddressOptions {
   @Option(names = "--host", paramLabel = "HOST", description = "The node's host name or address.")
-  private String host;
+  private @Nullable String host;
 
   @Option(
       names = "--akka-port",
       paramLabel = "PORT",
       description = "Port for other nodes (same as the first member's).")
-  private Integer akkaPort;
+  private @Nullable Integer akkaPort;
 
   @Option(
       names = "--http-port",
       paramLabel = "PORT",
       description = "Port for clients (same as the first member's).")
-  private Integer httpPort;
+  private @Nullable Integer httpPort;
 
   @Option(
       names = "--etcd-port",
       paramLabel = "PORT",
       description = "Port for etcd clients (same as the first member's).")
-  private Integer etcdPort;
+  private @Nullable Integer etcdPort;
 
   boolean hasHost() {
     return host != null;

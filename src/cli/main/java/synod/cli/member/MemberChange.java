@@ -2,6 +2,7 @@ package synod.cli.member;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.time.Duration;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 import synod.cli.io.Durations;
 import synod.cli.io.Http;
@@ -33,14 +34,14 @@ abstract class MemberChange extends StoreCommand {
       order = 46,
       paramLabel = "N",
       description = "Size of a phase-1 quorum (default: a majority).")
-  private Integer phase1;
+  private @Nullable Integer phase1;
 
   @Option(
       names = "--phase2",
       order = 47,
       paramLabel = "N",
       description = "Size of a phase-2 quorum (default: a majority).")
-  private Integer phase2;
+  private @Nullable Integer phase2;
 
   private final long began = System.nanoTime();
 

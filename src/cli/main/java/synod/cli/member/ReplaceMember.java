@@ -1,6 +1,7 @@
 package synod.cli.member;
 
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
@@ -22,7 +23,7 @@ final class ReplaceMember extends MemberChange {
       arity = "0..1",
       paramLabel = "NEW",
       description = "The replacement; needs --host if it is not a member yet.")
-  private String successor;
+  private @Nullable String successor;
 
   @Mixin private AddressOptions address;
 

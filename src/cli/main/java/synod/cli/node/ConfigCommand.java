@@ -5,6 +5,7 @@ import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.Mixin;
@@ -49,7 +50,10 @@ public final class ConfigCommand {
     private boolean json;
 
     private record Found(
-        String node, List<EffectiveSetting> settings, String fingerprint, List<String> problems) {}
+        String node,
+        List<EffectiveSetting> settings,
+        @Nullable String fingerprint,
+        List<String> problems) {}
 
     @Override
     public Integer call() {

@@ -5,6 +5,7 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 import synod.node.config.ConfigFiles;
 import synod.node.config.ConfigurationException;
@@ -15,19 +16,19 @@ class ConfigOptions {
       names = "--cluster",
       paramLabel = "FILE",
       description = "The members of the cluster, instead of the built-in cluster.conf.")
-  private Path clusterFile;
+  private @Nullable Path clusterFile;
 
   @Option(
       names = "--config",
       paramLabel = "FILE",
       description = "Settings that override the built-in application.conf.")
-  private Path configFile;
+  private @Nullable Path configFile;
 
   @Option(
       names = "--data",
       paramLabel = "DIR",
       description = "Keep the node's data in DIR/NAME; short for -D synod.data-directory=DIR.")
-  private Path data;
+  private @Nullable Path data;
 
   @Option(
       names = "-D",

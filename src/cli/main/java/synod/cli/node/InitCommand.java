@@ -2,6 +2,7 @@ package synod.cli.node;
 
 import java.security.SecureRandom;
 import java.util.UUID;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -40,7 +41,7 @@ public final class InitCommand implements Runnable {
       names = "--cluster-id",
       paramLabel = "ID",
       description = "The cluster's id, as printed by the first init (default: a new random id).")
-  private UUID clusterId;
+  private @Nullable UUID clusterId;
 
   @Override
   public void run() {

@@ -12,6 +12,7 @@ import synod.cli.member.MemberList;
 import synod.cli.remote.Address;
 import synod.cli.remote.HttpNodes;
 import synod.client.exception.RefusedException;
+import synod.concurrent.Causes;
 import synod.node.config.ConfigReader;
 import synod.node.config.ConfigurationException;
 import synod.node.security.LocalAccess;
@@ -51,7 +52,7 @@ public final class Joining {
       throw new ConfigurationException(List.of(e.getMessage()));
     } catch (IOException | RefusedException e) {
       boolean mayNeedTls =
-          e.getMessage().contains("connection broke")
+          Causes.message(e).contains("connection broke")
               && ConfigReader.localAccess(settings).ca().isEmpty();
       String hint = mayNeedTls ? "; a node with TLS needs synod.security.tls, as by --config" : "";
       throw new CommandFailedException(name + " can't join: " + e.getMessage() + hint, e);

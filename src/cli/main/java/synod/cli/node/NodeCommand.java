@@ -2,6 +2,7 @@ package synod.cli.node;
 
 import com.typesafe.config.Config;
 import java.io.PrintWriter;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -38,7 +39,7 @@ public final class NodeCommand implements Runnable {
       paramLabel = "ADDRESS",
       description =
           "After synod member add, fetch the member list from this URL or HOST:PORT instead of using --cluster.")
-  private String member;
+  private @Nullable String member;
 
   private final Endpoint[] observers;
 

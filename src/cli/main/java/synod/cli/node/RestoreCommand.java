@@ -1,6 +1,9 @@
 package synod.cli.node;
 
+import static java.util.Objects.requireNonNull;
+
 import java.nio.file.Path;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -42,7 +45,7 @@ public final class RestoreCommand implements Runnable {
       arity = "0..1",
       paramLabel = "NAME",
       description = "The node's name in cluster.conf.")
-  private String name;
+  private @Nullable String name;
 
   @Mixin private ConfigOptions options;
 
@@ -50,7 +53,7 @@ public final class RestoreCommand implements Runnable {
       names = "--data-dir",
       paramLabel = "DIR",
       description = "The --data-dir of scripts/etcd; must be missing or empty.")
-  private Path etcdData;
+  private @Nullable Path etcdData;
 
   @Option(
       names = "--keep-revisions",
@@ -68,7 +71,7 @@ public final class RestoreCommand implements Runnable {
     NodeConfig config = name == null ? null : ConfigReader.read(options.load(), name);
     BackupFile backup = BackupFile.verify(file);
     if (config == null) {
-      new EtcdData(etcdData).restore(backup, revisions);
+      new EtcdData(requireNonNull(etcdData)).restore(backup, revisions);
     } else {
       DataDirectory.makeParent(config.dataDirectory());
       Restore.into(config, backup, revisions);

@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLContext;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 import synod.cli.io.Http;
 import synod.cli.io.HttpNode;
@@ -19,6 +20,7 @@ import synod.cli.local.LocalCluster;
 import synod.client.SynodClient;
 import synod.client.config.ClientSettings;
 import synod.client.exception.RefusedException;
+import synod.concurrent.Causes;
 import synod.node.config.ConfigFiles;
 import synod.node.config.ConfigReader;
 import synod.node.config.NodeConfig;
@@ -40,7 +42,7 @@ public final class ClusterAccess implements AutoCloseable {
       order = 50,
       paramLabel = "NAME",
       description = "Use only this node (otherwise any node, with failover to the others).")
-  private String only;
+  private @Nullable String only;
 
   @Option(
       names = "--cluster",
@@ -49,7 +51,7 @@ public final class ClusterAccess implements AutoCloseable {
       description =
           "The cluster file. Defaults to the file that cluster start created in this directory, then"
               + " /etc/synod/cluster.conf, then the built-in cluster.conf.")
-  private Path clusterFile;
+  private @Nullable Path clusterFile;
 
   @Option(
       names = "--http",
@@ -68,7 +70,7 @@ public final class ClusterAccess implements AutoCloseable {
       description =
           "File that contains only the access token for the nodes' HTTP API (or set"
               + " SYNOD_TOKEN_FILE).")
-  private Path tokenFile;
+  private @Nullable Path tokenFile;
 
   @Option(
       names = "--user",
@@ -78,7 +80,7 @@ public final class ClusterAccess implements AutoCloseable {
       description =
           "Log in as this user instead of using a token (or set SYNOD_USER). Prompts for the"
               + " password.")
-  private String user;
+  private @Nullable String user;
 
   @Option(
       names = "--password-file",
@@ -87,7 +89,7 @@ public final class ClusterAccess implements AutoCloseable {
       defaultValue = "${env:SYNOD_PASSWORD_FILE}",
       description =
           "Read the user's password from this file instead of prompting (or set SYNOD_PASSWORD_FILE).")
-  private Path passwordFile;
+  private @Nullable Path passwordFile;
 
   @Option(
       names = "--ca",
@@ -95,17 +97,17 @@ public final class ClusterAccess implements AutoCloseable {
       paramLabel = "FILE",
       defaultValue = "${env:SYNOD_CA}",
       description = "Use TLS, and verify the nodes with this CA certificate (or set SYNOD_CA).")
-  private Path ca;
+  private @Nullable Path ca;
 
   private final KnownKeys knownKeys = new KnownKeys();
-  private HttpNodes nodes;
-  private SynodClient client;
+  private @Nullable HttpNodes nodes;
+  private @Nullable SynodClient client;
 
   /** Supplies the bearer token. Set by {@link #nodes()}. */
-  private Optional<Supplier<String>> token;
+  private Optional<Supplier<String>> token = Optional.empty();
 
   /** The user's password. It is read lazily, because reading it may require a prompt. */
-  private String password;
+  private @Nullable String password;
 
   /** The nodes' HTTP API, for status and administration. */
   public HttpNodes nodes() {
@@ -164,7 +166,7 @@ public final class ClusterAccess implements AutoCloseable {
    * Returns a failure's message, and adds a hint if the likely cause is that the node requires TLS.
    */
   String explain(RuntimeException failure) {
-    String message = failure.getMessage();
+    String message = Causes.message(failure);
     boolean isBroken =
         message.contains("closed the connection") || message.contains("connection broke");
     return isBroken && ca == null ? message + "; a node with TLS needs --ca" : message;

@@ -1,6 +1,7 @@
 package synod.cli.remote;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.NullNode;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.http.HttpConnectTimeoutException;
@@ -12,6 +13,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import javax.net.ssl.SSLHandshakeException;
+import org.jspecify.annotations.Nullable;
 import synod.cli.io.Http;
 import synod.cli.io.HttpAnswer;
 import synod.cli.io.Waiting;
@@ -21,10 +23,14 @@ public final class NodeAnswers {
   /**
    * One node's answer, or the reason why there is none.
    *
-   * @param json the answer; null if the request failed
+   * @param json the answer; JSON null if the request failed
    * @param problem why the request failed; null if it succeeded
    */
-  public record NodeAnswer(Address node, JsonNode json, String problem) {
+  public record NodeAnswer(Address node, JsonNode json, @Nullable String problem) {
+    NodeAnswer(Address node, String problem) {
+      this(node, NullNode.getInstance(), problem);
+    }
+
     public boolean isOk() {
       return problem == null;
     }
@@ -43,7 +49,7 @@ public final class NodeAnswers {
       Duration timeout,
       String method,
       String target,
-      JsonNode body) {
+      @Nullable JsonNode body) {
     ExecutorService threads = Executors.newFixedThreadPool(nodes.size());
     try {
       List<CompletableFuture<NodeAnswer>> asked = new ArrayList<>();
@@ -63,13 +69,13 @@ public final class NodeAnswers {
       HttpAnswer answer = askWithRetry(http, node, request, timeout);
       return answer.status() == 200
           ? new NodeAnswer(node, answer.json(), null)
-          : new NodeAnswer(node, null, answer.problem());
+          : new NodeAnswer(node, answer.problem());
     } catch (ConnectException | HttpConnectTimeoutException e) {
-      return new NodeAnswer(node, null, "can't be reached");
+      return new NodeAnswer(node, "can't be reached");
     } catch (SSLHandshakeException e) {
-      return new NodeAnswer(node, null, "is not trusted: " + e.getMessage());
+      return new NodeAnswer(node, "is not trusted: " + e.getMessage());
     } catch (IOException e) {
-      return new NodeAnswer(node, null, "no answer");
+      return new NodeAnswer(node, "no answer");
     }
   }
 

@@ -1,9 +1,12 @@
 package synod.cli.remote;
 
+import static java.util.Objects.requireNonNull;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.Model.CommandSpec;
@@ -53,8 +56,8 @@ public abstract class StoreCommand implements Callable<Integer> {
   @Option(names = "--json", order = 61, description = "Print one JSON object.")
   private boolean json;
 
-  private ClusterAccess access;
-  private Streams streams;
+  private @Nullable ClusterAccess access;
+  private @Nullable Streams streams;
 
   /**
    * Sets the cluster connection and the I/O streams of this command. Called once, before the
@@ -73,9 +76,9 @@ public abstract class StoreCommand implements Callable<Integer> {
     try {
       return run();
     } catch (RefusedException e) {
-      return fail(ExitCode.SOFTWARE, access.explain(e));
+      return fail(ExitCode.SOFTWARE, access().explain(e));
     } catch (UnknownOutcomeException e) {
-      return fail(ExitCodes.UNKNOWN_OUTCOME, "outcome unknown: " + access.explain(e));
+      return fail(ExitCodes.UNKNOWN_OUTCOME, "outcome unknown: " + access().explain(e));
     } catch (UsageException e) {
       throw new ParameterException(spec.commandLine(), e.getMessage(), e);
     } catch (CancelledException e) {
@@ -86,7 +89,7 @@ public abstract class StoreCommand implements Callable<Integer> {
       // Close only a connection that this command owns. The console closes the connection that its
       // commands share.
       if (spec.mixins().containsKey(NODE_OPTIONS)) {
-        access.close();
+        access().close();
       }
     }
   }
@@ -105,7 +108,7 @@ public abstract class StoreCommand implements Callable<Integer> {
 
   /** Prints the result in the format that the user selected, and returns the exit code 0. */
   public final int print(JsonNode asJson, String asText) {
-    streams.line(json ? asJson.toString() : asText);
+    streams().line(json ? asJson.toString() : asText);
     return ExitCode.OK;
   }
 
@@ -116,21 +119,21 @@ public abstract class StoreCommand implements Callable<Integer> {
   }
 
   public final ClusterAccess access() {
-    return access;
+    return requireNonNull(access, "the command is not bound");
   }
 
   /** Returns the shared Java client. The command must not close it. */
   public final SynodClient client() {
-    return access.client(timeout);
+    return access().client(timeout);
   }
 
   /** Sends an idempotent request to any node, and returns the body of a successful answer. */
   public final JsonNode ask(String method, String target) {
-    return access.nodes().sendAny(method, target, timeout).expectOk().json();
+    return access().nodes().sendAny(method, target, timeout).expectOk().json();
   }
 
   public final Streams streams() {
-    return streams;
+    return requireNonNull(streams, "the command is not bound");
   }
 
   public final Duration timeout() {

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import java.time.Duration;
 import java.util.Base64;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import synod.cli.io.Http;
 import synod.cli.io.HttpAnswer;
 import synod.client.exception.RefusedException;
@@ -24,7 +25,7 @@ final class UserToken implements Supplier<String> {
   private final String credentials;
 
   /** The current token; null until a login has succeeded. */
-  private String token;
+  private @Nullable String token;
 
   private long since;
 
@@ -56,7 +57,7 @@ final class UserToken implements Supplier<String> {
   }
 
   /** Logs in. Returns null if no node can check the password now. */
-  private String login() {
+  private @Nullable String login() {
     HttpAnswer answer;
     try {
       answer =

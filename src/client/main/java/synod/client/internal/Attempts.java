@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
 import synod.client.config.ClientSettings.Node;
 import synod.model.request.ClientCodec;
 import synod.model.request.Request;
@@ -77,12 +78,12 @@ final class Attempts {
   }
 
   /** Returns an attempt; null if it was already answered or abandoned. */
-  Call.Attempt get(long id) {
+  Call.@Nullable Attempt get(long id) {
     return unanswered.get(id);
   }
 
   /** Stops tracking an attempt. Returns null if it was already answered or abandoned. */
-  Call.Attempt remove(long id) {
+  Call.@Nullable Attempt remove(long id) {
     return unanswered.remove(id);
   }
 

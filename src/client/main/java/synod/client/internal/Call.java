@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import synod.client.config.ClientSettings.Node;
 import synod.model.Reason;
 import synod.model.internal.Command;
@@ -44,8 +45,8 @@ final class Call {
   private final long deadline;
   private final Consumer<Outcome> whenDone;
   private final List<Attempt> unresolved = new ArrayList<>(1);
-  private Attempt current;
-  private ClientSession session;
+  private @Nullable Attempt current;
+  private @Nullable ClientSession session;
   private long sequence;
   private int slowAttempts;
   private int refusals;
@@ -107,7 +108,7 @@ final class Call {
   }
 
   /** The write's session; null for a read. */
-  ClientSession session() {
+  @Nullable ClientSession session() {
     return session;
   }
 
@@ -146,7 +147,7 @@ final class Call {
   }
 
   /** The attempt that the call currently waits for; null while it is queued or backing off. */
-  Attempt current() {
+  @Nullable Attempt current() {
     return current;
   }
 

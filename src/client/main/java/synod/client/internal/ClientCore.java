@@ -9,6 +9,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import synod.bytes.CodecException;
 import synod.client.config.ClientSettings;
@@ -122,7 +123,7 @@ public final class ClientCore {
    * @param timeout the timeout, or null for the client's default
    * @param whenDone called once on the client's thread, possibly before this method returns
    */
-  public void submit(Operation operation, Duration timeout, Consumer<Outcome> whenDone) {
+  public void submit(Operation operation, @Nullable Duration timeout, Consumer<Outcome> whenDone) {
     Optional<String> wrong = Call.check(operation);
     if (wrong.isPresent()) {
       whenDone.accept(invalid(wrong.get()));

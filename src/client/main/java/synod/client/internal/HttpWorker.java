@@ -22,6 +22,7 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import synod.client.config.ClientSettings;
@@ -99,7 +100,7 @@ public final class HttpWorker implements Worker, ClientCore.Shell {
   }
 
   @Override
-  public void submit(Operation operation, Duration timeout, Consumer<Outcome> whenDone) {
+  public void submit(Operation operation, @Nullable Duration timeout, Consumer<Outcome> whenDone) {
     execute(() -> core.submit(operation, timeout, whenDone));
   }
 

@@ -2,6 +2,7 @@ package synod.client.internal;
 
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
+import org.jspecify.annotations.Nullable;
 import synod.client.config.ClientSettings.User;
 
 /**
@@ -16,7 +17,7 @@ final class Login {
   private final User user;
 
   /** The token. Null before login; empty if the cluster has no users and needs no token. */
-  private String token;
+  private @Nullable String token;
 
   Login(User user) {
     this.user = user;
@@ -27,7 +28,7 @@ final class Login {
   }
 
   /** Returns the token, or null if the client must log in first. */
-  String token() {
+  @Nullable String token() {
     return token;
   }
 

@@ -1,5 +1,7 @@
 package synod.client.internal;
 
+import static java.util.Objects.requireNonNull;
+
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
@@ -33,6 +35,7 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLHandshakeException;
 import javax.net.ssl.SSLParameters;
+import org.jspecify.annotations.Nullable;
 import synod.client.config.ClientSettings;
 import synod.client.config.ClientSettings.Node;
 
@@ -77,16 +80,14 @@ final class NodeConnection extends SimpleChannelInboundHandler<HttpObject> {
   private final Consumer<NodeConnection> whenEnded;
 
   /** The channel; null while connecting. The request is written once the channel is active. */
-  private Channel channel;
+  private @Nullable Channel channel;
 
   private boolean ended;
   private long nodesAskedAt = System.nanoTime() - 2 * NODES_INTERVAL.toNanos();
 
-  // State of the unanswered batch; null if no batch is in flight
+  /** The unanswered batch; null if no batch is in flight. */
+  private @Nullable Sent sent;
 
-  private ClientCore core;
-  private Batch batch;
-  private byte[] requests;
   private long deadline;
   private long timeoutNanos;
 
@@ -97,18 +98,20 @@ final class NodeConnection extends SimpleChannelInboundHandler<HttpObject> {
   private boolean hasLoggedIn;
 
   /** The user token that was sent with the batch; empty if none was sent. */
-  private String shown;
+  private String shown = "";
 
   // State of the response that is being received
 
   private int status;
   private boolean isLast;
-  private String leader;
-  private RepliesReader replies;
-  private StringBuilder text;
+  private String leader = "";
+  private RepliesReader replies = new RepliesReader();
+  private StringBuilder text = new StringBuilder();
 
   /** The error that caused the connection to close; null if the node closed the connection. */
-  private Throwable failure;
+  private @Nullable Throwable failure;
+
+  private record Sent(ClientCore core, Batch batch, byte[] requests) {}
 
   /**
    * @param login empty unless the client logs in as a user
@@ -127,7 +130,7 @@ final class NodeConnection extends SimpleChannelInboundHandler<HttpObject> {
   }
 
   boolean isFree() {
-    return batch == null && !ended;
+    return sent == null && !ended;
   }
 
   void begin(Channel made) {
@@ -148,10 +151,8 @@ final class NodeConnection extends SimpleChannelInboundHandler<HttpObject> {
    * @param encoded the batch's requests
    * @param useful time limit for each list of replies, after which the connection is closed
    */
-  void send(ClientCore sender, Batch sent, byte[] encoded, Duration useful) {
-    core = sender;
-    batch = sent;
-    requests = encoded;
+  void send(ClientCore sender, Batch batch, byte[] encoded, Duration useful) {
+    sent = new Sent(sender, batch, encoded);
     timeoutNanos = useful.toNanos();
     deadline = System.nanoTime() + timeoutNanos;
     hasLoggedIn = false;
@@ -159,12 +160,12 @@ final class NodeConnection extends SimpleChannelInboundHandler<HttpObject> {
   }
 
   private void write() {
-    if (channel == null) {
+    if (channel == null || sent == null) {
       return;
     }
     isLoggingIn = login.isPresent() && login.get().token() == null;
     hasLoggedIn |= isLoggingIn;
-    byte[] body = isLoggingIn ? new byte[0] : requests;
+    byte[] body = isLoggingIn ? new byte[0] : sent.requests();
     String path = isLoggingIn ? Login.PATH : PATH;
     String host = node.host().contains(":") ? "[" + node.host() + "]" : node.host();
     FullHttpRequest request =
@@ -191,13 +192,13 @@ final class NodeConnection extends SimpleChannelInboundHandler<HttpObject> {
     if (login.isEmpty()) {
       return worker.token().map(token -> "Bearer " + token);
     }
-    shown = login.get().token();
+    shown = requireNonNull(login.get().token());
     return shown.isEmpty() ? Optional.empty() : Optional.of("Bearer " + shown);
   }
 
   /** Closes the connection if the response is overdue. */
   void endIfLate() {
-    if (batch != null && System.nanoTime() - deadline > 0) {
+    if (sent != null && System.nanoTime() - deadline > 0) {
       end(new IOException("no answer in time"));
     }
   }
@@ -220,28 +221,27 @@ final class NodeConnection extends SimpleChannelInboundHandler<HttpObject> {
       replies = new RepliesReader();
       text = new StringBuilder();
       String nodes = head.headers().get(NODES);
-      if (nodes != null && batch != null) {
-        ClientCore asked = core;
+      if (nodes != null && sent != null) {
+        ClientCore asked = sent.core();
         worker.run(() -> asked.nodes(nodes(nodes)));
       }
     }
-    if (part instanceof HttpContent content && batch != null) {
-      take(content.content());
+    if (part instanceof HttpContent content && sent != null) {
+      take(sent.core(), content.content());
     }
     if (part instanceof LastHttpContent) {
-      boolean isUnsent = batch != null && (isLoggingIn ? hasToken() : isTokenRefused());
+      boolean isUnsent = sent != null && (isLoggingIn ? hasToken() : isTokenRefused());
       if (isUnsent && !isLast) {
         write();
         return;
       }
-      ClientCore asked = core;
-      Batch answered = batch;
-      batch = null;
+      Sent answered = sent;
+      sent = null;
       if (isLast) {
         context.close();
       }
       if (answered != null) {
-        worker.run(() -> answered(asked, answered, isUnsent));
+        worker.run(() -> answered(answered.core(), answered.batch(), isUnsent));
       }
     }
   }
@@ -277,13 +277,12 @@ final class NodeConnection extends SimpleChannelInboundHandler<HttpObject> {
         .toList();
   }
 
-  private void take(ByteBuf bytes) throws IOException {
+  private void take(ClientCore asked, ByteBuf bytes) throws IOException {
     if (status != OK || isLoggingIn) {
       text.append(bytes.toString(StandardCharsets.UTF_8));
       text.setLength(Math.min(text.length(), TEXT_CHARACTERS));
       return;
     }
-    ClientCore asked = core;
     ByteBuffer arrived = bytes.nioBuffer();
     for (byte[] list = replies.next(arrived); list != null; list = replies.next(arrived)) {
       byte[] whole = list;
@@ -326,7 +325,7 @@ final class NodeConnection extends SimpleChannelInboundHandler<HttpObject> {
   /**
    * @param cause null if the node has closed the connection
    */
-  void end(Throwable cause) {
+  void end(@Nullable Throwable cause) {
     if (ended) {
       return;
     }
@@ -335,16 +334,16 @@ final class NodeConnection extends SimpleChannelInboundHandler<HttpObject> {
     if (channel != null) {
       channel.close();
     }
-    Batch lost = batch;
+    Sent lost = sent;
     if (lost != null) {
-      batch = null;
+      sent = null;
       Throwable root = cause == null || cause.getCause() == null ? cause : cause.getCause();
       boolean isNeverSent = channel == null || isLoggingIn || root instanceof SSLHandshakeException;
-      worker.run(() -> core.finished(lost, isNeverSent, describe(root)));
+      worker.run(() -> lost.core().finished(lost.batch(), isNeverSent, describe(root)));
     }
   }
 
-  private static String describe(Throwable cause) {
+  private static String describe(@Nullable Throwable cause) {
     if (cause == null) {
       return "it closed the connection";
     } else if (cause instanceof ConnectException) {

@@ -6,6 +6,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import synod.client.config.ClientSettings;
 import synod.client.config.ClientSettings.Failover;
@@ -16,6 +17,9 @@ import synod.client.config.ClientSettings.Node;
  * each failover once, when the new node has responded. Confined to the client's thread.
  */
 final class NodeSelector {
+  /** The only reason for leaving a node that has not failed. */
+  private static final String NOT_LISTED = "the cluster no longer lists it";
+
   /** How long a failed node is avoided, even if other nodes report it as the leader. */
   private static final long DISTRUST_NANOS = Duration.ofSeconds(2).toNanos();
 
@@ -36,13 +40,10 @@ final class NodeSelector {
   private int current;
 
   /** The most recent node to serve a request; null until a node has done so. */
-  private Node served;
+  private @Nullable Node served;
 
-  /**
-   * The reason why the client switched away from the {@link #served} node; null if the client has
-   * not switched.
-   */
-  private String reason;
+  /** The reason to report when another node replaces the {@link #served} node. */
+  private String reason = NOT_LISTED;
 
   /** Description of the most recent node failure. */
   private String trouble = "no node has answered yet";
@@ -111,7 +112,7 @@ final class NodeSelector {
       listener.accept(new Failover(served.name(), node.name(), reason));
     }
     served = node;
-    reason = null;
+    reason = NOT_LISTED;
   }
 
   /**

@@ -3,6 +3,7 @@ package synod.client.internal;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Splits the response to a batch into lists of replies. Each list has a four-byte length prefix.
@@ -31,7 +32,7 @@ public final class RepliesReader {
    * @return the next list, or null if it is still incomplete
    * @throws IOException if the length prefix is invalid
    */
-  public byte[] next(ByteBuffer from) throws IOException {
+  public byte @Nullable [] next(ByteBuffer from) throws IOException {
     int bytes = Math.min(from.remaining(), expected - filled);
     if (filled + bytes > buffer.length) {
       buffer = Arrays.copyOf(buffer, Math.min(expected, 4 * (filled + bytes)));

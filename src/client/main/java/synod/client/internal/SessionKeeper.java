@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 import synod.model.Reason;
 import synod.model.internal.Command;
 import synod.model.internal.Result;
@@ -26,7 +27,7 @@ final class SessionKeeper {
   private final LongSupplier clock;
   private final Consumer<Call> begin;
   private final Consumer<Outcome.Refused> refused;
-  private ClientSession session;
+  private @Nullable ClientSession session;
   private boolean opening;
   private boolean keepingAlive;
   private long usedAt;
@@ -48,7 +49,7 @@ final class SessionKeeper {
     usedAt = now;
     // Replace a session that may be about to expire: a write in an expired session has an unknown
     // outcome, and a new session is cheap.
-    if (session != null && unheard(now) > ttl.toNanos() / 3 * 2) {
+    if (session != null && now - session.heardAt() > ttl.toNanos() / 3 * 2) {
       session = null;
     }
     if (session == null && !opening) {
@@ -108,9 +109,13 @@ final class SessionKeeper {
     }
     if (now - usedAt > ttl.toNanos() * IDLE_TTLS) {
       close(now + ttl.toNanos() / KEEP_ALIVES_PER_TTL, outcome -> {});
-    } else if (unheard(now) >= ttl.toNanos() / 4 && !keepingAlive && session.hasRoom()) {
+    } else if (now - session.heardAt() >= ttl.toNanos() / 4 && !keepingAlive && session.hasRoom()) {
       keepingAlive = true;
-      send(new Command.KeepAlive(), now + ttl.toNanos() / 4, outcome -> keepingAlive = false);
+      send(
+          session,
+          new Command.KeepAlive(),
+          now + ttl.toNanos() / 4,
+          outcome -> keepingAlive = false);
     }
   }
 
@@ -125,18 +130,14 @@ final class SessionKeeper {
     if (last == null || !last.hasRoom()) {
       return false;
     }
-    send(new Command.CloseSession(), deadline, whenDone);
+    send(last, new Command.CloseSession(), deadline, whenDone);
     session = null;
     return true;
   }
 
-  private void send(Command command, long deadline, Consumer<Outcome> whenDone) {
+  private void send(ClientSession in, Command command, long deadline, Consumer<Outcome> whenDone) {
     Call call = new Call(new Operation.Write(command), deadline, whenDone);
-    call.enter(session);
+    call.enter(in);
     begin.accept(call);
-  }
-
-  private long unheard(long now) {
-    return now - session.heardAt();
   }
 }

@@ -167,8 +167,20 @@ public sealed interface Query {
       long readAt,
       long revision)
       implements Answer {
-    public RangeAnswer {
-      entries = List.copyOf(entries);
+    // Not a compact constructor, because javac 17 would omit @Nullable from its parameter.
+    public RangeAnswer(
+        List<KeyValue> entries,
+        boolean more,
+        long count,
+        byte @Nullable [] next,
+        long readAt,
+        long revision) {
+      this.entries = List.copyOf(entries);
+      this.more = more;
+      this.count = count;
+      this.next = next;
+      this.readAt = readAt;
+      this.revision = revision;
     }
 
     /** Whether keys were left out, because of either the limit or the size of the answer. */

@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import synod.concurrent.Causes;
 import synod.paxos.Effect;
 
@@ -58,7 +59,7 @@ final class BlockingWork {
   }
 
   /** See {@link RoleActor#takeBlocking}. */
-  Supplier<List<Effect>> take() {
+  @Nullable Supplier<List<Effect>> take() {
     if (deferred.isEmpty()) {
       return null;
     }

@@ -1,5 +1,7 @@
 package synod.node.actor;
 
+import static java.util.Objects.requireNonNull;
+
 import akka.actor.typed.Behavior;
 import akka.actor.typed.javadsl.AbstractBehavior;
 import akka.actor.typed.javadsl.ActorContext;
@@ -105,7 +107,7 @@ public final class ChaosActor extends AbstractBehavior<ChaosMessage> {
     String target = "the " + role.label() + " of " + node.name();
     boolean isStopped =
         node.config().has(role)
-            && node.status().view().roles().get(role).state() == NodeStatus.RoleState.DOWN;
+            && node.status().view().role(role).state() == NodeStatus.RoleState.DOWN;
     if (isStopped) {
       roles.lifecycle(role).endDowntime();
     }
@@ -167,6 +169,6 @@ public final class ChaosActor extends AbstractBehavior<ChaosMessage> {
   private Duration drawDowntime(Role role) {
     long min = schedule.downtimeMin().toMillis();
     long max = schedule.downtimeMax().toMillis();
-    return Duration.ofMillis(min + randoms.get(role).nextLong(max - min + 1));
+    return Duration.ofMillis(min + requireNonNull(randoms.get(role)).nextLong(max - min + 1));
   }
 }

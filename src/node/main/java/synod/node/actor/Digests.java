@@ -3,6 +3,7 @@ package synod.node.actor;
 import akka.actor.typed.ActorRef;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 import synod.node.message.LearnerMessage;
 import synod.store.KvStateMachine;
 import synod.store.StateDigest;
@@ -19,7 +20,7 @@ final class Digests {
   private final List<ActorRef<LearnerMessage.StateDigest>> asked = new ArrayList<>();
 
   /** The digest being computed; null if there is none. */
-  private StateDigest current;
+  private @Nullable StateDigest current;
 
   private long slot;
   private long revision;

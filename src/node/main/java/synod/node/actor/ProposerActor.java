@@ -15,6 +15,7 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import synod.bytes.CodecException;
+import synod.concurrent.Causes;
 import synod.node.message.ProposerMessage;
 import synod.node.message.RoleMessage;
 import synod.node.message.RoleProtocol;
@@ -123,7 +124,7 @@ public final class ProposerActor extends RoleActor {
       try {
         CommandCodec.requireApplicable(submit.commands(), node.formatVersion());
       } catch (CodecException e) {
-        return refuse(from, submit, e.getMessage());
+        return refuse(from, submit, Causes.message(e));
       }
     }
     return proposer.receive(from, message, now);

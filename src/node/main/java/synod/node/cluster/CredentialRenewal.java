@@ -9,6 +9,7 @@ import java.util.HashMap;
 import java.util.Map;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import synod.concurrent.Causes;
 import synod.node.config.NodeConfig;
 import synod.node.security.OwnCertificate;
 
@@ -78,7 +79,7 @@ public final class CredentialRenewal {
       }
       problems.remove(file);
     } catch (IOException e) {
-      if (!e.getMessage().equals(problems.put(file, e.getMessage()))) {
+      if (!Causes.message(e).equals(problems.put(file, Causes.message(e)))) {
         LOG.warn("the previous version of a file stays in use: {}", e.getMessage());
       }
     }

@@ -1,5 +1,6 @@
 package synod.node.cluster;
 
+import org.jspecify.annotations.Nullable;
 import synod.node.config.NodeConfig;
 
 /**
@@ -7,7 +8,7 @@ import synod.node.config.NodeConfig;
  *
  * @param isRolledBack whether the data directory is an older copy, as opposed to empty
  */
-record DiskLoss(NodeConfig config, String clusterId, boolean isRolledBack) {
+record DiskLoss(NodeConfig config, @Nullable String clusterId, boolean isRolledBack) {
   String description() {
     return "the data directory "
         + config.dataDirectory()

@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import synod.node.config.ClusterId;
@@ -65,7 +66,11 @@ public final class FormationActor extends AbstractBehavior<FormationActor.Comman
    * @param disks the acceptors' disk marks that the sender knows
    */
   public record Ask(
-      String fingerprint, String from, long nonce, String clusterId, Map<String, DiskHistory> disks)
+      String fingerprint,
+      String from,
+      long nonce,
+      @Nullable String clusterId,
+      Map<String, DiskHistory> disks)
       implements Command, CborSerializable {}
 
   /**
@@ -78,7 +83,7 @@ public final class FormationActor extends AbstractBehavior<FormationActor.Comman
       String from,
       long nonce,
       String standing,
-      String clusterId,
+      @Nullable String clusterId,
       String restoredFrom,
       Map<String, DiskHistory> disks)
       implements Command, CborSerializable {
@@ -94,7 +99,7 @@ public final class FormationActor extends AbstractBehavior<FormationActor.Comman
   /**
    * @param question the question to answer now that the records are durable; may be null
    */
-  private record Recorded(List<DurableRecord> records, Ask question) implements Command {}
+  private record Recorded(List<DurableRecord> records, @Nullable Ask question) implements Command {}
 
   private enum Internal implements Command {
     ASK_AGAIN,
@@ -121,7 +126,7 @@ public final class FormationActor extends AbstractBehavior<FormationActor.Comman
   /**
    * The acceptor's promise and last slot when the disk was last marked; null before the first mark.
    */
-  private List<Object> marked;
+  private @Nullable List<Object> marked;
 
   private FormationActor(
       ActorContext<Command> context, TimerScheduler<Command> timers, RoleEnvironment env) {
@@ -255,7 +260,7 @@ public final class FormationActor extends AbstractBehavior<FormationActor.Comman
     return this;
   }
 
-  private boolean isOfThisCluster(String clusterId) {
+  private boolean isOfThisCluster(@Nullable String clusterId) {
     return clusterId != null && clusterId.equals(formation.self().clusterId());
   }
 
@@ -379,7 +384,7 @@ public final class FormationActor extends AbstractBehavior<FormationActor.Comman
     return List.of(view.promised(), view.progress().acceptedSlot());
   }
 
-  private void record(List<DurableRecord> records, Ask question) {
+  private void record(List<DurableRecord> records, @Nullable Ask question) {
     if (!records.isEmpty()) {
       var self = getContext().getSelf();
       node.storage().write(records, () -> self.tell(new Recorded(records, question)));

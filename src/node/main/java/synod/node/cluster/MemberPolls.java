@@ -9,6 +9,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import synod.node.config.Members;
 import synod.node.config.NodeConfig;
 import synod.node.message.MembersMessage;
@@ -46,7 +47,7 @@ final class MemberPolls {
   private List<ActorRef<Seen>> sharing = List.of();
 
   /** The members that are queried by the shared poll. */
-  private Members sharedMembers;
+  private @Nullable Members sharedMembers;
 
   MemberPolls(NodeContext node, Participation participation, PeerActors peers) {
     this.node = node;

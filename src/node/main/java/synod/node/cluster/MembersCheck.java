@@ -10,6 +10,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import synod.node.config.ClusterReader;
 import synod.node.config.Hosts;
 import synod.node.config.Members;
@@ -163,7 +164,7 @@ public final class MembersCheck {
             + ")";
   }
 
-  private static String whyUnfit(Report report, String disk, long highest) {
+  private static String whyUnfit(@Nullable Report report, @Nullable String disk, long highest) {
     if (report == null) {
       return "doesn't answer";
     } else if (!report.isSound()) {
@@ -185,7 +186,8 @@ public final class MembersCheck {
   }
 
   /** Whether an acceptor is already a voter with the same disk. */
-  private static boolean hasVote(String acceptor, Report report, Members next, Members present) {
+  private static boolean hasVote(
+      String acceptor, @Nullable Report report, Members next, Members present) {
     String disk = present.disks().get(acceptor);
     return present.quorums().acceptors().contains(acceptor)
         && (disk == null

@@ -1,5 +1,6 @@
 package synod.node.cluster;
 
+import static java.util.Objects.requireNonNull;
 import static synod.node.message.MembersMessage.Result.DONE;
 import static synod.node.message.MembersMessage.Result.INVALID;
 import static synod.node.message.MembersMessage.Result.OTHER_EPOCH;
@@ -22,6 +23,7 @@ import java.util.TreeMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import synod.bytes.CodecException;
+import synod.concurrent.Causes;
 import synod.model.internal.Command;
 import synod.model.internal.Result;
 import synod.model.request.Operation;
@@ -236,7 +238,7 @@ public final class ReconfigurationActor extends AbstractBehavior<MembersMessage>
       // Check that the entry can be decoded: an unreadable entry would stop every node permanently.
       Members.of(new Epoch(change.from() + 1, 1, bytes), node.config(), participation.clusterId());
     } catch (IllegalArgumentException | CodecException e) {
-      answer(change, INVALID, e.getMessage());
+      answer(change, INVALID, Causes.message(e));
       return;
     }
     long highest =
@@ -254,7 +256,9 @@ public final class ReconfigurationActor extends AbstractBehavior<MembersMessage>
   }
 
   private Behavior<MembersMessage> onAnswered(Answered answered) {
-    answered.replies().forEach(reply -> onReply(proposed.remove(reply.id()), reply.outcome()));
+    answered
+        .replies()
+        .forEach(reply -> onReply(requireNonNull(proposed.remove(reply.id())), reply.outcome()));
     return advance();
   }
 

@@ -1,5 +1,7 @@
 package synod.node.cluster;
 
+import static java.util.Objects.requireNonNull;
+
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.javadsl.AbstractBehavior;
@@ -14,6 +16,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import synod.node.config.Members;
 import synod.node.config.NodeConfig;
 import synod.node.message.LiveView;
@@ -66,7 +69,7 @@ public final class RelayActor extends AbstractBehavior<RelayMessage> {
       };
 
   /** The live view; null until {@link RelayMessage.Open} is received. */
-  private LiveView view;
+  private @Nullable LiveView view;
 
   private boolean watchingHere;
   private long nextId;
@@ -118,13 +121,18 @@ public final class RelayActor extends AbstractBehavior<RelayMessage> {
     return this;
   }
 
+  /** The live view, which is opened before anyone watches. */
+  private LiveView view() {
+    return requireNonNull(view);
+  }
+
   private Behavior<RelayMessage> onWatchingHere(RelayMessage.WatchingHere change) {
     if (watchingHere != change.watching()) {
       watchingHere = change.watching();
       renewAt = System.nanoTime();
       if (watchingHere) {
         startReporting();
-        view.received(config.self().name(), view.past());
+        view().received(config.self().name(), view().past());
       }
       return onTick();
     }
@@ -136,33 +144,33 @@ public final class RelayActor extends AbstractBehavior<RelayMessage> {
     watchers.values().removeIf(until -> until - now < 0);
     if (!watchingHere && watchers.isEmpty()) {
       timers.cancelAll();
-      view.watched(false, false);
+      view().watched(false, false);
       return this;
     }
-    byte[] report = view.report();
+    byte[] report = view().report();
     if (report.length > 0 || keepAliveAt - now <= 0) {
       keepAliveAt = now + KEEP_ALIVE.toNanos();
       watchers.keySet().forEach(node -> send(node, RelayMessage.Kind.REPORT, 0, report));
       if (watchingHere) {
-        view.received(config.self().name(), report);
+        view().received(config.self().name(), report);
       }
     }
     if (watchingHere) {
       if (renewAt - now <= 0) {
         renewAt = now + RENEWAL.toNanos();
         long moment = System.currentTimeMillis();
-        view.askedForProgress(moment);
+        view().askedForProgress(moment);
         for (NodeConfig.Node node : members.get().nodes()) {
           send(node.name(), RelayMessage.Kind.WATCH, moment, NOTHING);
         }
       }
-      view.tick();
+      view().tick();
     }
     return this;
   }
 
   private void startReporting() {
-    view.watched(true, watchingHere);
+    view().watched(true, watchingHere);
     if (!timers.isTimerActive(RelayMessage.Tick.class)) {
       keepAliveAt = System.nanoTime();
       timers.startTimerWithFixedDelay(
@@ -190,15 +198,16 @@ public final class RelayActor extends AbstractBehavior<RelayMessage> {
     switch (message.kind()) {
       case WATCH -> {
         onWatch(message.from());
-        view.askedForProgress(message.id());
+        view().askedForProgress(message.id());
       }
       case REPORT -> {
         if (watchingHere) {
-          view.received(message.from(), message.bytes());
+          view().received(message.from(), message.bytes());
         }
       }
       case REQUEST ->
-          view.answer(message.bytes())
+          view()
+              .answer(message.bytes())
               .thenAccept(
                   answer ->
                       getContext().getSelf().tell(new RelayMessage.Answered(message, answer)));
@@ -216,7 +225,7 @@ public final class RelayActor extends AbstractBehavior<RelayMessage> {
     long until = System.nanoTime() + RENEWAL.multipliedBy(3).toNanos();
     if (watchers.put(node, until) == null) {
       startReporting();
-      send(node, RelayMessage.Kind.REPORT, 0, view.past());
+      send(node, RelayMessage.Kind.REPORT, 0, view().past());
     }
   }
 

@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import synod.concurrent.Causes;
 
 /** Checks whether a node can bind its addresses. */
 public final class Addresses {
@@ -93,7 +94,7 @@ public final class Addresses {
     } catch (UnknownHostException e) {
       return Optional.of("unknown host");
     } catch (IOException e) {
-      return Optional.of(e.getMessage());
+      return Optional.of(Causes.message(e));
     }
   }
 }

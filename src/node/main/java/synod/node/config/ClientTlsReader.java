@@ -10,6 +10,7 @@ import java.util.function.Function;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import synod.concurrent.Causes;
 import synod.node.security.ClientTls;
 import synod.node.security.Tls;
 
@@ -58,7 +59,7 @@ final class ClientTlsReader {
       try {
         return Optional.of(new ClientTls(node, files, policy));
       } catch (IOException e) {
-        settings.problem(PATH, e.getMessage());
+        settings.problem(PATH, Causes.message(e));
       }
     } else if ((checksClients || files.ca() != null) && settings.valid(SecurityReader.TLS)) {
       settings.problem(PATH, "needs certificate and key, here or in " + SecurityReader.TLS);

@@ -8,6 +8,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import synod.concurrent.Causes;
 import synod.paxos.Quorums;
 import synod.paxos.Role;
 
@@ -40,7 +42,7 @@ public final class ClusterReader {
   private final List<NodeConfig.Node> nodes;
   private final Optional<String> joins;
   private final List<String> seedNodes;
-  private final Quorums quorums;
+  private final @Nullable Quorums quorums;
 
   ClusterReader(Settings settings) {
     this.settings = settings;
@@ -77,7 +79,7 @@ public final class ClusterReader {
   }
 
   /** Returns the quorums, or null if their settings are invalid. */
-  Quorums quorums() {
+  @Nullable Quorums quorums() {
     return quorums;
   }
 
@@ -188,7 +190,7 @@ public final class ClusterReader {
     }
   }
 
-  private Quorums quorums(List<String> acceptors) {
+  private @Nullable Quorums quorums(List<String> acceptors) {
     int phase1 = quorum(PHASE1, acceptors.size());
     int phase2 = quorum(PHASE2, acceptors.size());
     if (acceptors.isEmpty() || !settings.valid(ACCEPTORS, PHASE1, PHASE2)) {
@@ -197,7 +199,7 @@ public final class ClusterReader {
     try {
       return new Quorums(acceptors, phase1, phase2);
     } catch (IllegalArgumentException e) {
-      settings.problem("synod.cluster.quorum", e.getMessage());
+      settings.problem("synod.cluster.quorum", Causes.message(e));
       return null;
     }
   }

@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The sources of a node's configuration, highest priority first: settings given by the caller (the
@@ -23,7 +24,8 @@ import java.util.Map;
  * @param settings values by path, in configuration file syntax; a value that can't be parsed is
  *     treated as a string
  */
-public record ConfigFiles(Path configFile, Path clusterFile, Map<String, String> settings) {
+public record ConfigFiles(
+    @Nullable Path configFile, @Nullable Path clusterFile, Map<String, String> settings) {
   /** A configuration that consists only of the defaults and the system properties. */
   public static final ConfigFiles DEFAULT = new ConfigFiles(null, null, Map.of());
 

@@ -1,5 +1,7 @@
 package synod.node.config;
 
+import static java.util.Objects.requireNonNull;
+
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import java.net.InetAddress;
@@ -14,6 +16,7 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import synod.model.internal.RequestLimits;
 import synod.node.security.LocalAccess;
 import synod.paxos.Role;
@@ -147,12 +150,13 @@ public final class ConfigReader {
     NodeConfig.Housekeeping housekeeping = housekeeping();
     refuseUnknown();
     failIfWrong();
+    // A missing node or quorum has been reported as a problem.
     return new NodeConfig(
         cluster.name(),
-        self,
-        listening,
+        requireNonNull(self),
+        requireNonNull(listening),
         cluster.nodes(),
-        cluster.quorums(),
+        requireNonNull(cluster.quorums()),
         cluster.joins(),
         cluster.seedNodes(),
         Path.of(data).toAbsolutePath().normalize().resolve(nodeName),
@@ -175,7 +179,7 @@ public final class ConfigReader {
     }
   }
 
-  private NodeConfig.Node self(ClusterReader cluster, String nodeName) {
+  private NodeConfig.@Nullable Node self(ClusterReader cluster, String nodeName) {
     List<String> names = cluster.nodes().stream().map(NodeConfig.Node::name).toList();
     int index = names.indexOf(nodeName);
     if (index < 0) {
@@ -188,7 +192,7 @@ public final class ConfigReader {
   }
 
   /** Applies the {@code synod.listen} overrides to {@code self}; returns null for a null node. */
-  private NodeConfig.Node listening(NodeConfig.Node self) {
+  private NodeConfig.@Nullable Node listening(NodeConfig.@Nullable Node self) {
     boolean elsewhere = !settings.text(LISTEN_HOST, ANYTHING_OR_NOTHING, "text").isEmpty();
     String host = elsewhere ? settings.host(LISTEN_HOST) : "";
     int akkaPort = settings.integer(LISTEN_AKKA, 0, 65535);

@@ -11,6 +11,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import synod.bytes.ByteReader;
 import synod.bytes.ByteWriter;
 import synod.paxos.Configuration;
@@ -88,7 +89,7 @@ public record Members(
    * @param clusterId this node's cluster id, or null if unknown. If the state was restored from
    *     another cluster, that cluster's members are ignored and the configured members are used
    */
-  public static Members of(Epoch epoch, NodeConfig config, String clusterId) {
+  public static Members of(Epoch epoch, NodeConfig config, @Nullable String clusterId) {
     if (epoch.members().length == 0) {
       return epoch.number() == 0 ? of(config) : of(config, epoch.number(), epoch.from());
     }

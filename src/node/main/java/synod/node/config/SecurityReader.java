@@ -9,6 +9,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import synod.concurrent.Causes;
 import synod.node.security.AccessTokens;
 import synod.node.security.AllowedNames;
 import synod.node.security.ClientTls;
@@ -46,9 +48,9 @@ final class SecurityReader {
   private final Settings settings;
 
   /** This node; null if the configuration does not list it. */
-  private final NodeConfig.Node self;
+  private final NodeConfig.@Nullable Node self;
 
-  SecurityReader(Settings settings, NodeConfig.Node self) {
+  SecurityReader(Settings settings, NodeConfig.@Nullable Node self) {
     this.settings = settings;
     this.self = self;
   }
@@ -76,7 +78,7 @@ final class SecurityReader {
     }
     if (!allowInsecure && settings.valid(INSECURE)) {
       boolean lacksTls = tlsFiles.stream().allMatch(String::isEmpty) || peers == Peers.ANYONE;
-      refuseInsecure(listening, lacksTls, tokensFile.isEmpty());
+      refuseInsecure(self, listening, lacksTls, tokensFile.isEmpty());
     }
     Optional<AccessTokens> tokens =
         tokensFile.isEmpty()
@@ -116,7 +118,8 @@ final class SecurityReader {
     return settings.text(path, ANY_OR_NOTHING, "text");
   }
 
-  private void refuseInsecure(String listening, boolean lacksTls, boolean lacksTokens) {
+  private void refuseInsecure(
+      NodeConfig.Node self, String listening, boolean lacksTls, boolean lacksTokens) {
     Optional<String> reachable =
         Stream.of(self.host(), listening)
             .filter(host -> !LOOPBACK.matcher(host).matches())
@@ -181,7 +184,7 @@ final class SecurityReader {
                   names,
                   keyMayBeOpen)));
     } catch (IOException e) {
-      settings.problem(TLS, e.getMessage());
+      settings.problem(TLS, Causes.message(e));
       return Optional.empty();
     }
   }
@@ -193,7 +196,7 @@ final class SecurityReader {
     try {
       return Optional.of(AccessTokens.read(Path.of(file)));
     } catch (IOException e) {
-      settings.problem(setting, e.getMessage());
+      settings.problem(setting, Causes.message(e));
       return Optional.empty();
     }
   }

@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
+import synod.concurrent.Causes;
 
 /**
  * Reads settings one by one and collects all problems instead of stopping at the first. An invalid
@@ -264,7 +265,7 @@ final class Settings {
 
   /** Returns a parse error's message, which names the file and line, as a single line. */
   static String oneLine(ConfigException e) {
-    return e.getMessage().replaceAll("\\s+", " ").strip();
+    return Causes.message(e).replaceAll("\\s+", " ").strip();
   }
 
   /** Joins the names with commas, or returns "none". */

@@ -12,6 +12,7 @@ import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import synod.node.config.Members;
@@ -54,7 +55,7 @@ public final class ChannelTransport implements PeerTransport, PeerChannels.Local
   private final Set<String> refusals = ConcurrentHashMap.newKeySet();
 
   /** The node's actor system; null until it has started. */
-  private volatile ActorSystem<?> system;
+  private volatile @Nullable ActorSystem<?> system;
 
   /**
    * Opens the peer port and starts connecting to the other nodes.

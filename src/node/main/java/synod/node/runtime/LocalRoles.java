@@ -1,5 +1,7 @@
 package synod.node.runtime;
 
+import static java.util.Objects.requireNonNull;
+
 import java.util.EnumMap;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -72,7 +74,7 @@ public final class LocalRoles {
   }
 
   public RoleLifecycle lifecycle(Role role) {
-    return lifecycles.get(role);
+    return requireNonNull(lifecycles.get(role));
   }
 
   /** Permanently stops the roles that write to stable storage, after a storage failure. */

@@ -1,5 +1,7 @@
 package synod.node.runtime;
 
+import static java.util.Objects.requireNonNull;
+
 import synod.node.config.Members;
 import synod.node.message.RoleMessage;
 import synod.node.status.InCluster;
@@ -34,7 +36,8 @@ public final class Participation {
     this.node = node;
     this.roles = roles;
     this.standing = node.storage().standing();
-    this.members = Members.of(Epoch.load(node.storage().state()), node.config(), clusterId());
+    this.members =
+        Members.of(Epoch.load(node.storage().state()), node.config(), standing.clusterId());
     if (members.epoch() > 0) {
       node.storage().state().flush();
     }
@@ -52,7 +55,7 @@ public final class Participation {
 
   /** Enters a new epoch. All earlier slots must be applied and durable. Blocks. */
   public void enter(Epoch epoch) {
-    Members next = Members.of(epoch, node.config(), clusterId());
+    Members next = Members.of(epoch, node.config(), standing.clusterId());
     members = next;
     showMembership();
     onMembersChanged.run();
@@ -99,15 +102,18 @@ public final class Participation {
     return standing;
   }
 
+  /** The ID of the cluster, which must have formed. */
   public String clusterId() {
-    return standing.clusterId();
+    return requireNonNull(standing.clusterId(), "the cluster has not formed");
   }
 
   public void standing(Formation.Report report) {
     standing = report;
     NodeStatus.Membership membership = showMembership();
     if (report.standing().isFormed()) {
-      node.events().publish(new NodeEvent.Formed(node.name(), report.clusterId(), membership));
+      node.events()
+          .publish(
+              new NodeEvent.Formed(node.name(), requireNonNull(report.clusterId()), membership));
     }
   }
 
@@ -122,7 +128,8 @@ public final class Participation {
           case DATA_LOST -> NodeStatus.Membership.DATA_LOST;
         };
     String reason = membership == NodeStatus.Membership.FORMING ? waitingFor : "";
-    node.status().update(view -> view.withCluster(new InCluster(membership, clusterId(), reason)));
+    node.status()
+        .update(view -> view.withCluster(new InCluster(membership, standing.clusterId(), reason)));
     return membership;
   }
 

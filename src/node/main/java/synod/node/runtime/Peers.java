@@ -1,6 +1,7 @@
 package synod.node.runtime;
 
 import akka.actor.typed.ActorRef;
+import org.jspecify.annotations.Nullable;
 import synod.node.message.RoleMessage;
 import synod.paxos.Message;
 import synod.paxos.Role;
@@ -13,7 +14,7 @@ public final class Peers {
   private final PeerTransport transport;
 
   /** The injected network faults; null except in tests. */
-  private volatile NetworkFaults faults;
+  private volatile @Nullable NetworkFaults faults;
 
   public Peers(
       NodeContext node, LocalRoles roles, Participation participation, PeerTransport transport) {

@@ -11,6 +11,7 @@ import java.util.concurrent.Delayed;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
 import scala.concurrent.ExecutionContext;
 import scala.concurrent.duration.FiniteDuration;
 
@@ -86,14 +87,14 @@ public final class PreciseScheduler extends AbstractScheduler implements Closeab
 
   private static final class Timer implements Delayed, Cancellable {
     private final long dueNanos;
-    private final ExecutionContext executor;
+    private final @Nullable ExecutionContext executor;
 
     /** The timer's action; null once it has run or been cancelled. */
     private final AtomicReference<Runnable> action;
 
     private volatile boolean cancelled;
 
-    private Timer(long dueNanos, Runnable action, ExecutionContext executor) {
+    private Timer(long dueNanos, @Nullable Runnable action, @Nullable ExecutionContext executor) {
       this.dueNanos = dueNanos;
       this.action = new AtomicReference<>(action);
       this.executor = executor;
@@ -101,7 +102,7 @@ public final class PreciseScheduler extends AbstractScheduler implements Closeab
 
     private void fire() {
       Runnable due = action.getAndSet(null);
-      if (due != null) {
+      if (due != null && executor != null) {
         try {
           executor.execute(due);
         } catch (RuntimeException | Error e) {

@@ -3,6 +3,8 @@ package synod.node.runtime;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
+import synod.concurrent.Causes;
 import synod.node.message.RoleMessage;
 import synod.node.status.NodeEvent;
 import synod.node.status.NodeStatus;
@@ -20,13 +22,13 @@ public final class RoleLifecycle {
   private long incarnations;
 
   /** The end of the downtime that the next incarnation has to wait for; null if there is none. */
-  private Long downUntil;
+  private @Nullable Long downUntil;
 
   /** The latest blocking work whose completion the role has not yet seen. */
   private volatile CompletionStage<?> lastBlocking = CompletableFuture.completedStage(null);
 
   /** Why the storage that this role writes to has failed; null if it hasn't. */
-  private volatile RuntimeException storageFailure;
+  private volatile @Nullable RuntimeException storageFailure;
 
   /** Whether the role stays out of service, even if it restarts. */
   private volatile boolean excluded;
@@ -96,7 +98,7 @@ public final class RoleLifecycle {
   }
 
   /** Why the storage that this role writes to has failed; null if it hasn't. */
-  public RuntimeException storageFailure() {
+  public @Nullable RuntimeException storageFailure() {
     return storageFailure;
   }
 
@@ -116,7 +118,7 @@ public final class RoleLifecycle {
    * Reports that the role is temporarily short of a resource and will restart after the downtime.
    */
   public void failed(TransientStorageFailure cause, Duration downtime) {
-    failed(stayDown(downtime), cause.getMessage());
+    failed(stayDown(downtime), Causes.message(cause));
   }
 
   private void failed(long back, String reason) {
@@ -137,7 +139,7 @@ public final class RoleLifecycle {
 
   /** Reports that the role's actor has ended, unless the actor has already reported a failure. */
   public void ended(String reason) {
-    if (node.status().view().roles().get(role).state() != NodeStatus.RoleState.FAILED) {
+    if (node.status().view().role(role).state() != NodeStatus.RoleState.FAILED) {
       failedPermanently(reason);
     }
   }

@@ -1,6 +1,7 @@
 package synod.node.runtime;
 
 import akka.actor.typed.ActorRef;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The address of one role of this node, usable before its actor is spawned. Thread-safe.
@@ -8,14 +9,14 @@ import akka.actor.typed.ActorRef;
  * @param <M> the role's protocol
  */
 public final class RoleRef<M> {
-  private volatile ActorRef<M> actor;
+  private volatile @Nullable ActorRef<M> actor;
 
   public void bind(ActorRef<M> spawned) {
     actor = spawned;
   }
 
   /** Returns the role's actor, or null if this node does not run the role. */
-  public ActorRef<M> actor() {
+  public @Nullable ActorRef<M> actor() {
     return actor;
   }
 

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.X509ExtendedKeyManager;
+import org.jspecify.annotations.Nullable;
 
 /** Presents the current certificate in each new handshake. The alias is the key's algorithm. */
 final class ReloadingKeys extends X509ExtendedKeyManager {
@@ -17,38 +18,40 @@ final class ReloadingKeys extends X509ExtendedKeyManager {
     this.latest = latest;
   }
 
-  private String alias(String... types) {
+  private @Nullable String alias(String... types) {
     String algorithm = latest.get().key().getAlgorithm();
     return List.of(types).contains(algorithm) ? algorithm : null;
   }
 
   @Override
-  public String chooseEngineServerAlias(String type, Principal[] issuers, SSLEngine engine) {
+  public @Nullable String chooseEngineServerAlias(
+      String type, Principal[] issuers, SSLEngine engine) {
     return alias(type);
   }
 
   @Override
-  public String chooseServerAlias(String type, Principal[] issuers, Socket socket) {
+  public @Nullable String chooseServerAlias(String type, Principal[] issuers, Socket socket) {
     return alias(type);
   }
 
   @Override
-  public String chooseEngineClientAlias(String[] types, Principal[] issuers, SSLEngine engine) {
+  public @Nullable String chooseEngineClientAlias(
+      String[] types, Principal[] issuers, SSLEngine engine) {
     return alias(types);
   }
 
   @Override
-  public String chooseClientAlias(String[] types, Principal[] issuers, Socket socket) {
+  public @Nullable String chooseClientAlias(String[] types, Principal[] issuers, Socket socket) {
     return alias(types);
   }
 
   @Override
-  public String[] getServerAliases(String type, Principal[] issuers) {
+  public String @Nullable [] getServerAliases(String type, Principal[] issuers) {
     return alias(type) == null ? null : new String[] {type};
   }
 
   @Override
-  public String[] getClientAliases(String type, Principal[] issuers) {
+  public String @Nullable [] getClientAliases(String type, Principal[] issuers) {
     return getServerAliases(type, issuers);
   }
 

@@ -22,6 +22,7 @@ import javax.net.ssl.SSLSession;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509TrustManager;
+import org.jspecify.annotations.Nullable;
 import scala.Option;
 import synod.node.security.TlsSettings.Identity;
 import synod.node.security.TlsSettings.Peers;
@@ -264,11 +265,11 @@ public final class Tls implements Encryption {
         context(new KeyManager[] {new ReloadingKeys(contents::client)}, trust));
   }
 
-  public static SSLContext context(KeyManager[] keys, List<X509Certificate> cas) {
+  public static SSLContext context(KeyManager @Nullable [] keys, List<X509Certificate> cas) {
     return context(keys, trust(cas));
   }
 
-  private static SSLContext context(KeyManager[] keys, TrustManager trust) {
+  private static SSLContext context(KeyManager @Nullable [] keys, TrustManager trust) {
     try {
       SSLContext context = SSLContext.getInstance("TLS");
       context.init(keys, new TrustManager[] {trust}, null);

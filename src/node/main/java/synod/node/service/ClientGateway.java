@@ -7,6 +7,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 import synod.model.KeyRange;
 import synod.model.Reason;
 import synod.model.internal.AccessControl;
@@ -52,7 +53,7 @@ public final class ClientGateway {
    * @return the outcome; fails with a {@link NotPermittedException} if the client lacks permission
    */
   public CompletionStage<Outcome> submit(
-      Principal client, Operation operation, Request.Stamp session, Duration timeout) {
+      Principal client, Operation operation, Request.@Nullable Stamp session, Duration timeout) {
     AccessControl access = status.access();
     if (!(operation instanceof Operation.Write write)) {
       Query query = ((Operation.Read) operation).query();

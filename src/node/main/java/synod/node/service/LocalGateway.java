@@ -6,6 +6,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import synod.model.Reason;
 import synod.model.internal.Principal;
 import synod.model.internal.Query;
@@ -52,7 +53,7 @@ public final class LocalGateway {
    * @param session null to use the gateway's own session
    */
   public CompletionStage<Outcome> submit(
-      Operation operation, Request.Stamp session, Duration timeout) {
+      Operation operation, Request.@Nullable Stamp session, Duration timeout) {
     return submitForClient(
         operation instanceof Operation.Write write
             ? new Operation.Write(
@@ -64,7 +65,7 @@ public final class LocalGateway {
 
   /** Submits an operation whose principal the caller has already set. */
   CompletionStage<Outcome> submitForClient(
-      Operation operation, Request.Stamp session, Duration timeout) {
+      Operation operation, Request.@Nullable Stamp session, Duration timeout) {
     if (!hasGateway) {
       return refused("this node runs no gateway; send the request to a node that does");
     }
@@ -105,7 +106,7 @@ public final class LocalGateway {
    * its latest changes, and could otherwise return older data than it did before the restart.
    */
   private CompletionStage<Outcome> afterCatchingUp(
-      Operation read, Request.Stamp session, Duration timeout) {
+      Operation read, Request.@Nullable Stamp session, Duration timeout) {
     long start = System.nanoTime();
     return forward(new Operation.LinearizableRead(new Query.Revisions()), null, timeout)
         .thenCompose(
@@ -122,7 +123,7 @@ public final class LocalGateway {
   }
 
   private CompletionStage<Outcome> forward(
-      Operation operation, Request.Stamp session, Duration timeout) {
+      Operation operation, Request.@Nullable Stamp session, Duration timeout) {
     CompletableFuture<Outcome> outcome = new CompletableFuture<>();
     Request request = new Request(0, operation, session, timeout.toMillis());
     Consumer<Outcome> caller = done -> answers.execute(() -> outcome.complete(done));

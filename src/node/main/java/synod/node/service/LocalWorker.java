@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import synod.model.Transaction;
 import synod.model.internal.Command;
 import synod.model.internal.Query;
@@ -41,7 +42,7 @@ public final class LocalWorker implements Worker {
   }
 
   @Override
-  public void submit(Operation operation, Duration timeout, Consumer<Outcome> whenDone) {
+  public void submit(Operation operation, @Nullable Duration timeout, Consumer<Outcome> whenDone) {
     Duration limit = timeout == null ? defaultTimeout : timeout;
     CompletionStage<Outcome> outcome;
     if (operation instanceof Operation.Write write

@@ -3,6 +3,7 @@ package synod.node.service;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import synod.node.config.Members;
 import synod.node.config.NodeConfig;
 import synod.node.message.ChaosMessage;
@@ -34,9 +35,9 @@ public record NodeServices(
     Supplier<Members> members,
     NodeStatus status,
     NodeEvents events,
-    ActorRef<GatewayMessage> gateway,
+    @Nullable ActorRef<GatewayMessage> gateway,
     ActorRef<ChaosMessage> chaos,
-    ActorRef<LearnerMessage> learner,
+    @Nullable ActorRef<LearnerMessage> learner,
     ActorRef<MembersMessage> membership,
     ActorRef<LeaderMessage> leadership,
     ActorRef<RelayMessage> relay) {

@@ -1,12 +1,14 @@
 package synod.node.status;
 
+import org.jspecify.annotations.Nullable;
+
 /**
  * This node's membership state, as determined by the formation actor and the learner.
  *
  * @param id the cluster's id; null while the cluster has not formed
  * @param waitingFor what the node needs to form or find its cluster; empty once it has done so
  */
-public record InCluster(NodeStatus.Membership membership, String id, String waitingFor) {
+public record InCluster(NodeStatus.Membership membership, @Nullable String id, String waitingFor) {
   static final InCluster STARTING =
       new InCluster(NodeStatus.Membership.FORMING, null, "this node is starting");
 

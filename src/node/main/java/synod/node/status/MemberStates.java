@@ -5,6 +5,7 @@ import java.util.Locale;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 import synod.node.config.Members;
 import synod.node.config.NodeConfig;
 import synod.node.message.MembersMessage;
@@ -48,7 +49,8 @@ public record MemberStates(SortedMap<String, State> byName, Quorums quorums) {
      *
      * @param report null if the member didn't answer
      */
-    public static State of(NodeConfig.Node member, Members members, MembersMessage.Report report) {
+    public static State of(
+        NodeConfig.Node member, Members members, MembersMessage.@Nullable Report report) {
       if (report == null) {
         return SILENT;
       } else if (!member.roles().contains(Role.ACCEPTOR)) {

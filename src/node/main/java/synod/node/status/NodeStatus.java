@@ -1,5 +1,7 @@
 package synod.node.status;
 
+import static java.util.Objects.requireNonNull;
+
 import java.util.Collections;
 import java.util.EnumMap;
 import java.util.Locale;
@@ -8,6 +10,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
 import synod.model.internal.AccessControl;
 import synod.model.internal.FormatVersion;
 import synod.paxos.Ballot;
@@ -140,12 +143,17 @@ public final class NodeStatus {
       boolean lowSpace,
       boolean stopping) {
 
+    /** The state of a role, which this node must run. */
+    public RoleView role(Role role) {
+      return requireNonNull(roles.get(role));
+    }
+
     public Membership membership() {
       return cluster.membership();
     }
 
     /** See {@link InCluster#id}. */
-    public String clusterId() {
+    public @Nullable String clusterId() {
       return cluster.id();
     }
 
@@ -272,11 +280,11 @@ public final class NodeStatus {
           FormatVersion.LATEST, FormatVersion.INITIAL, 0, 0, 0, false, Set.of(), Map.of());
 
   private volatile DiskUse diskUse = DiskUse.UNKNOWN;
-  private volatile MemberStates memberStates;
+  private volatile @Nullable MemberStates memberStates;
   private volatile SortedSet<String> overQuota = Collections.emptySortedSet();
 
   /** The users and roles; null until a replica on this node has opened its state. */
-  private volatile AccessControl access;
+  private volatile @Nullable AccessControl access;
 
   private volatile boolean hasBeenCurrent;
 

@@ -3,6 +3,7 @@ package synod.node.status;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 import synod.paxos.Ballot;
 import synod.paxos.Role;
 
@@ -17,7 +18,7 @@ public final class NotReady {
   }
 
   /** Returns the reason why the node cannot serve linearizable requests, or null if it can. */
-  public static String reason(NodeStatus.View view) {
+  public static @Nullable String reason(NodeStatus.View view) {
     if (view.ready()) {
       return null;
     }
@@ -32,7 +33,7 @@ public final class NotReady {
         return "this node runs no " + role.label();
       }
       if (!view.isUp(role)) {
-        NodeStatus.RoleView down = view.roles().get(role);
+        NodeStatus.RoleView down = view.role(role);
         String why = down.detail().isEmpty() ? "" : ": " + down.detail();
         String verb = down.state() == NodeStatus.RoleState.FAILED ? " has " : " is ";
         return "the " + role.label() + verb + down.state().name().toLowerCase(Locale.ROOT) + why;

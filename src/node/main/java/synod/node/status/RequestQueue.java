@@ -4,6 +4,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import synod.model.request.Outcome;
 import synod.model.request.Request;
 
@@ -27,7 +28,7 @@ public final class RequestQueue {
   private Deque<Call> calls = new ArrayDeque<>();
 
   /** Makes the gateway call {@link #take}; null while the queue is closed. */
-  private Runnable wake;
+  private @Nullable Runnable wake;
 
   RequestQueue(BooleanSupplier isGatewayUp) {
     this.isGatewayUp = isGatewayUp;

@@ -1,11 +1,13 @@
 package synod.storage.backup;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Objects.requireNonNull;
 import static synod.storage.backup.BoltReader.require;
 
 import java.security.MessageDigest;
 import java.util.HexFormat;
 import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
 import synod.model.KeyChange;
 import synod.model.internal.AccessControl;
 import synod.storage.file.Sha256;
@@ -26,10 +28,10 @@ final class BackupContents {
   private Extras extras = Extras.NONE;
 
   /** Validates session records; null until the {@link Extras} record has been read. */
-  private SessionRecords sessions;
+  private @Nullable SessionRecords sessions;
 
   /** The builder that receives the records; null if the backup is only being verified. */
-  private final StateBuilder state;
+  private final @Nullable StateBuilder state;
 
   private long revision = 1;
   private long compacted;
@@ -43,7 +45,7 @@ final class BackupContents {
    * @throws SnapshotException if the backup is malformed or exceeds a limit of the store
    * @throws synod.bytes.CodecException if a record in Synod's own bucket is malformed
    */
-  BackupContents(BoltReader database, StateBuilder state) {
+  BackupContents(BoltReader database, @Nullable StateBuilder state) {
     this.database = database;
     this.state = state;
     require(database.scan(EtcdSchema.META, this::readMeta), "it has no bucket meta");
@@ -139,7 +141,7 @@ final class BackupContents {
 
   /** Finishes building the state into which the backup was loaded. */
   void finish() {
-    extras.restores().forEach(state::add);
+    extras.restores().forEach(requireNonNull(state)::add);
     state.finish(extras.slot(), revision, access);
   }
 

@@ -8,7 +8,9 @@ import java.nio.channels.FileChannel;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.security.MessageDigest;
+import org.jspecify.annotations.Nullable;
 import synod.bytes.CodecException;
+import synod.concurrent.Causes;
 import synod.storage.file.Sha256;
 import synod.storage.snapshot.SnapshotException;
 import synod.store.StateBuilder;
@@ -86,7 +88,7 @@ public final class BackupFile {
     return contents.extras().slot();
   }
 
-  private BackupContents read(boolean checksSum, StateBuilder state) {
+  private BackupContents read(boolean checksSum, @Nullable StateBuilder state) {
     try (FileChannel channel = FileChannel.open(file)) {
       BoltReader database = new BoltReader((at, into) -> fill(channel, at, into), channel.size());
       if (checksSum) {
@@ -98,7 +100,7 @@ public final class BackupFile {
     } catch (IOException e) {
       throw unusable(e.toString(), e);
     } catch (SnapshotException | CodecException | UncheckedIOException e) {
-      throw unusable(e.getMessage(), e);
+      throw unusable(Causes.message(e), e);
     }
   }
 
@@ -133,7 +135,7 @@ public final class BackupFile {
     }
   }
 
-  private SnapshotException unusable(String reason, Exception cause) {
+  private SnapshotException unusable(String reason, @Nullable Exception cause) {
     return new SnapshotException("backup " + file + " can't be used: " + reason, cause);
   }
 

@@ -1,5 +1,7 @@
 package synod.storage.backup;
 
+import static java.util.Objects.requireNonNull;
+
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.util.ArrayDeque;
@@ -110,7 +112,8 @@ public final class BackupWriter {
     Consumer<byte[]> readAfter =
         key ->
             SessionRecords.page(view.expiring().store(), key)
-                .forEach(record -> page.add(Entry.of(record.key(), record.value())));
+                .forEach(
+                    record -> page.add(Entry.of(record.key(), requireNonNull(record.value()))));
     Entry position = EtcdSchema.entry(EtcdSchema.POSITION, Extras.of(view).encode());
     page.add(position);
     return () -> {
@@ -157,7 +160,7 @@ public final class BackupWriter {
       add(new Extent(head.length, () -> head));
     }
     while (plannedBytes < targetBytes && !isLast()) {
-      add(pages.next());
+      add(requireNonNull(pages.next()));
     }
     return plannedBytes + (isLast() ? DIGEST_BYTES : 0);
   }

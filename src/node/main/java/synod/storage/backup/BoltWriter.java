@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Lays out a {@link Bolt} file from sorted records, one page at a time. Each tree is built
@@ -52,7 +53,7 @@ final class BoltWriter {
   /** The pages of the current bucket that have no parent yet, by level, beginning with leaves. */
   private final List<List<Child>> levels = new ArrayList<>();
 
-  private Map.Entry<String, Supplier<Entry>> bucket;
+  private Map.@Nullable Entry<String, Supplier<Entry>> bucket;
   private List<Entry> leaf = new ArrayList<>();
   private int leafBytes;
   private long nextPage = HEAD_PAGES;
@@ -69,10 +70,10 @@ final class BoltWriter {
   }
 
   /** Returns the next pages after the head; null at the end of the file. */
-  Extent next() {
+  @Nullable Extent next() {
     while (ready.isEmpty() && root == 0) {
       if (bucket != null) {
-        add(bucket.getValue().get());
+        add(bucket.getKey(), bucket.getValue().get());
       } else if (remaining.hasNext()) {
         bucket = remaining.next();
       } else {
@@ -82,14 +83,14 @@ final class BoltWriter {
     return ready.poll();
   }
 
-  private void add(Entry entry) {
+  private void add(String bucketName, @Nullable Entry entry) {
     if (!leaf.isEmpty() && (entry == null || leafBytes + entry.bytes() > LEAF_BYTES)) {
       addChild(0, new Child(leaf.get(0).key(), addLeaf(leaf, 0)));
       leaf = new ArrayList<>();
     }
     if (entry == null) {
       byte[] value = Bolt.buffer(Bolt.BUCKET_BYTES).putLong(finishTree()).array();
-      finishedBuckets.add(Entry.of(bucket.getKey().getBytes(UTF_8), value));
+      finishedBuckets.add(Entry.of(bucketName.getBytes(UTF_8), value));
       levels.clear();
       bucket = null;
     } else {

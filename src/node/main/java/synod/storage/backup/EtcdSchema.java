@@ -5,6 +5,7 @@ import static synod.storage.backup.BoltReader.require;
 
 import java.nio.ByteBuffer;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import synod.bytes.ByteWriter;
 import synod.model.KeyChange;
 import synod.storage.backup.BoltWriter.Entry;
@@ -103,7 +104,7 @@ final class EtcdSchema {
    * Decodes a put or delete. Returns null for the keyless record that {@code etcdutl snapshot
    * restore --bump-revision} adds.
    */
-  static KeyChange change(byte[] key, byte[] value) {
+  static @Nullable KeyChange change(byte[] key, byte[] value) {
     long revision = revision(key);
     Protobuf record = new Protobuf(value);
     byte[] name = record.bytes(1);

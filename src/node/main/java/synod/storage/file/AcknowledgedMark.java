@@ -55,7 +55,7 @@ public final class AcknowledgedMark implements AutoCloseable {
   private static void makeDirectory(Path database) throws IOException {
     if (!Files.exists(database)) {
       Files.createDirectory(database);
-      DurableFiles.syncDirectory(database.getParent());
+      DurableFiles.syncDirectory(DurableFiles.parent(database));
     }
     try (Stream<Path> files = Files.list(database)) {
       if (files.anyMatch(file -> !file.getFileName().toString().endsWith(".tmp"))) {

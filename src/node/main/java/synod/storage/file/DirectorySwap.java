@@ -34,7 +34,7 @@ public final class DirectorySwap {
    */
   public void replace(Path whole) throws IOException {
     move("decide", whole, next);
-    DurableFiles.syncDirectory(whole.getParent());
+    DurableFiles.syncDirectory(DurableFiles.parent(whole));
     finish();
   }
 
@@ -58,7 +58,7 @@ public final class DirectorySwap {
   private void move(String what, Path from, Path to) throws IOException {
     step.accept(what);
     DurableFiles.rename(from, to);
-    DurableFiles.syncDirectory(current.getParent());
+    DurableFiles.syncDirectory(DurableFiles.parent(current));
   }
 
   private void deleteOld() throws IOException {

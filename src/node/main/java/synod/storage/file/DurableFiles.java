@@ -1,5 +1,7 @@
 package synod.storage.file;
 
+import static java.util.Objects.requireNonNull;
+
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
@@ -87,7 +89,7 @@ public final class DurableFiles {
   public static void renameDurably(Path from, Path file) throws IOException {
     rename(from, file);
     if (isPosix(file)) {
-      syncDirectory(file.toAbsolutePath().getParent());
+      syncDirectory(parent(file));
     } else {
       syncFile(file);
     }
@@ -128,6 +130,11 @@ public final class DurableFiles {
     }
   }
 
+  /** Returns the directory that contains a file, which must not be the root directory. */
+  public static Path parent(Path file) {
+    return requireNonNull(file.toAbsolutePath().getParent(), "the root directory has no parent");
+  }
+
   private static void syncFile(Path file) throws IOException {
     try (FileChannel written = FileChannel.open(file, StandardOpenOption.WRITE)) {
       written.force(true);
@@ -137,13 +144,13 @@ public final class DurableFiles {
   /** Creates a directory durably. Its parent must exist. */
   public static void createDirectory(Path directory) throws IOException {
     Files.createDirectory(directory, permissions(directory, "rwx------"));
-    syncDirectory(directory.toAbsolutePath().getParent());
+    syncDirectory(parent(directory));
   }
 
   /** Durably creates a directory and any missing parents. */
   public static void createDirectories(Path directory) throws IOException {
     if (!Files.isDirectory(directory)) {
-      createDirectories(directory.toAbsolutePath().getParent());
+      createDirectories(parent(directory));
       createDirectory(directory);
     }
   }

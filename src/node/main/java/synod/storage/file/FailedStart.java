@@ -3,6 +3,7 @@ package synod.storage.file;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
 /**
@@ -22,7 +23,7 @@ public final class FailedStart {
    * @param cause receives the errors of closing as suppressed exceptions
    * @param opened may contain null for a resource that has not been opened
    */
-  public static void close(Throwable cause, AutoCloseable... opened) {
+  public static void close(Throwable cause, @Nullable AutoCloseable... opened) {
     CompletableFuture<Void> closed = new CompletableFuture<>();
     // Log on the timer's own thread, because the application may have exhausted the common pool.
     CompletableFuture.delayedExecutor(SLOW.toMillis(), TimeUnit.MILLISECONDS, Runnable::run)

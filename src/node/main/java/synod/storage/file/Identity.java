@@ -1,5 +1,7 @@
 package synod.storage.file;
 
+import static java.util.Objects.requireNonNull;
+
 import java.io.IOException;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
@@ -14,6 +16,7 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.zip.CRC32C;
+import org.jspecify.annotations.Nullable;
 import synod.paxos.Invariant;
 import synod.paxos.acceptor.Formation.Standing;
 
@@ -113,8 +116,8 @@ public final class Identity {
   public static Identity read(Path directory, String cluster, String node, String fingerprint) {
     Path file = directory.resolve(FILE);
     Map<String, String> fields = fields(directory, file);
-    expect(directory, "cluster", fields.get("cluster"), cluster);
-    expect(directory, "node", fields.get("node"), node);
+    expect(directory, "cluster", fields.getOrDefault("cluster", "(none)"), cluster);
+    expect(directory, "node", fields.getOrDefault("node", "(none)"), node);
     String formed = fields.get("fingerprint");
     // The initial members may still be changed if the node has not begun to form a cluster.
     if (!fingerprint.equals(formed) && !Standing.UNFORMED.code().equals(fields.get("standing"))) {
@@ -136,7 +139,7 @@ public final class Identity {
           standing,
           fields.getOrDefault("cluster-id", ""),
           fields.getOrDefault("restored-from", ""),
-          fields.get("disk"));
+          requireNonNull(fields.get("disk")));
     } catch (IllegalArgumentException e) {
       throw damaged(directory, "its standing is unknown: " + fields.get("standing"));
     }
@@ -301,7 +304,7 @@ public final class Identity {
    * @throws StorageFailure if the file cannot be written
    * @throws TransientStorageFailure if the write failed but may be retried
    */
-  public synchronized void advance(Standing next, String id) {
+  public synchronized void advance(Standing next, @Nullable String id) {
     if (id != null) {
       requireOneLine(id);
     }

@@ -3,6 +3,7 @@ package synod.storage.file;
 import java.io.FileNotFoundException;
 import java.nio.file.FileSystemException;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.Status;
 
@@ -24,7 +25,7 @@ public final class TransientStorageFailure extends RuntimeException {
       Pattern.compile(
           "(?i)(^|IO error: )while (re)?open.*|Direct I/O is not supported by the specified DB.*");
 
-  public TransientStorageFailure(String message, Throwable cause) {
+  public TransientStorageFailure(String message, @Nullable Throwable cause) {
     super(message, cause);
   }
 

@@ -8,6 +8,8 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import synod.concurrent.Causes;
 import synod.paxos.DurableRecord;
 import synod.storage.file.TransientStorageFailure;
 
@@ -72,7 +74,7 @@ public final class AcceptorLogWriter implements AutoCloseable {
   private final BlockingQueue<Write> queue = new LinkedBlockingQueue<>();
   private final Thread thread;
   private final CountDownLatch closed = new CountDownLatch(1);
-  private volatile Throwable failure;
+  private volatile @Nullable Throwable failure;
 
   /**
    * Starts the writing thread.
@@ -193,7 +195,7 @@ public final class AcceptorLogWriter implements AutoCloseable {
         return;
       } catch (TransientStorageFailure e) {
         if (!delayed) {
-          listener.delayed(e.getMessage());
+          listener.delayed(Causes.message(e));
         }
         if (closed.await(RETRY_MILLIS, TimeUnit.MILLISECONDS)) {
           throw e;

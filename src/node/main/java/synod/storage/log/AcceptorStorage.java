@@ -1,5 +1,7 @@
 package synod.storage.log;
 
+import static java.util.Objects.requireNonNull;
+
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -8,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import synod.bytes.CodecException;
@@ -52,7 +55,7 @@ public final class AcceptorStorage implements AcceptorLog, ChosenLog, DurableLog
   private final int segmentBytes;
   private final AcknowledgedMark mark;
   private final SpareFiles spares;
-  private SegmentWriter writer;
+  private @Nullable SegmentWriter writer;
 
   // These fields may be read by any thread. Each is updated only after the corresponding write is
   // durable.
@@ -62,7 +65,7 @@ public final class AcceptorStorage implements AcceptorLog, ChosenLog, DurableLog
   private volatile boolean closed;
 
   /** Why the last write failed; null if it didn't. */
-  private Exception failure;
+  private @Nullable Exception failure;
 
   private AcceptorStorage(Path directory, int segmentBytes) throws IOException {
     this.directory = directory;
@@ -190,7 +193,7 @@ public final class AcceptorStorage implements AcceptorLog, ChosenLog, DurableLog
     }
     AcceptorState next = state.after(records);
     try {
-      if (!writer.append(records)) {
+      if (!requireNonNull(writer).append(records)) {
         begin(writer.segment().number() + 1, writer.nextFrame(), records);
       }
       boolean hasTrimmed =
@@ -234,7 +237,7 @@ public final class AcceptorStorage implements AcceptorLog, ChosenLog, DurableLog
   }
 
   private void acknowledge() {
-    mark.raise(writer.nextFrame() - 1, segments.get(0).number(), 0);
+    mark.raise(requireNonNull(writer).nextFrame() - 1, segments.get(0).number(), 0);
   }
 
   /** Returns the first slot whose entry the acceptor still needs once the records are written. */
@@ -306,7 +309,7 @@ public final class AcceptorStorage implements AcceptorLog, ChosenLog, DurableLog
           long bytes = 0;
           long slot = reader.next(Math.max(from, state.trimmedBelow()));
           while (slot < Long.MAX_VALUE && (entries.isEmpty() || bytes < maxBytes)) {
-            Entry entry = reader.entry(slot);
+            Entry entry = requireNonNull(reader.entry(slot));
             entries.add(entry);
             bytes += entry.value().length;
             slot = reader.next(slot + 1);

@@ -4,6 +4,7 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 import synod.paxos.DurableRecord;
 import synod.paxos.Entry;
 
@@ -14,10 +15,10 @@ import synod.paxos.Entry;
 final class EntryReader implements Closeable {
   private final List<LogSegment> segments;
 
-  private LogSegment segment;
-  private RandomAccessFile file;
+  private @Nullable LogSegment segment;
+  private @Nullable RandomAccessFile file;
   private int place;
-  private List<DurableRecord> frame;
+  private @Nullable List<DurableRecord> frame;
 
   /**
    * @param segments the log's files, in order
@@ -39,24 +40,22 @@ final class EntryReader implements Closeable {
   }
 
   /** The latest entry of a slot, null if there is none. */
-  Entry entry(long slot) throws IOException {
+  @Nullable Entry entry(long slot) throws IOException {
     for (int i = segments.size() - 1; i >= 0; i--) {
       int found = segments.get(i).place(slot);
       if (found >= 0) {
-        read(segments.get(i), found);
-        return latest(slot);
+        return latest(read(segments.get(i), found), slot);
       }
     }
     return null;
   }
 
   /** The value of a slot that the log records as chosen; null if its file has been deleted. */
-  byte[] chosen(long slot) throws IOException {
+  byte @Nullable [] chosen(long slot) throws IOException {
     for (LogSegment each : segments) {
       int found = each.placeOfLearned(slot);
       if (found >= 0) {
-        read(each, found);
-        for (DurableRecord record : frame) {
+        for (DurableRecord record : read(each, found)) {
           if (record instanceof DurableRecord.Learned learned && learned.slot() == slot) {
             return learned.value();
           }
@@ -67,8 +66,8 @@ final class EntryReader implements Closeable {
     return accepted == null ? null : accepted.value();
   }
 
-  private void read(LogSegment from, int at) throws IOException {
-    if (from != segment) {
+  private List<DurableRecord> read(LogSegment from, int at) throws IOException {
+    if (file == null || from != segment) {
       close();
       file = from.open();
       segment = from;
@@ -78,9 +77,10 @@ final class EntryReader implements Closeable {
       frame = from.read(file, at);
       place = at;
     }
+    return frame;
   }
 
-  private Entry latest(long slot) {
+  private static @Nullable Entry latest(List<DurableRecord> frame, long slot) {
     Entry latest = null;
     for (DurableRecord record : frame) {
       if (record instanceof DurableRecord.Accepted accepted && accepted.entry().slot() == slot) {

@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.function.Consumer;
 import java.util.zip.CRC32C;
+import org.jspecify.annotations.Nullable;
 import synod.paxos.DurableRecord;
 import synod.paxos.learner.ChosenRange;
 import synod.storage.file.StorageFailure;
@@ -302,7 +303,7 @@ final class LogSegment {
    *
    * @param available the number of bytes left in the file
    */
-  private Frame frame(DataInput in, long available) throws IOException {
+  private @Nullable Frame frame(DataInput in, long available) throws IOException {
     if (available < FRAME_HEADER) {
       return null;
     }

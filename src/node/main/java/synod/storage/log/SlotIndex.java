@@ -1,6 +1,7 @@
 package synod.storage.log;
 
 import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Maps each slot to the offset of its latest entry in one log file. Thread-safe. Optimized for
@@ -10,7 +11,7 @@ final class SlotIndex {
   private long[] slots = new long[64];
   private int[] places = new int[64];
   private int size;
-  private SlotIndex learned;
+  private @Nullable SlotIndex learned;
 
   /**
    * Returns the index of the learned values in the same file. Learned values are stored separately

@@ -1,5 +1,7 @@
 package synod.storage.rocksdb;
 
+import static java.util.Objects.requireNonNull;
+
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -8,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.WriteBatch;
 import synod.storage.file.AcknowledgedMark;
@@ -33,17 +36,17 @@ final class Database implements AutoCloseable {
   /**
    * Performs the flushes. This field and {@link #reclaimer} are null if the database is read-only.
    */
-  private final Flushes flushes;
+  private final @Nullable Flushes flushes;
 
-  private final SpaceReclaimer reclaimer;
+  private final @Nullable SpaceReclaimer reclaimer;
 
   /** The total size of the unflushed values that are large enough for a blob file. */
   private long blobBytes;
 
   /** Why the last write failed; null if it didn't. */
-  private volatile RuntimeException failure;
+  private volatile @Nullable RuntimeException failure;
 
-  private Database(Handle handle, Flushes flushes) {
+  private Database(Handle handle, @Nullable Flushes flushes) {
     this.handle = handle;
     this.flushes = flushes;
     this.reclaimer = flushes == null ? null : new SpaceReclaimer(handle, flushes);
@@ -93,7 +96,7 @@ final class Database implements AutoCloseable {
         "database " + directory + " can't be opened: " + e.getMessage(), e);
   }
 
-  byte[] get(byte[] key) {
+  byte @Nullable [] get(byte[] key) {
     return handle.call("read", () -> handle.rocks.get(handle.familyOf(key), key));
   }
 
@@ -169,17 +172,17 @@ final class Database implements AutoCloseable {
   void startFlush(boolean merges) {
     attempt(
         () -> {
-          flushes.awaitStarted();
-          flushes.awaitCompaction();
-          reclaimer.beforeFlush(blobBytes);
+          flushes().awaitStarted();
+          flushes().awaitCompaction();
+          requireNonNull(reclaimer).beforeFlush(blobBytes);
           blobBytes = 0;
-          reclaimer.afterFlush(flushes.start(), merges);
+          reclaimer.afterFlush(flushes().start(), merges);
         });
   }
 
   /** Blocks until the latest flush has ended. */
   void awaitFlush() {
-    attempt(() -> flushes.awaitStarted());
+    attempt(() -> flushes().awaitStarted());
   }
 
   /**
@@ -189,8 +192,8 @@ final class Database implements AutoCloseable {
   Supplier<PinnedFiles> pin() {
     long sequence = handle.call("read", handle.rocks::getLatestSequenceNumber);
     return () -> {
-      if (!flushes.await(sequence)) {
-        throw flushes.failed();
+      if (!flushes().await(sequence)) {
+        throw flushes().failed();
       }
       return new PinnedFiles(handle, sequence);
     };
@@ -223,10 +226,16 @@ final class Database implements AutoCloseable {
     if (flushes == null) {
       throw new StorageFailure("can't write " + handle.directory + ": it is read-only", null);
     }
+
     if (hasFailed()) {
       throw new TransientStorageFailure(
           "can't write " + handle.directory + " before it is reopened", failure);
     }
+  }
+
+  /** Must be called only if the database is not read-only. */
+  private Flushes flushes() {
+    return requireNonNull(flushes);
   }
 
   /** Runs a write operation, unless an earlier write failed. */
@@ -246,7 +255,7 @@ final class Database implements AutoCloseable {
     if (handle.isClosed()) {
       return;
     }
-    if (flushes == null) {
+    if (flushes == null || reclaimer == null) {
       handle.close();
     } else {
       reclaimer.close();

@@ -101,7 +101,7 @@ final class Handle implements AutoCloseable {
         action,
         () -> {
           task.run();
-          return null;
+          return task;
         });
   }
 

@@ -1,6 +1,7 @@
 package synod.storage.rocksdb;
 
 import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.RocksIterator;
@@ -26,15 +27,15 @@ final class RocksCursor implements Cursor, Handle.Resource {
   private final RocksIterator last;
 
   /** The iterator that is positioned on the current entry; null if there is no such entry. */
-  private RocksIterator current;
+  private @Nullable RocksIterator current;
 
   /** The key to seek to on the next move; null to continue from the current entry. */
-  private byte[] target;
+  private byte @Nullable [] target;
 
   /**
    * @param snapshot null to read the latest contents, which only the writing thread may do
    */
-  RocksCursor(Handle handle, Snapshot snapshot, byte[] from, byte[] to) {
+  RocksCursor(Handle handle, @Nullable Snapshot snapshot, byte[] from, byte[] to) {
     this.handle = handle;
     target = from.clone();
     upper = new Slice(to);

@@ -1,6 +1,7 @@
 package synod.storage.rocksdb;
 
 import java.util.concurrent.locks.StampedLock;
+import org.jspecify.annotations.Nullable;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.Snapshot;
@@ -25,7 +26,7 @@ final class RocksSnapshot implements OrderedStore.Snapshot, Handle.Resource {
   }
 
   @Override
-  public byte[] get(byte[] key) {
+  public byte @Nullable [] get(byte[] key) {
     return handle.call(
         "read", () -> whileOpen(() -> handle.rocks.get(handle.familyOf(key), read, key)));
   }

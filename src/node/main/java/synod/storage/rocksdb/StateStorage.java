@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import synod.storage.file.DirectoryLock;
 import synod.storage.file.StorageFailure;
 import synod.store.backend.OrderedStore;
@@ -50,7 +51,7 @@ public final class StateStorage implements OrderedStore, AutoCloseable {
    * The lock on the data directory if this is a stopped node's state; otherwise null. The lock is
    * released when this storage is closed.
    */
-  private final DirectoryLock lock;
+  private final @Nullable DirectoryLock lock;
 
   private final LongSupplier nanoTime;
 
@@ -62,7 +63,7 @@ public final class StateStorage implements OrderedStore, AutoCloseable {
   /** Whether a commit has been started but not completed. */
   private boolean staged;
 
-  StateStorage(Database database, DirectoryLock lock, LongSupplier nanoTime) {
+  StateStorage(Database database, @Nullable DirectoryLock lock, LongSupplier nanoTime) {
     this.database = database;
     this.queue = new WriteQueue(database);
     this.lock = lock;
@@ -79,12 +80,12 @@ public final class StateStorage implements OrderedStore, AutoCloseable {
   }
 
   /** Opens the state for reading only: a commit fails. Takes over the lock, if there is one. */
-  public static StateStorage openReadOnly(Path directory, DirectoryLock lock) {
+  public static StateStorage openReadOnly(Path directory, @Nullable DirectoryLock lock) {
     return new StateStorage(Database.openReadOnly(directory), lock, System::nanoTime);
   }
 
   @Override
-  public byte[] get(byte[] key) {
+  public byte @Nullable [] get(byte[] key) {
     queue.drain();
     return database.get(key);
   }

@@ -116,7 +116,7 @@ final class WriteQueue {
     }
 
     @Override
-    public byte[] get(byte[] key) {
+    public byte @Nullable [] get(byte[] key) {
       return reader().get(key);
     }
 

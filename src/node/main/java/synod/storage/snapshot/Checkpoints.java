@@ -161,7 +161,7 @@ public final class Checkpoints {
     try (pinned) {
       if (!Files.exists(directory)) {
         Files.createDirectory(directory);
-        DurableFiles.syncDirectory(directory.getParent());
+        DurableFiles.syncDirectory(DurableFiles.parent(directory));
       }
       DurableFiles.deleteTree(unfinished);
       Files.createDirectories(unfinished.resolve(STATE));
@@ -259,8 +259,10 @@ public final class Checkpoints {
       Summed earlier = known.get(name);
       // Invariant: a checksum is reused only for a hard link to the same file. The name is not
       // enough, because an installed snapshot may use it for other content.
-      boolean isKnown = earlier != null && Files.isSameFile(earlier.file(), file);
-      String checksum = isKnown ? earlier.checksum() : FileChecksum.of(file);
+      String checksum =
+          earlier != null && Files.isSameFile(earlier.file(), file)
+              ? earlier.checksum()
+              : FileChecksum.of(file);
       parts.add(new SnapshotContents.Part(name, Files.size(file), checksum));
     }
     return parts;

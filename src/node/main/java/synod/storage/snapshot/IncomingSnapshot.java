@@ -1,5 +1,7 @@
 package synod.storage.snapshot;
 
+import static java.util.Objects.requireNonNull;
+
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -13,6 +15,7 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import synod.bytes.CodecException;
 import synod.paxos.Snapshot;
 import synod.storage.file.DirectorySwap;
@@ -49,7 +52,7 @@ public final class IncomingSnapshot implements AutoCloseable {
   private final DirectorySwap swap;
 
   /** The snapshot being received; null until the first snapshot begins. */
-  private Snapshot snapshot;
+  private @Nullable Snapshot snapshot;
 
   /** The number of contiguous bytes stored from the start of the snapshot's stream. */
   private long kept;
@@ -58,12 +61,12 @@ public final class IncomingSnapshot implements AutoCloseable {
   private byte[] beginning = {};
 
   /** The snapshot's header; null until it has been received completely. */
-  private SnapshotContents contents;
+  private @Nullable SnapshotContents contents;
 
   private int contentsBytes;
   private boolean verified;
 
-  private FileChannel open;
+  private @Nullable FileChannel open;
   private String openName = "";
   private long sinceSync;
 
@@ -112,12 +115,12 @@ public final class IncomingSnapshot implements AutoCloseable {
       contents = accepted(SnapshotContents.decode(text));
       contentsBytes = text.length;
       Files.createDirectories(path().resolve(Checkpoints.STATE));
-      kept = contentsBytes + bytesOfFiles();
+      kept = contentsBytes + bytesOfFiles(contents);
     }
   }
 
   /** Returns the number of bytes stored, up to and including the first incomplete file. */
-  private long bytesOfFiles() throws IOException {
+  private long bytesOfFiles(SnapshotContents contents) throws IOException {
     long bytes = 0;
     for (SnapshotContents.Part part : contents.files()) {
       Path file = file(part);
@@ -196,7 +199,7 @@ public final class IncomingSnapshot implements AutoCloseable {
 
   private void appendToFiles(ByteBuffer bytes) throws IOException {
     long begin = contentsBytes;
-    for (SnapshotContents.Part part : contents.files()) {
+    for (SnapshotContents.Part part : requireNonNull(contents).files()) {
       long at = kept - begin;
       if (bytes.hasRemaining() && at < part.bytes()) {
         int length = (int) Math.min(bytes.remaining(), part.bytes() - at);
@@ -209,7 +212,7 @@ public final class IncomingSnapshot implements AutoCloseable {
   }
 
   private void write(SnapshotContents.Part part, ByteBuffer bytes, long at) throws IOException {
-    if (!openName.equals(part.name())) {
+    if (open == null || !openName.equals(part.name())) {
       closeFile();
       open = FileChannel.open(file(part), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
       openName = part.name();
@@ -256,7 +259,7 @@ public final class IncomingSnapshot implements AutoCloseable {
     if (contents == null) {
       throw new SnapshotException("the snapshot's contents have no end");
     }
-    deleteUnknownFiles();
+    deleteUnknownFiles(contents);
     for (SnapshotContents.Part part : contents.files()) {
       String checksum = FileChecksum.of(file(part));
       if (Files.size(file(part)) != part.bytes() || !checksum.equals(part.checksum())) {
@@ -291,7 +294,7 @@ public final class IncomingSnapshot implements AutoCloseable {
   }
 
   /** Deletes the info logs that RocksDB wrote in an earlier {@link #verify}. */
-  private void deleteUnknownFiles() throws IOException {
+  private void deleteUnknownFiles(SnapshotContents contents) throws IOException {
     Set<String> names =
         contents.files().stream().map(SnapshotContents.Part::name).collect(Collectors.toSet());
     try (Stream<Path> files = Files.list(path().resolve(Checkpoints.STATE))) {
@@ -365,7 +368,7 @@ public final class IncomingSnapshot implements AutoCloseable {
   }
 
   private Path path() {
-    return directory.resolve(snapshot.name());
+    return directory.resolve(requireNonNull(snapshot).name());
   }
 
   private Path file(SnapshotContents.Part part) {

@@ -1,5 +1,7 @@
 package synod.storage.snapshot;
 
+import org.jspecify.annotations.Nullable;
+
 /**
  * Thrown if a snapshot cannot be taken, stored, read or installed. Existing data is unaffected,
  * partial results are deleted, and a retry may succeed.
@@ -11,7 +13,7 @@ public final class SnapshotException extends RuntimeException {
     super(message);
   }
 
-  public SnapshotException(String message, Throwable cause) {
+  public SnapshotException(String message, @Nullable Throwable cause) {
     super(message, cause);
   }
 }

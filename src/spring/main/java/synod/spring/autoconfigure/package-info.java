@@ -4,7 +4,4 @@
  *
  * <p>Internal API: may change in any release.
  */
-@NullMarked
 package synod.spring.autoconfigure;
-
-import org.jspecify.annotations.NullMarked;

@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Buffers the changes for the next commit. Changes are collected in memory, at most one per key,
@@ -38,7 +39,7 @@ public final class Changes implements StoreReader {
   }
 
   @Override
-  public byte[] get(byte[] key) {
+  public byte @Nullable [] get(byte[] key) {
     OrderedStore.Change change = pending.get(ByteBuffer.wrap(key));
     return change == null ? store.get(key) : change.value();
   }
@@ -52,7 +53,7 @@ public final class Changes implements StoreReader {
   /**
    * @param value must not be modified afterwards; null to delete the key
    */
-  public void put(byte[] key, byte[] value) {
+  public void put(byte[] key, byte @Nullable [] value) {
     if (pendingBytes > STEP_BYTES) {
       stage();
     }

@@ -1,5 +1,7 @@
 package synod.store.backend;
 
+import org.jspecify.annotations.Nullable;
+
 /**
  * Provides access to the replicated records, as defined by {@link StoreKeys#replicated}. All
  * changes to these records go through this class, which keeps their checksum and size up to date
@@ -31,7 +33,7 @@ public final class ChecksummedStore implements StoreReader {
   }
 
   @Override
-  public byte[] get(byte[] key) {
+  public byte @Nullable [] get(byte[] key) {
     return changes.get(key);
   }
 
@@ -46,7 +48,7 @@ public final class ChecksummedStore implements StoreReader {
    * @param old the record being replaced; null if there is none
    * @param value must not be modified afterwards
    */
-  public void put(byte[] key, byte[] old, byte[] value) {
+  public void put(byte[] key, byte @Nullable [] old, byte[] value) {
     if (old != null) {
       count(key, -RecordHash.of(key, old), -key.length - old.length);
     }

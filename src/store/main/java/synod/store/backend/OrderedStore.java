@@ -2,6 +2,7 @@ package synod.store.backend;
 
 import java.util.List;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The ordered map from byte keys to byte values that holds the replicated state. A crash may lose
@@ -65,7 +66,7 @@ public interface OrderedStore extends StoreReader {
    *
    * @param value null to delete the key; not copied, so it must not be modified
    */
-  record Change(byte[] key, byte[] value) {
+  record Change(byte[] key, byte @Nullable [] value) {
     public Change {
       Objects.requireNonNull(key, "key");
     }

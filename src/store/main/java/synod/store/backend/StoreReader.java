@@ -1,5 +1,7 @@
 package synod.store.backend;
 
+import org.jspecify.annotations.Nullable;
+
 /**
  * Read access to an ordered map from byte keys to byte values. Keys are compared as unsigned bytes.
  * Calls may block on disk I/O.
@@ -9,7 +11,7 @@ public interface StoreReader {
    * Returns the value of a key, or null if the key does not exist. The caller must not modify the
    * value.
    */
-  byte[] get(byte[] key);
+  byte @Nullable [] get(byte[] key);
 
   /**
    * Returns a cursor over the keys in {@code [from, to)}, in order. The cursor does not see later

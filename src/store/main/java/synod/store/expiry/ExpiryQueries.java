@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 import synod.model.internal.KvLimits;
 import synod.model.internal.Query;
 import synod.store.backend.StoreKeys;
@@ -22,7 +23,7 @@ public record ExpiryQueries(StoreReader store, long logTime, long revision) {
     return lease != 0 && find(lease) != null;
   }
 
-  private Query.OpenLease find(long id) {
+  private Query.@Nullable OpenLease find(long id) {
     byte[] stored = store.get(StoreKeys.lease(id));
     return stored == null ? null : show(LeaseRecord.decode(id, stored));
   }
@@ -84,7 +85,7 @@ public record ExpiryQueries(StoreReader store, long logTime, long revision) {
    * Converts a lease for a query response. Returns null if the lease has expired and its keys are
    * awaiting deletion.
    */
-  private Query.OpenLease show(LeaseRecord lease) {
+  private Query.@Nullable OpenLease show(LeaseRecord lease) {
     return lease.deadline() < logTime
         ? null
         : new Query.OpenLease(lease.id(), lease.ttlMillis(), lease.deadline() - logTime);

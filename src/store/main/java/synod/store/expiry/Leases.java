@@ -1,5 +1,7 @@
 package synod.store.expiry;
 
+import static java.util.Objects.requireNonNull;
+
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -7,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeSet;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 import synod.model.internal.KvLimits;
 import synod.model.internal.Result;
 import synod.model.internal.SessionId;
@@ -124,7 +127,7 @@ public final class Leases {
   }
 
   /** Returns the lease, or null if it is unknown or has ended. */
-  private LeaseRecord get(long id) {
+  private @Nullable LeaseRecord get(long id) {
     LeaseRecord lease = open.get(id);
     return lease == null || lease.deadline() < logTime ? null : lease;
   }
@@ -222,7 +225,7 @@ public final class Leases {
 
   /** Removes a lease whose keys have been deleted. */
   public void remove(long id) {
-    LeaseRecord lease = open.remove(id);
+    LeaseRecord lease = requireNonNull(open.remove(id));
     byDeadline.remove(lease);
     count(lease, -1);
     records.delete(StoreKeys.lease(id), lease.encode());

@@ -1,5 +1,7 @@
 package synod.store.expiry;
 
+import static java.util.Objects.requireNonNull;
+
 import java.nio.ByteBuffer;
 import java.util.BitSet;
 import java.util.Comparator;
@@ -134,7 +136,7 @@ final class ObsoleteResults {
     byte[] key = StoreKeys.result(session, sequence);
     Summary summary = summaries.remove(ByteBuffer.wrap(key));
     if (summary == null) {
-      byte[] result = records.get(key);
+      byte[] result = requireNonNull(records.get(key));
       summary = new Summary(RecordHash.of(key, result), result.length);
       unsummarized--;
     }

@@ -2,6 +2,7 @@ package synod.store.expiry;
 
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 import synod.bytes.ByteReader;
 import synod.bytes.ByteWriter;
 import synod.model.internal.AccessControl;
@@ -47,7 +48,7 @@ public final class Session {
   private boolean unsaved;
 
   /** The session's record in the store, null if it has none yet. */
-  private byte[] stored;
+  private byte @Nullable [] stored;
 
   /**
    * The holder of a session.
@@ -87,7 +88,7 @@ public final class Session {
     return session;
   }
 
-  byte[] stored() {
+  byte @Nullable [] stored() {
     return stored;
   }
 
@@ -259,7 +260,7 @@ public final class Session {
    * Returns the result with the given sequence number if it has not been stored yet; otherwise
    * null.
    */
-  Result fresh(long sequence) {
+  @Nullable Result fresh(long sequence) {
     long index = sequence - (freshLast - fresh.size() + 1);
     return index >= 0 && index < fresh.size() ? fresh.get((int) index) : null;
   }

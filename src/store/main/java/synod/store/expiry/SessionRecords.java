@@ -6,6 +6,7 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 import synod.bytes.CodecException;
 import synod.model.internal.KvLimits;
 import synod.model.internal.SessionId;
@@ -43,7 +44,7 @@ public final class SessionRecords {
    *
    * @param after the key of the last record that was read; null to start with the first
    */
-  public static List<OrderedStore.Change> page(StoreReader store, byte[] after) {
+  public static List<OrderedStore.Change> page(StoreReader store, byte @Nullable [] after) {
     byte[] from =
         after == null
             ? StoreKeys.start(StoreKeys.SESSIONS)
@@ -51,9 +52,10 @@ public final class SessionRecords {
     List<OrderedStore.Change> page = new ArrayList<>();
     try (StoreReader.Cursor cursor = store.scan(from, StoreKeys.end(StoreKeys.RESULTS))) {
       for (long bytes = 0; bytes < PAGE_BYTES && cursor.next(); ) {
-        OrderedStore.Change record = new OrderedStore.Change(cursor.key(), cursor.value());
-        page.add(record);
-        bytes += record.key().length + record.value().length;
+        byte[] key = cursor.key();
+        byte[] value = cursor.value();
+        page.add(new OrderedStore.Change(key, value));
+        bytes += key.length + value.length;
       }
     }
     return page;

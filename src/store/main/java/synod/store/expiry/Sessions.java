@@ -1,5 +1,7 @@
 package synod.store.expiry;
 
+import static java.util.Objects.requireNonNull;
+
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -7,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 import synod.bytes.ByteReader;
 import synod.bytes.ByteWriter;
 import synod.model.internal.AccessControl;
@@ -127,7 +130,7 @@ public final class Sessions {
    * Returns an error result if access control does not allow the given client to open a session;
    * otherwise null.
    */
-  public Result refusal(Principal client, AccessControl access) {
+  public @Nullable Result refusal(Principal client, AccessControl access) {
     AccessControl.Verdict verdict = access.judge(client);
     if (verdict != AccessControl.Verdict.ALLOWED) {
       return new Result.NotPermitted(verdict);
@@ -170,7 +173,7 @@ public final class Sessions {
   }
 
   /** Returns the session, or null if it is unknown or has expired. */
-  public Session get(SessionId id) {
+  public @Nullable Session get(SessionId id) {
     return open.get(id);
   }
 
@@ -207,7 +210,8 @@ public final class Sessions {
 
   private Result stored(Session session, long sequence) {
     long last = session.lastOfRecord(sequence);
-    List<Result> results = decodeResults(records.get(StoreKeys.result(session.id(), last)));
+    List<Result> results =
+        decodeResults(requireNonNull(records.get(StoreKeys.result(session.id(), last))));
     return results.get(results.size() - 1 - (int) (last - sequence));
   }
 

@@ -1,5 +1,6 @@
 package synod.store.mvcc;
 
+import org.jspecify.annotations.Nullable;
 import synod.bytes.ByteReader;
 import synod.bytes.ByteWriter;
 
@@ -10,21 +11,25 @@ import synod.bytes.ByteWriter;
  * @param version the version that the change created; a tombstone for a delete
  * @param ended the version or tombstone that the change replaced; null if there was none
  */
-public record Change(KeyVersion version, KeyVersion ended) {
+public record Change(KeyVersion version, @Nullable KeyVersion ended) {
   private static final int FORMAT = 1;
 
   /** The key's version before the change; null if the key did not exist. */
-  public KeyVersion previous() {
+  public @Nullable KeyVersion previous() {
     return ended == null || ended.isDeleted() ? null : ended;
   }
 
   /**
-   * Whether this change makes the previous value obsolete, because no later version references it.
+   * The previous version if this change makes its value obsolete, because no later version
+   * references it; otherwise null.
    */
-  boolean endsValue() {
-    return previous() != null
-        && (version.valueRevision() != ended.valueRevision()
-            || version.valuePosition() != ended.valuePosition());
+  @Nullable KeyVersion endedValue() {
+    KeyVersion old = previous();
+    return old == null
+            || (version.valueRevision() == old.valueRevision()
+                && version.valuePosition() == old.valuePosition())
+        ? null
+        : old;
   }
 
   byte[] encode() {

@@ -1,5 +1,6 @@
 package synod.store.mvcc;
 
+import org.jspecify.annotations.Nullable;
 import synod.store.backend.StoreReader;
 
 /** Reads changes in the order in which they were made. Not thread-safe; may block on disk I/O. */
@@ -11,7 +12,7 @@ public final class ChangeCursor implements AutoCloseable {
   }
 
   /** Returns the next change; null if there is none. */
-  public Change next() {
+  public @Nullable Change next() {
     return records.next() ? Change.decode(records.value()) : null;
   }
 

@@ -102,8 +102,8 @@ public final class History {
         byte[] key = cursor.key();
         records.delete(key, record);
         bytes -= size(change, key, record);
-        if (change.endsValue()) {
-          KeyVersion ended = change.ended();
+        KeyVersion ended = change.endedValue();
+        if (ended != null) {
           records.deleteUnread(ended.valueKey(), ended.valueHash(), ended.valueBytes());
         }
         if (change.version().isDeleted()) {
@@ -116,6 +116,7 @@ public final class History {
   }
 
   private static long size(Change change, byte[] key, byte[] record) {
-    return key.length + record.length + (change.endsValue() ? change.ended().valueBytes() : 0);
+    KeyVersion ended = change.endedValue();
+    return key.length + record.length + (ended == null ? 0 : ended.valueBytes());
   }
 }

@@ -5,6 +5,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
 import synod.model.KeyRange;
 
 /**
@@ -40,7 +41,7 @@ final class KeyIndex {
    * them, so that writes are not slowed down. Races are harmless, because all threads compute
    * equal, immutable values.
    */
-  private Extremes extremes;
+  private @Nullable Extremes extremes;
 
   private KeyIndex(Object[] items, byte[][] keys, int live, long newest) {
     this.items = items;
@@ -62,7 +63,7 @@ final class KeyIndex {
   }
 
   /** Returns the key's latest version, which may be a tombstone; null if there is none. */
-  KeyVersion get(byte[] key) {
+  @Nullable KeyVersion get(byte[] key) {
     int at = floor(key);
     if (at < 0) {
       return null;
@@ -108,7 +109,8 @@ final class KeyIndex {
    * version of the same key. A null bound means unbounded. The function is called in key order.
    * Each affected node is copied once, and all other nodes are shared.
    */
-  KeyIndex replaceLive(byte[] from, byte[] to, UnaryOperator<KeyVersion> replacement) {
+  KeyIndex replaceLive(
+      byte @Nullable [] from, byte @Nullable [] to, UnaryOperator<KeyVersion> replacement) {
     int low = from == null ? 0 : Math.max(floor(from), 0);
     int high = to == null ? items.length - 1 : floor(to);
     Object[] nextItems = items;
@@ -186,7 +188,8 @@ final class KeyIndex {
    * @param existed tests whether a key existed, given its latest version; used where the per-node
    *     counts do not apply
    */
-  long count(byte[] from, byte[] to, long completed, Predicate<KeyVersion> existed) {
+  long count(
+      byte @Nullable [] from, byte @Nullable [] to, long completed, Predicate<KeyVersion> existed) {
     if (from == null && to == null && newest <= completed) {
       return live;
     }
@@ -210,7 +213,7 @@ final class KeyIndex {
    * unbounded. Visits only the boundaries of the range and the nodes that have no cached result
    * from an earlier call.
    */
-  Extremes extremes(byte[] from, byte[] to) {
+  Extremes extremes(byte @Nullable [] from, byte @Nullable [] to) {
     boolean isWhole = from == null && to == null;
     Extremes known = isWhole ? extremes : null;
     if (known != null) {
@@ -242,7 +245,11 @@ final class KeyIndex {
    * @return false if the visitor ended the scan
    */
   boolean visit(
-      byte[] from, byte[] to, boolean descending, long completed, Predicate<KeyVersion> visitor) {
+      byte @Nullable [] from,
+      byte @Nullable [] to,
+      boolean descending,
+      long completed,
+      Predicate<KeyVersion> visitor) {
     int low = from == null ? 0 : Math.max(floor(from), 0);
     int high = to == null ? items.length - 1 : floor(to);
     for (int step = 0; step <= high - low; step++) {
@@ -267,7 +274,7 @@ final class KeyIndex {
    * Returns the exclusive upper bound of a range, in the form that {@link #visit} and {@link
    * #count} expect.
    */
-  static byte[] end(KeyRange range) {
+  static byte @Nullable [] end(KeyRange range) {
     return range.isOneKey() ? successor(range.key()) : range.isOpen() ? null : range.end();
   }
 
@@ -291,7 +298,7 @@ final class KeyIndex {
     return low - 1;
   }
 
-  private static boolean isWithin(Object item, byte[] from, byte[] to) {
+  private static boolean isWithin(Object item, byte @Nullable [] from, byte @Nullable [] to) {
     return (from == null || Arrays.compareUnsigned(key(item), from) >= 0)
         && (to == null || Arrays.compareUnsigned(key(item), to) < 0);
   }

@@ -1,5 +1,6 @@
 package synod.store.mvcc;
 
+import org.jspecify.annotations.Nullable;
 import synod.model.KeyChange;
 import synod.store.backend.ChecksummedStore;
 import synod.store.backend.StoreKeys;
@@ -48,7 +49,7 @@ public final class KeyLoader {
   }
 
   /** Stores the value of a change, and returns the version that follows {@code latest}. */
-  private KeyVersion version(KeyChange change, KeyVersion latest) {
+  private KeyVersion version(KeyChange change, @Nullable KeyVersion latest) {
     byte[] earlier = RevisionSkipList.next(latest, revision, history.compacted());
     if (change.isDelete()) {
       long created = latest == null ? revision : latest.createRevision();

@@ -1,8 +1,11 @@
 package synod.store.mvcc;
 
+import static java.util.Objects.requireNonNull;
+
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 import synod.model.KeyChange;
 import synod.model.KeyRange;
 import synod.model.KeyValue;
@@ -54,7 +57,8 @@ public final class KeyQueries {
     RangeScan scan = scanOf.apply(selection);
     byte[] next = firstBeyond(scan, hasValues);
     if (next != null) {
-      next = firstBeyond(scanOf.apply(inKeyOrder(selection, 0)), hasValues);
+      // The keys that overflow a page in one order also overflow it in key order, without a limit.
+      next = requireNonNull(firstBeyond(scanOf.apply(inKeyOrder(selection, 0)), hasValues));
       scan = scanOf.apply(before(next, selection));
     }
     List<KeyValue> entries = new ArrayList<>();
@@ -65,7 +69,7 @@ public final class KeyQueries {
   }
 
   /** The first key that does not fit in a page; null if all fit. The first key always fits. */
-  private static byte[] firstBeyond(RangeScan scan, boolean hasValues) {
+  private static byte @Nullable [] firstBeyond(RangeScan scan, boolean hasValues) {
     long bytes = 0;
     for (KeyVersion version : scan) {
       if (bytes > 0 && bytes + size(version, hasValues) > KvLimits.MAX_PAGE_BYTES) {

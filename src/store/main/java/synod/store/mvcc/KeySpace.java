@@ -1,10 +1,12 @@
 package synod.store.mvcc;
 
+import static java.util.Objects.requireNonNull;
 import static synod.store.backend.NotInMemoryException.NO_DISK;
 
 import java.util.HexFormat;
 import java.util.Optional;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 import synod.model.KeyChange;
 import synod.model.KeyRange;
 import synod.model.KeyValue;
@@ -133,14 +135,14 @@ public final class KeySpace {
   }
 
   /** Returns a key's current version; null if the key does not exist. Does not block. */
-  public KeyVersion get(byte[] key) {
+  public @Nullable KeyVersion get(byte[] key) {
     KeyVersion latest = index.get(key);
     return latest == null || latest.isDeleted() ? null : latest;
   }
 
   /** Returns an equal version that uses the index's copy of the key, to save memory. */
   KeyVersion withSharedKey(KeyVersion version) {
-    return version.withKey(index.get(version.key()).key());
+    return version.withKey(requireNonNull(index.get(version.key())).key());
   }
 
   /** Visits the existing keys in a range. Stops and returns false if the visitor returns false. */
@@ -217,7 +219,7 @@ public final class KeySpace {
    * Returns a key's version at a point in history, given its latest version; null if the key did
    * not exist then.
    */
-  KeyVersion at(KeyVersion latest, Moment moment) {
+  @Nullable KeyVersion at(KeyVersion latest, Moment moment) {
     KeyVersion version = latest;
     while (version != null && !moment.includes(version)) {
       version =

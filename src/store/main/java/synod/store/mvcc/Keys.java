@@ -1,7 +1,10 @@
 package synod.store.mvcc;
 
+import static java.util.Objects.requireNonNull;
+
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 import synod.model.KeyRange;
 import synod.store.backend.ChecksummedStore;
 import synod.store.backend.StoreKeys;
@@ -104,7 +107,7 @@ public final class Keys {
   }
 
   /** Returns the key's current version; null if the key does not exist. */
-  public KeyVersion get(byte[] key) {
+  public @Nullable KeyVersion get(byte[] key) {
     KeyVersion latest = index.get(key);
     return latest == null || latest.isDeleted() ? null : latest;
   }
@@ -116,12 +119,12 @@ public final class Keys {
    * @param lease 0 for none
    * @return the key's new version number
    */
-  public long put(byte[] key, byte[] value, long lease) {
+  public long put(byte[] key, byte @Nullable [] value, long lease) {
     KeyVersion latest = index.get(key);
     KeyVersion old = latest == null || latest.isDeleted() ? null : latest;
     long next = revision + 1;
     leases.move(key, old == null ? 0 : old.lease(), lease);
-    boolean keeps = value == null;
+
     KeyVersion created =
         new KeyVersion(
             latest == null ? key : latest.key(),
@@ -130,13 +133,15 @@ public final class Keys {
             changes,
             old == null ? 1 : old.version() + 1,
             lease,
-            keeps ? old.valueBytes() : value.length,
-            keeps ? old.valueRevision() : next,
-            keeps ? old.valuePosition() : changes,
-            keeps ? old.valueHash() : records.putNew(StoreKeys.value(next, changes), value),
+            value == null ? requireNonNull(old).valueBytes() : value.length,
+            value == null ? requireNonNull(old).valueRevision() : next,
+            value == null ? requireNonNull(old).valuePosition() : changes,
+            value == null
+                ? requireNonNull(old).valueHash()
+                : records.putNew(StoreKeys.value(next, changes), value),
             RevisionSkipList.next(latest, next, history.compacted()));
     record(latest, created);
-    if (!keeps) {
+    if (value != null) {
       recent.put(created, value);
     }
     index = index.put(created);
@@ -169,12 +174,13 @@ public final class Keys {
     return tombstone;
   }
 
-  private void record(KeyVersion latest, KeyVersion next) {
+  private void record(@Nullable KeyVersion latest, KeyVersion next) {
     records.put(StoreKeys.key(next.key()), latest == null ? null : latest.encode(), next.encode());
     Change change = new Change(next, latest);
     history.add(change);
-    if (change.endsValue()) {
-      recent.remove(latest); // leaves the room to current values
+    KeyVersion ended = change.endedValue();
+    if (ended != null) {
+      recent.remove(ended); // leaves the room to current values
     }
     indexBytes += latest == null ? next.key().length + INDEX_OVERHEAD_BYTES : 0;
     replacedBytes += latest == null ? 0 : INDEX_OVERHEAD_BYTES;
@@ -209,7 +215,7 @@ public final class Keys {
   /** Removes a tombstone, unless the key has since been recreated. */
   private void dropTombstone(KeyVersion tombstone) {
     byte[] key = tombstone.key();
-    if (index.get(key).modRevision() == tombstone.modRevision()) {
+    if (requireNonNull(index.get(key)).modRevision() == tombstone.modRevision()) {
       records.delete(StoreKeys.key(key), tombstone.encode());
       index = index.remove(key);
       indexBytes -= key.length + INDEX_OVERHEAD_BYTES;

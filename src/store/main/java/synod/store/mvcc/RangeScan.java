@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.NoSuchElementException;
 import java.util.PriorityQueue;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 import synod.model.Selection;
 
 /**
@@ -39,14 +40,14 @@ public final class RangeScan implements Iterable<KeyVersion> {
   private final Selection selection;
   private final Moment moment;
   private final byte[] from;
-  private final byte[] to;
+  private final byte @Nullable [] to;
   private final long limit;
 
   /**
    * The first page, cached for later iterations because most ranges fit in one page. Null until it
    * is needed.
    */
-  private List<KeyVersion> firstPage;
+  private @Nullable List<KeyVersion> firstPage;
 
   private long count = -1;
 
@@ -88,8 +89,9 @@ public final class RangeScan implements Iterable<KeyVersion> {
     if (firstPage == null) {
       firstPage = page(null, limit);
     }
+    List<KeyVersion> first = firstPage;
     return new Iterator<>() {
-      private List<KeyVersion> page = firstPage;
+      private List<KeyVersion> page = first;
       private int next;
       private long left = limit;
 
@@ -122,7 +124,7 @@ public final class RangeScan implements Iterable<KeyVersion> {
    *
    * @param last the last key of the preceding page; null for the first page
    */
-  private List<KeyVersion> page(KeyVersion last, long left) {
+  private List<KeyVersion> page(@Nullable KeyVersion last, long left) {
     int size = (int) Math.min(left, pageSize());
     if (selection.sortTarget() != Selection.SortTarget.KEY) {
       return sortedPage(last == null ? null : candidate(last), size);
@@ -139,7 +141,7 @@ public final class RangeScan implements Iterable<KeyVersion> {
 
   private record Candidate(KeyVersion version, byte[] valuePrefix) {}
 
-  private List<KeyVersion> sortedPage(Candidate last, int size) {
+  private List<KeyVersion> sortedPage(@Nullable Candidate last, int size) {
     Comparator<Candidate> order = this::compare;
     PriorityQueue<Candidate> first = new PriorityQueue<>(order.reversed());
     visit(
@@ -194,7 +196,7 @@ public final class RangeScan implements Iterable<KeyVersion> {
 
   /** Visits the key versions at the scan's point in history that are within the revision bounds. */
   private boolean visit(
-      byte[] low, byte[] high, boolean descending, Predicate<KeyVersion> visitor) {
+      byte[] low, byte @Nullable [] high, boolean descending, Predicate<KeyVersion> visitor) {
     return index.visit(
         low,
         high,

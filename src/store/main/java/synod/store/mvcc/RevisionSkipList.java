@@ -1,6 +1,7 @@
 package synod.store.mvcc;
 
 import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
 import synod.bytes.ByteReader;
 import synod.bytes.ByteWriter;
 import synod.store.backend.StoreKeys;
@@ -43,7 +44,7 @@ final class RevisionSkipList {
    * @param revision the revision of the next version
    * @param compacted the compacted revision; changes up to this revision are not linked
    */
-  static byte[] next(KeyVersion present, long revision, long compacted) {
+  static byte[] next(@Nullable KeyVersion present, long revision, long compacted) {
     if (present == null) {
       return FIRST;
     }

@@ -1,7 +1,10 @@
 package synod.store.mvcc;
 
+import static java.util.Objects.requireNonNull;
+
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 import synod.model.Transaction;
 import synod.model.internal.Result;
 
@@ -16,7 +19,7 @@ public final class RunningTransaction {
   /** Decides whether the sender may move a key from one lease to another (0 for none). */
   public interface LeaseCheck {
     /** Returns the error result, or null if the key may move to the new lease. */
-    Result refusal(long from, long to);
+    @Nullable Result refusal(long from, long to);
   }
 
   public RunningTransaction(Keys keys, LeaseCheck leaseCheck) {
@@ -39,7 +42,7 @@ public final class RunningTransaction {
     return refusal != null ? refusal : takeSteps(path);
   }
 
-  private Result refusal(Transaction.Put put) {
+  private @Nullable Result refusal(Transaction.Put put) {
     if (!put.keepsValue() && put.lease() == 0) {
       return null;
     }
@@ -51,7 +54,7 @@ public final class RunningTransaction {
   }
 
   private long lease(Transaction.Put put) {
-    return put.keepsLease() ? keys.get(put.key()).lease() : put.lease();
+    return put.keepsLease() ? requireNonNull(keys.get(put.key())).lease() : put.lease();
   }
 
   private Result takeSteps(TransactionPath path) {

@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.LongPredicate;
+import org.jspecify.annotations.Nullable;
 import synod.model.Transaction;
 import synod.model.internal.Result;
 
@@ -61,7 +62,7 @@ public final class TransactionPath {
    * Returns the error result for the first step that reads a compacted or future revision; null if
    * there is no such step.
    */
-  Result unreadable() {
+  @Nullable Result unreadable() {
     for (Transaction.Step step : steps) {
       if (step instanceof Transaction.Read read
           && read.revision() != 0

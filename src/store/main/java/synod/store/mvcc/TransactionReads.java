@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.ListIterator;
+import org.jspecify.annotations.Nullable;
 import synod.model.KeyValue;
 import synod.model.Selection;
 import synod.model.internal.Query;
@@ -31,7 +32,7 @@ public final class TransactionReads {
   private long pageBytes;
 
   /** The remaining keys of the current query; null between queries. */
-  private Iterator<KeyVersion> rest;
+  private @Nullable Iterator<KeyVersion> rest;
 
   private boolean withValues;
 
@@ -52,7 +53,7 @@ public final class TransactionReads {
   public long plan(long targetBytes) {
     while (pageBytes < targetBytes && !isLast()) {
       if (rest != null) {
-        planPart(targetBytes);
+        planPart(rest, targetBytes);
       } else {
         Query.Range query = queries.next();
         withValues = query.selection().content() == Selection.Content.ALL;
@@ -62,15 +63,15 @@ public final class TransactionReads {
     return pageBytes;
   }
 
-  private void planPart(long targetBytes) {
+  private void planPart(Iterator<KeyVersion> remaining, long targetBytes) {
     List<KeyVersion> versions = new ArrayList<>();
-    while (pageBytes < targetBytes && rest.hasNext()) {
-      KeyVersion next = rest.next();
+    while (pageBytes < targetBytes && remaining.hasNext()) {
+      KeyVersion next = remaining.next();
       versions.add(next);
       pageBytes += OVERHEAD_BYTES + next.key().length + (withValues ? next.valueBytes() : 0L);
     }
     pageBytes += OVERHEAD_BYTES;
-    rest = rest.hasNext() ? rest : null;
+    rest = remaining.hasNext() ? remaining : null;
     page.add(new Planned(queries.previousIndex(), versions, withValues, rest == null));
   }
 

@@ -4,6 +4,7 @@ import java.util.ArrayDeque;
 import java.util.Comparator;
 import java.util.Deque;
 import java.util.PriorityQueue;
+import org.jspecify.annotations.Nullable;
 import synod.model.KeyRange;
 
 /**
@@ -26,7 +27,7 @@ public final class VersionCursor {
   private boolean hasCompactedVersions;
 
   /** The version that was returned last; null before the first. */
-  private KeyVersion last;
+  private @Nullable KeyVersion last;
 
   /**
    * @param batchSize the maximum number of versions that are sorted in memory at once
@@ -38,7 +39,7 @@ public final class VersionCursor {
   }
 
   /** Returns the next version or tombstone; null if there is none. */
-  public KeyVersion next() {
+  public @Nullable KeyVersion next() {
     if (batch.isEmpty() && hasCompactedVersions) {
       readCompacted();
     }
@@ -93,9 +94,8 @@ public final class VersionCursor {
     if (keys.compacted() >= keys.revision()) {
       return;
     }
-    boolean continues = last != null && last.modRevision() > keys.compacted();
     try (ChangeCursor changes =
-        continues
+        last != null && last.modRevision() > keys.compacted()
             ? keys.changes(last.modRevision(), last.position() + 1)
             : keys.changes(keys.compacted() + 1, 0)) {
       long bytes = 0;
