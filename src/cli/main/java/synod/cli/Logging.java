@@ -62,8 +62,6 @@ public final class Logging extends ContextAwareBase implements Configurator {
     // This logger emits a harmless warning if no MAC address is available for connection IDs.
     logs.getLogger("io.netty.util.internal.MacAddressUtil").setLevel(Level.ERROR);
     logs.getLogger("io.netty.synod.util.internal.MacAddressUtil").setLevel(Level.ERROR);
-    // This logger reports every malformed first HTTP/2 frame, which any client can send.
-    logs.getLogger("io.vertx.core.net.impl.ConnectionBase").setLevel(Level.OFF);
     // Any client could make this logger print stack traces by sending a flood of HTTP/2 frames.
     logs.getLogger("io.netty.handler.codec.http2").setLevel(Level.WARN);
     return ExecutionStatus.DO_NOT_INVOKE_NEXT_IF_ANY;

@@ -4,16 +4,23 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.protobuf.ByteString;
 import com.typesafe.config.Config;
-import io.vertx.core.Vertx;
-import io.vertx.core.buffer.Buffer;
-import io.vertx.core.http.HttpClient;
-import io.vertx.core.http.HttpClientOptions;
-import io.vertx.core.http.HttpClientResponse;
-import io.vertx.core.http.HttpMethod;
-import io.vertx.core.http.HttpVersion;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.embedded.EmbeddedChannel;
+import io.netty.handler.codec.http2.DefaultHttp2FrameWriter;
+import io.netty.handler.codec.http2.DefaultHttp2Headers;
+import io.netty.handler.codec.http2.Http2CodecUtil;
+import io.netty.handler.codec.http2.Http2FrameTypes;
+import io.netty.handler.codec.http2.Http2FrameWriter;
+import io.netty.handler.codec.http2.Http2Headers;
+import io.netty.handler.codec.http2.Http2Settings;
 import java.io.ByteArrayInputStream;
+import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -28,9 +35,9 @@ import synod.cli.local.LocalFiles;
 import synod.cli.local.LocalNode;
 import synod.cli.local.NodeLauncher;
 import synod.cli.node.EtcdCommand;
-import synod.etcd.EtcdServer;
+import synod.endpoint.ClientEndpoint;
 import synod.etcd.messages.PutRequest;
-import synod.http.HttpEndpoint;
+import synod.etcd.rpc.GrpcFormat;
 import synod.node.Synod;
 import synod.node.config.ConfigReader;
 import synod.node.config.NodeConfig;
@@ -127,31 +134,47 @@ final class RehearseCommand implements Runnable {
   private static void putOverGrpc(int port) {
     byte[] put =
         PutRequest.newBuilder().setKey(ByteString.copyFromUtf8("rehearsal")).build().toByteArray();
-    Buffer body = Buffer.buffer().appendByte((byte) 0).appendInt(put.length).appendBytes(put);
-    Vertx vertx = Vertx.vertx();
-    try {
-      HttpClient client =
-          vertx.createHttpClient(
-              new HttpClientOptions()
-                  .setProtocolVersion(HttpVersion.HTTP_2)
-                  .setHttp2ClearTextUpgrade(false));
-      client
-          .request(HttpMethod.POST, port, "127.0.0.1", "/etcdserverpb.KV/Put")
-          .compose(
-              call ->
-                  call.putHeader("content-type", "application/grpc")
-                      .send(body)
-                      .compose(HttpClientResponse::body))
-          .await();
-      client.close().await();
-    } finally {
-      vertx.close().await();
+    Http2Headers headers =
+        new DefaultHttp2Headers()
+            .method("POST")
+            .scheme("http")
+            .path("/etcdserverpb.KV/Put")
+            .add("content-type", "application/grpc");
+    EmbeddedChannel frames = new EmbeddedChannel(new ChannelInboundHandlerAdapter());
+    ChannelHandlerContext to = frames.pipeline().firstContext();
+    try (Socket socket = new Socket("127.0.0.1", port);
+        Http2FrameWriter writer = new DefaultHttp2FrameWriter()) {
+      to.write(Http2CodecUtil.connectionPrefaceBuf());
+      writer.writeSettings(to, new Http2Settings(), to.newPromise());
+      writer.writeHeaders(to, 1, headers, 0, false, to.newPromise());
+      writer.writeData(
+          to,
+          1,
+          Unpooled.wrappedBuffer(GrpcFormat.prefix(put.length), put),
+          0,
+          true,
+          to.newPromise());
+
+      to.flush();
+      for (ByteBuf frame = frames.readOutbound(); frame != null; frame = frames.readOutbound()) {
+        frame.readBytes(socket.getOutputStream(), frame.readableBytes()).release();
+      }
+      socket.setSoTimeout((int) START_TIMEOUT.toMillis());
+      DataInputStream from = new DataInputStream(socket.getInputStream());
+      // A frame begins with its length and type. The response begins with a HEADERS frame.
+      for (int head = from.readInt();
+          (head & 0xff) != Http2FrameTypes.HEADERS;
+          head = from.readInt()) {
+        from.skipNBytes(Http2CodecUtil.FRAME_HEADER_LENGTH - Integer.BYTES + (head >>> 8));
+      }
+    } catch (IOException e) {
+      throw new CommandFailedException(
+          "the rehearsal failed: a gRPC call got no response: " + e, e);
     }
   }
 
   private static Synod start(Config config, LocalNode local) {
     NodeConfig node = ConfigReader.read(config, local.name());
-    return Synod.start(
-        node, ConfigReader.akkaConfig(config, node), new HttpEndpoint(EtcdServer::start));
+    return Synod.start(node, ConfigReader.akkaConfig(config, node), new ClientEndpoint());
   }
 }

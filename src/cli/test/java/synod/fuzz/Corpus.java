@@ -12,6 +12,7 @@ import java.util.stream.Stream;
 import synod.etcd.rpc.EtcdFuzzTargets;
 import synod.http.io.HttpFuzzTargets;
 import synod.node.cluster.AkkaFuzzTargets;
+import synod.server.net.ServerFuzzTargets;
 import synod.storage.backup.BackupFuzzTargets;
 import synod.storage.snapshot.SnapshotFuzzTargets;
 import synod.store.expiry.StoreFuzzTargets;
@@ -36,6 +37,7 @@ final class Corpus {
             akka.all(),
             BackupFuzzTargets.ALL,
             SnapshotFuzzTargets.ALL,
+            ServerFuzzTargets.ALL,
             HttpFuzzTargets.ALL,
             EtcdFuzzTargets.ALL)
         .flatMap(List::stream)

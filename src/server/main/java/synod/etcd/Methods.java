@@ -73,19 +73,13 @@ import synod.server.SharedResources;
 final class Methods {
   private Methods() {}
 
-  static MethodTable create(SharedResources resources, EtcdOptions options) {
+  static MethodTable create(SharedResources resources, EtcdOptions options, Watches watches) {
     NodeStatus status = resources.services().status();
     MemberIds ids = new MemberIds(status);
     ViewResponses views = new ViewResponses(resources);
     KvService keys = new KvService(resources, views, ids);
     LeaseService leases = new LeaseService(resources, keys, views, ids);
     ReplicaChanges changes = new ReplicaChanges(resources);
-    Watches watches =
-        new Watches(
-            changes,
-            resources.watches(),
-            resources.traffic().watches(),
-            options.progressInterval());
     Function<Answers<WatchResponse>, Requests<WatchRequest>> watching =
         answers ->
             new WatchCall(watches, resources.answers(), ids::header, changes::access, answers);

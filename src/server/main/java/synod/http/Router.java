@@ -1,6 +1,5 @@
 package synod.http;
 
-import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -60,10 +59,6 @@ final class Router {
 
   private CompletionStage<HttpResponse> answer(
       HttpRequest request, Function<HttpRequest, CompletionStage<HttpResponse>> router) {
-    Optional<HttpResponse> preflight = authorization.origins().preflight(request);
-    if (preflight.isPresent()) {
-      return preflight.get().now();
-    }
     long start = System.nanoTime();
     CompletionStage<HttpResponse> response;
     try {
@@ -114,7 +109,7 @@ final class Router {
       traffic.answered(nanos, 1);
     }
     response.addHeader("Synod-Node", services.config().self().name());
-    authorization.origins().mark(request, response);
+
     // If the node is stopping, make the client connect to another node for its next request.
     return services.status().view().stopping()
         ? response.addHeader("Connection", "close")

@@ -12,13 +12,13 @@ import static synod.server.Requirement.NONE;
 import static synod.server.Requirement.READ_KEYS;
 import static synod.server.Requirement.WRITE_KEYS;
 
-import java.time.Duration;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import org.slf4j.LoggerFactory;
+import synod.etcd.watch.Watches;
 import synod.http.admin.ChaosHandler;
 import synod.http.admin.LeaderHandler;
 import synod.http.admin.LogLevelHandler;
@@ -57,6 +57,7 @@ import synod.node.service.NodeServices;
 import synod.server.MemoryBudget;
 import synod.server.Requirement;
 import synod.server.SharedResources;
+import synod.server.net.Exchange;
 
 /**
  * The routing table of the HTTP API: the handler and required permission for each path and method.
@@ -67,9 +68,6 @@ final class Routes {
 
   private static final Set<String> TIMEOUT = Set.of("timeout");
   private static final Set<String> NO_PARAMETERS = Set.of();
-
-  /** Timeout for receiving a request body. */
-  private static final Duration BODY_WITHIN = Duration.ofSeconds(30);
 
   /** Answers a request on the event loop. Reports errors as a {@link Problem}. */
   interface Handler {
@@ -130,16 +128,17 @@ final class Routes {
       Authorization authorization,
       Metrics metrics,
       ClusterView view,
-      RecentSlots recent) {
+      RecentSlots recent,
+      Watches watches) {
     this.shared = shared;
     this.authorization = authorization;
     services = shared.services();
     options = new RequestOptions(services.config().timing());
-    bodies = new Bodies(shared.loop(), shared.requests(), BODY_WITHIN, shared.limits());
+    bodies = new Bodies(shared.loop(), Exchange.STALLED_AFTER, shared.limits());
     Reads reads = new Reads(shared, options);
     Writes writes = new Writes(shared.gateway(), memory(HeapBudget.PREVIOUS_VALUES));
     keys = new KeyHandler(reads, writes, bodies, options);
-    addStore(reads, writes);
+    addStore(reads, writes, watches);
     addSessionsAndLeases(reads, writes);
     addAdministration(view);
     addLiveView(view, recent);
@@ -150,7 +149,7 @@ final class Routes {
     return new MemoryBudget(shared.loop(), services.config().budget(budget));
   }
 
-  private void addStore(Reads reads, Writes writes) {
+  private void addStore(Reads reads, Writes writes, Watches watches) {
 
     ListHandler list = new ListHandler(shared, reads, writes, options);
     at("/v1/kv")
@@ -160,7 +159,7 @@ final class Routes {
     at("/v1/txn").on("POST", WRITE_KEYS, txn::handle, TIMEOUT);
     BatchHandler batch = new BatchHandler(shared, reads, writes, bodies, authorization);
     at("/v1/batch").on("POST", READ_KEYS, batch::handle, NO_PARAMETERS);
-    WatchHandler watch = new WatchHandler(shared);
+    WatchHandler watch = new WatchHandler(shared, watches);
     at("/v1/watch").on("GET", READ_KEYS, watch::handle, Set.of("prefix", "from"));
     CompactHandler compact = new CompactHandler(writes, options);
     at("/v1/compact").on("POST", COMPACT, compact::handle, Set.of("revision", "timeout"));
@@ -211,7 +210,7 @@ final class Routes {
     at("/v1/digest").onRead(INSPECT, status::digest, TIMEOUT);
     EventsHandler events = new EventsHandler(view, services.config().self().name());
     at("/v1/events").on("GET", INSPECT, events::handle, Set.of("kind", "node", "slot", "key"));
-    PageHandler page = new PageHandler(authorization.origins(), Actors.blocking(services));
+    PageHandler page = new PageHandler(shared.origins(), Actors.blocking(services));
     at("/").onRead(NONE, (request, target) -> page.file("index.html"), NO_PARAMETERS);
     at("/page/*").onRead(NONE, (request, target) -> page.file(target.wildcard()), NO_PARAMETERS);
   }

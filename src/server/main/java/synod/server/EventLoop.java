@@ -1,61 +1,31 @@
 package synod.server;
 
-import io.vertx.core.Context;
-import io.vertx.core.Vertx;
-import io.vertx.core.VertxOptions;
-import io.vertx.core.file.FileSystemOptions;
-import io.vertx.core.http.HttpServer;
-import io.vertx.core.impl.transports.TransportInternal;
-import io.vertx.core.net.SocketAddress;
-import java.net.InetSocketAddress;
 import java.time.Duration;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.LoggerFactory;
 
 /**
- * The single thread that serves all connections and requests. State that is confined to it needs no
- * lock. Code that runs on it must not block.
+ * The node's event loop, as the server uses it. The same thread serves all clients and runs the
+ * Paxos roles. State that is confined to it needs no lock. Code that runs on it must not block.
  */
-public final class EventLoop implements Executor {
-  private final Vertx vertx;
-  private final Context context;
-  private volatile Thread thread;
-
-  public EventLoop() {
-    vertx =
-        Vertx.builder()
-            .withTransport(new TransportInternal("nio", true, null, new Sockets()))
-            .with(
-                new VertxOptions()
-                    .setEventLoopPoolSize(1)
-                    // The worker pool gets no tasks, so its thread is never started.
-                    .setWorkerPoolSize(1)
-                    // Use one thread for TLS handshakes, so that a burst of handshakes leaves CPU
-                    // time for other work.
-                    .setInternalBlockingPoolSize(1)
-                    .setFileSystemOptions(
-                        new FileSystemOptions()
-                            .setFileCachingEnabled(false)
-                            .setClassPathResolvingEnabled(false)))
-            .build();
-    context = vertx.getOrCreateContext();
-    context.runOnContext(started -> thread = Thread.currentThread());
-  }
-
-  public Vertx vertx() {
-    return vertx;
+public record EventLoop(io.netty.channel.EventLoop thread) implements Executor {
+  /** A task that is scheduled to run later. */
+  public interface Timer {
+    /** Prevents the task from running, unless it has run already. */
+    void cancel();
   }
 
   /**
    * Runs a task on the event loop. The task runs immediately if the caller is on the event loop,
-   * and is queued otherwise. After the server has stopped, the task runs on the calling thread,
-   * which is safe because no connections remain.
+   * and is queued otherwise. After the node has stopped, the task runs on the calling thread, which
+   * is safe because no connections remain.
    */
   @Override
   public void execute(Runnable task) {
-    if (Thread.currentThread() == thread) {
+    if (thread.inEventLoop()) {
       task.run();
     } else {
       next(task);
@@ -65,35 +35,33 @@ public final class EventLoop implements Executor {
   /** Runs a task after the tasks that are already queued. */
   public void next(Runnable task) {
     try {
-      context.runOnContext(now -> task.run());
+      thread.execute(task);
     } catch (RejectedExecutionException e) {
       task.run();
     }
   }
 
   /**
-   * Starts a server whose connections are all served by this thread.
-   *
-   * @return the bound port
+   * Runs a task on the event loop after the given delay, and never before the loop has polled the
+   * network again. The task does not run if the node stops first.
    */
-  public CompletionStage<Integer> listen(HttpServer server, InetSocketAddress address) {
-    CompletableFuture<Integer> port = new CompletableFuture<>();
-    execute(
-        () ->
-            server
-                .listen(SocketAddress.inetSocketAddress(address))
-                .onSuccess(listening -> port.complete(listening.actualPort()))
-                .onFailure(port::completeExceptionally));
-    return port;
+  public Timer after(Duration delay, Runnable task) {
+    try {
+      Future<?> timer = thread.schedule(reporting(task), delay.toNanos(), TimeUnit.NANOSECONDS);
+      return () -> timer.cancel(false);
+    } catch (RejectedExecutionException e) {
+      return () -> {};
+    }
   }
 
-  /** Closes the remaining connections and ends the thread. */
-  public void close() {
-    vertx.close();
-  }
-
-  /** Runs a task on the event loop after the given delay. */
-  public void after(Duration delay, Runnable task) {
-    vertx.setTimer(Math.max(1, delay.toMillis()), id -> task.run());
+  /** Netty would store a timer's exception in a future that nobody reads. */
+  private static Runnable reporting(Runnable task) {
+    return () -> {
+      try {
+        task.run();
+      } catch (RuntimeException e) {
+        LoggerFactory.getLogger(EventLoop.class).error("a timer of the server failed", e);
+      }
+    };
   }
 }

@@ -155,13 +155,10 @@ public final class MemoryBudget {
       long bytes, Duration timeout, Supplier<RuntimeException> late) {
     CompletableFuture<Reservation> reservation = reserve(bytes);
     if (!reservation.isDone()) {
-      long timer =
-          loop.vertx()
-              .setTimer(
-                  Math.max(1, timeout.toMillis()),
-                  id -> reservation.completeExceptionally(late.get()));
+      EventLoop.Timer timer =
+          loop.after(timeout, () -> reservation.completeExceptionally(late.get()));
       // Cancel the timer, which would otherwise keep the reservation and its request in memory.
-      reservation.whenComplete((reserved, failure) -> loop.vertx().cancelTimer(timer));
+      reservation.whenComplete((reserved, failure) -> timer.cancel());
     }
     return reservation;
   }

@@ -1,9 +1,11 @@
 package synod.server;
 
-import io.vertx.core.http.HttpServerRequest;
-import java.util.function.Consumer;
 import synod.model.internal.RequestLimits;
+import synod.node.config.HeapBudget;
+import synod.node.config.NodeConfig;
+import synod.node.runtime.ReaderThreads;
 import synod.node.service.ClientGateway;
+import synod.node.service.LocalGateway;
 import synod.node.service.NodeServices;
 import synod.server.metrics.ClientTraffic;
 
@@ -13,28 +15,48 @@ import synod.server.metrics.ClientTraffic;
  *
  * @param loop the thread that serves all connections
  * @param authenticator identifies the sender of a request
+ * @param origins decides which web pages may send requests
  * @param requests the memory for requests
  * @param answers the memory for large responses
  * @param reader reads responses from views
  * @param watches the memory that open watches retain
  * @param traffic counts requests and watches
- * @param http handles an HTTP/1.1 request from another port as if it had arrived on the node's HTTP
- *     port
- * @param monitoring like {@code http}, but serves only metrics and health probes, without
- *     authentication
  */
 public record SharedResources(
     NodeServices services,
     EventLoop loop,
     ClientGateway gateway,
     Authenticator authenticator,
+    Origins origins,
     RequestMemory requests,
     MemoryBudget answers,
     ViewReader reader,
     RequestMemory watches,
-    ClientTraffic traffic,
-    Consumer<HttpServerRequest> http,
-    Consumer<HttpServerRequest> monitoring) {
+    ClientTraffic traffic) {
+
+  public static SharedResources create(
+      NodeServices services, EventLoop loop, AuditLog audit, ClientTraffic traffic) {
+    NodeConfig config = services.config();
+    MemoryBudget answers = new MemoryBudget(loop, config.budget(HeapBudget.RESPONSES));
+    ClientGateway gateway = new ClientGateway(new LocalGateway(services, loop), services.status());
+    return new SharedResources(
+        services,
+        loop,
+        gateway,
+        new Authenticator(services, gateway, loop::next, audit),
+        new Origins(config, services.members()),
+        new RequestMemory(config.budget(HeapBudget.REQUESTS)),
+        answers,
+        new ViewReader(
+            loop,
+            services.views(),
+            ReaderThreads.of(services.system()),
+            answers,
+            config.budget(HeapBudget.KEY_INDEX_COPY)),
+        new RequestMemory(config.budget(HeapBudget.WATCHES)),
+        traffic);
+  }
+
   /** The limits on the size of a request. */
   public RequestLimits limits() {
     return services.config().admission().requests();

@@ -17,8 +17,8 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import synod.endpoint.ClientEndpoint;
 import synod.etcd.messages.RangeRequest;
-import synod.http.HttpEndpoint;
 import synod.node.Synod;
 import synod.node.config.ConfigFiles;
 import synod.node.config.Ports;
@@ -51,7 +51,7 @@ class ClientCertificateTest {
         "n1",
         ConfigFactory.parseString(settings + lab.settings())
             .withFallback(ConfigFiles.DEFAULT.load()),
-        new HttpEndpoint(EtcdServer::start));
+        new ClientEndpoint());
   }
 
   private void manage(String call, String body) throws IOException, InterruptedException {

@@ -51,6 +51,7 @@ import org.junit.jupiter.api.io.TempDir;
 import synod.client.SynodClient;
 import synod.client.config.ClientSettings;
 import synod.client.exception.RefusedException;
+import synod.endpoint.ClientEndpoint;
 import synod.etcd.messages.Compare;
 import synod.etcd.messages.DeleteRangeRequest;
 import synod.etcd.messages.DeleteRangeResponse;
@@ -82,7 +83,6 @@ import synod.etcd.messages.TxnResponse;
 import synod.etcd.messages.WatchCreateRequest;
 import synod.etcd.messages.WatchRequest;
 import synod.etcd.messages.WatchResponse;
-import synod.http.HttpEndpoint;
 import synod.node.Synod;
 import synod.node.config.ConfigFiles;
 import synod.node.config.Ports;
@@ -109,15 +109,9 @@ class EtcdServerTest {
   @BeforeAll
   static void start() throws IOException {
     ports = Ports.free(1).get(0);
-    node =
-        Synod.start(
-            "n1",
-            config(directory.resolve("n1"), ports),
-            new HttpEndpoint(
-                shared -> {
-                  resources = shared;
-                  return EtcdServer.start(shared);
-                }));
+    ClientEndpoint endpoint = new ClientEndpoint();
+    node = Synod.start("n1", config(directory.resolve("n1"), ports), endpoint);
+    resources = endpoint.server().resources();
     assertThat(node.awaitReady()).isTrue();
     silent = new Socket("127.0.0.1", ports.etcd());
     channel =
@@ -373,7 +367,7 @@ class EtcdServerTest {
             StatusRequest.getDefaultInstance(),
             StatusResponse.getDefaultInstance(),
             CallOptions.DEFAULT.withAuthority("http://localhost:2379"));
-    assertThat(status.getVersion()).isEqualTo(EtcdServer.VERSION);
+    assertThat(status.getVersion()).isEqualTo(EtcdApi.VERSION);
   }
 
   @Test

@@ -29,6 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import synod.endpoint.ClientEndpoint;
 import synod.etcd.messages.AuthenticateRequest;
 import synod.etcd.messages.Compare;
 import synod.etcd.messages.LeaderRequest;
@@ -38,14 +39,13 @@ import synod.etcd.messages.TxnRequest;
 import synod.etcd.messages.WatchCreateRequest;
 import synod.etcd.messages.WatchRequest;
 import synod.etcd.rpc.GrpcFormat;
-import synod.http.HttpEndpoint;
 import synod.node.Synod;
 import synod.node.config.HeapBudget;
 import synod.node.config.Ports;
-import synod.server.ClientLimits;
 import synod.server.MemoryBudget;
 import synod.server.RequestMemory;
 import synod.server.SharedResources;
+import synod.server.net.ClientLimits;
 
 /** No client of the etcd port can exhaust the node's memory or evict authenticated clients. */
 class HostileClientsTest {
@@ -67,6 +67,7 @@ class HostileClientsTest {
     ports = Ports.free(1).get(0);
     Path tokens = Files.writeString(directory.resolve("tokens"), "write " + TOKEN + "\n");
     Files.setPosixFilePermissions(tokens, PosixFilePermissions.fromString("rw-------"));
+    ClientEndpoint endpoint = new ClientEndpoint();
     node =
         Synod.start(
             "n1",
@@ -77,12 +78,9 @@ class HostileClientsTest {
                         "synod.limits.heap",
                         HeapBudget.MINIMUM_HEAP))
                 .withFallback(EtcdServerTest.config(directory.resolve("n1"), ports)),
-            new HttpEndpoint(
-                shared -> {
-                  resources = shared;
-                  limits = ClientLimits.of(shared.services().config());
-                  return EtcdServer.start(shared);
-                }));
+            endpoint);
+    resources = endpoint.server().resources();
+    limits = ClientLimits.of(resources.services().config());
     assertThat(node.awaitReady()).isTrue();
   }
 
@@ -145,7 +143,7 @@ class HostileClientsTest {
     RawHttp2 watcher = connect(WINDOW);
     watch(watcher);
     RawHttp2 stranger = connect(0);
-    for (int i = 0; i < limits.unauthenticatedStreams() + 100; i++) {
+    for (int i = 0; i < limits.minorStreams() + 100; i++) {
       stranger.open("GET", path);
     }
 
@@ -159,10 +157,10 @@ class HostileClientsTest {
   @Test
   void streamsWithLargeHeadersCountSeveralTimes() throws Exception {
     RawHttp2 stranger = connect(0);
-    for (int i = 0; i < limits.unauthenticatedStreams(); i++) {
+    for (int i = 0; i < limits.minorStreams(); i++) {
       stranger.open("GET", "/version", "padding", "x".repeat(3_000));
     }
-    assertThat(stranger.endings()).hasSize(limits.unauthenticatedStreams() / 2);
+    assertThat(stranger.endings()).hasSize(limits.minorStreams() / 2);
   }
 
   @Test

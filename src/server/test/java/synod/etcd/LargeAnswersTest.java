@@ -27,6 +27,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import synod.endpoint.ClientEndpoint;
 import synod.etcd.messages.CompactionRequest;
 import synod.etcd.messages.CompactionResponse;
 import synod.etcd.messages.DeleteRangeRequest;
@@ -43,7 +44,6 @@ import synod.etcd.messages.TxnRequest;
 import synod.etcd.messages.TxnResponse;
 import synod.etcd.messages.WatchRequest;
 import synod.etcd.messages.WatchResponse;
-import synod.http.HttpEndpoint;
 import synod.http.io.Json;
 import synod.node.Synod;
 import synod.node.config.Ports;
@@ -62,9 +62,7 @@ class LargeAnswersTest {
   static void start() {
     Ports ports = Ports.free(1).get(0);
     port = ports.etcd();
-    node =
-        Synod.start(
-            "n1", EtcdServerTest.config(directory, ports), new HttpEndpoint(EtcdServer::start));
+    node = Synod.start("n1", EtcdServerTest.config(directory, ports), new ClientEndpoint());
     assertThat(node.awaitReady()).isTrue();
     channel =
         NettyChannelBuilder.forAddress("127.0.0.1", port)

@@ -44,9 +44,9 @@ import org.springframework.security.crypto.bcrypt.BCrypt;
 import synod.client.SynodClient;
 import synod.client.WriteResult;
 import synod.client.config.ClientSettings;
+import synod.endpoint.ClientEndpoint;
 import synod.etcd.admin.EtcdOptions;
 import synod.etcd.rpc.EtcdError;
-import synod.http.HttpEndpoint;
 import synod.node.Synod;
 import synod.node.config.ConfigFiles;
 import synod.node.config.Ports;
@@ -109,11 +109,13 @@ class PermissionsTest {
           akka-port = %d, http-port = %d, etcd-port = %<d, roles = [acceptor, proposer, learner, gateway] }] }
         """
             .formatted(directory.resolve("data"), tokens, ports.akka(), port);
+    ClientEndpoint endpoint = new ClientEndpoint();
     node =
         Synod.start(
             "n1",
             ConfigFactory.parseString(settings).withFallback(ConfigFiles.DEFAULT.load()),
-            new HttpEndpoint(shared -> EtcdServer.start(resources = shared)));
+            endpoint);
+    resources = endpoint.server().resources();
     assertThat(node.awaitReady()).isTrue();
     channel = NettyChannelBuilder.forAddress("127.0.0.1", port).usePlaintext().build();
     operate("auth/role/add", "{'name':'app'}");
@@ -212,7 +214,7 @@ class PermissionsTest {
   @Test
   void everyCallIsRefusedUnlessItIsListedForTheCaller() {
     String ann = login("ann");
-    Set<String> names = Methods.create(resources, EtcdOptions.CONFIGURED).names();
+    Set<String> names = Methods.create(resources, EtcdOptions.CONFIGURED, null).names();
     assertThat(names).hasSizeGreaterThan(45);
     for (String name : names) {
       String call = name.substring(name.indexOf('/') + 1);

@@ -46,8 +46,7 @@ class AbandonedRequestsHttpTest {
 
   @Test
   void theNumberOfHeadersIsLimited() {
-    String head =
-        "GET /health/live HTTP/1.1\r\nHost: x\r\n" + "a:\r\n".repeat(Connections.MAX_HEADERS - 1);
+    String head = "GET /health/live HTTP/1.1\r\nHost: x\r\n" + "a:\r\n".repeat(99);
     assertThat(server.raw(head + "\r\n")).startsWith("HTTP/1.1 200");
     assertThat(server.raw(head + "a:\r\n\r\n"))
         .startsWith("HTTP/1.1 431")

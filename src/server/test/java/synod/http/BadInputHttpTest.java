@@ -20,8 +20,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.slf4j.Logger;
 import synod.http.ServerFixture.Answer;
-import synod.http.io.Bodies;
 import synod.model.internal.RequestLimits;
+import synod.server.net.RequestBody;
 
 /**
  * Each invalid request gets one clear error response. Nothing is proposed or logged, and the next
@@ -162,7 +162,7 @@ class BadInputHttpTest {
 
       byte[] head = socket.getInputStream().readNBytes(12);
       assertThat(new String(head, ISO_8859_1)).isEqualTo("HTTP/1.1 413");
-      assertThat(sent).isGreaterThan(Bodies.MAX_DISCARDED_BYTES).isLessThan(64 << 20);
+      assertThat(sent).isGreaterThan(RequestBody.MAX_DISCARDED_BYTES).isLessThan(64 << 20);
     }
   }
 

@@ -9,14 +9,14 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import synod.server.ClientLimits;
+import synod.server.net.ClientLimits;
 
 /**
  * A client that opens as many connections as it can blocks neither other clients nor monitoring.
  */
 class ConnectionsHttpTest {
   private final ServerFixture server = new ServerFixture();
-  private final int maxConnections = ClientLimits.of(server.services.config()).httpConnections();
+  private final int maxConnections = ClientLimits.of(server.services.config()).connections();
   private final List<Socket> sockets = new ArrayList<>();
 
   @AfterEach

@@ -21,6 +21,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import synod.endpoint.ClientServer;
+import synod.etcd.admin.EtcdOptions;
 import synod.http.ServerFixture.Answer;
 import synod.http.admin.Metrics;
 import synod.model.Reason;
@@ -179,10 +181,11 @@ class NodeHttpTest {
             server.services.membership(),
             server.services.leadership(),
             server.services.relay());
-    ServerBinding binding = HttpServer.start(bare, new Metrics()).toCompletableFuture().get();
+    ClientServer binding =
+        ClientServer.start(bare, new Metrics(), EtcdOptions.CONFIGURED).toCompletableFuture().get();
     HttpClient client = HttpClient.newHttpClient();
     for (String path : List.of("/v1/kv/a", "/v1/digest", "/v1/snapshot")) {
-      URI uri = URI.create("http:/" + binding.localAddress() + path);
+      URI uri = URI.create("http://127.0.0.1:" + binding.port() + path);
       HttpResponse<String> answer =
           client.send(HttpRequest.newBuilder(uri).build(), BodyHandlers.ofString());
       assertThat(answer.statusCode()).isEqualTo(503);
@@ -324,14 +327,15 @@ class NodeHttpTest {
             server.services.membership(),
             server.services.leadership(),
             server.services.relay());
-    CompletionStage<ServerBinding> second = HttpServer.start(taken, new Metrics());
+    CompletionStage<ClientServer> second =
+        ClientServer.start(taken, new Metrics(), EtcdOptions.CONFIGURED);
 
     assertThatThrownBy(() -> second.toCompletableFuture().join())
         .hasCauseInstanceOf(BindException.class)
         .hasMessageContaining(
-            "node n1 can't listen for HTTP on 127.0.0.1:"
+            "node n1 can't listen for clients on 127.0.0.1:"
                 + server.port
-                + " (its host and HTTP port");
+                + " (its host and http-port");
     assertThat(server.get("/health/live").status()).isEqualTo(200);
   }
 

@@ -14,7 +14,8 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import synod.etcd.EtcdServer;
+import synod.endpoint.ClientServer;
+import synod.etcd.admin.EtcdOptions;
 import synod.http.admin.Metrics;
 import synod.http.io.Json;
 import synod.node.Node;
@@ -31,7 +32,7 @@ public final class OneNode {
   public static final HttpClient CLIENT = HttpClient.newHttpClient();
 
   private final Node node;
-  private final ServerBinding binding;
+  private final ClientServer binding;
 
   public OneNode(Path directory) throws Exception {
     this(directory, HeapBudget.heapOfJvm());
@@ -41,7 +42,7 @@ public final class OneNode {
    * @param heap size of the heap from which the node derives its budgets
    */
   OneNode(Path directory, long heap) throws Exception {
-    List<Integer> ports = FreePorts.find(3);
+    List<Integer> ports = FreePorts.find(2);
     Config config =
         ConfigFactory.parseString(
                 """
@@ -51,12 +52,12 @@ public final class OneNode {
                 synod.chaos.http = on
                 synod.cluster {
                   nodes = [ { name = n1, host = 127.0.0.1, akka-port = %d, http-port = %d,
-                    etcd-port = %d, roles = [acceptor, proposer, learner, gateway] } ]
+                    etcd-port = %<d, roles = [acceptor, proposer, learner, gateway] } ]
                   acceptors = [ n1 ]
                   seed-nodes = [ n1 ]
                 }
                 """
-                    .formatted(directory, heap, ports.get(0), ports.get(1), ports.get(2)))
+                    .formatted(directory, heap, ports.get(0), ports.get(1)))
             .withFallback(ConfigFiles.DEFAULT.load());
     NodeConfig read = ConfigReader.read(config, "n1");
     Metrics metrics = new Metrics();
@@ -64,14 +65,10 @@ public final class OneNode {
     // Wait until the node is ready, so that tests do not race with its startup.
     ServerFixture.await(() -> node.services().status().view().ready());
     binding =
-        HttpServer.start(node.services(), metrics).toCompletableFuture().get(10, TimeUnit.SECONDS);
+        ClientServer.start(node.services(), metrics, EtcdOptions.CONFIGURED)
+            .toCompletableFuture()
+            .get(10, TimeUnit.SECONDS);
     ServerFixture.await(() -> send("GET", "/health/ready", "").statusCode() == 200);
-  }
-
-  /** Also serves the etcd API, and returns its URL. */
-  public URI startEtcd() throws Exception {
-    EtcdServer.start(binding.resources()).toCompletableFuture().get(10, TimeUnit.SECONDS);
-    return URI.create("http://127.0.0.1:" + node.services().config().self().etcdPort().number());
   }
 
   /**
@@ -111,7 +108,7 @@ public final class OneNode {
   }
 
   public URI uri(String target) {
-    return URI.create("http://127.0.0.1:" + binding.localAddress().getPort() + target);
+    return URI.create("http://127.0.0.1:" + binding.port() + target);
   }
 
   public void close() throws Exception {

@@ -55,8 +55,8 @@ class OpenApiTest {
     SharedResources shared = node.resources();
     Map<String, Requirement> routes;
     try (Metrics metrics = new Metrics()) {
-      Authorization authorization = new Authorization(node.services(), shared.authenticator());
-      routes = new Routes(shared, authorization, metrics, null, null).requirements();
+      Authorization authorization = new Authorization(shared);
+      routes = new Routes(shared, authorization, metrics, null, null, null).requirements();
     }
     String ofKeys = node.send("PATCH", "/v1/kv/a", "").headers().firstValue("Allow").orElseThrow();
     for (String method : ofKeys.split(", ")) {

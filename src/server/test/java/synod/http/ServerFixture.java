@@ -26,6 +26,8 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
+import synod.endpoint.ClientServer;
+import synod.etcd.admin.EtcdOptions;
 import synod.http.admin.Metrics;
 import synod.http.io.Json;
 import synod.model.internal.AccessControl;
@@ -67,7 +69,7 @@ public final class ServerFixture implements AutoCloseable {
 
   volatile ChaosMessage.Answer chaosAnswer = new ChaosMessage.Answer(true, "as you wish");
 
-  public final ServerBinding binding;
+  public final ClientServer binding;
   private final HttpClient client = HttpClient.newHttpClient();
 
   public ServerFixture() {
@@ -109,12 +111,15 @@ public final class ServerFixture implements AutoCloseable {
     Metrics metrics = new Metrics();
     events.listen(metrics::count);
     try {
-      binding = HttpServer.start(services, metrics).toCompletableFuture().get(10, TimeUnit.SECONDS);
+      binding =
+          ClientServer.start(services, metrics, EtcdOptions.CONFIGURED)
+              .toCompletableFuture()
+              .get(10, TimeUnit.SECONDS);
     } catch (Exception e) {
       system.terminate();
       throw new IllegalStateException(e);
     }
-    port = binding.localAddress().getPort();
+    port = binding.port();
   }
 
   public static NodeConfig config(int httpPort) {
@@ -123,7 +128,13 @@ public final class ServerFixture implements AutoCloseable {
 
   static NodeConfig config(int httpPort, NodeConfig.Security security) {
     NodeConfig.Node self =
-        new NodeConfig.Node("n1", "127.0.0.1", 25521, httpPort, ETCD_PORT, Set.of(Role.values()));
+        new NodeConfig.Node(
+            "n1",
+            "127.0.0.1",
+            25521,
+            httpPort,
+            new NodeConfig.EtcdPort(httpPort, true),
+            Set.of(Role.values()));
     NodeConfig.Node other =
         new NodeConfig.Node("n2", "127.0.0.1", 25522, 8082, ETCD_PORT, EnumSet.of(Role.LEARNER));
     return new NodeConfig(

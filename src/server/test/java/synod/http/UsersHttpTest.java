@@ -77,13 +77,7 @@ class UsersHttpTest {
     SharedResources shared = server.binding.resources();
     try (Metrics metrics = new Metrics()) {
       Map<String, Requirement> routes =
-          new Routes(
-                  shared,
-                  new Authorization(server.services, shared.authenticator()),
-                  metrics,
-                  null,
-                  null)
-              .requirements();
+          new Routes(shared, new Authorization(shared), metrics, null, null, null).requirements();
       routes.put("GET /v1/kv/*", Requirement.READ_KEYS);
       routes.put("PUT /v1/kv/*", Requirement.WRITE_KEYS);
       return routes;

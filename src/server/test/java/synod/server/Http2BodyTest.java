@@ -3,12 +3,10 @@ package synod.server;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.vertx.core.http.HttpServerOptions;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
-import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,10 +19,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import synod.http.ServerFixture;
 
-/**
- * Tests request bodies over HTTP/2, where a body ends when its stream ends. A port that is shared
- * with the etcd API supports HTTP/2.
- */
+/** Tests request bodies over HTTP/2, where a body ends when its stream ends. */
 class Http2BodyTest {
   private static final int DATA = 0;
   private static final int HEADERS = 1;
@@ -42,15 +37,7 @@ class Http2BodyTest {
   @BeforeAll
   static void start() {
     server = new ServerFixture();
-    SharedResources shared = server.binding.resources();
-    io.vertx.core.http.HttpServer http2 =
-        shared
-            .loop()
-            .vertx()
-            .createHttpServer(new HttpServerOptions().setHttp2ClearTextEnabled(true))
-            .requestHandler(shared.http()::accept);
-    InetSocketAddress any = new InetSocketAddress("127.0.0.1", 0);
-    port = shared.loop().listen(http2, any).toCompletableFuture().join();
+    port = server.port;
   }
 
   @AfterAll
@@ -121,7 +108,7 @@ class Http2BodyTest {
   }
 
   @Test
-  void aMalformedChunkOfARequestThatUpgradesItsConnectionStoresNothing() throws Exception {
+  void aMalformedChunkOfARequestThatAsksForAnUpgradeStoresNothing() throws Exception {
     putWithUpgrade("2\r\nne\r\nPRI * HTTP/2.0\r\n");
     assertThat(server.get(KEY).text()).isEqualTo("old");
 

@@ -12,16 +12,17 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
 import synod.http.io.HttpResponse;
 import synod.http.io.Problem;
+import synod.wire.NodeLoop;
 
 /** Large responses share a memory budget, and slow readers can't monopolize it. */
 class MemoryBudgetTest {
-  private static final EventLoop LOOP = new EventLoop();
+  private static final EventLoop LOOP = new EventLoop(new NodeLoop("test"));
 
   private final MemoryBudget budget = new MemoryBudget(LOOP, 100);
 
   @AfterAll
   static void stop() {
-    LOOP.close();
+    LOOP.thread().shutdownGracefully(0, 2, TimeUnit.SECONDS);
   }
 
   @Test

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -25,13 +26,14 @@ import synod.server.read.Slices;
 import synod.server.read.ViewLostException;
 import synod.store.ReadViews;
 import synod.store.Replica;
+import synod.wire.NodeLoop;
 
 /** Tests how reads are scheduled, and the limits on the views that reads may pin. */
 class ViewReaderTest {
   private static final Duration SOON = Duration.ofSeconds(10);
   private static final Query GET = new Query.Get(new byte[] {1});
 
-  private final EventLoop loop = new EventLoop();
+  private final EventLoop loop = new EventLoop(new NodeLoop("test"));
   private final Replica replica = new Replica();
   private final ReadViews views = replica.views;
   private final AtomicInteger tasks = new AtomicInteger();
@@ -50,7 +52,7 @@ class ViewReaderTest {
 
   @AfterEach
   void stop() {
-    loop.close();
+    loop.thread().shutdownGracefully(0, 2, TimeUnit.SECONDS);
   }
 
   @Test

@@ -12,9 +12,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import synod.cli.io.CommandFailedException;
-import synod.etcd.rpc.Listener;
-import synod.etcd.rpc.Listener.Service;
 import synod.node.security.SecretFile;
+import synod.server.net.Listener;
+import synod.server.net.Listener.Service;
 
 /** Translates etcd's TLS flags into the settings under {@code synod.security}. */
 public final class TlsFlags {

@@ -17,9 +17,9 @@ import synod.cli.etcd.FlagTable;
 import synod.cli.etcd.LogFlags;
 import synod.cli.io.Failures;
 import synod.cli.io.Version;
-import synod.etcd.EtcdServer;
+import synod.endpoint.ClientEndpoint;
+import synod.etcd.EtcdApi;
 import synod.etcd.admin.EtcdOptions;
-import synod.http.HttpEndpoint;
 import synod.node.config.ConfigReader;
 import synod.node.config.NodeConfig;
 
@@ -84,7 +84,7 @@ public final class EtcdCommand implements Runnable {
       return;
     }
     if (flags.contains("--version") || flags.contains("-version")) {
-      out.println("etcd Version: " + EtcdServer.VERSION);
+      out.println("etcd Version: " + EtcdApi.VERSION);
       out.println(new Version().getVersion()[0]);
       out.flush();
       return;
@@ -103,7 +103,7 @@ public final class EtcdCommand implements Runnable {
     NodeProcess.run(
         node,
         ConfigReader.akkaConfig(config, node),
-        new HttpEndpoint(resources -> EtcdServer.start(resources, options)),
+        new ClientEndpoint(options),
         () -> {
           settings.cluster().keep(config);
           log.info(

@@ -19,13 +19,13 @@ import synod.cli.etcd.RetentionFlags;
 import synod.cli.etcd.TlsFlags;
 import synod.cli.io.CommandFailedException;
 import synod.etcd.admin.EtcdOptions;
-import synod.etcd.rpc.Listener;
-import synod.etcd.rpc.Listener.Service;
 import synod.model.internal.RequestLimits;
 import synod.node.config.Addresses;
 import synod.node.config.ConfigReader;
 import synod.node.config.FreePorts;
 import synod.node.config.Hosts;
+import synod.server.net.Listener;
+import synod.server.net.Listener.Service;
 
 /** Translates etcd's flags into the settings of a node. */
 final class EtcdSettings {

@@ -8,8 +8,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
-import synod.etcd.EtcdServer;
-import synod.http.HttpEndpoint;
+import synod.endpoint.ClientEndpoint;
 import synod.node.config.ConfigReader;
 import synod.node.config.NodeConfig;
 import synod.node.service.Endpoint;
@@ -59,7 +58,7 @@ public final class NodeCommand implements Runnable {
     NodeProcess.run(
         node,
         ConfigReader.akkaConfig(config, node),
-        new HttpEndpoint(EtcdServer::start),
+        new ClientEndpoint(),
         () -> {
           PrintWriter out = spec.commandLine().getOut();
           out.println(

@@ -6,7 +6,7 @@ import java.util.stream.Stream;
 import org.jline.utils.Signals;
 import synod.cli.io.CommandFailedException;
 import synod.cli.io.Waiting;
-import synod.http.HttpEndpoint;
+import synod.endpoint.ClientEndpoint;
 import synod.node.Synod;
 import synod.node.config.NodeConfig;
 import synod.node.service.Endpoint;
@@ -39,7 +39,7 @@ final class NodeProcess {
   static void run(
       NodeConfig config,
       Config akka,
-      HttpEndpoint endpoint,
+      ClientEndpoint endpoint,
       Runnable whenReady,
       Endpoint... others) {
     String name = config.self().name();

@@ -23,7 +23,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -37,7 +36,7 @@ import synod.cli.io.Streams;
 import synod.client.Lease;
 import synod.client.SynodClient;
 import synod.client.config.ClientSettings;
-import synod.http.HttpEndpoint;
+import synod.endpoint.ClientEndpoint;
 import synod.node.Synod;
 import synod.node.config.ConfigFiles;
 import synod.node.config.ConfigReader;
@@ -59,11 +58,7 @@ class OneNodeStoreTest {
   @BeforeAll
   static void start() {
     ports = Ports.free(1).get(0);
-    node =
-        Synod.start(
-            "n1",
-            config(directory.resolve("n1")),
-            new HttpEndpoint(shared -> CompletableFuture.completedFuture(null)));
+    node = Synod.start("n1", config(directory.resolve("n1")), new ClientEndpoint());
     assertThat(node.awaitReady()).isTrue();
   }
 

@@ -26,7 +26,7 @@ import synod.cli.Main;
 import synod.cli.io.Waiting;
 import synod.client.SynodClient;
 import synod.client.config.ClientSettings;
-import synod.http.HttpEndpoint;
+import synod.endpoint.ClientEndpoint;
 import synod.node.Synod;
 import synod.node.config.ConfigFiles;
 import synod.node.config.ConfigReader;
@@ -162,6 +162,6 @@ class NodeAddressTest {
         ConfigFactory.parseString("synod.data-directory = \"" + files.data() + "\"")
             .withFallback(new ConfigFiles(files.settings(), files.cluster(), Map.of()).load());
     NodeConfig node = ConfigReader.read(config, name);
-    return Synod.start(node, ConfigReader.akkaConfig(config, node), new HttpEndpoint());
+    return Synod.start(node, ConfigReader.akkaConfig(config, node), new ClientEndpoint());
   }
 }

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import synod.cli.io.Waiting;
-import synod.http.HttpEndpoint;
+import synod.endpoint.ClientEndpoint;
 import synod.node.Synod;
 import synod.node.config.ConfigFiles;
 import synod.node.config.ConfigReader;
@@ -102,7 +102,7 @@ class UnheardNodeTest {
                     .formatted(directory.resolve("data")))
             .withFallback(new ConfigFiles(null, cluster, Map.of()).load());
     NodeConfig node = ConfigReader.read(config, name);
-    return Synod.start(node, ConfigReader.akkaConfig(config, node), new HttpEndpoint());
+    return Synod.start(node, ConfigReader.akkaConfig(config, node), new ClientEndpoint());
   }
 
   private HttpResponse<String> ready(Ports of) {

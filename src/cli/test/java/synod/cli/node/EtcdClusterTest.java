@@ -22,8 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import synod.cli.etcd.EtcdFlags;
 import synod.cli.io.CommandFailedException;
-import synod.etcd.EtcdServer;
-import synod.http.HttpEndpoint;
+import synod.endpoint.ClientEndpoint;
 import synod.node.Synod;
 import synod.node.config.Addresses;
 import synod.node.config.ConfigReader;
@@ -60,9 +59,7 @@ class EtcdClusterTest {
     settings.data().assignTo(node);
     Synod started =
         Synod.start(
-            node,
-            ConfigReader.akkaConfig(config, node),
-            new HttpEndpoint(resources -> EtcdServer.start(resources, settings.options())));
+            node, ConfigReader.akkaConfig(config, node), new ClientEndpoint(settings.options()));
     assertThat(started.awaitReady()).isTrue();
     settings.cluster().keep(config);
     return started;

@@ -22,7 +22,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import synod.cli.etcd.EtcdFlags;
 import synod.cli.io.CommandFailedException;
-import synod.etcd.rpc.Listener;
 import synod.model.internal.RequestLimits;
 import synod.node.config.ConfigReader;
 import synod.node.config.ConfigurationException;
@@ -30,6 +29,7 @@ import synod.node.config.NodeConfig;
 import synod.node.security.ClientTls;
 import synod.node.security.OwnCertificate;
 import synod.node.security.Tls;
+import synod.server.net.Listener;
 import synod.testkit.Certificates;
 
 /** Checks that etcd's flags are translated into equivalent Synod settings. */

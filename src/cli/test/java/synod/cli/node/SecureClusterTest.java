@@ -49,7 +49,7 @@ import synod.cli.io.Waiting;
 import synod.client.SynodClient;
 import synod.client.config.ClientSettings;
 import synod.client.exception.RefusedException;
-import synod.http.HttpEndpoint;
+import synod.endpoint.ClientEndpoint;
 import synod.node.Synod;
 import synod.node.config.ConfigFiles;
 import synod.node.config.ConfigReader;
@@ -146,7 +146,7 @@ class SecureClusterTest {
         ConfigFactory.parseString(tls + settings)
             .withFallback(new ConfigFiles(null, clusterFile, Map.of()).load());
     NodeConfig node = ConfigReader.read(config, name);
-    Synod running = Synod.start(node, ConfigReader.akkaConfig(config, node), new HttpEndpoint());
+    Synod running = Synod.start(node, ConfigReader.akkaConfig(config, node), new ClientEndpoint());
     RUNNING.add(running);
     return running;
   }

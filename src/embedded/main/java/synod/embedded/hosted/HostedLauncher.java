@@ -11,8 +11,7 @@ import synod.embedded.ReplicaStartException;
 import synod.embedded.internal.NodeHandle;
 import synod.embedded.internal.NodeSpec;
 import synod.embedded.internal.ReplicaLauncher;
-import synod.etcd.EtcdServer;
-import synod.http.HttpEndpoint;
+import synod.endpoint.ClientEndpoint;
 import synod.node.Synod;
 import synod.node.config.ConfigurationException;
 import synod.node.config.FreePorts;
@@ -34,7 +33,7 @@ public final class HostedLauncher implements ReplicaLauncher {
       Config config = config(spec);
       return new HostedNode(
           spec.servesClients()
-              ? Synod.start(spec.name(), config, new HttpEndpoint(EtcdServer::start))
+              ? Synod.start(spec.name(), config, new ClientEndpoint())
               : Synod.start(spec.name(), config));
     } catch (ConfigurationException | ConfigException e) {
       throw new IllegalArgumentException(e.getMessage(), e);

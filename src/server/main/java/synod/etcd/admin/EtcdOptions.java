@@ -3,7 +3,7 @@ package synod.etcd.admin;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import synod.etcd.rpc.Listener;
+import synod.server.net.Listener;
 
 /**
  * Options of the etcd API for a node that is configured with etcd's flags instead of the cluster

@@ -1,13 +1,11 @@
 package synod.etcd.admin;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.netty.handler.codec.http.QueryStringDecoder;
-import io.vertx.core.http.HttpMethod;
-import io.vertx.core.http.HttpServerRequest;
-import io.vertx.core.http.HttpServerResponse;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -21,6 +19,7 @@ import synod.model.request.Outcome;
 import synod.node.status.NodeStatus;
 import synod.paxos.Role;
 import synod.server.SharedResources;
+import synod.server.net.Exchange;
 
 /**
  * Serves etcd's probes: {@code /livez}, {@code /readyz} and {@code /health}. Liveness depends only
@@ -55,7 +54,7 @@ public final class Probes {
    * The probes that are waiting for the linearizable read in flight. Probes share one read, so that
    * unauthenticated clients cannot flood the gateway.
    */
-  private final Map<HttpServerResponse, Consumer<Boolean>> waiting = new LinkedHashMap<>();
+  private final List<Consumer<Boolean>> waiting = new ArrayList<>();
 
   private boolean isReading;
 
@@ -81,24 +80,23 @@ public final class Probes {
   }
 
   /** Answers a probe with 200 or 503. As in etcd, unknown query parameters are ignored. */
-  public void handle(HttpServerRequest request) {
-    HttpServerResponse response = request.response();
-    if (request.method() != HttpMethod.GET && request.method() != HttpMethod.HEAD) {
-      text(response.putHeader("Allow", "GET, HEAD"), 405, "Method Not Allowed\n");
+  public void handle(Exchange exchange) {
+    if (!exchange.method().equals("GET") && !exchange.method().equals("HEAD")) {
+      text(exchange.addHeader("Allow", "GET, HEAD"), 405, "Method Not Allowed\n");
       return;
     }
     Map<String, List<String>> parameters;
     try {
-      parameters = new QueryStringDecoder(request.uri()).parameters();
+      parameters = new QueryStringDecoder(exchange.target()).parameters();
     } catch (IllegalArgumentException e) {
-      text(response, 400, "the query is not correctly percent-encoded\n");
+      text(exchange, 400, "the query is not correctly percent-encoded\n");
       return;
     }
     List<String> excluded = parameters.getOrDefault("exclude", List.of());
-    String path = request.path();
+    String path = exchange.path();
     if (path.equals("/health")) {
       health(
-          response, excluded, parameters.getOrDefault("serializable", List.of()).contains("true"));
+          exchange, excluded, parameters.getOrDefault("serializable", List.of()).contains("true"));
       return;
     }
     List<Check> checks = new ArrayList<>(CHECKS.get(path));
@@ -106,14 +104,14 @@ public final class Probes {
     boolean isLiveness = path.startsWith("/livez");
     boolean isVerbose = parameters.containsKey("verbose");
     if (checks.contains(Check.LINEARIZABLE_READ)) {
-      read(response, isServed -> report(response, checks, isLiveness, isVerbose, isServed));
+      read(exchange, isServed -> report(exchange, checks, isLiveness, isVerbose, isServed));
     } else {
-      report(response, checks, isLiveness, isVerbose, false);
+      report(exchange, checks, isLiveness, isVerbose, false);
     }
   }
 
   private void report(
-      HttpServerResponse response,
+      Exchange exchange,
       List<Check> checks,
       boolean isLiveness,
       boolean isVerbose,
@@ -129,9 +127,9 @@ public final class Probes {
               : "[-]" + check.label() + " failed: " + problem + "\n");
     }
     if (isHealthy) {
-      text(response, 200, isVerbose ? lines + "ok\n" : "ok\n");
+      text(exchange, 200, isVerbose ? lines + "ok\n" : "ok\n");
     } else {
-      text(response, 503, lines.toString());
+      text(exchange, 503, lines.toString());
     }
   }
 
@@ -175,30 +173,35 @@ public final class Probes {
         && !status.replica().differing().isEmpty();
   }
 
-  private void health(HttpServerResponse response, List<String> excluded, boolean isSerializable) {
+  private void health(Exchange exchange, List<String> excluded, boolean isSerializable) {
     if (!status.overQuota().isEmpty() && !excluded.contains("NOSPACE")) {
-      health(response, "ALARM NOSPACE");
+      health(exchange, "ALARM NOSPACE");
     } else if (isCorrupt() && !excluded.contains("CORRUPT")) {
-      health(response, "ALARM CORRUPT");
+      health(exchange, "ALARM CORRUPT");
     } else if (isSerializable) {
-      health(response, status.view().live() ? "" : "RANGE ERROR:" + failedRole(status.view()));
+      health(exchange, status.view().live() ? "" : "RANGE ERROR:" + failedRole(status.view()));
     } else {
-      read(response, isServed -> health(response, isServed ? "" : "RAFT NO LEADER"));
+      read(exchange, isServed -> health(exchange, isServed ? "" : "RAFT NO LEADER"));
     }
   }
 
-  private static void health(HttpServerResponse response, String problem) {
+  private static void health(Exchange exchange, String problem) {
     boolean isHealthy = problem.isEmpty();
     JsonFormat.answer(
-        response,
+        exchange,
         isHealthy ? 200 : 503,
         JsonFormat.object().put("health", Boolean.toString(isHealthy)).put("reason", problem));
   }
 
-  /** Reports whether a linearizable read succeeds, unless the client disconnects first. */
-  private void read(HttpServerResponse response, Consumer<Boolean> whenDone) {
-    waiting.put(response, whenDone);
-    response.closeHandler(closed -> waiting.remove(response));
+  /** Reports whether a linearizable read succeeds. */
+  private void read(Exchange exchange, Consumer<Boolean> whenDone) {
+    // Probes that were cancelled count until the read is done, so that they cannot accumulate.
+    if (!exchange.hold(1)) {
+      whenDone.accept(false);
+      return;
+    }
+    exchange.beginWork();
+    waiting.add(whenDone.andThen(isServed -> exchange.endWork()));
     if (isReading) {
       return;
     }
@@ -209,7 +212,7 @@ public final class Probes {
         .handleAsync((outcome, failure) -> isServing(outcome), resources.loop()::next)
         .thenAccept(
             isServed -> {
-              List<Consumer<Boolean>> probes = List.copyOf(waiting.values());
+              List<Consumer<Boolean>> probes = List.copyOf(waiting);
               waiting.clear();
               isReading = false;
               probes.forEach(probe -> probe.accept(isServed));
@@ -227,7 +230,7 @@ public final class Probes {
             && status.view().ready());
   }
 
-  private static void text(HttpServerResponse response, int code, String text) {
-    response.setStatusCode(code).putHeader("Content-Type", "text/plain; charset=utf-8").end(text);
+  private static void text(Exchange exchange, int code, String text) {
+    exchange.respond(code, "text/plain; charset=utf-8", text.getBytes(UTF_8));
   }
 }

@@ -80,7 +80,7 @@ public interface Answers<A extends Message> {
   /** Ends the call after all queued responses have been sent. */
   void end();
 
-  /** Ends the call with an error; unsent responses are dropped. */
+  /** Ends the call with an error. */
   void fail(Throwable failure);
 
   /** Records that one request of a stream was refused, although the stream continues. */

@@ -1,19 +1,23 @@
 package synod.etcd.rpc;
 
-import io.vertx.core.http.HttpServerRequest;
+import io.netty.handler.codec.http.HttpHeaderNames;
+import io.netty.util.AsciiString;
 import java.security.cert.X509Certificate;
 import java.util.Set;
-import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
+import org.jspecify.annotations.Nullable;
 import synod.node.security.AllowedNames;
 import synod.node.status.NodeStatus;
 import synod.node.status.NotReady;
 import synod.paxos.Role;
 import synod.server.Authenticator;
 import synod.server.Caller;
+import synod.server.Origins;
 import synod.server.Requirement;
+import synod.server.SharedResources;
+import synod.server.net.Exchange;
 
 /**
  * Enforces the {@link Requirement} of each call and reports the same errors as etcd 3.5. If the
@@ -21,6 +25,7 @@ import synod.server.Requirement;
  * any website could make a browser send such calls.
  */
 public final class CallAuthorization {
+  private static final AsciiString TOKEN = AsciiString.cached("token");
   private static final String SCHEME = "Bearer ";
 
   private static final Set<EtcdError> AUTH_ERRORS =
@@ -43,16 +48,12 @@ public final class CallAuthorization {
   private final Authenticator authenticator;
   private final NodeStatus status;
   private final boolean certificatesNameUsers;
-  private final Predicate<String> allowsOrigin;
+  private final Origins origins;
 
-  public CallAuthorization(
-      Authenticator authenticator,
-      NodeStatus status,
-      boolean certificatesNameUsers,
-      Predicate<String> allowsOrigin) {
-    this.allowsOrigin = allowsOrigin;
-    this.authenticator = authenticator;
-    this.status = status;
+  public CallAuthorization(SharedResources resources, boolean certificatesNameUsers) {
+    authenticator = resources.authenticator();
+    status = resources.services().status();
+    origins = resources.origins();
     this.certificatesNameUsers = certificatesNameUsers;
   }
 
@@ -63,60 +64,24 @@ public final class CallAuthorization {
    *     token. As in etcd, this is false for JSON calls, because proxies forward them on behalf of
    *     their own clients
    */
-  Caller caller(HttpServerRequest call, boolean maySendCertificate) {
+  public Caller caller(Exchange call, boolean maySendCertificate) {
     boolean isNamed = maySendCertificate && certificatesNameUsers;
-    SSLSession session = isNamed ? call.connection().sslSession() : null;
+    SSLSession session = isNamed ? call.tlsSession() : null;
     return authenticator.identify(token(call), () -> name(session));
-  }
-
-  /** Whether a request has valid credentials, or the node requires none. */
-  public boolean isKnown(HttpServerRequest call) {
-    Caller caller = caller(call, true);
-    return caller.check(Requirement.READ_KEYS) == Caller.Decision.ALLOWED
-        && !isWebPage(caller, call);
-  }
-
-  private boolean isWebPage(Caller caller, HttpServerRequest call) {
-    String origin = call.getHeader("Origin");
-    return origin != null && caller.isAnonymous() && !allowsOrigin.test(origin);
-  }
-
-  /**
-   * Adds the CORS headers to the response if the request comes from a web page with an allowed
-   * origin, and answers such a page's preflight request.
-   *
-   * @return whether the request has been answered
-   */
-  public boolean handleCors(HttpServerRequest request) {
-    String origin = request.getHeader("Origin");
-    if (origin == null || !allowsOrigin.test(origin)) {
-      return false;
-    }
-    request
-        .response()
-        .putHeader("Access-Control-Allow-Origin", origin)
-        .putHeader("Access-Control-Allow-Methods", "POST, GET, OPTIONS, PUT, DELETE")
-        .putHeader("Access-Control-Allow-Headers", "accept, content-type, authorization")
-        .putHeader("Vary", "Origin");
-    boolean isPreflight = request.method().name().equals("OPTIONS");
-    if (isPreflight) {
-      request.response().end();
-    }
-    return isPreflight;
   }
 
   /**
    * @throws EtcdError if the caller does not meet the requirement, or if the call comes from a web
    *     page
    */
-  void require(Requirement needed, Caller caller, HttpServerRequest call) {
-    switch (caller.check(needed)) {
+  void require(Requirement needed, Exchange call) {
+    switch (call.caller().check(needed)) {
       case NO_USER -> throw EtcdError.NO_USER;
       case INVALID_TOKEN -> throw EtcdError.INVALID_TOKEN;
       case DENIED -> throw EtcdError.PERMISSION_DENIED;
       case NOT_KNOWN -> throw cannotServe(call);
       case ALLOWED -> {
-        if (isWebPage(caller, call)) {
+        if (origins.whyForeign(call.caller(), call::header, false) != null) {
           throw EtcdError.PERMISSION_DENIED;
         }
       }
@@ -127,7 +92,7 @@ public final class CallAuthorization {
    * Says why this node does not serve a call. Clients retry after UNAVAILABLE, which is pointless
    * if they ask for the status of a node that has failed.
    */
-  private EtcdError cannotServe(HttpServerRequest call) {
+  private EtcdError cannotServe(Exchange call) {
     boolean isFinal = hasFailed() && call.path().endsWith("Maintenance/Status");
     return EtcdError.of(
         isFinal ? EtcdError.Code.FAILED_PRECONDITION : EtcdError.Code.UNAVAILABLE,
@@ -143,10 +108,9 @@ public final class CallAuthorization {
   /**
    * Records an error in the audit log if it is about credentials or permissions.
    *
-   * @param caller null if the credentials have not been read
    * @return the error as etcd reports it for this call
    */
-  EtcdError reported(EtcdError error, Caller caller, HttpServerRequest call) {
+  EtcdError reported(EtcdError error, Exchange call) {
     if (error == EtcdError.NO_LEADER && (status.view().cluster().isForming() || hasFailed())) {
       // No client depends on this error text, because etcd does not respond at all in these states.
       return cannotServe(call);
@@ -155,7 +119,7 @@ public final class CallAuthorization {
       return error;
     }
     String text = error.getMessage();
-    authenticator.audit().refused(caller, call.remoteAddress().hostAddress(), call.path(), text);
+    authenticator.audit().refused(call.caller(), call.client(), call.path(), text);
     if (MAINTENANCE.matcher(call.path()).matches()) {
       return new EtcdError(EtcdError.Code.UNKNOWN, text.replace("etcdserver:", "auth:"));
     }
@@ -165,7 +129,7 @@ public final class CallAuthorization {
   }
 
   /** The common name of the client's certificate; empty if there is none. */
-  private static String name(SSLSession session) {
+  private static String name(@Nullable SSLSession session) {
     try {
       if (session != null) {
         return AllowedNames.commonName((X509Certificate) session.getPeerCertificates()[0]);
@@ -176,9 +140,9 @@ public final class CallAuthorization {
     return "";
   }
 
-  private static String token(HttpServerRequest call) {
-    String token = call.getHeader("token");
-    String shown = token != null ? token : call.getHeader("Authorization");
+  private static String token(Exchange call) {
+    String token = call.header(TOKEN);
+    String shown = token != null ? token : call.header(HttpHeaderNames.AUTHORIZATION);
     if (shown == null) {
       return "";
     }

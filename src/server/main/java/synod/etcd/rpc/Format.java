@@ -1,9 +1,8 @@
 package synod.etcd.rpc;
 
 import com.google.protobuf.Message;
-import io.vertx.core.buffer.Buffer;
-import io.vertx.core.http.HttpServerRequest;
-import io.vertx.core.http.HttpServerResponse;
+import java.nio.ByteBuffer;
+import synod.server.net.Exchange;
 
 /** The wire format of a call's messages over HTTP. */
 public interface Format {
@@ -19,14 +18,14 @@ public interface Format {
    * @return {@link #NONE} if there is no complete request
    * @throws EtcdError if the request is malformed or too large
    */
-  int nextRequest(Buffer arrived, boolean isAll, boolean isFirst);
+  int nextRequest(ByteBuffer arrived, boolean isAll, boolean isFirst);
 
   /**
    * Returns the length that the client declared for its first request, or {@link #NONE} if the
    * length is unknown. Call this method only for an incomplete request that {@link #nextRequest}
    * has not rejected.
    */
-  int announced(Buffer arrived, HttpServerRequest wire);
+  int announced(ByteBuffer arrived, Exchange exchange);
 
   /**
    * Parses the next request.
@@ -34,27 +33,18 @@ public interface Format {
    * @param length the length returned by {@link #nextRequest}
    * @throws EtcdError if the request is invalid
    */
-  <Q extends Message> Q read(Buffer arrived, int length, Q example);
+  <Q extends Message> Q read(ByteBuffer arrived, int length, Q example);
 
   byte[] write(Message answer, boolean isStream);
 
   Answers.Encoding encoding(boolean isStream);
 
-  /**
-   * Sets the response headers before the first message is sent.
-   *
-   * @param isChunked whether the length of the whole body is unknown
-   * @param length the length of the body, if it is not chunked
-   */
-  void begin(HttpServerResponse response, boolean isChunked, int length);
+  /** Prepares the response of a call. */
+  void begin(Exchange exchange, boolean isStream);
 
   /** Ends a call that has succeeded. */
-  void end(HttpServerResponse response);
+  void end(Exchange exchange);
 
-  /**
-   * Ends a call that has failed.
-   *
-   * @param hasBegun whether a response has already been sent
-   */
-  void fail(HttpServerResponse response, boolean hasBegun, EtcdError error);
+  /** Ends a call that has failed. */
+  void fail(Exchange exchange, EtcdError error);
 }

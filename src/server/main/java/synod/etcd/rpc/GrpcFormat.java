@@ -7,12 +7,10 @@ import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.DiscardUnknownFieldsParser;
 import com.google.protobuf.Message;
 import com.google.protobuf.WireFormat;
-import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufInputStream;
-import io.vertx.core.buffer.Buffer;
-import io.vertx.core.http.HttpServerRequest;
-import io.vertx.core.http.HttpServerResponse;
-import io.vertx.core.internal.buffer.BufferInternal;
+import io.netty.buffer.Unpooled;
+import io.netty.handler.codec.http.HttpHeaderNames;
+import io.netty.util.AsciiString;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -23,13 +21,17 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.zip.GZIPInputStream;
 import synod.model.internal.RequestLimits;
+import synod.server.net.Exchange;
 
 /**
  * gRPC over HTTP/2. Each message is prefixed with a compression flag and its length, and the status
  * follows in the trailers. Requests may be compressed with gzip. Responses are never compressed.
  */
 public final class GrpcFormat implements Format {
-  public static final String CONTENT_TYPE = "application/grpc";
+  private static final AsciiString CONTENT_TYPE = AsciiString.cached("application/grpc");
+  private static final AsciiString ENCODING = AsciiString.cached("grpc-encoding");
+  private static final List<CharSequence> OK =
+      List.of(AsciiString.cached("grpc-status"), AsciiString.cached("0"));
 
   private static final String GZIP = "gzip";
   private static final int PREFIX_BYTES = 5;
@@ -54,33 +56,41 @@ public final class GrpcFormat implements Format {
     this.maxInflated = maxInflated;
   }
 
+  /** Whether a request is a gRPC call. */
+  public static boolean isUsedBy(Exchange exchange) {
+    String type = exchange.header(HttpHeaderNames.CONTENT_TYPE);
+    return exchange.version() == Exchange.Version.HTTP_2
+        && type != null
+        && type.startsWith(CONTENT_TYPE.toString());
+  }
+
   /**
    * Returns the format for the compression that a call declares. The size limits apply to the
    * decompressed requests too, including the limit for callers without credentials.
    */
-  public GrpcFormat forCall(HttpServerRequest call, Clients.OpenStream stream) {
-    if (!GZIP.equals(call.getHeader("grpc-encoding"))) {
+  public GrpcFormat forCall(Exchange call) {
+    if (!GZIP.equals(call.header(ENCODING))) {
       return this;
     }
     return new GrpcFormat(
         limits,
-        stream.isKnown() ? limits.maxBytes() + OVERHEAD_BYTES : RpcCall.MAX_UNAUTHENTICATED_BYTES);
+        call.isKnown() ? limits.maxBytes() + OVERHEAD_BYTES : RpcCall.MAX_UNAUTHENTICATED_BYTES);
   }
 
   @Override
-  public int announced(Buffer arrived, HttpServerRequest wire) {
-    return arrived.length() < PREFIX_BYTES ? NONE : PREFIX_BYTES + arrived.getInt(1);
+  public int announced(ByteBuffer arrived, Exchange exchange) {
+    return arrived.limit() < PREFIX_BYTES ? NONE : PREFIX_BYTES + arrived.getInt(1);
   }
 
   @Override
-  public int nextRequest(Buffer arrived, boolean isAll, boolean isFirst) {
-    if (arrived.length() < PREFIX_BYTES) {
+  public int nextRequest(ByteBuffer arrived, boolean isAll, boolean isFirst) {
+    if (arrived.limit() < PREFIX_BYTES) {
       return NONE;
     }
-    if (arrived.getByte(0) != 0 && maxInflated == 0) {
+    if (arrived.get(0) != 0 && maxInflated == 0) {
       throw new EtcdError(EtcdError.Code.UNIMPLEMENTED, "grpc: only gzip compression is supported");
     }
-    long length = arrived.getUnsignedInt(1);
+    long length = Integer.toUnsignedLong(arrived.getInt(1));
     int max = limits.maxBytes() + OVERHEAD_BYTES;
     if (length > max) {
       throw new EtcdError(
@@ -88,17 +98,16 @@ public final class GrpcFormat implements Format {
           "grpc: received message larger than max (" + length + " vs. " + max + ")");
     }
     int whole = PREFIX_BYTES + (int) length;
-    return arrived.length() < whole ? NONE : whole;
+    return arrived.limit() < whole ? NONE : whole;
   }
 
   @Override
   @SuppressWarnings("unchecked") // a message's parser creates messages of the same class
-  public <Q extends Message> Q read(Buffer arrived, int length, Q example) {
+  public <Q extends Message> Q read(ByteBuffer arrived, int length, Q example) {
     // Avoid a copy. The parser copies the fields, so the request does not retain the buffer.
-    ByteBuf message =
-        ((BufferInternal) arrived).getByteBuf().slice(PREFIX_BYTES, length - PREFIX_BYTES);
+    ByteBuffer message = arrived.slice(PREFIX_BYTES, length - PREFIX_BYTES);
     try {
-      ByteBuffer bytes = arrived.getByte(0) == 0 ? message.nioBuffer() : inflate(message);
+      ByteBuffer bytes = arrived.get(0) == 0 ? message : inflate(message);
       measure(
           CodedInputStream.newInstance(bytes),
           example.getDescriptorForType(),
@@ -111,8 +120,9 @@ public final class GrpcFormat implements Format {
     }
   }
 
-  private ByteBuffer inflate(ByteBuf message) throws IOException {
-    try (InputStream plain = new GZIPInputStream(new ByteBufInputStream(message))) {
+  private ByteBuffer inflate(ByteBuffer message) throws IOException {
+    try (InputStream plain =
+        new GZIPInputStream(new ByteBufInputStream(Unpooled.wrappedBuffer(message)))) {
       byte[] bytes = plain.readNBytes(maxInflated);
       if (plain.read() >= 0) {
         throw new EtcdError(
@@ -197,29 +207,28 @@ public final class GrpcFormat implements Format {
   }
 
   @Override
-  public void begin(HttpServerResponse response, boolean isChunked, int length) {
-    response.putHeader("content-type", CONTENT_TYPE);
+  public void begin(Exchange exchange, boolean isStream) {
+    exchange.addHeader(HttpHeaderNames.CONTENT_TYPE, CONTENT_TYPE);
   }
 
   @Override
-  public void end(HttpServerResponse response) {
-    response.putTrailer("grpc-status", "0");
+  public void end(Exchange exchange) {
+    exchange.end(OK);
   }
 
   @Override
-  public void fail(HttpServerResponse response, boolean hasBegun, EtcdError error) {
+  public void fail(Exchange exchange, EtcdError error) {
     String status = Integer.toString(error.code().number());
     String text = encoded(error.getMessage());
-    if (hasBegun) {
-      response.putTrailer("grpc-status", status).putTrailer("grpc-message", text);
+    if (exchange.hasBegun()) {
+      exchange.end(List.of("grpc-status", status, "grpc-message", text));
     } else {
-      response
-          .putHeader("content-type", CONTENT_TYPE)
-          .putHeader("grpc-accept-encoding", GZIP)
-          .putHeader("grpc-status", status)
-          .putHeader("grpc-message", text);
+      exchange
+          .addHeader("grpc-accept-encoding", GZIP)
+          .addHeader("grpc-status", status)
+          .addHeader("grpc-message", text)
+          .end();
     }
-    response.end();
   }
 
   /** Percent-encodes the characters that are not allowed in a header. */

@@ -1,12 +1,13 @@
 package synod.etcd.rpc;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.protobuf.Message;
-import io.vertx.core.buffer.Buffer;
-import io.vertx.core.http.HttpServerRequest;
-import io.vertx.core.http.HttpServerResponse;
+import java.nio.ByteBuffer;
 import synod.model.internal.RequestLimits;
+import synod.server.net.Exchange;
 
 /**
  * The format of etcd's JSON gateway. The HTTP body contains a single request. Each streamed
@@ -22,10 +23,9 @@ public final class JsonFormat implements Format {
   }
 
   @Override
-  public int announced(Buffer arrived, HttpServerRequest wire) {
-    // Netty has checked that the header is a number.
-    String length = wire.getHeader("Content-Length");
-    return length == null ? NONE : (int) Math.min(Long.parseLong(length), maxLength());
+  public int announced(ByteBuffer arrived, Exchange exchange) {
+    long length = exchange.contentLength();
+    return length < 0 ? NONE : (int) Math.min(length, maxLength());
   }
 
   /** Maximum length of a JSON request. It exceeds the gRPC limit to allow for base64 encoding. */
@@ -34,16 +34,18 @@ public final class JsonFormat implements Format {
   }
 
   @Override
-  public int nextRequest(Buffer arrived, boolean isAll, boolean isFirst) {
-    if (arrived.length() > maxLength()) {
+  public int nextRequest(ByteBuffer arrived, boolean isAll, boolean isFirst) {
+    if (arrived.limit() > maxLength()) {
       throw EtcdError.TOO_LARGE;
     }
-    return isAll && isFirst ? arrived.length() : NONE;
+    return isAll && isFirst ? arrived.limit() : NONE;
   }
 
   @Override
-  public <Q extends Message> Q read(Buffer arrived, int length, Q example) {
-    return JsonMessages.read(arrived.getBytes(0, length), example, limits);
+  public <Q extends Message> Q read(ByteBuffer arrived, int length, Q example) {
+    byte[] text = new byte[length];
+    arrived.get(0, text);
+    return JsonMessages.read(text, example, limits);
   }
 
   @Override
@@ -57,46 +59,47 @@ public final class JsonFormat implements Format {
   }
 
   @Override
-  public void begin(HttpServerResponse response, boolean isChunked, int length) {
-    response.putHeader("Content-Type", CONTENT_TYPE);
-    if (isChunked) {
-      response.setChunked(true);
-    } else {
-      response.putHeader("Content-Length", Integer.toString(length));
+  public void begin(Exchange exchange, boolean isStream) {
+    exchange.addHeader("Content-Type", CONTENT_TYPE);
+    if (isStream) {
+      exchange.keepResponsesApart();
     }
   }
 
   @Override
-  public void end(HttpServerResponse response) {}
+  public void end(Exchange exchange) {
+    exchange.end();
+  }
 
   @Override
-  public void fail(HttpServerResponse response, boolean hasBegun, EtcdError error) {
+  public void fail(Exchange exchange, EtcdError error) {
     int status = error.code().httpStatus();
-    if (hasBegun) {
-      ObjectNode body = object();
+    ObjectNode body = object();
+    if (exchange.hasBegun()) {
       body.putObject("error")
           .put("grpc_code", error.code().number())
           .put("http_code", status)
           .put("message", error.getMessage());
-      response.end(body + "\n");
     } else {
-      fail(response, status, error.code(), error.getMessage());
+      exchange.status(status);
+      body = error(error.code(), error.getMessage());
     }
+    exchange.send(line(body), null);
+    exchange.end();
   }
 
-  /** Sends an error response. No other response may have been sent yet. */
-  public static void fail(
-      HttpServerResponse response, int status, EtcdError.Code code, String text) {
-    // Set both fields: some clients read "error", and others read "message".
-    answer(
-        response,
-        status,
-        object().put("error", text).put("message", text).put("code", code.number()));
+  /** The body of an error response. Some clients read "error", and others read "message". */
+  public static ObjectNode error(EtcdError.Code code, String text) {
+    return object().put("error", text).put("message", text).put("code", code.number());
   }
 
   /** Sends one line of JSON as the response. */
-  public static void answer(HttpServerResponse response, int status, ObjectNode body) {
-    response.setStatusCode(status).putHeader("Content-Type", CONTENT_TYPE).end(body + "\n");
+  public static void answer(Exchange exchange, int status, ObjectNode body) {
+    exchange.respond(status, CONTENT_TYPE, line(body));
+  }
+
+  private static byte[] line(ObjectNode body) {
+    return (body + "\n").getBytes(UTF_8);
   }
 
   public static ObjectNode object() {

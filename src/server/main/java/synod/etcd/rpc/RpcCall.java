@@ -1,105 +1,95 @@
 package synod.etcd.rpc;
 
 import com.google.protobuf.Message;
-import io.vertx.core.buffer.Buffer;
-import io.vertx.core.http.HttpServerRequest;
-import io.vertx.core.http.HttpServerResponse;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
 import synod.model.internal.Principal;
-import synod.server.Caller;
 import synod.server.MemoryBudget;
 import synod.server.Receiver;
 import synod.server.RequestMemory;
 import synod.server.Requirement;
+import synod.server.SharedResources;
+import synod.server.metrics.RpcCounts;
+import synod.server.net.Exchange;
+import synod.server.net.RequestBody;
 
 /**
- * A single RPC call from a client. The caller is authenticated from the headers, before any of the
- * body is buffered. Requests are read one at a time, and responses are sent only as fast as the
- * client reads them. The memory for requests and responses counts against the node's limits.
- * Confined to the event loop.
+ * The life of one RPC call, from top to bottom: its caller is checked before any of the body is
+ * buffered, each request is parsed, authorized and executed, the responses are sent, and the call
+ * ends. Requests are read one at a time. Confined to the event loop.
  */
-final class RpcCall<Q extends Message, A extends Message> implements Answers<A> {
-
-  /** Maximum number of bytes that are read and discarded after a request has been rejected. */
-  private static final int MAX_DISCARDED_BYTES = 8 << 20;
-
+public final class RpcCall<Q extends Message, A extends Message>
+    implements Answers<A>, Exchange.Handler, RequestBody.Reader {
   /** Maximum number of unparsed bytes for an unauthenticated caller; enough for a login. */
   static final int MAX_UNAUTHENTICATED_BYTES = 4 << 10;
 
   /** A stream stops reading requests while its unsent responses exceed this size. */
   private static final int MAX_BACKLOG_BYTES = 16 << 10;
 
-  private final OpenCalls calls;
-  private final HttpServerRequest wire;
-  private final Clients.OpenStream stream;
+  /** Number of leaderless ticks before a stream that requires a leader is closed. */
+  private static final int LEADERLESS_TICKS = 2;
 
-  private final String client;
+  private final SharedResources resources;
+  private final CallAuthorization access;
+  private final Exchange exchange;
+  private final RequestBody body;
   private final Format format;
   private final Method<Q, A> method;
   private final Duration timeout;
   private final Requests<Q> requests;
+  private final long startedAt = System.nanoTime();
 
-  private final CallMemory.Input arrived;
-  private final CallMemory memory;
-  private boolean hasAllArrived;
-  private boolean hasEndedRequests;
   private boolean isFirst = true;
-
-  /** The caller, identified from the headers and checked repeatedly while the call lasts. */
-  private Caller caller;
-
   private boolean isReading;
+  private boolean hasEndedRequests;
 
   /** Whether the service is still processing a request. */
   private boolean isBusy;
 
-  /** Bytes that stay reserved until the service has finished, even if the client disconnects. */
-  private long working;
+  /** Whether some, but not all, slices of a message have been queued. */
+  private boolean isInMessage;
 
-  private int discarded;
+  private int leaderlessTicks;
 
-  private final ResponseQueue answers;
+  /** The gRPC status that the call ends with. */
+  private int status = RpcCounts.CANCELED;
+
   private boolean isOver;
 
-  RpcCall(
-      OpenCalls calls,
-      HttpServerRequest wire,
-      Clients.OpenStream stream,
+  public RpcCall(
+      SharedResources resources,
+      CallAuthorization access,
+      Exchange exchange,
       Format format,
       Method<Q, A> method,
       Duration timeout) {
-    this.calls = calls;
-    this.wire = wire;
-    this.stream = stream;
+    this.resources = resources;
+    this.access = access;
+    this.exchange = exchange;
     this.format = format;
     this.method = method;
     this.timeout = timeout;
-    HttpServerResponse response = wire.response();
-    answers = new ResponseQueue(calls, this, response, format, method);
-    client = wire.remoteAddress().hostAddress();
-    memory = new CallMemory(calls, this, wire, calls.memory(stream));
-    arrived = memory.input();
+    body = exchange.body();
     requests = method.service().apply(this);
-    response.exceptionHandler(failure -> over());
-    response.closeHandler(closed -> over());
-    wire.exceptionHandler(failure -> over());
-    wire.handler(this::receive);
-    wire.endHandler(
-        end -> {
-          hasAllArrived = true;
-          read();
-        });
   }
 
-  /** Authenticates the caller, and fails the call if the caller may not use the method. */
-  void begin() {
-    stream.setRepeatable(true);
+  /** Starts to read requests, or fails the call if the caller may not use the method. */
+  public void begin() {
+    method.counts().start();
+    exchange.setHandler(this);
+    exchange.setRepeatable(true);
+    format.begin(exchange, method.isStream());
     try {
-      caller = calls.access().caller(wire, format instanceof GrpcFormat);
-      calls.access().require(method.least(), caller, wire);
+      if (lacksLeader()) {
+        end(EtcdError.NO_LEADER);
+        return;
+      }
+      access.require(method.least(), exchange);
+      body.read(exchange.isKnown() ? Integer.MAX_VALUE : MAX_UNAUTHENTICATED_BYTES, this);
     } catch (RuntimeException e) {
       fail(e);
     }
@@ -107,38 +97,27 @@ final class RpcCall<Q extends Message, A extends Message> implements Answers<A> 
 
   // Requests
 
-  /**
-   * Receives request bytes. The stream is never paused, because Vert.x would then buffer its frames
-   * outside the memory limits.
-   */
-  private void receive(Buffer bytes) {
-    calls.resources().traffic().rpcBytesReceived().addAndGet(bytes.length());
-    if (isOver || !(isFirst || method.isStream())) {
-      discarded += bytes.length();
-      if (discarded > MAX_DISCARDED_BYTES) {
-        stream.abort();
-      }
-    } else if (!stream.isKnown() && arrived.length() + bytes.length() > MAX_UNAUTHENTICATED_BYTES) {
-      fail(EtcdError.TOO_LARGE);
-    } else {
-      if (!isBusy && unsent() == 0) {
-        answers.markProgress();
-      }
-      try {
-        arrived.append(bytes);
-        read();
-        if (stream.isKnown() && isFirst && !isOver && !method.isStream()) {
-          int length = format.announced(arrived.view(), wire);
-          memory.reserveIfLarge(length, method.example(), answers::markProgress);
-        }
-      } catch (EtcdError noRoom) {
-        fail(noRoom);
+  @Override
+  public void arrived() {
+    read();
+    if (exchange.isKnown() && isFirst && !isOver && !method.isStream()) {
+      int length = format.announced(body.view(), exchange);
+      if (length > RequestMemory.LARGE_BYTES) {
+        body.expect(length, ParseBudget.expected(method.example(), length));
       }
     }
   }
 
-  RequestMemory pool() {
-    return memory.pool();
+  @Override
+  public void failed(RequestBody.Failure failure) {
+    fail(
+        switch (failure) {
+          case TOO_LARGE -> EtcdError.TOO_LARGE;
+          case NO_MEMORY -> EtcdError.TOO_MANY_REQUESTS;
+          case BROKEN ->
+              new EtcdError(
+                  EtcdError.Code.INVALID_ARGUMENT, "the body is malformed or was cut off");
+        });
   }
 
   private void read() {
@@ -150,21 +129,25 @@ final class RpcCall<Q extends Message, A extends Message> implements Answers<A> 
       while (!isOver
           && !isBusy
           && (isFirst || method.isStream())
-          && unsent() <= MAX_BACKLOG_BYTES) {
-        Buffer bytes = arrived.view();
-        int length = format.nextRequest(bytes, hasAllArrived, isFirst);
+          && exchange.unsent() <= MAX_BACKLOG_BYTES) {
+        ByteBuffer bytes = body.view();
+        int length = format.nextRequest(bytes, body.isComplete(), isFirst);
         if (length == Format.NONE) {
-          if (hasAllArrived && !hasEndedRequests) {
+          if (body.isComplete() && !hasEndedRequests) {
             hasEndedRequests = true;
             endOfRequests();
           }
           return;
         }
         Q request = format.read(bytes, length, method.example());
-        arrived.skip(method.isStream() ? length : arrived.length());
+        resources.traffic().rpcBytesReceived().addAndGet(length);
         isFirst = false;
-        memory.stopWaiting();
-        take(request);
+        if (method.isStream()) {
+          body.skip(length);
+        } else {
+          body.discard();
+        }
+        execute(request);
       }
     } catch (RuntimeException e) {
       fail(e);
@@ -180,18 +163,20 @@ final class RpcCall<Q extends Message, A extends Message> implements Answers<A> 
     requests.end();
   }
 
-  private void take(Q request) {
-    if (requests.isLasting() && !caller.mayContinue(method.least())) {
+  private void execute(Q request) {
+    if (hasLostPermission()) {
       throw EtcdError.RECONNECT;
     }
     Requirement needed = method.needed().apply(request);
-    calls.access().require(needed, caller, wire);
-    stream.setRepeatable(method.isStream() || needed.isReadOnly());
+    access.require(needed, exchange);
     // Count at least one byte, so that even an empty request is refused when cancelled calls have
     // used up the memory.
     long retained = Math.max(1, ParseBudget.retainedBy(request));
-    memory.hold(retained);
-    working = retained;
+    if (!exchange.hold(retained)) {
+      throw EtcdError.TOO_MANY_REQUESTS;
+    }
+    exchange.setRepeatable(method.isStream() || needed.isReadOnly());
+    exchange.beginWork();
     isBusy = true;
     CompletionStage<?> done;
     try {
@@ -199,30 +184,33 @@ final class RpcCall<Q extends Message, A extends Message> implements Answers<A> 
     } catch (RuntimeException e) {
       done = CompletableFuture.failedFuture(e);
     }
-    done.whenComplete((nothing, failure) -> calls.execute(() -> taken(failure)));
+    done.whenComplete(
+        (nothing, failure) -> resources.loop().execute(() -> executed(retained, failure)));
   }
 
-  private void taken(Throwable failure) {
+  private void executed(long retained, @Nullable Throwable failure) {
     isBusy = false;
-    memory.hold(-working);
-    memory.endReservation();
-    if (failure != null && !isOver) {
+    if (method.isStream()) {
+      exchange.release(retained);
+    } else {
+      exchange.releaseAll();
+    }
+    if (failure != null) {
       fail(failure);
     } else if (method.isStream()) {
       read();
     }
+    exchange.endWork();
   }
-
-  // Responses
 
   @Override
   public Principal principal() {
-    return caller.principal();
+    return exchange.caller().principal();
   }
 
   @Override
   public String client() {
-    return client;
+    return exchange.client();
   }
 
   @Override
@@ -230,20 +218,24 @@ final class RpcCall<Q extends Message, A extends Message> implements Answers<A> 
     return timeout;
   }
 
-  @Override
-  public boolean isOver() {
-    return isOver;
-  }
+  // Responses
 
   @Override
-  public CompletionStage<Void> send(A answer, MemoryBudget.Reservation memory) {
-    return answers.add(format.write(answer, method.isStream()), memory);
+  public CompletionStage<Void> send(A answer, MemoryBudget.@Nullable Reservation memory) {
+    return send(format.write(answer, method.isStream()), memory);
+  }
+
+  private CompletionStage<Void> send(byte[] bytes, MemoryBudget.@Nullable Reservation memory) {
+    if (!isOver) {
+      resources.traffic().rpcBytesSent().addAndGet(bytes.length);
+    }
+    return exchange.send(bytes, memory);
   }
 
   @Override
   public CompletionStage<Void> sendEach(CommonFields<A> common, List<A> own) {
     return encoding() == Encoding.GRPC
-        ? answers.add(common.encodedWithEach(own), null)
+        ? send(common.encodedWithEach(own), null)
         : Answers.super.sendEach(common, own);
   }
 
@@ -252,148 +244,165 @@ final class RpcCall<Q extends Message, A extends Message> implements Answers<A> 
     return format.encoding(method.isStream());
   }
 
+  /** One slice is read while the previous one is written. */
   @Override
   public Receiver<byte[]> receiver(boolean areMessages) {
-    return answers.receiver(areMessages);
+    return new Receiver<>() {
+      private CompletionStage<Void> previous = Requests.DONE;
+
+      @Override
+      public CompletionStage<Void> take(
+          byte[] slice, MemoryBudget.@Nullable Reservation memory, boolean isLast) {
+        isInMessage = !areMessages && !isLast;
+        if (memory != null) {
+          memory.resize(slice.length);
+        }
+        CompletionStage<Void> ready = previous;
+        previous = send(slice, memory);
+        if (!isLast) {
+          return ready;
+        }
+        if (areMessages || !method.isStream()) {
+          end();
+        }
+        return method.isStream() ? previous : Requests.DONE;
+      }
+
+      @Override
+      public boolean isOver() {
+        return isOver;
+      }
+
+      @Override
+      public String client() {
+        return exchange.client();
+      }
+
+      @Override
+      public long progressAt() {
+        return exchange.progressAt();
+      }
+    };
   }
 
+  /** No response that is newer than a revocation may be sent. */
   @Override
-  public void end(A last, MemoryBudget.Reservation memory) {
-    answers.markComplete();
-    send(last, memory);
-  }
-
-  @Override
-  public void end() {
-    answers.markComplete();
-    answers.push();
-  }
-
-  @Override
-  public void fail(Throwable failure) {
-    if (answers.isInMessage()) {
-      giveUp();
-    }
-    if (failure != EtcdError.RECONNECT) {
-      answers.push(); // Earlier responses may still be waiting for a deferred write.
-    }
-    answers.finishMessage(); // Do not send the status in the middle of a message.
-    if (!isOver) {
-      EtcdError error = calls.access().reported(EtcdError.of(failure), caller, wire);
-      boolean isResumable = method.isStream() && error == EtcdError.TOO_MANY_REQUESTS;
-      answers.fail(isResumable ? EtcdError.OVERLOADED : error);
-      over();
-    }
-  }
-
-  @Override
-  public void refused(EtcdError error) {
-    calls.access().reported(error, caller, wire);
-  }
-
-  /**
-   * Ends a long-lived call whose caller is no longer authorized, and drops its queued responses.
-   */
-  void checkCaller() {
-    if (requests.isLasting() && !caller.mayContinue(method.least())) {
+  public void beforeWrite() {
+    if (method.isStream() && !isOver && hasLostPermission()) {
       fail(EtcdError.RECONNECT);
     }
   }
 
-  /** Aborts the call, which frees the memory of the responses that its client has not read. */
-  void giveUp() {
-    if (!isOver || answers.isWriting()) {
-      over();
-      answers.forgetUnsent();
-      stream.abort();
-    }
+  private boolean hasLostPermission() {
+    return requests.isLasting() && !exchange.caller().mayContinue(method.least());
   }
 
-  /** Whether the call has held unparsed bytes without progress for the given time. */
-  boolean hasStaleInput(Duration time) {
-    return arrived.length() > 0
-        && !memory.isWaiting()
-        && System.nanoTime() - progressAt() > time.toNanos();
-  }
-
-  /**
-   * Whether the client has stalled in a request or response for the given time. A streaming client
-   * may stop reading indefinitely; its call is aborted only when other calls need the memory.
-   */
-  boolean isStalled(Duration time) {
-    boolean isUnread = answers.isUnread();
-    boolean isHalfDone =
-        method.isStream()
-            ? !isBusy && !isUnread && arrived.length() > 0
-            : isUnread || (isFirst && !isOver);
-    return isHalfDone && System.nanoTime() - progressAt() > time.toNanos();
-  }
-
-  /**
-   * Ends a streaming call if its client asked for it to fail when there is no leader. Pending
-   * writes may still be applied.
-   */
-  void endWithoutLeader() {
-    if (method.isStream() && OpenCalls.needsLeader(wire)) {
-      fail(EtcdError.NO_LEADER);
-    }
-  }
-
-  /** Ends a streaming call, which would otherwise stay open indefinitely. */
-  void stopStream() {
-    if (method.isStream()) {
-      fail(EtcdError.STOPPED);
-    }
-  }
-
-  /** Size of the small responses that have not been written yet. */
-  long unsent() {
-    return answers.unsent();
-  }
-
-  long progressAt() {
-    return answers.progressAt();
-  }
-
-  /** Marks the call as ended, so that nothing more is read or sent. */
-  void over() {
-    if (isOver) {
-      return;
-    }
-    isOver = true;
-    memory.stopWaiting();
-    arrived.skip(arrived.length());
-    if (!isBusy) {
-      memory.endReservation();
-    }
-    if (isBusy && !answers.isComplete()) {
-      // The service still references this call, so keep counting its memory. Otherwise, cancelled
-      // calls could accumulate without limit.
-      working += stream.bytes();
-      memory.count(stream.bytes());
-    }
-
-    requests.close();
-    CompletableFuture<?> background = requests.background().toCompletableFuture();
-    if (!background.isDone()) {
-      memory.count(stream.bytes());
-      background.whenComplete((done, failure) -> calls.execute(() -> memory.hold(-stream.bytes())));
-    }
-    answers.close();
-    forget();
-  }
-
-  /** Called when a write has completed. A stream may then read more requests. */
-  void written() {
-    forget();
+  @Override
+  public void written() {
     if (method.isStream()) {
       read();
     }
   }
 
-  private void forget() {
-    if (isOver && !answers.isWriting()) {
-      calls.remove(this);
+  @Override
+  public void refused(EtcdError error) {
+    access.reported(error, exchange);
+  }
+
+  // The end
+
+  @Override
+  public void end(A last, MemoryBudget.@Nullable Reservation memory) {
+    send(last, memory);
+    end();
+  }
+
+  @Override
+  public void end() {
+    if (!isOver) {
+      status = RpcCounts.OK;
+      format.end(exchange);
+      ended();
     }
+  }
+
+  @Override
+  public void fail(Throwable failure) {
+    if (isOver) {
+      return;
+    }
+    if (isInMessage) {
+      exchange.abort(); // A status in the middle of a message could pass for a complete response.
+      return;
+    }
+    if (failure == EtcdError.RECONNECT) {
+      exchange.dropQueued();
+    }
+    EtcdError error = access.reported(EtcdError.of(failure), exchange);
+    end(method.isStream() && error == EtcdError.TOO_MANY_REQUESTS ? EtcdError.OVERLOADED : error);
+  }
+
+  private void end(EtcdError error) {
+    status = error.code().number();
+    format.fail(exchange, error);
+    ended();
+  }
+
+  @Override
+  public boolean isLasting() {
+    return method.kind() != Method.Kind.UNARY;
+  }
+
+  @Override
+  public void tick() {
+    if (isOver) {
+      return;
+    }
+    leaderlessTicks = method.isStream() && lacksLeader() ? leaderlessTicks + 1 : 0;
+    boolean awaitsRequest =
+        method.isStream() ? !isBusy && !exchange.isUnread() && body.length() > 0 : isFirst;
+    if (hasLostPermission()) {
+      fail(EtcdError.RECONNECT);
+    } else if (leaderlessTicks >= LEADERLESS_TICKS) {
+      fail(EtcdError.NO_LEADER); // Pending writes may still be applied.
+    } else if (awaitsRequest && exchange.isSilentFor(Exchange.STALLED_AFTER)) {
+      exchange.abort();
+    }
+  }
+
+  /** Whether this node has no leader, and the client asked for the call to fail in that case. */
+  private boolean lacksLeader() {
+    return !resources.services().status().view().leadership().isHeard()
+        && "true".equals(exchange.header("hasleader"));
+  }
+
+  /** Unary calls in progress are allowed to complete. */
+  @Override
+  public void stop() {
+    if (method.isStream()) {
+      fail(EtcdError.STOPPED);
+    }
+  }
+
+  @Override
+  public boolean isOver() {
+    return isOver;
+  }
+
+  /** Marks the call as ended, so that nothing more is read or queued. */
+  @Override
+  public void ended() {
+    if (isOver) {
+      return;
+    }
+    isOver = true;
+    body.discard();
+    requests.close();
+    CompletableFuture<?> background = requests.background().toCompletableFuture();
+    if (!background.isDone()) {
+      exchange.beginWork();
+      background.whenComplete((done, failure) -> resources.loop().execute(exchange::endWork));
+    }
+    method.count(status, System.nanoTime() - startedAt, resources.traffic());
   }
 }

@@ -4,17 +4,20 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.util.Base64;
 import java.util.EnumSet;
+import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
 import synod.node.config.NodeConfig;
 import synod.node.security.Permission;
-import synod.node.service.NodeServices;
 import synod.node.service.NotPermittedException;
 import synod.node.status.NodeStatus;
 import synod.node.status.NotReady;
 import synod.server.Authenticator;
 import synod.server.Caller;
+import synod.server.Origins;
 import synod.server.Requirement;
+import synod.server.SharedResources;
+import synod.server.net.Exchange;
 
 /**
  * Enforces the {@link Requirement} of each request to the HTTP API. Callers present a bearer token
@@ -31,19 +34,20 @@ public final class Authorization {
   private final Authenticator authenticator;
   private final NodeStatus status;
 
-  public Authorization(NodeServices services, Authenticator authenticator) {
-    this.authenticator = authenticator;
-    status = services.status();
-    security = services.config().security();
-    origins = new Origins(services.config(), services.members());
+  public Authorization(SharedResources shared) {
+    authenticator = shared.authenticator();
+    status = shared.services().status();
+    security = shared.services().config().security();
+    origins = shared.origins();
   }
 
-  public Origins origins() {
-    return origins;
+  /** Identifies the sender of a request from its bearer token. */
+  public Caller identify(Exchange exchange) {
+    return authenticator.identify(credentials(exchange, SCHEME), () -> "");
   }
 
   /**
-   * Identifies the sender, unless already identified, and checks the requirement.
+   * Checks the requirement.
    *
    * @throws Problem if the request does not meet the requirement
    */
@@ -51,35 +55,28 @@ public final class Authorization {
     if (needed == Requirement.NONE) {
       return;
     }
-    Caller caller = caller(request);
-    Caller.Decision decision = caller.check(needed);
+    Caller.Decision decision = request.caller().check(needed);
     if (decision != Caller.Decision.ALLOWED) {
       throw problem(decision, needed, request);
     }
-    if (caller.isAnonymous()) {
-      origins.refuseForeignPages(request);
-    }
+    // Metrics reveal no keys, and are scraped under any name, such as that of a Kubernetes Service.
+    refuseForeignPages(request, needed != Requirement.METRICS);
     if (needed == Requirement.CHAOS && !security.chaosOverHttp()) {
       throw chaosOff();
     }
     request.setAccessCheck(() -> require(needed, request));
   }
 
-  /** Whether the request has valid credentials, or the node requires none. */
-  public boolean isAuthenticated(HttpRequest request) {
-    return caller(request).check(Requirement.READ_KEYS) == Caller.Decision.ALLOWED;
-  }
-
-  private Caller caller(HttpRequest request) {
-    if (request.caller() == null) {
-      request.setCaller(authenticator.identify(credentials(request, SCHEME), () -> ""));
+  private void refuseForeignPages(HttpRequest request, boolean checksHost) {
+    String reason = origins.whyForeign(request.caller(), request.exchange()::header, checksHost);
+    if (reason != null) {
+      throw new Problem(Problem.Type.FORBIDDEN, reason);
     }
-    return request.caller();
   }
 
   /** The credentials in the Authorization header; empty if it uses a different scheme. */
-  private static String credentials(HttpRequest request, String scheme) {
-    String header = request.getHeader("Authorization").orElse("");
+  private static String credentials(Exchange exchange, String scheme) {
+    String header = Objects.requireNonNullElse(exchange.header("authorization"), "");
     return header.regionMatches(true, 0, scheme, 0, scheme.length())
         ? header.substring(scheme.length()).strip()
         : "";
@@ -101,7 +98,7 @@ public final class Authorization {
       return new Problem(Problem.Type.FORBIDDEN, "this needs " + missing)
           .withHeader("WWW-Authenticate", error("insufficient_scope"));
     }
-    return credentials(request, SCHEME).isEmpty()
+    return credentials(request.exchange(), SCHEME).isEmpty()
         ? unauthorized(
             "this node asks for a token, as in Authorization: Bearer TOKEN; users get one from"
                 + " POST /v1/token, and commands take --user or --token-file",
@@ -139,10 +136,8 @@ public final class Authorization {
    * @throws Problem if the request has none, or comes from another site's page
    */
   public Credentials credentials(HttpRequest request) {
-    if (caller(request).isAnonymous()) {
-      origins.refuseForeignPages(request);
-    }
-    String[] parts = decoded(credentials(request, PASSWORD_SCHEME)).split(":", 2);
+    refuseForeignPages(request, true);
+    String[] parts = decoded(credentials(request.exchange(), PASSWORD_SCHEME)).split(":", 2);
     if (parts.length == 2) {
       return new Credentials(parts[0], parts[1]);
     }

@@ -9,6 +9,8 @@ public final class EventStreams {
   /** Sets how long clients wait before they reconnect. */
   public static final String RETRY = "retry: 1000\n";
 
+  static final String TYPE = "text/event-stream";
+
   private EventStreams() {}
 
   /**
@@ -29,6 +31,6 @@ public final class EventStreams {
     return HttpResponse.create()
         .addHeader("Cache-Control", "no-store")
         .addHeader("X-Accel-Buffering", "no")
-        .withStream("text/event-stream", HttpResponse.UNKNOWN, events);
+        .withStream(TYPE, HttpResponse.UNKNOWN, events);
   }
 }

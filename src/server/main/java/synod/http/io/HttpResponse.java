@@ -25,7 +25,7 @@ public final class HttpResponse {
 
   private byte[] body = NOTHING;
   private ResponseStream stream;
-  private Runnable afterStream = () -> {};
+
   private MemoryBudget.Reservation reservation;
   private long length;
 
@@ -85,17 +85,6 @@ public final class HttpResponse {
   /** Returns this response as an already completed stage. */
   public CompletionStage<HttpResponse> now() {
     return CompletableFuture.completedFuture(this);
-  }
-
-  /**
-   * Sets a task to run on the event loop once the stream is closed and has stopped producing data.
-   */
-  void afterStream(Runnable task) {
-    afterStream = task;
-  }
-
-  Runnable afterStream() {
-    return afterStream;
   }
 
   public int status() {

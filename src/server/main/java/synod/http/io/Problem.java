@@ -16,7 +16,7 @@ public final class Problem extends RuntimeException {
   public enum Type {
     INVALID_REQUEST(400, "The request is not valid"),
     UNAUTHORIZED(401, "Authentication is required"),
-    FORBIDDEN(403, "The token does not allow this"),
+    FORBIDDEN(403, "The request is not allowed"),
     CHAOS_OFF(403, "Chaos over HTTP is off at this node"),
     NOT_FOUND(404, "There is no such resource"),
     KEY_NOT_FOUND(404, "The key does not exist"),

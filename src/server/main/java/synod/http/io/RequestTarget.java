@@ -73,9 +73,7 @@ public final class RequestTarget {
 
   /** The path, percent-encoded. Never fails. */
   public static String path(HttpRequest request) {
-    String raw = request.target();
-    int query = raw.indexOf('?');
-    return withoutAuthority(query < 0 ? raw : raw.substring(0, query));
+    return request.exchange().path();
   }
 
   /** The path, percent-encoded. */
@@ -160,15 +158,5 @@ public final class RequestTarget {
       }
     }
     return parameters;
-  }
-
-  /** Proxies may send the absolute form, {@code http://host:port/path}. */
-  private static String withoutAuthority(String path) {
-    int scheme = path.startsWith("/") ? -1 : path.indexOf("://");
-    if (scheme < 0) {
-      return path;
-    }
-    int slash = path.indexOf('/', scheme + 3);
-    return slash < 0 ? "/" : path.substring(slash);
   }
 }

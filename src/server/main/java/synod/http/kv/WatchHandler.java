@@ -2,7 +2,6 @@ package synod.http.kv;
 
 import java.time.Duration;
 import java.util.concurrent.CompletionStage;
-import synod.etcd.watch.ReplicaChanges;
 import synod.etcd.watch.Watches;
 import synod.http.io.EventStreams;
 import synod.http.io.HttpRequest;
@@ -15,8 +14,8 @@ import synod.http.io.RequestTarget;
 import synod.model.internal.KvLimits;
 import synod.model.internal.Query;
 import synod.model.request.Operation;
-import synod.server.ClientLimits;
 import synod.server.SharedResources;
+import synod.server.net.ClientLimits;
 
 /**
  * Streams key changes as server-sent events, as this node applies them: {@code GET /v1/watch}. A
@@ -43,17 +42,10 @@ public final class WatchHandler {
 
   private int protectedWatches;
 
-  public WatchHandler(SharedResources shared) {
+  public WatchHandler(SharedResources shared, Watches watches) {
+    this.watches = watches;
     this.shared = shared;
-    maxProtected = ClientLimits.of(shared.services().config()).httpConnections() / 4;
-    // Use half the keep-alive interval, so that every keep-alive reports a recent revision.
-    Duration progressInterval = WatchStream.KEEP_ALIVE.dividedBy(2);
-    watches =
-        new Watches(
-            new ReplicaChanges(shared),
-            shared.watches(),
-            shared.traffic().watches(),
-            progressInterval);
+    maxProtected = ClientLimits.of(shared.services().config()).connections() / 4;
   }
 
   public CompletionStage<HttpResponse> handle(HttpRequest request, RequestTarget target) {

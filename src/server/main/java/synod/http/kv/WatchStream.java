@@ -18,6 +18,7 @@ import synod.etcd.messages.Event;
 import synod.etcd.messages.KeyValue;
 import synod.etcd.messages.ResponseHeader;
 import synod.etcd.messages.WatchCreateRequest;
+import synod.etcd.messages.WatchProgressRequest;
 import synod.etcd.messages.WatchRequest;
 import synod.etcd.messages.WatchResponse;
 import synod.etcd.rpc.Answers;
@@ -34,6 +35,7 @@ import synod.model.KeyRange;
 import synod.model.internal.Principal;
 import synod.model.internal.Query;
 import synod.server.Collector;
+import synod.server.EventLoop;
 import synod.server.MemoryBudget;
 import synod.server.SharedResources;
 import synod.server.read.Slices;
@@ -50,14 +52,14 @@ import synod.store.mvcc.KeyVersion;
  * cancelled, and is recreated when the client resumes reading.
  */
 final class WatchStream implements ResponseStream, Answers<WatchResponse> {
-  static final Duration KEEP_ALIVE = Duration.ofSeconds(10);
+  private static final Duration KEEP_ALIVE = Duration.ofSeconds(10);
 
   private final SharedResources shared;
   private final Watches watches;
   private final HttpRequest request;
   private final byte[] prefix;
   private final Runnable whenClosed;
-  private final long keepAliveTimer;
+  private EventLoop.Timer keepAliveTimer;
   private final Deque<Queued> queue = new ArrayDeque<>();
 
   /** The underlying etcd watch; null before the first piece and after an eviction. */
@@ -115,7 +117,7 @@ final class WatchStream implements ResponseStream, Answers<WatchResponse> {
     this.prefix = prefix;
     this.whenClosed = whenClosed;
     position = from - 1;
-    keepAliveTimer = shared.loop().vertx().setPeriodic(KEEP_ALIVE.toMillis(), timer -> keepAlive());
+    keepAliveTimer = shared.loop().after(KEEP_ALIVE.dividedBy(2), this::askForProgress);
   }
 
   // The pieces for the HTTP client
@@ -140,7 +142,19 @@ final class WatchStream implements ResponseStream, Answers<WatchResponse> {
     return wakeUp.thenComposeAsync(woken -> next(), shared.loop()::next);
   }
 
+  /** Runs between two keep-alives, so that each of them reports a recent revision. */
+  private void askForProgress() {
+    keepAliveTimer = shared.loop().after(KEEP_ALIVE.dividedBy(2), this::keepAlive);
+    if (call != null) {
+      call.take(
+          WatchRequest.newBuilder()
+              .setProgressRequest(WatchProgressRequest.getDefaultInstance())
+              .build());
+    }
+  }
+
   private void keepAlive() {
+    keepAliveTimer = shared.loop().after(KEEP_ALIVE.dividedBy(2), this::askForProgress);
     isKeepAliveDue = true;
     wakeUp.complete(null);
   }
@@ -282,7 +296,7 @@ final class WatchStream implements ResponseStream, Answers<WatchResponse> {
   public void close() {
     end();
     cancelWatch();
-    shared.loop().vertx().cancelTimer(keepAliveTimer);
+    keepAliveTimer.cancel();
     whenClosed.run();
   }
 
@@ -295,7 +309,6 @@ final class WatchStream implements ResponseStream, Answers<WatchResponse> {
             .setKey(Conversion.shared(range.key()))
             .setRangeEnd(Conversion.shared(range.end()))
             .setStartRevision(position + 1)
-            .setProgressNotify(true)
             .setFragment(true);
     repeated = begun;
     call =

@@ -9,8 +9,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import synod.http.io.HttpResponse;
-import synod.http.io.Origins;
 import synod.http.io.Problem;
+import synod.server.Origins;
 
 /**
  * Serves the live page's files from the class path. The page's Content-Security-Policy allows only

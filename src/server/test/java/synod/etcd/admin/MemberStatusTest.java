@@ -7,20 +7,16 @@ import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import java.net.URI;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
-import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import synod.etcd.EtcdServer;
 import synod.etcd.GrpcProbe;
 import synod.etcd.messages.StatusRequest;
-import synod.etcd.rpc.Listener;
 import synod.http.OneNode;
 import synod.http.ServerFixture;
 import synod.model.Reason;
 import synod.model.request.Outcome;
-import synod.node.config.FreePorts;
 import synod.node.status.InCluster;
 import synod.node.status.NodeStatus;
 import synod.paxos.Role;
@@ -29,20 +25,11 @@ import synod.paxos.Role;
 @Timeout(60)
 class MemberStatusTest {
   private final ServerFixture node = new ServerFixture();
-  private final URI url = URI.create("http://127.0.0.1:" + FreePorts.find(1).get(0));
+  private final URI url = node.uri("");
 
   @BeforeEach
-  void listen() throws Exception {
+  void loseTheQuorum() {
     node.gateway.answer = request -> new Outcome.Refused(Reason.UNAVAILABLE, "no quorum");
-    EtcdOptions options =
-        new EtcdOptions(
-            "n1",
-            List.of(new Listener(url, Listener.ALL)),
-            List.of(url.toString()),
-            false,
-            EtcdOptions.MAX_STREAMS,
-            EtcdOptions.PROGRESS_INTERVAL);
-    EtcdServer.start(node.binding.resources(), options).toCompletableFuture().get();
   }
 
   @AfterEach

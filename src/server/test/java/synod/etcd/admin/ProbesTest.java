@@ -2,14 +2,11 @@ package synod.etcd.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.net.InetSocketAddress;
-import java.net.URI;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.util.Set;
 import java.util.TreeSet;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import synod.http.OneNode;
@@ -17,7 +14,6 @@ import synod.http.ServerFixture;
 import synod.model.Reason;
 import synod.model.request.Outcome;
 import synod.paxos.Role;
-import synod.server.EventLoop;
 
 /** Checks that a supervisor that uses etcd's probes restarts only the nodes that need it. */
 @Timeout(60)
@@ -26,19 +22,6 @@ class ProbesTest {
   private static final String OLD_LIVENESS = "/health?exclude=NOSPACE&serializable=true";
 
   private final ServerFixture node = new ServerFixture();
-  private int port;
-
-  @BeforeEach
-  void listen() throws Exception {
-    EventLoop loop = node.binding.resources().loop();
-    Probes probes = new Probes(node.binding.resources());
-    port =
-        loop.listen(
-                loop.vertx().createHttpServer().requestHandler(probes::handle),
-                new InetSocketAddress("127.0.0.1", 0))
-            .toCompletableFuture()
-            .get();
-  }
 
   @AfterEach
   void stop() throws Exception {
@@ -48,8 +31,7 @@ class ProbesTest {
   private String probe(String target) throws Exception {
     HttpResponse<String> response =
         OneNode.CLIENT.send(
-            HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + target)).build(),
-            HttpResponse.BodyHandlers.ofString());
+            HttpRequest.newBuilder(node.uri(target)).build(), HttpResponse.BodyHandlers.ofString());
     return response.statusCode() + " " + response.body();
   }
 

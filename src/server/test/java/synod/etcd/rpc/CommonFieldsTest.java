@@ -2,7 +2,7 @@ package synod.etcd.rpc;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.vertx.core.buffer.Buffer;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.LongStream;
@@ -40,10 +40,10 @@ class CommonFieldsTest {
   private static List<WatchResponse> decode(byte[] bytes) {
     Format format = new GrpcFormat(RequestLimits.DEFAULT);
     List<WatchResponse> answers = new ArrayList<>();
-    for (Buffer rest = Buffer.buffer(bytes); rest.length() > 0; ) {
+    for (ByteBuffer rest = ByteBuffer.wrap(bytes); rest.hasRemaining(); ) {
       int length = format.nextRequest(rest, true, false);
       answers.add(format.read(rest, length, WatchResponse.getDefaultInstance()));
-      rest = rest.getBuffer(length, rest.length());
+      rest = rest.position(length).slice();
     }
     return answers;
   }

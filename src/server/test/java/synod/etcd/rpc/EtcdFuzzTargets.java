@@ -2,7 +2,7 @@ package synod.etcd.rpc;
 
 import com.google.protobuf.Descriptors.MethodDescriptor;
 import com.google.protobuf.Message;
-import io.vertx.core.buffer.Buffer;
+import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.stream.Stream;
 import synod.etcd.messages.ElectionsFile;
@@ -45,23 +45,21 @@ public final class EtcdFuzzTargets {
   /** Tries the input as a stream of frames, and as the content of one frame. */
   private static void grpc(byte[] input) {
     try {
-      read(new GrpcFormat(RequestLimits.DEFAULT), Buffer.buffer(), input);
+      read(new GrpcFormat(RequestLimits.DEFAULT), new byte[0], input);
     } catch (EtcdError e) {
       // Ignored: few random inputs begin with a valid length prefix.
     }
-    read(
-        new GrpcFormat(RequestLimits.DEFAULT),
-        Buffer.buffer(GrpcFormat.prefix(input.length - 1)),
-        input);
+    read(new GrpcFormat(RequestLimits.DEFAULT), GrpcFormat.prefix(input.length - 1), input);
   }
 
   private static void json(byte[] input) {
-    read(new JsonFormat(RequestLimits.DEFAULT), Buffer.buffer(), input);
+    read(new JsonFormat(RequestLimits.DEFAULT), new byte[0], input);
   }
 
-  private static void read(Format format, Buffer body, byte[] input) {
+  private static void read(Format format, byte[] prefix, byte[] input) {
     if (input.length > 0) {
-      body.appendBytes(input, 1, input.length - 1);
+      ByteBuffer body = ByteBuffer.allocate(prefix.length + input.length - 1);
+      body.put(prefix).put(input, 1, input.length - 1).flip();
       int length = format.nextRequest(body, true, true);
       if (length != Format.NONE) {
         format.read(body, length, REQUESTS.get((input[0] & 0xff) % REQUESTS.size()));

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
-import io.vertx.core.buffer.Buffer;
+import java.nio.ByteBuffer;
 import java.util.Collections;
 import java.util.HexFormat;
 import org.junit.jupiter.api.Test;
@@ -30,7 +30,7 @@ class RequestParsingTest {
   private static final Format JSON = new JsonFormat(RequestLimits.DEFAULT);
 
   private static <Q extends Message> Q parse(Format format, byte[] bytes, Q example) {
-    return format.read(Buffer.buffer(bytes), bytes.length, example);
+    return format.read(ByteBuffer.wrap(bytes), bytes.length, example);
   }
 
   private static Message sent(boolean isJson, Message request) {

@@ -43,10 +43,11 @@ import synod.server.EventLoop;
 import synod.server.MemoryBudget;
 import synod.server.Receiver;
 import synod.server.RequestMemory;
+import synod.wire.NodeLoop;
 
 /** Each watch gets all matching changes, once and in order, however slow its client is. */
 class WatchesTest {
-  private static final EventLoop LOOP = new EventLoop();
+  private static final EventLoop LOOP = new EventLoop(new NodeLoop("test"));
 
   private final FakeChanges changes = new FakeChanges();
   private final MemoryBudget memory = new MemoryBudget(LOOP, 32 << 20);
@@ -56,7 +57,7 @@ class WatchesTest {
 
   @AfterAll
   static void stop() {
-    LOOP.close();
+    LOOP.thread().shutdownGracefully(0, 2, TimeUnit.SECONDS);
   }
 
   private AccessControl access = AccessControl.NONE;

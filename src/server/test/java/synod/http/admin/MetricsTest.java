@@ -36,7 +36,7 @@ class MetricsTest {
   @BeforeAll
   static void start(@TempDir Path directory) throws Exception {
     node = new OneNode(directory);
-    etcd = node.startEtcd();
+    etcd = node.uri("");
   }
 
   @AfterAll

@@ -50,7 +50,7 @@ class OperationsDocTest {
     // Some metrics appear only after the first event that they measure.
     node.send("PUT", "/v1/kv/a", "1");
     OneNode.CLIENT.send(
-        HttpRequest.newBuilder(node.startEtcd().resolve("/v3/maintenance/status"))
+        HttpRequest.newBuilder(node.uri("/v3/maintenance/status"))
             .POST(HttpRequest.BodyPublishers.ofString("{}"))
             .build(),
         HttpResponse.BodyHandlers.discarding());

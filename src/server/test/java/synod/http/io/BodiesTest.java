@@ -1,200 +1,138 @@
 package synod.http.io;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.vertx.core.MultiMap;
-import java.lang.ref.WeakReference;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.AfterAll;
+import java.util.concurrent.CompletionStage;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import synod.http.ServerFixture;
+import synod.concurrent.Causes;
 import synod.model.internal.RequestLimits;
-import synod.server.EventLoop;
-import synod.server.RequestMemory;
+import synod.server.net.FakeNetwork;
 
 /** Request bodies have an individual size limit, a total size limit and a timeout. */
 class BodiesTest {
-  private static final EventLoop LOOP = new EventLoop();
-  private static final String CLIENT = "::1";
+  private static final String CLIENT = "127.0.0.1";
+  private static final String HEAD = "PUT / HTTP/1.1\r\nHost: x\r\n";
+  private static final int LIMIT = 200_000;
+  private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
-  /** Allows each client 1,000 bytes of request bodies. */
-  private final Bodies bodies =
-      new Bodies(LOOP, new RequestMemory(1334), Duration.ofMillis(200), RequestLimits.DEFAULT);
+  /** Allows each client 300,000 bytes. */
+  private final FakeNetwork network = new FakeNetwork(400_000);
 
-  @AfterAll
-  static void stop() {
-    LOOP.close();
+  private final Bodies bodies = new Bodies(network.loop, TIMEOUT, RequestLimits.DEFAULT);
+  private final List<String> seen = new ArrayList<>();
+  private final CompletableFuture<Void> answer = new CompletableFuture<>();
+
+  @BeforeEach
+  void serve() {
+    network.serve(
+        exchange -> new ResponseWriter(network.loop, new HttpRequest(exchange)).serve(this::read));
   }
 
-  @Test
-  void allBodiesOfAClientTogetherAreLimited() throws Exception {
-    CompletableFuture<HttpResponse> never = new CompletableFuture<>();
-    CompletableFuture<HttpResponse> first = read(inChunks(600, 1), never);
-
-    assertThat(problem(read(inChunks(600, 1), done()))).isEqualTo(Problem.Type.OVERLOADED);
-    assertThat(problem(read(inChunks(100, 6), done()))).isEqualTo(Problem.Type.OVERLOADED);
-    assertThat(read(inChunks(100, 4), done()).get().status()).isEqualTo(200);
-
-    never.complete(HttpResponse.create());
-    first.get();
-    assertThat(read(inChunks(100, 10), done()).get().status()).isEqualTo(200);
-    assertThat(read(inChunks(1000, 1), done()).get().status()).isEqualTo(200);
+  private CompletionStage<HttpResponse> read(HttpRequest request) {
+    return bodies
+        .read(
+            request,
+            LIMIT,
+            "it",
+            body -> {
+              seen.add(new String(body, ISO_8859_1));
+              return answer.thenApply(now -> HttpResponse.create());
+            })
+        .exceptionally(failure -> ((Problem) Causes.unwrap(failure)).toResponse());
   }
 
-  @Test
-  void aClientThatHoldsAllItMayLeavesRoomForOthers() throws Exception {
-    CompletableFuture<HttpResponse> never = new CompletableFuture<>();
-    for (int i = 0; i < 2000; i++) {
-      read(inChunks(1, 1), never);
+  private FakeNetwork.Client put(String address, int bytes) {
+    return begin(address, bytes).send("x".repeat(bytes));
+  }
+
+  private FakeNetwork.Client begin(String address, int bytes) {
+    return network.connect(address).send(HEAD + "Content-Length: " + bytes + "\r\n\r\n");
+  }
+
+  private FakeNetwork.Client inChunks(int size, int count) {
+    FakeNetwork.Client client =
+        network.connect(CLIENT).send(HEAD + "Transfer-Encoding: chunked\r\n\r\n");
+    for (int i = 0; i < count; i++) {
+      client.send(Integer.toHexString(size) + "\r\n" + "x".repeat(size) + "\r\n");
     }
-
-    assertThat(problem(read(inChunks(1, 1), done()))).isEqualTo(Problem.Type.OVERLOADED);
-    assertThat(read(bodies, "::2", inChunks(250, 1), bytes -> done()).get().status())
-        .isEqualTo(200);
-    assertThat(problem(read(bodies, "::2", inChunks(251, 1), bytes -> done())))
-        .isEqualTo(Problem.Type.OVERLOADED);
+    return client.send("0\r\n\r\n");
   }
 
   @Test
-  void aBodyIsPassedOnUnchanged() throws Exception {
-    CompletableFuture<byte[]> seen = new CompletableFuture<>();
-    HttpRequest.Body body =
-        body(
-            reader -> {
-              reader.take(new byte[] {1, 2});
-              reader.take(new byte[] {3});
-              reader.end();
-            });
-    read(
-        bodies,
-        CLIENT,
-        body,
-        bytes -> {
-          seen.complete(bytes);
-          return done();
-        });
+  void allBodiesOfAClientTogetherAreLimited() {
+    FakeNetwork.Client first = put(CLIENT, 180_000);
+    assertThat(inChunks(180_000, 1).received()).startsWith("HTTP/1.1 503 ");
+    assertThat(inChunks(30_000, 6).received()).startsWith("HTTP/1.1 503 ");
+    FakeNetwork.Client small = inChunks(10_000, 4);
 
-    assertThat(seen.get(10, TimeUnit.SECONDS)).containsExactly(1, 2, 3);
+    answer.complete(null);
+
+    assertThat(first.received()).startsWith("HTTP/1.1 200 ");
+    assertThat(small.received()).startsWith("HTTP/1.1 200 ");
+    assertThat(inChunks(30_000, 6).received()).startsWith("HTTP/1.1 200 ");
+    assertThat(network.memory.held()).isZero();
   }
 
   @Test
-  void aBodyThatIsTooLargeIsNotHeld() throws Exception {
-    Bodies small =
-        new Bodies(
-            LOOP, new RequestMemory(10_000_000), Duration.ofSeconds(10), RequestLimits.DEFAULT);
+  void aLargeBodyWaitsForMemoryWithoutBeingRead() {
+    put(CLIENT, 180_000);
+    FakeNetwork.Client second = begin(CLIENT, 180_000);
+    assertThat(second.isRead()).isFalse();
 
-    assertThat(problem(read(small, CLIENT, inChunks(1000, 5000), body -> done())))
-        .isEqualTo(Problem.Type.TOO_LARGE);
+    answer.complete(null);
+
+    assertThat(second.isRead()).isTrue();
+    assertThat(second.send("x".repeat(180_000)).received()).startsWith("HTTP/1.1 200 ");
   }
 
   @Test
-  void neitherTinyChunksNorAnsweredBodiesStayInMemory() throws Exception {
-    Bodies withLongTimeout =
-        new Bodies(LOOP, new RequestMemory(10_000), Duration.ofHours(1), RequestLimits.DEFAULT);
-    CompletableFuture<HttpRequest.Reader> unfinished = new CompletableFuture<>();
-    CompletableFuture<HttpRequest.Reader> later = new CompletableFuture<>();
-    read(withLongTimeout, CLIENT, body(unfinished::complete), bytes -> done());
-    CompletableFuture<HttpResponse> answer =
-        read(withLongTimeout, CLIENT, body(later::complete), bytes -> done());
-
-    WeakReference<byte[]> whole = send(later.get(), 1_000);
-    LOOP.execute(later.get()::end);
-    assertThat(answer.get().status()).isEqualTo(200);
-    WeakReference<byte[]> chunk = send(unfinished.get(), 1);
-    send(unfinished.get(), 1);
-
-    ServerFixture.await(
-        () -> {
-          System.gc();
-          return whole.get() == null && chunk.get() == null;
-        });
-    LOOP.execute(unfinished.get()::broken);
-  }
-
-  private static WeakReference<byte[]> send(HttpRequest.Reader to, int bytes) {
-    byte[] chunk = new byte[bytes];
-    LOOP.execute(() -> to.take(chunk));
-    return new WeakReference<>(chunk);
-  }
-
-  @Test
-  void aBodyThatDoesNotArriveTimesOut() throws Exception {
-    HttpRequest.Body stuck = body(reader -> reader.take(new byte[1]));
-
-    assertThat(problem(read(stuck, done()))).isEqualTo(Problem.Type.REQUEST_TIMEOUT);
-    assertThat(read(inChunks(1000, 1), done()).get().status()).isEqualTo(200);
-  }
-
-  private CompletableFuture<HttpResponse> read(
-      HttpRequest.Body body, CompletableFuture<HttpResponse> answer) {
-    return read(bodies, CLIENT, body, bytes -> answer);
-  }
-
-  private static CompletableFuture<HttpResponse> read(
-      Bodies bodies,
-      String client,
-      HttpRequest.Body body,
-      java.util.function.Function<byte[], java.util.concurrent.CompletionStage<HttpResponse>> use) {
-    HttpRequest request =
-        new HttpRequest("PUT", "/", MultiMap.caseInsensitiveMultiMap(), body, client);
-    CompletableFuture<HttpResponse> answer = new CompletableFuture<>();
-    LOOP.execute(
-        () ->
-            bodies
-                .read(request, 2000, "it", use)
-                .whenComplete(
-                    (response, failure) -> {
-                      if (failure == null) {
-                        answer.complete(response);
-                      } else {
-                        answer.completeExceptionally(failure);
-                      }
-                    }));
-    return answer;
-  }
-
-  /** Sends a request body once the server starts to read it. */
-  private interface Arrival {
-    void at(HttpRequest.Reader reader);
-  }
-
-  private static HttpRequest.Body body(Arrival arrival) {
-    return new HttpRequest.Body() {
-      @Override
-      public long announced() {
-        return -1;
-      }
-
-      @Override
-      public void read(HttpRequest.Reader reader) {
-        arrival.at(reader);
-      }
-    };
-  }
-
-  private static HttpRequest.Body inChunks(int size, int count) {
-    return body(
-        reader -> {
-          for (int i = 0; i < count; i++) {
-            reader.take(new byte[size]);
-          }
-          reader.end();
-        });
-  }
-
-  private static CompletableFuture<HttpResponse> done() {
-    return CompletableFuture.completedFuture(HttpResponse.create());
-  }
-
-  private static Problem.Type problem(CompletableFuture<HttpResponse> answer) throws Exception {
-    try {
-      throw new AssertionError("answered " + answer.get(10, TimeUnit.SECONDS));
-    } catch (ExecutionException e) {
-      Throwable cause = e.getCause();
-      return ((Problem) (cause instanceof Problem ? cause : cause.getCause())).type();
+  void aClientThatHoldsAllItMayLeavesRoomForOthers() {
+    for (int i = 0; i < 400; i++) {
+      put(CLIENT, 1);
     }
+    assertThat(put(CLIENT, 1).received()).startsWith("HTTP/1.1 503 ");
+
+    int before = seen.size();
+    put("127.0.0.2", 60_000);
+    assertThat(seen).hasSize(before + 1);
+    assertThat(put("127.0.0.2", 60_000).received()).startsWith("HTTP/1.1 503 ");
+  }
+
+  @Test
+  void aBodyIsPassedOnUnchanged() {
+    begin(CLIENT, 3).send("ab").send("c");
+    assertThat(seen).containsExactly("abc");
+  }
+
+  @Test
+  void aBodyThatIsTooLargeIsNotHeldAndItsConnectionRemainsUsable() {
+    answer.complete(null);
+    FakeNetwork.Client client = inChunks(1000, 5000);
+    assertThat(client.received()).startsWith("HTTP/1.1 413 ");
+    assertThat(network.memory.held()).isZero();
+    assertThat(client.send(HEAD + "\r\n").received()).startsWith("HTTP/1.1 200 ");
+  }
+
+  @Test
+  void aBodyCountsUntilItsHandlerIsDoneEvenIfItsClientHasLeft() {
+    put(CLIENT, 50_000).close();
+    assertThat(network.memory.held()).isGreaterThan(50_000);
+    answer.complete(null);
+    assertThat(network.memory.held()).isZero();
+  }
+
+  @Test
+  void aBodyThatDoesNotArriveTimesOut() {
+    FakeNetwork.Client stuck = begin(CLIENT, 2).send("a");
+    network.advance(TIMEOUT);
+    assertThat(stuck.received()).startsWith("HTTP/1.1 408 ");
+    assertThat(stuck.isOpen()).isFalse();
+    assertThat(network.memory.held()).isZero();
   }
 }

@@ -2,7 +2,6 @@ package synod.http.io;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
-import io.vertx.core.MultiMap;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
@@ -19,6 +18,8 @@ import synod.model.internal.AccessControl;
 import synod.model.internal.Principal;
 import synod.model.internal.Query;
 import synod.server.UserTokens;
+import synod.server.net.Exchange;
+import synod.server.net.FakeNetwork;
 import synod.testkit.FuzzTarget;
 
 /** The fuzz targets of the HTTP API. The first byte of an input selects the parser. */
@@ -51,8 +52,12 @@ public final class HttpFuzzTargets {
       List.of(
           new FuzzTarget(
               "http-json", Problem.class, 256, 4 * FuzzTarget.SMALL, HttpFuzzTargets::body),
-          new FuzzTarget("http-head", Problem.class, 256, FuzzTarget.SMALL, HttpFuzzTargets::head),
+          new FuzzTarget(
+              "http-head", Problem.class, 256, 4 * FuzzTarget.SMALL, HttpFuzzTargets::head),
           new FuzzTarget("tokens", Problem.class, 32, FuzzTarget.SMALL, HttpFuzzTargets::token));
+
+  private static final HttpRequest JSON =
+      new HttpRequest(FakeNetwork.exchange("POST / HTTP/1.0\r\nContent-Type: application/json"));
 
   private HttpFuzzTargets() {}
 
@@ -65,9 +70,7 @@ public final class HttpFuzzTargets {
 
   private static void body(byte[] input) {
     Class<?> type = selected(BODIES, input);
-    MultiMap headers = MultiMap.caseInsensitiveMultiMap().add("Content-Type", HttpResponse.JSON);
-    HttpRequest request = new HttpRequest("POST", "/", headers, null, "::1");
-    Object read = Json.read(request, Arrays.copyOfRange(input, 1, input.length), type);
+    Object read = Json.read(JSON, Arrays.copyOfRange(input, 1, input.length), type);
     if (read instanceof TransactionJson transaction) {
       transaction.read();
     }
@@ -76,17 +79,13 @@ public final class HttpFuzzTargets {
   /** The first line is the request's target; the other lines are headers. */
   private static void head(byte[] input) {
     BiConsumer<HttpRequest, RequestTarget> parser = selected(HEADS, input);
-    String[] lines = new String(input, 1, input.length - 1, ISO_8859_1).split("\n", -1);
-    MultiMap headers = MultiMap.caseInsensitiveMultiMap();
-    for (int i = 1; i < lines.length; i++) {
-      int colon = lines[i].indexOf(':');
-      try {
-        headers.add(lines[i].substring(0, colon), lines[i].substring(colon + 1));
-      } catch (IllegalArgumentException | IndexOutOfBoundsException e) {
-        throw Problem.invalid("the HTTP server refuses this header itself");
-      }
+    String[] parts = new String(input, 1, input.length - 1, ISO_8859_1).split("\n", 2);
+    String headers = parts.length < 2 ? "" : "\r\n" + parts[1].replace("\n", "\r\n");
+    Exchange exchange = FakeNetwork.exchange("PUT " + parts[0] + " HTTP/1.0" + headers);
+    if (exchange == null) {
+      throw Problem.invalid("the server refuses this request itself");
     }
-    HttpRequest request = new HttpRequest("PUT", lines[0], headers, null, "::1");
+    HttpRequest request = new HttpRequest(exchange);
     RequestTarget.check(request);
     parser.accept(request, RequestTarget.of(request, ""));
   }

@@ -2,17 +2,16 @@ package synod.http.io;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.vertx.core.MultiMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
+import synod.server.net.FakeNetwork;
 
 class HttpRequestTest {
   @Test
   void aHandlerLearnsOfADisconnectThatHasAlreadyHappened() {
-    HttpRequest request =
-        new HttpRequest("GET", "/", MultiMap.caseInsensitiveMultiMap(), null, "::1");
+    HttpRequest request = new HttpRequest(FakeNetwork.exchange("GET / HTTP/1.0"));
     AtomicBoolean hasRun = new AtomicBoolean();
-    request.disconnected();
+    request.ended();
     request.onDisconnect(() -> hasRun.set(true));
     assertThat(hasRun).isTrue();
   }

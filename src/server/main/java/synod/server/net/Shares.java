@@ -1,4 +1,4 @@
-package synod.etcd.rpc;
+package synod.server.net;
 
 import java.util.LinkedHashMap;
 import java.util.Map;

@@ -1,4 +1,4 @@
-package synod.server;
+package synod.server.net;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -10,7 +10,7 @@ import synod.node.config.HeapBudget;
 class ClientLimitsTest {
   private static ClientLimits limits(long heap, long descriptors) {
     return new ClientLimits(
-        HeapBudget.CONNECTIONS.of(heap), HeapBudget.STREAMS.of(heap), descriptors);
+        HeapBudget.CONNECTIONS.of(heap), HeapBudget.STREAMS.of(heap), 0, 0, descriptors);
   }
 
   @ParameterizedTest
@@ -18,10 +18,7 @@ class ClientLimitsTest {
   void connectionsLeaveDescriptorsForTheStorage(long descriptors) {
     ClientLimits limits = limits(64L << 30, descriptors);
     long connections =
-        ClientLimits.newConnections(descriptors)
-            + limits.etcdConnections()
-            + limits.httpConnections()
-            + 2L * limits.monitoringConnections();
+        limits.newConnections() + limits.connections() + 2L * limits.monitoringConnections();
 
     assertThat(descriptors - connections)
         .isGreaterThanOrEqualTo(Math.min(ClientLimits.RESERVED_DESCRIPTORS, descriptors / 2));
@@ -31,7 +28,7 @@ class ClientLimitsTest {
   void aHeapOfOneGibibyteServesFiveThousandWatchingConnections() {
     ClientLimits limits = limits(950L << 20, 20_000);
 
-    assertThat(limits.etcdConnections()).isGreaterThan(5_000);
+    assertThat(limits.connections()).isGreaterThan(5_000);
     assertThat(limits.streams()).isGreaterThan(5_000);
   }
 }

@@ -1,39 +1,37 @@
-package synod.http;
+package synod.endpoint;
 
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Function;
 import org.slf4j.LoggerFactory;
+import synod.etcd.admin.EtcdOptions;
 import synod.etcd.messages.PutRequest;
 import synod.http.admin.Metrics;
 import synod.node.service.Endpoint;
 import synod.node.service.NodeServices;
 import synod.node.status.NodeEvent;
-import synod.server.SharedResources;
 
-/** A replica's HTTP API and live page. Each replica has its own instance. */
-public final class HttpEndpoint implements Endpoint {
+/** A replica's server for clients. Each replica has its own instance. */
+public final class ClientEndpoint implements Endpoint {
   /**
    * The metrics must miss no event, so {@link #on} waits for them. They are normally complete long
    * before the actor system has started.
    */
   private final CompletableFuture<Metrics> metrics = new CompletableFuture<>();
 
-  private final Function<SharedResources, CompletionStage<?>> next;
+  private final EtcdOptions options;
+  private final CompletableFuture<ClientServer> server = new CompletableFuture<>();
 
-  public HttpEndpoint() {
-    this(shared -> CompletableFuture.completedFuture(null));
+  /** Creates an endpoint that listens at the ports in the node's configuration. */
+  public ClientEndpoint() {
+    this(EtcdOptions.CONFIGURED);
   }
 
   /**
    * Creates an endpoint, and begins to initialize its libraries on another thread while the caller
    * starts the replica.
-   *
-   * @param next starts another API that shares resources with the HTTP API, such as {@code
-   *     EtcdServer::start}
    */
-  public HttpEndpoint(Function<SharedResources, CompletionStage<?>> next) {
-    this.next = next;
+  public ClientEndpoint(EtcdOptions options) {
+    this.options = options;
     // SLF4J gives placeholder loggers to other threads while one thread initializes it.
     LoggerFactory.getILoggerFactory();
     // Unlike a thread of the common pool, a new thread inherits the context class loader.
@@ -56,7 +54,11 @@ public final class HttpEndpoint implements Endpoint {
 
   @Override
   public CompletionStage<?> open(NodeServices services) {
-    return HttpServer.start(services, metrics.join())
-        .thenCompose(binding -> next.apply(binding.resources()));
+    return ClientServer.start(services, metrics.join(), options).thenAccept(server::complete);
+  }
+
+  /** The server, which exists once the replica has started. */
+  public ClientServer server() {
+    return server.join();
   }
 }

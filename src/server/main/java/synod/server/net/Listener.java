@@ -1,4 +1,4 @@
-package synod.etcd.rpc;
+package synod.server.net;
 
 import java.net.URI;
 import java.util.Set;

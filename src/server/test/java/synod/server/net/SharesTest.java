@@ -1,4 +1,4 @@
-package synod.etcd.rpc;
+package synod.server.net;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,0 +1,235 @@
+package synod.endpoint;
+
+import akka.Done;
+import akka.actor.CoordinatedShutdown;
+import java.net.BindException;
+import java.net.InetSocketAddress;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import synod.concurrent.Causes;
+import synod.etcd.EtcdApi;
+import synod.etcd.admin.EtcdOptions;
+import synod.http.HttpApi;
+import synod.http.admin.LocalChaos;
+import synod.http.admin.Metrics;
+import synod.http.live.ClusterView;
+import synod.node.config.Hosts;
+import synod.node.config.NodeConfig;
+import synod.node.security.ClientTls;
+import synod.node.service.NodeServices;
+import synod.paxos.Role;
+import synod.server.Caller;
+import synod.server.EventLoop;
+import synod.server.Requirement;
+import synod.server.SharedResources;
+import synod.server.metrics.ClientTraffic;
+import synod.server.net.ClientLimits;
+import synod.server.net.Dispatcher;
+import synod.server.net.Exchange;
+import synod.server.net.Listener;
+import synod.server.net.Listener.Service;
+import synod.server.net.Server;
+
+/**
+ * A node's server for all clients. Every port serves gRPC, etcd's JSON API, {@code /v1}, the probes
+ * and the live page, as far as its {@link Listener} allows them. The server runs on the node's
+ * event loop until the actor system terminates. No request can crash the node.
+ */
+public final class ClientServer {
+  private static final Logger LOG = LoggerFactory.getLogger(ClientServer.class);
+
+  private final NodeServices services;
+  private final SharedResources resources;
+  private final HttpApi http;
+  private final EtcdApi etcd;
+  private final Server server;
+  private volatile int port;
+
+  private ClientServer(NodeServices services, Metrics metrics, EtcdOptions options) {
+    this.services = services;
+    EventLoop loop = new EventLoop(services.loop());
+    ClusterView view = new ClusterView(services, new LocalChaos(services)::receive);
+    resources =
+        SharedResources.create(
+            services, loop, metrics.audit(loop), new ClientTraffic(view::answered));
+    etcd = new EtcdApi(resources, options);
+    http = new HttpApi(resources, metrics, view, etcd.watches());
+    server =
+        new Server(
+            loop, ClientLimits.of(services.config()), resources.requests(), options.maxStreams());
+    CoordinatedShutdown shutdown = CoordinatedShutdown.get(services.system());
+    CompletableFuture<Done> drained = new CompletableFuture<>();
+    shutdown.addTask(
+        CoordinatedShutdown.PhaseServiceUnbind(),
+        "close the client ports",
+        () -> {
+          server.stop().whenComplete((done, failure) -> drained.complete(Done.done()));
+          return CompletableFuture.completedFuture(Done.done());
+        });
+    shutdown.addTask(
+        CoordinatedShutdown.PhaseServiceRequestsDone(), "finish client requests", () -> drained);
+    services
+        .system()
+        .getWhenTerminated()
+        .whenComplete(
+            (done, cause) -> {
+              metrics.close();
+              http.close();
+              view.close();
+            });
+  }
+
+  /**
+   * Listens at the listeners of the options, or at the node's ports if the options have none.
+   * Thread-safe.
+   *
+   * @param metrics must have received the node's events from the start; closed with the server
+   * @return a stage that fails with a {@link BindException} that names an address that is taken
+   */
+  public static CompletionStage<ClientServer> start(
+      NodeServices services, Metrics metrics, EtcdOptions options) {
+    ClientServer server = new ClientServer(services, metrics, options);
+    if (options.listeners().isEmpty()) {
+      return server.listenAtPorts(services.config().listening()).thenApply(done -> server);
+    }
+    CompletionStage<?> listening = CompletableFuture.completedFuture(null);
+    for (Listener listener : options.listeners()) {
+      listening = listening.thenCompose(before -> server.listen(listener));
+    }
+    return listening.thenRun(server.etcd::publishMember).thenApply(done -> server);
+  }
+
+  /** The first port at which the server listens. */
+  public int port() {
+    return port;
+  }
+
+  public SharedResources resources() {
+    return resources;
+  }
+
+  /** The second port is a convenience: if it was not set explicitly, the node can do without it. */
+  private CompletionStage<?> listenAtPorts(NodeConfig.Node self) {
+    CompletionStage<Void> first = listen(self, self.httpPort(), "http-port");
+    if (self.hasOnePort() || !self.roles().contains(Role.GATEWAY)) {
+      return first;
+    }
+    return first.thenCompose(
+        bound -> {
+          CompletionStage<Void> second = listen(self, self.etcdPort().number(), "etcd-port");
+          return self.etcdPort().isNamed()
+              ? second
+              : second.exceptionally(
+                  failure -> {
+                    LOG.warn(
+                        "{}; etcd's clients can use port {} instead",
+                        Causes.root(failure).getMessage(),
+                        port);
+                    return null;
+                  });
+        });
+  }
+
+  private CompletionStage<Void> listen(NodeConfig.Node self, int port, String setting) {
+    return listen(
+        new InetSocketAddress(self.host(), port),
+        services.config().security().clientTls(),
+        Listener.ALL,
+        "node %s can't listen for clients on %s (its host and %s in cluster.conf or in synod.listen)"
+            .formatted(self.name(), Hosts.withPort(self.host(), port), setting));
+  }
+
+  private CompletionStage<Void> listen(Listener listener) {
+    return listen(
+        new InetSocketAddress(Hosts.bare(listener.url().getHost()), listener.url().getPort()),
+        listener.hasTls()
+            ? Optional.of(services.config().security().clientTls().orElseThrow())
+            : Optional.empty(),
+        listener.services(),
+        "can't listen at " + listener.url());
+  }
+
+  private CompletionStage<Void> listen(
+      InetSocketAddress address, Optional<ClientTls> tls, Set<Service> served, String error) {
+    return server
+        .listen(address, tls, served.contains(Service.MONITORING), new Port(served))
+        .exceptionallyCompose(
+            failure ->
+                CompletableFuture.failedFuture(
+                    new BindException(
+                        error
+                            + ": "
+                            + (address.isUnresolved()
+                                ? "the host name is unknown"
+                                : Causes.root(failure).getMessage()))))
+        .thenAccept(
+            bound -> {
+              if (port == 0) {
+                port = bound.getPort();
+              }
+            });
+  }
+
+  /** Passes the requests of one port to the API that serves them. */
+  private final class Port implements Dispatcher {
+    private final Set<Service> served;
+
+    Port(Set<Service> served) {
+      this.served = served;
+    }
+
+    @Override
+    public void identify(Exchange exchange) {
+      boolean isEtcd = EtcdApi.serves(exchange, served);
+      Caller caller = isEtcd ? etcd.caller(exchange) : http.caller(exchange);
+      boolean isKnown =
+          caller.check(Requirement.READ_KEYS) == Caller.Decision.ALLOWED
+              && resources.origins().whyForeign(caller, exchange::header, false) == null;
+      Exchange.Kind kind = isEtcd ? EtcdApi.kind(exchange) : HttpApi.kind(exchange);
+      boolean isStranger =
+          kind == Exchange.Kind.CLIENT && (!isKnown || served.contains(Service.MONITORING));
+      exchange.identify(caller, isKnown, isStranger ? Exchange.Kind.STRANGER : kind);
+    }
+
+    @Override
+    public void handle(Exchange exchange) {
+      if (isPreflight(exchange)) {
+        exchange.status(204).end();
+      } else if (EtcdApi.serves(exchange, served)) {
+        etcd.handle(exchange, served);
+      } else if (served.contains(Service.SYNOD_HTTP) || served.contains(Service.MONITORING)) {
+        http.handle(exchange, !served.contains(Service.SYNOD_HTTP));
+      } else {
+        EtcdApi.notFound(exchange);
+      }
+    }
+
+    /** Adds the headers that let a page with an allowed origin send requests and read responses. */
+    private boolean isPreflight(Exchange exchange) {
+      String origin = exchange.header("origin");
+      if (origin == null || !resources.origins().allows(origin)) {
+        return false;
+      }
+      exchange
+          .addHeader("Access-Control-Allow-Origin", origin)
+          .addHeader("Vary", "Origin")
+          .addHeader("Access-Control-Allow-Methods", "GET, PUT, POST, DELETE, OPTIONS")
+          .addHeader(
+              "Access-Control-Allow-Headers",
+              "Accept, Authorization, Content-Type, If-Match, If-None-Match, Last-Event-ID")
+          .addHeader(
+              "Access-Control-Expose-Headers", "ETag, Synod-Node, Synod-Revision, Synod-Slot")
+          .addHeader("Access-Control-Max-Age", "600");
+      return exchange.method().equals("OPTIONS");
+    }
+
+    @Override
+    public void refuse(Exchange exchange, int status, String detail) {
+      HttpApi.refuse(exchange, resources.loop(), status, detail);
+    }
+  }
+}

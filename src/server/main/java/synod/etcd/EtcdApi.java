@@ -1,0 +1,177 @@
+package synod.etcd;
+
+import io.netty.util.AsciiString;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import synod.etcd.admin.AutoPromotion;
+import synod.etcd.admin.EtcdOptions;
+import synod.etcd.admin.MaintenanceService;
+import synod.etcd.admin.Probes;
+import synod.etcd.admin.PublishedMembers;
+import synod.etcd.rpc.CallAuthorization;
+import synod.etcd.rpc.EtcdError;
+import synod.etcd.rpc.Format;
+import synod.etcd.rpc.GrpcFormat;
+import synod.etcd.rpc.JsonFormat;
+import synod.etcd.rpc.Method;
+import synod.etcd.rpc.MethodTable;
+import synod.etcd.rpc.RpcCall;
+import synod.etcd.watch.ReplicaChanges;
+import synod.etcd.watch.Watches;
+import synod.node.config.NodeConfig;
+import synod.node.service.NodeServices;
+import synod.server.Caller;
+import synod.server.SharedResources;
+import synod.server.net.Exchange;
+import synod.server.net.Listener.Service;
+
+/** The etcd API: gRPC, JSON and the probes. Confined to the event loop. */
+public final class EtcdApi {
+  /** The etcd version whose API is implemented. */
+  public static final String VERSION = MaintenanceService.VERSION;
+
+  private static final AsciiString GRPC_TIMEOUT = AsciiString.cached("grpc-timeout");
+  private static final Pattern TIMEOUT = Pattern.compile("([0-9]{1,8})([HMSmun])");
+
+  /** Matches the version prefix of a JSON path. Patroni and other clients still use /v3beta. */
+  private static final Pattern JSON_PATH = Pattern.compile("/v3(?:beta)?/(.*)");
+
+  private final GrpcFormat grpcFormat;
+  private final Format jsonFormat;
+
+  private final SharedResources resources;
+  private final EtcdOptions options;
+  private final NodeServices services;
+  private final Watches watches;
+  private final MethodTable methods;
+  private final CallAuthorization access;
+  private final Probes probes;
+
+  public EtcdApi(SharedResources resources, EtcdOptions options) {
+    this.resources = resources;
+    this.options = options;
+    services = resources.services();
+    grpcFormat = new GrpcFormat(resources.limits());
+    jsonFormat = new JsonFormat(resources.limits());
+    probes = new Probes(resources);
+    watches =
+        new Watches(
+            new ReplicaChanges(resources),
+            resources.watches(),
+            resources.traffic().watches(),
+            options.progressInterval());
+    methods = Methods.create(resources, options, watches);
+    resources.traffic().rpcs().addAll(methods.rpcs());
+    access = new CallAuthorization(resources, options.certificatesNameUsers());
+  }
+
+  /** The node's watch engine. */
+  public Watches watches() {
+    return watches;
+  }
+
+  /** Does what a member that was started with etcd's flags does once it listens. Thread-safe. */
+  public void publishMember() {
+    new AutoPromotion(services);
+    resources.loop().execute(() -> PublishedMembers.publish(resources, options));
+  }
+
+  /** Whether this API answers a request at a port with the given services. */
+  public static boolean serves(Exchange exchange, Set<Service> served) {
+    String path = exchange.path();
+    return GrpcFormat.isUsedBy(exchange)
+        || Probes.serves(path)
+        || (served.contains(Service.JSON) && (path.equals("/version") || path.startsWith("/v3")));
+  }
+
+  public Caller caller(Exchange exchange) {
+    return access.caller(exchange, GrpcFormat.isUsedBy(exchange));
+  }
+
+  /** The kind of a request whose caller is known. */
+  public static Exchange.Kind kind(Exchange exchange) {
+    return Probes.serves(exchange.path()) ? Exchange.Kind.PROBE : Exchange.Kind.CLIENT;
+  }
+
+  /** Answers a request that this API {@linkplain #serves serves}. */
+  public void handle(Exchange exchange, Set<Service> served) {
+    String path = exchange.path();
+    if (GrpcFormat.isUsedBy(exchange)) {
+      grpc(
+          exchange, path.startsWith("/") ? path.substring(1) : path, served.contains(Service.GRPC));
+    } else if (Probes.serves(path)) {
+      probes.handle(exchange);
+    } else if (path.equals("/version")) {
+      JsonFormat.answer(
+          exchange,
+          200,
+          JsonFormat.object()
+              .put("etcdserver", VERSION)
+              .put("etcdcluster", MaintenanceService.CLUSTER_VERSION));
+    } else {
+      json(exchange, JSON_PATH.matcher(path));
+    }
+  }
+
+  private void grpc(Exchange exchange, String name, boolean isServed) {
+    Optional<Method<?, ?>> method = isServed ? methods.named(name) : Optional.empty();
+    if (method.isPresent()) {
+      call(exchange, grpcFormat.forCall(exchange), method.get());
+    } else {
+      String why = isServed ? "unknown method " + name : "this port does not serve gRPC";
+      grpcFormat.begin(exchange, false);
+      grpcFormat.fail(exchange, new EtcdError(EtcdError.Code.UNIMPLEMENTED, why));
+    }
+  }
+
+  private void json(Exchange exchange, Matcher path) {
+    Optional<Method<?, ?>> method = path.matches() ? methods.at(path.group(1)) : Optional.empty();
+    if (method.isEmpty()) {
+      notFound(exchange);
+    } else if (!exchange.method().equals("POST")) {
+      JsonFormat.answer(
+          exchange, 405, JsonFormat.error(EtcdError.Code.UNIMPLEMENTED, "Method Not Allowed"));
+    } else {
+      call(exchange, jsonFormat, method.get());
+    }
+  }
+
+  /** Answers as etcd does for a path that it does not serve. */
+  public static void notFound(Exchange exchange) {
+    JsonFormat.answer(exchange, 404, JsonFormat.error(EtcdError.Code.NOT_FOUND, "Not Found"));
+  }
+
+  private void call(Exchange exchange, Format format, Method<?, ?> method) {
+    new RpcCall<>(resources, access, exchange, format, method, timeout(exchange)).begin();
+  }
+
+  /**
+   * Returns the client's timeout, capped at the node's maximum. Returns the node's default timeout
+   * if the client did not set one.
+   */
+  private Duration timeout(Exchange exchange) {
+    NodeConfig.Timing timing = services.config().timing();
+    String wanted = exchange.header(GRPC_TIMEOUT);
+    Matcher matcher = wanted == null ? null : TIMEOUT.matcher(wanted);
+    if (matcher == null || !matcher.matches()) {
+      return timing.requestTimeout();
+    }
+    long number = Long.parseLong(matcher.group(1));
+    Duration timeout =
+        switch (matcher.group(2)) {
+          case "H" -> Duration.ofHours(number);
+          case "M" -> Duration.ofMinutes(number);
+          case "S" -> Duration.ofSeconds(number);
+          case "m" -> Duration.ofMillis(number);
+          case "u" -> Duration.ofNanos(1_000 * number);
+          default -> Duration.ofNanos(number);
+        };
+    Duration least = Duration.ofMillis(1);
+    return timeout.compareTo(timing.requestTimeoutMax()) > 0
+        ? timing.requestTimeoutMax()
+        : timeout.compareTo(least) < 0 ? least : timeout;
+  }
+}

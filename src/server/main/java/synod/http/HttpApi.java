@@ -1,0 +1,90 @@
+package synod.http;
+
+import io.netty.handler.codec.http.HttpResponseStatus;
+import java.util.Set;
+import synod.etcd.watch.Watches;
+import synod.http.admin.Metrics;
+import synod.http.io.Authorization;
+import synod.http.io.HttpRequest;
+import synod.http.io.HttpResponse;
+import synod.http.io.Problem;
+import synod.http.io.ResponseWriter;
+import synod.http.live.ClusterView;
+import synod.http.live.RecentSlots;
+import synod.server.Caller;
+import synod.server.EventLoop;
+import synod.server.SharedResources;
+import synod.server.net.Exchange;
+
+/**
+ * Synod's own HTTP API: the store, sessions, status, events, health, metrics, fault injection and
+ * the live page. Confined to the event loop.
+ *
+ * <p>A request passes through {@link Router} to a handler. {@link Routes} lists all handlers except
+ * the one for keys. For a PUT, {@link synod.http.kv.KeyHandler} reads the value, and {@link
+ * synod.http.kv.Writes} submits it to the gateway. A {@link ResponseWriter} sends the response.
+ */
+public final class HttpApi {
+  /** All HTTP methods. Each resource rejects the methods that it does not support. */
+  private static final Set<String> METHODS =
+      Set.of("GET", "HEAD", "PUT", "POST", "DELETE", "PATCH", "OPTIONS", "TRACE", "CONNECT");
+
+  private static final Set<String> FOR_OPERATORS =
+      Set.of("/metrics", "/v1/status", "/v1/log-level");
+
+  private final EventLoop loop;
+  private final Authorization authorization;
+  private final RecentSlots recent;
+  private final Router router;
+
+  public HttpApi(SharedResources shared, Metrics metrics, ClusterView view, Watches watches) {
+    loop = shared.loop();
+    authorization = new Authorization(shared);
+    recent = new RecentSlots(shared.services().events());
+    Routes routes = new Routes(shared, authorization, metrics, view, recent, watches);
+    router = new Router(shared.services(), routes, authorization, shared.traffic());
+  }
+
+  public Caller caller(Exchange exchange) {
+    return authorization.identify(exchange);
+  }
+
+  /** The kind of a request whose caller is known. */
+  public static Exchange.Kind kind(Exchange exchange) {
+    String path = exchange.path();
+    if (path.startsWith("/health/")) {
+      return Exchange.Kind.PROBE;
+    }
+    return FOR_OPERATORS.contains(path) ? Exchange.Kind.OPERATOR : Exchange.Kind.CLIENT;
+  }
+
+  /**
+   * @param isMonitoringPort whether to serve only metrics and probes, without authentication
+   */
+  public void handle(Exchange exchange, boolean isMonitoringPort) {
+    if (!METHODS.contains(exchange.method())) {
+      exchange.closeAfterResponse();
+      refuse(exchange, loop, 501, "this HTTP method is unknown");
+      return;
+    }
+    new ResponseWriter(loop, new HttpRequest(exchange))
+        .serve(isMonitoringPort ? router::monitor : router::answer);
+  }
+
+  /** Answers with a problem that its HTTP status describes fully. */
+  public static void refuse(Exchange exchange, EventLoop loop, int status, String detail) {
+    HttpResponse response =
+        switch (status) {
+          case 400 -> Problem.invalid(detail).toResponse();
+          case 503 -> new Problem(Problem.Type.OVERLOADED, detail).toResponse();
+          default ->
+              Problem.plain(status, HttpResponseStatus.valueOf(status).reasonPhrase(), detail);
+        };
+    new ResponseWriter(loop, new HttpRequest(exchange)).send(response);
+  }
+
+  /** Stops following the node's events. Thread-safe. */
+  public void close() {
+    recent.close();
+  }
+}

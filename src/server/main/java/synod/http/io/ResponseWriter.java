@@ -1,0 +1,192 @@
+package synod.http.io;
+
+import io.netty.handler.codec.DateFormatter;
+import java.util.Arrays;
+import java.util.Date;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import synod.server.EventLoop;
+import synod.server.MemoryBudget;
+import synod.server.net.Exchange;
+
+/**
+ * Passes an {@link HttpResponse} to its exchange. The next piece of a stream is built only when the
+ * previous piece has been written. Confined to the event loop.
+ */
+public final class ResponseWriter implements Exchange.Handler {
+  /** Approximate heap size of a handler's futures. */
+  private static final int HANDLER_BYTES = 1 << 10;
+
+  private final EventLoop loop;
+  private final HttpRequest request;
+  private final Exchange exchange;
+
+  private @Nullable ResponseStream stream;
+
+  /** The response's own reservation, which the first piece of a stream may use or replace. */
+  private MemoryBudget.@Nullable Reservation unused;
+
+  /** The bytes of the current piece that the client has; -1 unless the piece was evicted. */
+  private int resumeAt = -1;
+
+  private boolean isOpenEnded;
+  private boolean hasEnded;
+
+  public ResponseWriter(EventLoop loop, HttpRequest request) {
+    this.loop = loop;
+    this.request = request;
+    exchange = request.exchange();
+    exchange.setHandler(this);
+  }
+
+  /** Sends the handler's response, or 503 if there is no memory for the request. */
+  public void serve(Function<HttpRequest, CompletionStage<HttpResponse>> handler) {
+    // The keys that are decoded from the target are as long as the target at most.
+    if (exchange.hold(HANDLER_BYTES + exchange.target().length())) {
+      exchange.beginWork();
+      await(handler.apply(request), this::send);
+      exchange.endWork();
+    } else {
+      send(Bodies.noRoom().toResponse());
+    }
+  }
+
+  /** Waits for the handler's result, and then continues on the event loop. */
+  private <T> void await(CompletionStage<T> work, Consumer<T> then) {
+    exchange.beginWork();
+    work.whenComplete(
+        (result, failure) ->
+            loop.execute(
+                () -> {
+                  if (failure == null) {
+                    then.accept(result);
+                  } else {
+                    exchange.abort();
+                  }
+                  exchange.endWork();
+                }));
+  }
+
+  /** Sends the response. Must be called only once. */
+  public void send(HttpResponse response) {
+    stream = response.stream();
+    unused = response.reservation();
+    if (hasEnded) {
+      close();
+      return;
+    }
+    addHeaders(response);
+    if (stream == null) {
+      exchange.releaseAll();
+      byte[] body = request.method().equals("HEAD") ? new byte[0] : response.body();
+      exchange.send(body, takeUnused(body.length));
+      exchange.end();
+      return;
+    }
+
+    isOpenEnded = EventStreams.TYPE.equals(response.headers().get("Content-Type"));
+    CompletionStage<ResponseStream.Piece> first = stream.next();
+    if (!first.toCompletableFuture().isDone()) {
+      releaseUnused(); // The first piece may need that memory.
+    }
+    await(first, this::take);
+  }
+
+  private void addHeaders(HttpResponse response) {
+    exchange.status(response.status()).addHeader("Server", "synod").addHeader("Date", httpDate());
+    response
+        .headers()
+        .forEach(
+            (name, value) -> {
+              if (name.equals("Connection")) {
+                exchange.closeAfterResponse();
+              } else {
+                exchange.addHeader(name, value);
+              }
+            });
+    boolean hasBody = response.status() != 204 && response.status() != 304;
+    if (hasBody && response.length() != HttpResponse.UNKNOWN) {
+      exchange.addHeader("Content-Length", Long.toString(response.length()));
+    }
+  }
+
+  @SuppressWarnings("JavaUtilDate") // Netty's formatter takes only a Date
+  private static String httpDate() {
+    return DateFormatter.format(new Date());
+  }
+
+  private void take(ResponseStream.@Nullable Piece piece) {
+    if (piece == null) {
+      exchange.end();
+      return;
+    }
+    int from = Math.max(0, resumeAt);
+    resumeAt = -1;
+    int length = piece.bytes().length;
+    byte[] bytes = from == 0 ? piece.bytes() : Arrays.copyOfRange(piece.bytes(), from, length);
+    MemoryBudget.Reservation memory =
+        piece.reservation() == null ? takeUnused(length) : piece.reservation();
+    releaseUnused();
+    // Defer the next piece, because pieces that are ready immediately would cause recursion.
+    exchange.send(bytes, memory).thenRunAsync(this::next, loop::next);
+    if (piece.reservation() != null) {
+      // The piece is built again when the client resumes reading.
+      piece
+          .reservation()
+          .evictBy(() -> resumeAt = length - exchange.withdraw(), exchange::progressAt);
+    }
+  }
+
+  private void next() {
+    if (stream != null) {
+      await(resumeAt < 0 ? stream.next() : stream.again(), this::take);
+    }
+  }
+
+  private MemoryBudget.@Nullable Reservation takeUnused(int bytes) {
+    MemoryBudget.Reservation memory = unused;
+    unused = null;
+    if (memory != null) {
+      memory.resize(bytes);
+    }
+    return memory;
+  }
+
+  private void releaseUnused() {
+    if (unused != null) {
+      unused.release();
+      unused = null;
+    }
+  }
+
+  @Override
+  public boolean isLasting() {
+    return isOpenEnded || exchange.isWaiting();
+  }
+
+  /** Other responses are allowed to complete. */
+  @Override
+  public void stop() {
+    if (stream != null && isOpenEnded) {
+      close();
+      exchange.end();
+    }
+  }
+
+  @Override
+  public void ended() {
+    hasEnded = true;
+    close();
+    request.ended();
+  }
+
+  private void close() {
+    releaseUnused();
+    if (stream != null) {
+      stream.close();
+      stream = null;
+    }
+  }
+}

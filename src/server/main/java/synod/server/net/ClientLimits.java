@@ -1,0 +1,105 @@
+package synod.server.net;
+
+import com.sun.management.UnixOperatingSystemMXBean;
+import java.lang.management.ManagementFactory;
+import synod.node.config.HeapBudget;
+import synod.node.config.NodeConfig;
+
+/**
+ * Divides the process's file descriptors and the memory budgets for connections and requests among
+ * the kinds of clients, so that no kind can starve another.
+ *
+ * <p>Invariant: {@link #RESERVED_DESCRIPTORS} descriptors, or half of all descriptors if that is
+ * less, remain available to the rest of the node. Connections that have not sent a request yet are
+ * included in this calculation.
+ *
+ * @param connectionBytes the size of {@link HeapBudget#CONNECTIONS}
+ * @param streamBytes the size of {@link HeapBudget#STREAMS}
+ * @param strangerBytes the size of {@link HeapBudget#UNAUTHENTICATED}
+ * @param unsentBytes the size of {@link HeapBudget#UNSENT}
+ * @param descriptors the maximum number of files that the process may open
+ */
+public record ClientLimits(
+    long connectionBytes,
+    long streamBytes,
+    long strangerBytes,
+    long unsentBytes,
+    long descriptors) {
+  /** The heap that is set aside for an open request with typical headers. */
+  static final int STREAM_BYTES = 5 << 10;
+
+  /** The heap that is set aside for an idle connection. */
+  static final int CONNECTION_BYTES = 8 << 10;
+
+  /** File descriptors reserved for the state, the log, snapshots, peer connections and the JVM. */
+  static final int RESERVED_DESCRIPTORS = 1024;
+
+  /**
+   * Upper limit on connections that have not sent a request, regardless of available descriptors.
+   */
+  private static final int MAX_NEW_CONNECTIONS = 1024;
+
+  public static ClientLimits of(NodeConfig config) {
+    return new ClientLimits(
+        config.budget(HeapBudget.CONNECTIONS),
+        config.budget(HeapBudget.STREAMS),
+        config.budget(HeapBudget.UNAUTHENTICATED),
+        config.budget(HeapBudget.UNSENT),
+        descriptorsOfProcess());
+  }
+
+  private static long descriptorsOfProcess() {
+    return ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean unix
+            && unix.getMaxFileDescriptorCount() > 0
+        ? unix.getMaxFileDescriptorCount()
+        : Integer.MAX_VALUE;
+  }
+
+  private long available() {
+    return descriptors - Math.min(RESERVED_DESCRIPTORS, descriptors / 2);
+  }
+
+  /** Maximum number of connections, on all ports, that have not sent a request yet. */
+  int newConnections() {
+    return (int) Math.min(MAX_NEW_CONNECTIONS, available() / 8);
+  }
+
+  /**
+   * The number of connections that fit into the given fraction of the memory and file descriptors.
+   */
+  private int connections(int sixtyFourths) {
+    long all = Math.min(connectionBytes / CONNECTION_BYTES, available() - newConnections());
+    return (int) Math.max(1, all * sixtyFourths / 64);
+  }
+
+  /** Maximum number of connections to the client ports. */
+  public int connections() {
+    return connections(62);
+  }
+
+  /**
+   * Maximum number of connections to monitoring ports. The same limit applies separately to the
+   * extra connections that serve probes and operators when all regular connections are busy.
+   */
+  int monitoringConnections() {
+    return connections(1);
+  }
+
+  /** Maximum number of open requests of authenticated clients. */
+  public int streams() {
+    return (int) (streamBytes * 3 / 4 / STREAM_BYTES);
+  }
+
+  /** Maximum number of open requests of each other kind: strangers, operators and probes. */
+  public int minorStreams() {
+    return (int) (minorBytes() / STREAM_BYTES);
+  }
+
+  /**
+   * Memory for each of five small pools: the three of {@link #minorStreams}, and the unfinished
+   * work for operators and for probes.
+   */
+  long minorBytes() {
+    return streamBytes / 20;
+  }
+}

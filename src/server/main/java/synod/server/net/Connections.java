@@ -1,0 +1,390 @@
+package synod.server.net;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.EnumMap;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import synod.node.config.HeapBudget;
+import synod.server.EventLoop;
+import synod.server.RequestMemory;
+import synod.server.net.Exchange.Kind;
+
+/**
+ * Admits the connections and requests of all ports, and decides which client loses its place when a
+ * limit is reached. Confined to the event loop.
+ */
+final class Connections {
+  /** Maximum time for a new connection to complete its handshake and begin its first message. */
+  private static final Duration FIRST_MESSAGE_WITHIN = Duration.ofSeconds(10);
+
+  /** Time after which an incomplete request can be evicted to free memory for other requests. */
+  private static final Duration EVICTABLE_AFTER = Duration.ofSeconds(1);
+
+  private static final Duration TICK = Duration.ofSeconds(1);
+
+  /**
+   * Maximum total of the memory that Netty holds for all connections: unfinished headers and
+   * frames, and unread output such as the replies to a flood of pings. Netty limits this memory
+   * only per connection, if at all.
+   */
+  private static final long MAX_BUFFERED_BYTES =
+      Connection.HEAP * HeapBudget.SOCKETS.of(HeapBudget.MINIMUM_HEAP);
+
+  /**
+   * An authenticated connection may hold this many times as much memory as an unauthenticated one
+   * before it is closed.
+   */
+  private static final int PRIVILEGE = 32;
+
+  final Turns turns;
+  final long maxStreamsPerConnection;
+
+  private final EventLoop loop;
+  private final ClientLimits limits;
+
+  private final Set<Connection> all = new HashSet<>();
+
+  /** Connections that are not established yet, oldest first. */
+  private final Set<Connection> fresh = new LinkedHashSet<>();
+
+  private final Group clients;
+
+  /** Monitoring connections are counted separately, so that they cannot evict other clients. */
+  private final Group monitors;
+
+  private final Map<Kind, Pool> pools = new EnumMap<>(Kind.class);
+
+  private long buffered;
+
+  /** The total size of the small responses that have not been written yet. */
+  private long unsent;
+
+  private boolean isTicking;
+  private boolean isDraining;
+  private final CompletableFuture<Void> drained = new CompletableFuture<>();
+
+  /**
+   * @param requests the memory for the requests of authenticated clients
+   */
+  Connections(
+      EventLoop loop, ClientLimits limits, RequestMemory requests, long maxStreamsPerConnection) {
+    this.loop = loop;
+    this.limits = limits;
+    this.maxStreamsPerConnection = Math.min(maxStreamsPerConnection, limits.streams());
+    turns = new Turns(loop, this::limitUnsent);
+    clients = new Group(limits.connections(), limits.monitoringConnections());
+    monitors = new Group(limits.monitoringConnections(), 0);
+    int few = limits.minorStreams();
+    pools.put(Kind.CLIENT, new Pool(limits.streams(), requests));
+    pools.put(Kind.STRANGER, new Pool(few, new RequestMemory(limits.strangerBytes())));
+    pools.put(Kind.OPERATOR, new Pool(few, new RequestMemory(limits.minorBytes())));
+    pools.put(Kind.PROBE, new Pool(few, new RequestMemory(limits.minorBytes())));
+  }
+
+  // Connections
+
+  /** The established connections that share one limit. */
+  private static final class Group {
+    private final int limit;
+
+    /** The number of extra connections for probes and operators while all others are busy. */
+    private final int reserve;
+
+    /** Least recently used first. */
+    private final Set<Connection> members = new LinkedHashSet<>();
+
+    private final Shares<String> ofAddresses = new Shares<>();
+
+    Group(int limit, int reserve) {
+      this.limit = limit;
+      this.reserve = reserve;
+    }
+
+    void add(Connection connection) {
+      while (members.size() >= limit) {
+        Optional<Connection> leaving = leavingFor(connection);
+        if (leaving.isEmpty()) {
+          break;
+        }
+        leaving.get().abort();
+      }
+      connection.isExtra = members.size() >= limit;
+      members.add(connection);
+      ofAddresses.add(connection.address, 1);
+      if (members.size() > limit + reserve) {
+        leastRecent(other -> other.isExtra).orElse(connection).abort();
+      }
+    }
+
+    /**
+     * Chooses the connection to evict for a new one. Prefers a connection that never had valid
+     * credentials, then an idle or waiting connection, then a connection from the busiest address.
+     */
+    private Optional<Connection> leavingFor(Connection connection) {
+      String giver = ofAddresses.giverTo(connection.address).orElse("");
+      Predicate<Connection> isOfGiver = other -> other.address.equals(giver);
+      return leastRecent(isOfGiver.and(other -> !other.isKnown))
+          .or(() -> leastRecent(other -> !other.isKnown))
+          .or(() -> leastRecent(other -> other.exchanges.isEmpty()))
+          .or(() -> leastRecent(other -> other.exchanges.stream().allMatch(Exchange::isEvictable)))
+          .or(() -> leastRecent(isOfGiver));
+    }
+
+    private Optional<Connection> leastRecent(Predicate<Connection> isCandidate) {
+      return members.stream().filter(isCandidate).findFirst();
+    }
+  }
+
+  private Group group(Connection connection) {
+    return connection.isMonitoring ? monitors : clients;
+  }
+
+  void accepted(Connection connection) {
+    all.add(connection);
+    fresh.add(connection);
+    if (isDraining) {
+      connection.abort();
+    } else if (fresh.size() > limits.newConnections()) {
+      fresh.iterator().next().abort();
+    }
+    if (!isTicking) {
+      isTicking = true;
+      loop.after(TICK, this::tick);
+    }
+  }
+
+  /** From now on, the connection counts against the connection limit, and may be idle forever. */
+  void established(Connection connection) {
+    if (fresh.remove(connection)) {
+      group(connection).add(connection);
+    }
+  }
+
+  void closed(Connection connection) {
+    if (!all.remove(connection)) {
+      return;
+    }
+    fresh.remove(connection);
+    if (group(connection).members.remove(connection)) {
+      group(connection).ofAddresses.add(connection.address, -1);
+    }
+    buffered -= connection.counted;
+    List.copyOf(connection.exchanges).forEach(Exchange::closed);
+    if (isDraining && all.isEmpty()) {
+      drained.complete(null);
+    }
+  }
+
+  // Requests
+
+  /**
+   * The requests of one kind. A request counts until its exchange is closed, which can be long
+   * after the response was queued.
+   */
+  private static final class Pool {
+    private final int limit;
+    private final RequestMemory memory;
+    private final Shares<String> ofAddresses = new Shares<>();
+    private final Shares<Connection> ofConnections = new Shares<>();
+
+    Pool(int limit, RequestMemory memory) {
+      this.limit = limit;
+      this.memory = memory;
+    }
+
+    void add(Connection connection, int weight) {
+      ofAddresses.add(connection.address, weight);
+      ofConnections.add(connection, weight);
+    }
+
+    /**
+     * Makes room for a new request by evicting the oldest requests. They are taken from the busiest
+     * connection of the busiest client address.
+     */
+    boolean makeRoom(Exchange exchange) {
+      Connection own = exchange.connection;
+      while (ofConnections.total() + exchange.weight > limit) {
+        String address = ofAddresses.giverTo(own.address).orElse(own.address);
+        Connection giver = ofConnections.largest(each -> each.address.equals(address)).orElse(own);
+        if (giver == own) {
+          return false;
+        }
+        giver.exchanges.stream()
+            .filter(other -> other.kind() == exchange.kind())
+            .findFirst()
+            .orElseThrow()
+            .abort();
+      }
+      return true;
+    }
+  }
+
+  /** Passes a new request to its API, or refuses it. */
+  void admit(Exchange exchange) {
+    Connection connection = exchange.connection;
+    Group group = group(connection);
+    if (!connection.checkCertificate() || !group.members.remove(connection)) {
+      exchange.closed(); // The connection was closed after the request had been read.
+      return;
+    }
+    group.members.add(connection);
+    boolean hasFewHeaders = exchange.weigh();
+    connection.dispatcher.identify(exchange);
+    connection.isKnown |= exchange.isKnown();
+    Kind kind = exchange.kind();
+    Pool pool = pool(exchange);
+    boolean isForReserve = kind == Kind.OPERATOR || kind == Kind.PROBE;
+    if (connection.isExtra && group.members.size() > group.limit && !isForReserve) {
+      overloaded(exchange, "all " + group.limit + " connections to this node are busy");
+      connection.drain();
+    } else if (!pool.makeRoom(exchange)) {
+      overloaded(exchange, "this node has no room for more requests of this client now");
+    } else {
+      pool.add(connection, exchange.weight);
+      connection.exchanges.add(exchange);
+      exchange.admitted(pool.memory);
+      if (hasFewHeaders) {
+        connection.dispatcher.handle(exchange);
+      } else {
+        exchange.refuse(431, Exchange.TOO_MANY_HEADERS);
+      }
+    }
+  }
+
+  private Pool pool(Exchange exchange) {
+    return Objects.requireNonNull(pools.get(exchange.kind()));
+  }
+
+  /** A stream of HTTP/2 gets no response, because the client could leave any number unread. */
+  private static void overloaded(Exchange exchange, String detail) {
+    if (exchange.version() == Exchange.Version.HTTP_2) {
+      exchange.abort();
+    } else {
+      exchange.refuse(503, detail);
+    }
+  }
+
+  void closed(Exchange exchange) {
+    if (exchange.connection.exchanges.remove(exchange)) {
+      pool(exchange).add(exchange.connection, -exchange.weight);
+    }
+  }
+
+  private Stream<Exchange> exchanges() {
+    return all.stream().flatMap(connection -> connection.exchanges.stream());
+  }
+
+  /**
+   * Aborts one request of the same kind that holds memory while its client sends nothing. Returns
+   * false if there is none.
+   */
+  boolean evictStalled(Exchange needy) {
+    Optional<Exchange> stalled =
+        exchanges()
+            .filter(other -> other != needy && other.kind() == needy.kind())
+            .filter(other -> other.body().length() > 0 && !other.body().isWaiting())
+            .filter(other -> other.isSilentFor(EVICTABLE_AFTER))
+            .findFirst();
+    stalled.ifPresent(Exchange::abort);
+    return stalled.isPresent();
+  }
+
+  // Output and buffers
+
+  void countUnsent(long bytes) {
+    unsent += bytes;
+  }
+
+  /**
+   * Aborts the exchanges whose clients have not read for the longest time, until the unsent bytes
+   * are within the limit. A response that only waits for its turn is no reason to abort.
+   */
+  private void limitUnsent() {
+    if (unsent > limits.unsentBytes()) {
+      List<Exchange> unread =
+          exchanges()
+              .filter(exchange -> exchange.unsent() > 0 && exchange.isWriting())
+              .sorted(Comparator.comparingLong(Exchange::progressAt))
+              .toList();
+      long blocked = unread.stream().mapToLong(Exchange::unsent).sum();
+      for (int i = 0; i < unread.size() && blocked > limits.unsentBytes(); i++) {
+        blocked -= unread.get(i).unsent();
+        unread.get(i).abort();
+      }
+    }
+  }
+
+  /** Measures a connection, and closes the connections that hold the most if the total is high. */
+  void limitBuffers(Connection changed) {
+    if (all.contains(changed) && measure(changed) > MAX_BUFFERED_BYTES) {
+      // Measure all connections again, because their output may have been sent by now.
+      all.forEach(this::measure);
+      // Close more connections than strictly necessary, so that this is rarely repeated.
+      while (buffered > MAX_BUFFERED_BYTES - MAX_BUFFERED_BYTES / 16) {
+        Collections.max(
+                all,
+                Comparator.comparingLong(each -> each.counted / (each.isKnown ? PRIVILEGE : 1)))
+            .abort();
+      }
+    }
+  }
+
+  private long measure(Connection connection) {
+    long bytes = connection.bufferedBytes();
+    buffered += bytes - connection.counted;
+    connection.counted = bytes;
+    return buffered;
+  }
+
+  // Time
+
+  private void tick() {
+    isTicking = !all.isEmpty();
+    if (isTicking) {
+      loop.after(TICK, this::tick);
+    }
+    long now = System.nanoTime();
+    for (Connection connection : new ArrayList<>(all)) {
+      if (!fresh.contains(connection)) {
+        connection.checkCertificate();
+      } else if (now - connection.acceptedAt > FIRST_MESSAGE_WITHIN.toNanos()) {
+        connection.abort();
+      }
+    }
+    for (Exchange exchange : exchanges().toList()) {
+      if (exchange.awaitsClient() && exchange.isSilentFor(Exchange.STALLED_AFTER)) {
+        exchange.abort();
+      } else {
+        exchange.handler().tick();
+      }
+    }
+  }
+
+  /**
+   * Ends open-ended responses, and closes each connection once its other requests are answered.
+   *
+   * @param timeout the time after which the remaining connections are closed anyway
+   * @return completes when all connections are closed
+   */
+  CompletableFuture<Void> drain(Duration timeout) {
+    isDraining = true;
+    exchanges().toList().forEach(exchange -> exchange.handler().stop());
+    List.copyOf(all).forEach(Connection::drain);
+    if (all.isEmpty()) {
+      drained.complete(null);
+    }
+    loop.after(timeout, () -> List.copyOf(all).forEach(Connection::abort));
+    return drained;
+  }
+}

@@ -1,0 +1,654 @@
+package synod.server.net;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.ChannelFuture;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import javax.net.ssl.SSLSession;
+import org.jspecify.annotations.Nullable;
+import synod.server.Caller;
+import synod.server.MemoryBudget;
+import synod.server.RequestMemory;
+
+/**
+ * One request and its response, in any version of HTTP and for any API. Confined to the event loop.
+ *
+ * <p>The life of an exchange: the {@link Dispatcher} identifies the caller, {@link Connections}
+ * admits the request, an API reads the {@link #body} and {@linkplain #send sends} the response, and
+ * the exchange is closed when both have been transferred or the client has disconnected.
+ *
+ * <p>Invariant: all memory of an exchange counts against a limit. The request counts until the
+ * exchange is closed and its {@linkplain #beginWork work} is done, so a client that disconnects
+ * cannot leave unlimited work behind. A response counts until it has been written, which happens
+ * only as fast as the client reads.
+ */
+public abstract class Exchange {
+  /** Time after which a client that stalls within a request or a response loses its exchange. */
+  public static final Duration STALLED_AFTER = Duration.ofSeconds(30);
+
+  /**
+   * Maximum number of headers in a request. A parsed header takes far more memory than its text.
+   */
+  static final int MAX_HEADERS = 100;
+
+  static final String TOO_MANY_HEADERS = "a request may have at most " + MAX_HEADERS + " headers";
+
+  /**
+   * A request counts as one more stream for each multiple of this many heap bytes in its headers.
+   */
+  private static final int HEADER_BYTES_PER_STREAM = 2 << 10;
+
+  /** Heap size of a queued response, excluding its bytes. */
+  private static final int QUEUED_OVERHEAD_BYTES = 200;
+
+  /** The version of HTTP. */
+  public enum Version {
+    HTTP_1_0,
+    HTTP_1_1,
+    HTTP_2
+  }
+
+  /** The kinds of requests. Each kind has its own limits, so that it cannot starve another kind. */
+  public enum Kind {
+    /** A request that has valid credentials, or needs none. */
+    CLIENT,
+    /** Any other request that an API serves or refuses, such as a login. */
+    STRANGER,
+    /** A request for metrics, the status or the log levels. */
+    OPERATOR,
+    /** A health probe. */
+    PROBE
+  }
+
+  /** The API's side of an exchange. */
+  public interface Handler {
+    /** Called once, when the whole response has been passed on or the exchange was aborted. */
+    default void ended() {}
+
+    /** Called before queued responses are written. The handler may still drop them. */
+    default void beforeWrite() {}
+
+    /** Called when a write has completed. */
+    default void written() {}
+
+    /** Called about once per second. */
+    default void tick() {}
+
+    /** Whether the response waits for an event or is open-ended, so that it may take forever. */
+    default boolean isLasting() {
+      return false;
+    }
+
+    /** Ends an open-ended response, because the server is stopping. */
+    default void stop() {}
+  }
+
+  private static final Handler NO_HANDLER = new Handler() {};
+
+  final Connection connection;
+  private final String method;
+  private final String target;
+  private final String path;
+  private final RequestBody body = new RequestBody(this);
+  private Handler handler = NO_HANDLER;
+
+  private @Nullable Caller caller;
+  private Kind kind = Kind.STRANGER;
+  private boolean isKnown;
+  private RequestMemory.@Nullable Account account;
+
+  /** The number of streams that this exchange counts as. */
+  int weight;
+
+  /** The number of unfinished tasks that refer to this exchange. */
+  private int work;
+
+  private boolean isRepeatable = true;
+  private volatile boolean isWaiting;
+
+  private int status = 200;
+
+  /** Names and values in turn. */
+  private final List<CharSequence> responseHeaders = new ArrayList<>(4);
+
+  private List<CharSequence> trailers = List.of();
+  private final Deque<Queued> queue = new ArrayDeque<>(2);
+  private boolean joinsResponses = true;
+
+  /** The size of the unwritten responses that have no reserved memory. */
+  private long unsent;
+
+  /** The size of the write in progress; -1 if there is none. */
+  private int writing = -1;
+
+  /** When the client last sent or received data. */
+  private long progressAt = System.nanoTime();
+
+  private boolean isScheduled;
+  private boolean hasWrittenHead;
+
+  /** Whether the response ends with what has been queued. */
+  private boolean isComplete;
+
+  private boolean hasEnded;
+  private boolean isSent;
+  private boolean isClosed;
+
+  /** A response, or a piece of one, that has not been written completely. */
+  private final class Queued {
+    private final CompletableFuture<Void> done = new CompletableFuture<>();
+    private final MemoryBudget.@Nullable Reservation memory;
+    private byte[] bytes;
+    private int passed;
+
+    /** The number of bytes that count as {@link #unsent}. */
+    private long counted;
+
+    Queued(byte[] bytes, MemoryBudget.@Nullable Reservation memory) {
+      this.bytes = bytes;
+      this.memory = memory;
+    }
+
+    void count(long bytes) {
+      counted = bytes;
+      countUnsent(bytes);
+    }
+
+    void release() {
+      if (memory != null) {
+        memory.release();
+      }
+      countUnsent(-Math.min(counted, unsent));
+      done.complete(null);
+    }
+  }
+
+  Exchange(Connection connection, String method, String target) {
+    this.connection = connection;
+    this.method = method;
+    this.target = target;
+    path = path(target);
+  }
+
+  // The request
+
+  public abstract Version version();
+
+  public String method() {
+    return method;
+  }
+
+  boolean isHead() {
+    return method.equals("HEAD");
+  }
+
+  /** The path and the query as sent, percent-encoded. */
+  public String target() {
+    return target;
+  }
+
+  /** The path, percent-encoded. */
+  public String path() {
+    return path;
+  }
+
+  /** Proxies may send the form {@code http://host:port/path}. */
+  private static String path(String target) {
+    int query = target.indexOf('?');
+    String path = query < 0 ? target : target.substring(0, query);
+    int scheme = path.startsWith("/") ? -1 : path.indexOf("://");
+    if (scheme < 0) {
+      return path;
+    }
+    int slash = path.indexOf('/', scheme + 3);
+    return slash < 0 ? "/" : path.substring(slash);
+  }
+
+  /**
+   * The first value of a request header, whose name is not case-sensitive; null if it is absent.
+   */
+  public abstract @Nullable String header(CharSequence name);
+
+  abstract Iterable<Map.Entry<CharSequence, CharSequence>> headers();
+
+  /** The length that the client has declared for the body; -1 if it has declared none. */
+  public long contentLength() {
+    String length = header("content-length");
+    try {
+      return length == null ? -1 : Long.parseLong(length);
+    } catch (NumberFormatException e) {
+      return -1; // Netty has accepted a list of equal lengths.
+    }
+  }
+
+  public RequestBody body() {
+    return body;
+  }
+
+  /** The client's IP address. */
+  public String client() {
+    return connection.address;
+  }
+
+  /** The TLS session; null without TLS. */
+  public @Nullable SSLSession tlsSession() {
+    return connection.tlsSession();
+  }
+
+  // Admission
+
+  /**
+   * Records who has sent the request.
+   *
+   * @param isKnown whether the caller has valid credentials, or needs none
+   */
+  public void identify(Caller caller, boolean isKnown, Kind kind) {
+    this.caller = caller;
+    this.isKnown = isKnown;
+    this.kind = kind;
+  }
+
+  public Caller caller() {
+    return Objects.requireNonNull(caller, "the request has not been admitted");
+  }
+
+  /** Whether the caller had valid credentials, or needed none, when the request arrived. */
+  public boolean isKnown() {
+    return isKnown;
+  }
+
+  Kind kind() {
+    return kind;
+  }
+
+  /** Sets {@link #weight}. Returns false if the request has too many headers. */
+  boolean weigh() {
+    int count = 0;
+    int bytes = version() == Version.HTTP_2 ? 0 : target.length();
+    for (Map.Entry<CharSequence, CharSequence> header : headers()) {
+      count++;
+      bytes += Connection.ENTRY_BYTES + header.getKey().length() + header.getValue().length();
+    }
+    weight = 1 + bytes / HEADER_BYTES_PER_STREAM;
+    return count <= MAX_HEADERS;
+  }
+
+  void admitted(RequestMemory memory) {
+    account = memory.account(client());
+    isRepeatable = false;
+  }
+
+  void refuse(int status, String detail) {
+    closeAfterResponse();
+    connection.dispatcher.refuse(this, status, detail);
+  }
+
+  public void setHandler(Handler handler) {
+    this.handler = handler;
+  }
+
+  Handler handler() {
+    return handler;
+  }
+
+  /** Sets whether the client may send the request again without applying a write twice. */
+  public void setRepeatable(boolean isRepeatable) {
+    this.isRepeatable = isRepeatable;
+  }
+
+  /**
+   * Sets whether the request only waits for an event. Its connection may then be evicted.
+   * Thread-safe.
+   */
+  public void setWaiting(boolean isWaiting) {
+    this.isWaiting = isWaiting;
+  }
+
+  public boolean isWaiting() {
+    return isWaiting;
+  }
+
+  /** Whether the server only waits for an event, or for the body of an HTTP/1 request. */
+  boolean isEvictable() {
+    return isWaiting || (version() != Version.HTTP_2 && !body.isComplete());
+  }
+
+  // The memory of the request
+
+  RequestMemory.Account account() {
+    return Objects.requireNonNull(account, "the request has not been admitted");
+  }
+
+  /**
+   * Acquires memory until it is released or the exchange is done. Evicts stalled requests if
+   * necessary. Returns false if there is no room.
+   */
+  public boolean hold(long bytes) {
+    while (!account().hold(bytes)) {
+      if (!connection.table.evictStalled(this)) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  public void release(long bytes) {
+    account().count(-bytes);
+  }
+
+  /** Releases all memory of the request, because nothing refers to its content any longer. */
+  public void releaseAll() {
+    if (account != null) {
+      body.discard();
+      account.close();
+    }
+  }
+
+  /** Keeps the request's memory counted until {@link #endWork}, even if the client disconnects. */
+  public void beginWork() {
+    work++;
+  }
+
+  public void endWork() {
+    if (--work == 0 && isClosed) {
+      releaseAll();
+    }
+  }
+
+  /** Asks the client for the body, if it is waiting for that. */
+  abstract void requestBody();
+
+  /** Lets the client send the body with up to the given number of bytes in flight; 0 pauses it. */
+  abstract void allow(int bytes);
+
+  // The response
+
+  /** Sets the status, which is 200 by default. */
+  public Exchange status(int code) {
+    status = code;
+    return this;
+  }
+
+  /** Adds a response header. The length of an HTTP/1 body is added if it is known in time. */
+  public Exchange addHeader(CharSequence name, CharSequence value) {
+    responseHeaders.add(name);
+    responseHeaders.add(value);
+    return this;
+  }
+
+  /** Closes an HTTP/1 connection after this response, without waiting for the rest of the body. */
+  public abstract void closeAfterResponse();
+
+  /** Writes each queued response as one chunk, because some clients parse chunks separately. */
+  public void keepResponsesApart() {
+    joinsResponses = false;
+  }
+
+  /** Whether part of the response has been queued or written, so that the status is final. */
+  public boolean hasBegun() {
+    return hasWrittenHead || !queue.isEmpty();
+  }
+
+  /**
+   * Queues bytes of the response. The array is not copied, and must not change.
+   *
+   * @param memory the memory reserved for the bytes, which is released once they are written; null
+   *     for a small response. If other requests need the memory while the client does not read, the
+   *     exchange is aborted
+   * @return completes when the bytes have been written or dropped
+   */
+  public CompletionStage<Void> send(byte[] bytes, MemoryBudget.@Nullable Reservation memory) {
+    Queued next = new Queued(bytes, memory);
+    if (isComplete || isClosed) {
+      next.release();
+      return next.done;
+    }
+    if (!isUnread()) {
+      markProgress();
+    }
+    queue.add(next);
+    if (memory == null) {
+      next.count(QUEUED_OVERHEAD_BYTES + bytes.length);
+    } else {
+      memory.evictBy(this::abort, this::progressAt);
+    }
+    writeSoon();
+    return next.done;
+  }
+
+  /** Ends the response after the queued bytes. */
+  public void end() {
+    end(List.of());
+  }
+
+  /**
+   * Ends the response after the queued bytes. Further calls do nothing.
+   *
+   * @param trailers names and values in turn; only for HTTP/2
+   */
+  public void end(List<CharSequence> trailers) {
+    if (!isComplete) {
+      isComplete = true;
+      this.trailers = trailers;
+      if (!isUnread()) {
+        markProgress();
+      }
+      writeSoon();
+    }
+  }
+
+  /** Sends a whole small response. */
+  public void respond(int status, String contentType, byte[] content) {
+    status(status).addHeader("Content-Type", contentType).send(content, null);
+    end();
+  }
+
+  /** Drops the queued responses, except one that has been written in part. */
+  public void dropQueued() {
+    while (!queue.isEmpty() && queue.getLast().passed == 0) {
+      queue.removeLast().release();
+    }
+  }
+
+  /**
+   * Drops the unwritten rest of the only queued piece, so that its memory can be released. The
+   * caller must send that rest again.
+   *
+   * @return the number of bytes that were dropped
+   */
+  public int withdraw() {
+    Queued piece = queue.peek();
+    if (piece == null) {
+      return 0;
+    }
+    int rest = piece.bytes.length - piece.passed;
+    piece.bytes = new byte[0];
+    piece.passed = 0;
+    piece.count(QUEUED_OVERHEAD_BYTES + Math.max(0, writing));
+    return rest;
+  }
+
+  /** The size of the small responses that have not been written yet. */
+  public long unsent() {
+    return unsent;
+  }
+
+  private void countUnsent(long bytes) {
+    unsent += bytes;
+    connection.table.countUnsent(bytes);
+  }
+
+  /** Whether part of the response has not been written yet. */
+  public boolean isUnread() {
+    return isWriting() || !queue.isEmpty();
+  }
+
+  boolean isWriting() {
+    return writing >= 0;
+  }
+
+  /** Whether the whole response has been written. */
+  boolean isSent() {
+    return isSent;
+  }
+
+  private void writeSoon() {
+    if (!isScheduled && !isWriting() && !hasEnded && (isComplete || !queue.isEmpty())) {
+      isScheduled = true;
+      connection.writeSoon(this);
+    }
+  }
+
+  /** Writes part of a large response, or several small responses at once. */
+  void writeNow() {
+    if (!hasEnded) {
+      handler.beforeWrite();
+    }
+    isScheduled = false;
+    if (hasEnded || (queue.isEmpty() && !isComplete)) {
+      return;
+    }
+    if (!hasWrittenHead) {
+      hasWrittenHead = true;
+      writeHead(
+          status, responseHeaders, isComplete && joinsResponses ? queued(Long.MAX_VALUE) : -1);
+    }
+    int size =
+        (int) (joinsResponses || queue.isEmpty() ? queued(partBytes()) : queue.peek().bytes.length);
+    ByteBuf part = connection.channel.alloc().ioBuffer(size, size);
+    List<Queued> whole = new ArrayList<>(1);
+    for (Queued next = queue.peek(); next != null; next = queue.peek()) {
+      int length = Math.min(part.writableBytes(), next.bytes.length - next.passed);
+      part.writeBytes(next.bytes, next.passed, length);
+      next.passed += length;
+      if (next.passed < next.bytes.length) {
+        break;
+      }
+      whole.add(queue.remove());
+    }
+    boolean isLast = isComplete && queue.isEmpty();
+    writing = size;
+    if (isLast) {
+      ended();
+    }
+    writeBody(part, isLast, trailers)
+        .addListener(result -> written(whole, isLast, result.isSuccess()));
+  }
+
+  /** The number of unwritten bytes in the queue, up to the given limit. */
+  private long queued(long limit) {
+    long bytes = 0;
+    for (Queued each : queue) {
+      bytes += each.bytes.length - each.passed;
+      if (bytes >= limit) {
+        return limit;
+      }
+    }
+    return bytes;
+  }
+
+  private void written(List<Queued> whole, boolean isLast, boolean hasSucceeded) {
+    writing = -1;
+    isSent = isLast && hasSucceeded;
+    markProgress();
+    if (!hasSucceeded) {
+      abort();
+    }
+    whole.forEach(Queued::release);
+    if (isSent) {
+      finishIfDone();
+    } else if (!hasEnded) {
+      handler.written();
+      writeSoon();
+    }
+  }
+
+  /** Maximum size of one write. */
+  abstract int partBytes();
+
+  /**
+   * @param length the length of the whole body; -1 if it is not known yet
+   */
+  abstract void writeHead(int status, List<CharSequence> headers, long length);
+
+  abstract ChannelFuture writeBody(ByteBuf bytes, boolean isLast, List<CharSequence> trailers);
+
+  // Progress and the end
+
+  /** The {@link System#nanoTime} at which the client last sent or received data. */
+  public long progressAt() {
+    return progressAt;
+  }
+
+  void markProgress() {
+    progressAt = System.nanoTime();
+  }
+
+  /** A client that keeps sending while it reads nothing makes no progress. */
+  void markInput() {
+    if (work == 0 && !isUnread()) {
+      markProgress();
+    }
+  }
+
+  /** Whether the client has neither sent nor received data for the given time. */
+  public boolean isSilentFor(Duration time) {
+    return System.nanoTime() - progressAt > time.toNanos();
+  }
+
+  /**
+   * Whether the exchange waits for the client to finish. The client of an open-ended response may
+   * stop reading indefinitely; it is disconnected only when other requests need the memory.
+   */
+  boolean awaitsClient() {
+    return isComplete || (isUnread() && !handler.isLasting());
+  }
+
+  /** Ends the exchange immediately, and drops the response that the client has not read. */
+  public void abort() {
+    if (!isClosed) {
+      closed();
+      reset(isRepeatable);
+    }
+  }
+
+  abstract void reset(boolean isRepeatable);
+
+  /** Closes the exchange if both the request and the response have been transferred. */
+  abstract void finishIfDone();
+
+  private void ended() {
+    if (!hasEnded) {
+      hasEnded = true;
+      handler.ended();
+      body.breakOff();
+    }
+  }
+
+  /** Releases everything. Further calls do nothing. */
+  void closed() {
+    if (isClosed) {
+      return;
+    }
+    isClosed = true;
+    connection.table.closed(this);
+    ended();
+    while (!queue.isEmpty()) {
+      queue.remove().release();
+    }
+    countUnsent(-unsent); // A write in progress may take a long time to fail.
+    if (work == 0) {
+      releaseAll();
+    } else if (account != null) {
+      // The unfinished work still refers to this exchange and to its connection.
+      account.count((long) ClientLimits.STREAM_BYTES * weight + ClientLimits.CONNECTION_BYTES);
+    }
+  }
+}

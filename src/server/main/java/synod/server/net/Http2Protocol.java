@@ -1,0 +1,320 @@
+package synod.server.net;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.handler.codec.http.HttpHeaderNames;
+import io.netty.handler.codec.http.HttpResponseStatus;
+import io.netty.handler.codec.http2.AbstractHttp2ConnectionHandlerBuilder;
+import io.netty.handler.codec.http2.DefaultHttp2Connection;
+import io.netty.handler.codec.http2.DefaultHttp2RemoteFlowController;
+import io.netty.handler.codec.http2.Http2CodecUtil;
+import io.netty.handler.codec.http2.Http2Connection;
+import io.netty.handler.codec.http2.Http2ConnectionDecoder;
+import io.netty.handler.codec.http2.Http2ConnectionEncoder;
+import io.netty.handler.codec.http2.Http2ConnectionHandler;
+import io.netty.handler.codec.http2.Http2Error;
+import io.netty.handler.codec.http2.Http2EventAdapter;
+import io.netty.handler.codec.http2.Http2Exception;
+import io.netty.handler.codec.http2.Http2Headers;
+import io.netty.handler.codec.http2.Http2LocalFlowController;
+import io.netty.handler.codec.http2.Http2Settings;
+import io.netty.handler.codec.http2.Http2Stream;
+import io.netty.handler.codec.http2.ReadOnlyHttp2Headers;
+import io.netty.handler.codec.http2.UniformStreamByteDistributor;
+import io.netty.util.AsciiString;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/** HTTP/2, in which each stream is one exchange. Confined to the event loop. */
+final class Http2Protocol extends Http2ConnectionHandler implements Connection.Protocol {
+  /**
+   * The flow control window shared by all streams of a connection. Input is consumed as it arrives,
+   * so only the windows of the streams limit memory.
+   */
+  private static final int CONNECTION_WINDOW_BYTES = 16 << 20;
+
+  /** Maximum size of a request's headers, which allows for a percent-encoded key of 4 KiB. */
+  private static final int MAX_HEADER_BYTES = 16 << 10;
+
+  private static final int PART_BYTES = 64 << 10;
+
+  private final Connection connection;
+  private final Http2Connection.PropertyKey call = connection().newKey();
+
+  private Http2Protocol(
+      Connection connection,
+      Http2ConnectionDecoder decoder,
+      Http2ConnectionEncoder encoder,
+      Http2Settings settings) {
+    super(decoder, encoder, settings);
+    this.connection = connection;
+    Frames frames = new Frames();
+    decoder.frameListener(frames);
+    connection().addListener(frames);
+  }
+
+  /** Adds the handler of this protocol after the given handler. */
+  static Http2Protocol install(Connection connection, ChannelHandlerContext before) {
+    Http2Protocol protocol = new Builder(connection).build();
+    before.pipeline().addAfter(before.name(), null, protocol);
+    protocol.setWindow(protocol.connection().connectionStream(), CONNECTION_WINDOW_BYTES);
+    connection.table.established(connection);
+    return protocol;
+  }
+
+  private static final class Builder
+      extends AbstractHttp2ConnectionHandlerBuilder<Http2Protocol, Builder> {
+    private final Connection client;
+
+    Builder(Connection client) {
+      this.client = client;
+    }
+
+    @Override
+    protected Http2Protocol build() {
+      Http2Connection streams = new DefaultHttp2Connection(true);
+      // The default distributor keeps a tree of priorities, which gRPC does not use.
+      UniformStreamByteDistributor distributor = new UniformStreamByteDistributor(streams);
+      distributor.minAllocationChunk(Http2CodecUtil.DEFAULT_MAX_FRAME_SIZE);
+      streams.remote().flowController(new DefaultHttp2RemoteFlowController(streams, distributor));
+      connection(streams);
+      initialSettings(
+          new Http2Settings()
+              .maxConcurrentStreams(client.table.maxStreamsPerConnection)
+              .maxHeaderListSize(MAX_HEADER_BYTES));
+      // Clients cancel calls routinely, so resets are not limited. A cancelled call still counts
+      // against the limits until its work is done, and the connection's unread output is limited.
+      decoderEnforceMaxRstFramesPerWindow(0, 0);
+      encoderEnforceMaxRstFramesPerWindow(0, 0);
+      return super.build();
+    }
+
+    @Override
+    protected Http2Protocol build(
+        Http2ConnectionDecoder decoder, Http2ConnectionEncoder encoder, Http2Settings settings) {
+      return new Http2Protocol(client, decoder, encoder, settings);
+    }
+  }
+
+  @Override
+  public long bufferedBytes() {
+    return internalBuffer().capacity();
+  }
+
+  /** Netty sends GOAWAY, and closes the connection after its last stream. */
+  @Override
+  public void drain() {
+    connection.channel.close();
+  }
+
+  /** Netty would only answer an internal error with GOAWAY, without logging it. */
+  @Override
+  protected void onConnectionError(
+      ChannelHandlerContext context,
+      boolean isOutbound,
+      Throwable cause,
+      @Nullable Http2Exception protocolError) {
+    if (protocolError == null) {
+      connection.failed(cause);
+    } else {
+      super.onConnectionError(context, isOutbound, cause, protocolError);
+    }
+  }
+
+  /** Netty refills a window up to its initial size, so this method adjusts the initial size. */
+  private void setWindow(Http2Stream stream, int bytes) {
+    Http2LocalFlowController flow = decoder().flowController();
+    try {
+      flow.incrementWindowSize(stream, bytes - flow.initialWindowSize(stream));
+      connection.flushSoon();
+    } catch (Http2Exception e) {
+      connection.failed(e);
+    }
+  }
+
+  private @Nullable Call call(@Nullable Http2Stream stream) {
+    return stream == null ? null : stream.getProperty(call);
+  }
+
+  private final class Frames extends Http2EventAdapter {
+    @Override
+    public void onHeadersRead(
+        ChannelHandlerContext context,
+        int id,
+        Http2Headers headers,
+        int dependency,
+        short weight,
+        boolean isExclusive,
+        int padding,
+        boolean isLast) {
+      Http2Stream stream = connection().stream(id);
+      Call exchange = call(stream);
+      if (exchange == null) {
+        exchange = new Call(context, stream, headers);
+        stream.setProperty(call, exchange);
+        connection.table.admit(exchange);
+      }
+      if (isLast) {
+        exchange.body().end();
+      }
+    }
+
+    @Override
+    public int onDataRead(
+        ChannelHandlerContext context, int id, ByteBuf bytes, int padding, boolean isLast) {
+      int consumed = bytes.readableBytes() + padding;
+      Call exchange = call(connection().stream(id));
+      if (exchange != null) {
+        exchange.body().receive(bytes);
+        if (isLast) {
+          exchange.body().end();
+        }
+      }
+      return consumed;
+    }
+
+    @Override
+    public void onStreamClosed(Http2Stream stream) {
+      Call exchange = stream.removeProperty(call);
+      if (exchange != null) {
+        exchange.closed();
+      }
+    }
+  }
+
+  /** The exchange on one stream. */
+  private final class Call extends Exchange {
+    private final ChannelHandlerContext context;
+    private final Http2Stream stream;
+    private final Http2Headers headers;
+
+    /** Headers that are written with the first part of the response; null at other times. */
+    private @Nullable Http2Headers head;
+
+    Call(ChannelHandlerContext context, Http2Stream stream, Http2Headers headers) {
+      // A CONNECT request has no target.
+      super(
+          Http2Protocol.this.connection,
+          Objects.toString(headers.method(), ""),
+          Objects.toString(headers.path(), ""));
+      this.context = context;
+      this.stream = stream;
+      this.headers = headers;
+    }
+
+    @Override
+    public Version version() {
+      return Version.HTTP_2;
+    }
+
+    @Override
+    public @Nullable String header(CharSequence name) {
+      AsciiString lower = AsciiString.of(name).toLowerCase();
+      CharSequence value = headers.get(lower);
+      if (value == null && lower.equals(HttpHeaderNames.HOST)) {
+        value = headers.authority();
+      }
+      return value == null ? null : value.toString();
+    }
+
+    @Override
+    Iterable<Map.Entry<CharSequence, CharSequence>> headers() {
+      return headers;
+    }
+
+    /** Other requests share the connection, so it stays open. */
+    @Override
+    public void closeAfterResponse() {}
+
+    @Override
+    void requestBody() {
+      if (headers.contains(HttpHeaderNames.EXPECT)) {
+        write(
+            ReadOnlyHttp2Headers.serverHeaders(false, HttpResponseStatus.CONTINUE.codeAsText()),
+            false);
+        connection.flushSoon();
+      }
+    }
+
+    @Override
+    void allow(int bytes) {
+      if (stream.state().remoteSideOpen()) {
+        setWindow(stream, bytes);
+      }
+    }
+
+    @Override
+    int partBytes() {
+      return PART_BYTES;
+    }
+
+    @Override
+    void writeHead(int status, List<CharSequence> headers, long length) {
+      head =
+          ReadOnlyHttp2Headers.serverHeaders(
+              false, HttpResponseStatus.valueOf(status).codeAsText(), encoded(headers));
+    }
+
+    @Override
+    ChannelFuture writeBody(ByteBuf bytes, boolean isLast, List<CharSequence> trailers) {
+      boolean hasTrailers = isLast && !trailers.isEmpty();
+      boolean hasData = bytes.isReadable() && !isHead();
+      Http2Headers first = head;
+      head = null;
+      if (!hasData) {
+        bytes.release();
+      }
+      ChannelFuture written = context.newSucceededFuture();
+      if (first != null) {
+        written = write(first, isLast && !hasData && !hasTrailers);
+      }
+      if (hasData || (first == null && isLast && !hasTrailers)) {
+        ByteBuf data = hasData ? bytes : context.alloc().buffer(0);
+        written =
+            encoder()
+                .writeData(
+                    context, stream.id(), data, 0, isLast && !hasTrailers, context.newPromise());
+      }
+      return hasTrailers
+          ? write(ReadOnlyHttp2Headers.trailers(false, encoded(trailers)), true)
+          : written;
+    }
+
+    private ChannelFuture write(Http2Headers frame, boolean isLast) {
+      return encoder().writeHeaders(context, stream.id(), frame, 0, isLast, context.newPromise());
+    }
+
+    private static AsciiString[] encoded(List<CharSequence> headers) {
+      AsciiString[] encoded = new AsciiString[headers.size()];
+      for (int i = 0; i < encoded.length; i += 2) {
+        encoded[i] = AsciiString.of(headers.get(i)).toLowerCase();
+        encoded[i + 1] = AsciiString.of(headers.get(i + 1));
+      }
+      return encoded;
+    }
+
+    /** Netty closes the stream once both sides have ended it. */
+    @Override
+    void finishIfDone() {}
+
+    /**
+     * A gRPC client sees UNAVAILABLE and retries, or sees INTERNAL if a write may have been
+     * applied. CANCEL is never used, because etcd's clients abandon a watch when they receive it.
+     */
+    @Override
+    void reset(boolean isRepeatable) {
+      if (stream.state() != Http2Stream.State.CLOSED) {
+        Http2Error error =
+            isSent()
+                ? Http2Error.NO_ERROR
+                : isRepeatable ? Http2Error.REFUSED_STREAM : Http2Error.INTERNAL_ERROR;
+        resetStream(context, stream.id(), error.code(), context.newPromise());
+        stream.close(); // Otherwise Netty keeps the stream until the client reads the reset.
+        connection.flushSoon();
+      }
+    }
+  }
+}

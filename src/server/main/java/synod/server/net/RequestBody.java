@@ -1,0 +1,203 @@
+package synod.server.net;
+
+import io.netty.buffer.ByteBuf;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
+import synod.server.RequestMemory;
+
+/**
+ * The bytes of a request's body that have arrived and have not been parsed. They count against the
+ * exchange's memory. While nobody reads the body, it is discarded, so that a client whose request
+ * was rejected can finish sending and then read the error. Confined to the event loop.
+ */
+public final class RequestBody {
+  /** Maximum number of bytes that are discarded before the exchange is aborted. */
+  public static final int MAX_DISCARDED_BYTES = 8 << 20;
+
+  private static final byte[] EMPTY = {};
+
+  /** Why a body could not be read. */
+  public enum Failure {
+    TOO_LARGE,
+    NO_MEMORY,
+    /** The rest of the body is missing or malformed. */
+    BROKEN
+  }
+
+  /** Is notified as a body arrives. */
+  public interface Reader {
+    /** Called when more bytes have arrived, or when the body is complete. */
+    void arrived();
+
+    /** Called at most once. The body is discarded from then on. */
+    void failed(Failure failure);
+  }
+
+  private final Exchange exchange;
+  private @Nullable Reader reader;
+  private int limit;
+
+  private byte[] bytes = EMPTY;
+  private int start;
+  private int end;
+
+  private long discarded;
+  private boolean isComplete;
+  private boolean hasReserved;
+
+  RequestBody(Exchange exchange) {
+    this.exchange = exchange;
+  }
+
+  /**
+   * Starts reading. Must be called before the handler of the request returns.
+   *
+   * @param limit the maximum number of unparsed bytes
+   */
+  public void read(int limit, Reader reader) {
+    this.limit = limit;
+    this.reader = reader;
+    exchange.requestBody();
+  }
+
+  /** Whether the client has sent the whole body. */
+  public boolean isComplete() {
+    return isComplete;
+  }
+
+  /** The number of unparsed bytes. */
+  public int length() {
+    return end - start;
+  }
+
+  /** Returns the unparsed bytes without copying them. They are valid until the body changes. */
+  public ByteBuffer view() {
+    return ByteBuffer.wrap(bytes, start, length()).slice();
+  }
+
+  /** Discards parsed bytes, and frees the buffer if it becomes empty. */
+  public void skip(int count) {
+    start += count;
+    if (start == end) {
+      exchange.release(bytes.length);
+      clear();
+    }
+  }
+
+  /** Removes the unparsed bytes and stops reading. The exchange continues to hold their memory. */
+  public byte[] take() {
+    byte[] all = length() == bytes.length ? bytes : Arrays.copyOfRange(bytes, start, end);
+    clear();
+    discard();
+    return all;
+  }
+
+  private void clear() {
+    bytes = EMPTY;
+    start = 0;
+    end = 0;
+  }
+
+  /** Stops reading, and discards the rest of the body. */
+  public void discard() {
+    reader = null;
+    if (bytes.length > 0) {
+      skip(length());
+    }
+    if (isWaiting()) {
+      exchange.account().endReservation();
+      exchange.allow(RequestMemory.LARGE_BYTES);
+    }
+  }
+
+  /**
+   * If the request is large, pauses the client until there is memory for the whole request. Bytes
+   * that are already in flight still arrive, and other streams of the connection are not affected.
+   * Only the first call with a large length has an effect.
+   *
+   * @param length the declared length of the request
+   * @param memory the bytes to reserve, which may include the parsed form of the request
+   */
+  public void expect(int length, long memory) {
+    if (hasReserved || reader == null || isComplete || length <= RequestMemory.LARGE_BYTES) {
+      return;
+    }
+    hasReserved = true;
+    exchange.allow(0);
+    exchange
+        .account()
+        .reserve(
+            memory,
+            isGranted -> {
+              exchange.allow(length);
+              exchange.markProgress();
+              if (!isGranted || !growTo(length)) {
+                fail(Failure.NO_MEMORY);
+              }
+            });
+  }
+
+  /** Whether the client is paused until there is memory for its request. */
+  public boolean isWaiting() {
+    return hasReserved && exchange.account().isWaiting();
+  }
+
+  void receive(ByteBuf more) {
+    int count = more.readableBytes();
+    if (reader != null && count > limit - length()) {
+      fail(Failure.TOO_LARGE);
+    }
+    // Grow by 25%: doubling would let a large request use twice its share of memory.
+    if (reader != null
+        && end + count > bytes.length
+        && !growTo(length() + Math.max(count, length() / 4))) {
+      fail(Failure.NO_MEMORY);
+    }
+    if (reader == null) {
+      discarded += count;
+      if (discarded > MAX_DISCARDED_BYTES) {
+        exchange.abort();
+      }
+    } else if (count > 0) {
+      more.readBytes(bytes, end, count);
+      end += count;
+      exchange.markInput();
+      reader.arrived();
+    }
+  }
+
+  /** Grows the buffer to the given capacity in bytes. Returns false if there is no memory. */
+  private boolean growTo(int capacity) {
+    if (start + capacity > bytes.length) {
+      if (capacity <= bytes.length) {
+        exchange.release(bytes.length - capacity);
+      } else if (!exchange.hold(capacity - bytes.length)) {
+        return false;
+      }
+      bytes = Arrays.copyOfRange(bytes, start, start + capacity);
+      end -= start;
+      start = 0;
+    }
+    return true;
+  }
+
+  void end() {
+    isComplete = true;
+    if (reader != null) {
+      reader.arrived();
+    }
+  }
+
+  void breakOff() {
+    fail(Failure.BROKEN);
+  }
+
+  private void fail(Failure failure) {
+    Reader failing = reader;
+    discard();
+    if (failing != null) {
+      failing.failed(failure);
+    }
+  }
+}

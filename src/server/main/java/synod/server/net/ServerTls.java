@@ -1,0 +1,121 @@
+package synod.server.net;
+
+import io.netty.handler.ssl.SslHandler;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.security.GeneralSecurityException;
+import java.security.cert.Certificate;
+import java.security.cert.CertificateException;
+import java.security.cert.X509Certificate;
+import java.util.Arrays;
+import java.util.concurrent.Executor;
+import javax.net.ssl.KeyManager;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLParameters;
+import javax.net.ssl.SSLPeerUnverifiedException;
+import javax.net.ssl.SSLSession;
+import javax.net.ssl.SSLSocket;
+import javax.net.ssl.TrustManager;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import synod.node.security.ClientTls;
+
+/** Applies {@link ClientTls} to connections. The cryptography of handshakes runs off the loop. */
+final class ServerTls {
+  private static final Logger LOG = LoggerFactory.getLogger(ServerTls.class);
+
+  private static final int WARM_UP_TIMEOUT_MILLIS = 10_000;
+
+  private final ClientTls settings;
+  private final Executor handshakes;
+  private final SSLContext context;
+  private final SSLParameters parameters = new SSLParameters();
+
+  ServerTls(ClientTls settings, Executor handshakes) {
+    this.settings = settings;
+    this.handshakes = handshakes;
+    try {
+      context = SSLContext.getInstance("TLS");
+      context.init(new KeyManager[] {settings.keys()}, new TrustManager[] {settings}, null);
+    } catch (GeneralSecurityException e) {
+      throw new IllegalStateException("every Java platform has TLS", e);
+    }
+    ClientTls.Policy policy = settings.policy();
+    parameters.setProtocols(policy.protocols().toArray(String[]::new));
+    if (!policy.cipherSuites().isEmpty()) {
+      parameters.setCipherSuites(policy.cipherSuites().toArray(String[]::new));
+    }
+    parameters.setApplicationProtocols(new String[] {"h2", "http/1.1", "http/1.0"});
+    if (policy.requiresCertificate()) {
+      parameters.setNeedClientAuth(true);
+    } else {
+      parameters.setWantClientAuth(settings.hasCa()); // A certificate can identify a user.
+    }
+  }
+
+  Handler newHandler() {
+    SSLEngine engine = context.createSSLEngine();
+    engine.setUseClientMode(false);
+    engine.setSSLParameters(parameters);
+    return new Handler(engine);
+  }
+
+  /**
+   * Begins a handshake with this server. The JVM's first handshake takes a second of CPU time, and
+   * a client might time out before it completes. Blocks.
+   */
+  void warmUp(InetSocketAddress address) {
+    try (SSLSocket socket = (SSLSocket) context.getSocketFactory().createSocket()) {
+      socket.setSoTimeout(WARM_UP_TIMEOUT_MILLIS);
+      socket.connect(address, WARM_UP_TIMEOUT_MILLIS);
+      socket.startHandshake();
+    } catch (IOException expected) {
+      // The context trusts no server, so the handshake ends after the server's part.
+    }
+  }
+
+  /** The TLS of one connection. Confined to the event loop. */
+  final class Handler extends SslHandler {
+    /** The session and the CAs of the last successful check. Renegotiation replaces the session. */
+    private @Nullable SSLSession checkedSession;
+
+    private @Nullable Object checkedTrust;
+
+    private Handler(SSLEngine engine) {
+      super(engine, handshakes);
+    }
+
+    long bufferedBytes() {
+      return internalBuffer().capacity();
+    }
+
+    /**
+     * Whether the client's certificate, if it has one, is still trusted. The handshake alone is not
+     * sufficient: a resumed session skips the check, and a connection may stay open for months.
+     */
+    boolean isTrusted(String address) {
+      SSLSession session = engine().getSession();
+      Object trust = settings.trustVersion();
+      if (session == checkedSession && trust.equals(checkedTrust)) {
+        return true;
+      }
+      try {
+        Certificate[] chain = session.getPeerCertificates();
+        settings.checkClientTrusted(
+            Arrays.copyOf(chain, chain.length, X509Certificate[].class), "UNKNOWN");
+      } catch (SSLPeerUnverifiedException e) {
+        // The handshake has already refused a client that lacks a required certificate.
+      } catch (CertificateException e) {
+        if (checkedSession != null) {
+          LOG.info("closed the connection from {}: {}", address, e.getMessage());
+        }
+        return false;
+      }
+      checkedSession = session;
+      checkedTrust = trust;
+      return true;
+    }
+  }
+}

@@ -1,0 +1,130 @@
+package synod.server.net;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.embedded.EmbeddedChannel;
+import java.net.InetSocketAddress;
+import java.net.SocketAddress;
+import java.time.Duration;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import synod.server.EventLoop;
+import synod.server.RequestMemory;
+
+/** The real server without sockets or threads: everything runs on the calling thread. */
+public final class FakeNetwork implements Dispatcher {
+  private static final ClientLimits LIMITS =
+      new ClientLimits(8 << 20, 16 << 20, 3 << 20, 4 << 20, 20_000);
+
+  private final EmbeddedChannel host = new EmbeddedChannel();
+  public final EventLoop loop = new EventLoop(host.eventLoop());
+  public final RequestMemory memory;
+  private final Connections connections;
+  private Consumer<Exchange> api = exchange -> exchange.end();
+
+  /**
+   * @param requestBytes the memory for all requests
+   */
+  public FakeNetwork(long requestBytes) {
+    memory = new RequestMemory(requestBytes);
+    connections = new Connections(loop, LIMITS, memory, Long.MAX_VALUE);
+  }
+
+  /** Returns the exchange for a request's head, or null if the server refuses that request. */
+  public static Exchange exchange(String head) {
+    FakeNetwork network = new FakeNetwork(1 << 20);
+    Exchange[] admitted = {null};
+    network.serve(exchange -> admitted[0] = exchange);
+    network.connect("127.0.0.1").send(head + "\r\n\r\n").close();
+    return admitted[0];
+  }
+
+  public void serve(Consumer<Exchange> api) {
+    this.api = api;
+  }
+
+  public Client connect(String address) {
+    return new Client(new InetSocketAddress(address, 1));
+  }
+
+  /** Lets time pass for the timers of the event loop. */
+  public void advance(Duration time) {
+    host.advanceTimeBy(time.toNanos(), TimeUnit.NANOSECONDS);
+    run();
+  }
+
+  private void run() {
+    do {
+      host.runPendingTasks();
+    } while (host.hasPendingTasks());
+  }
+
+  @Override
+  public void identify(Exchange exchange) {
+    exchange.identify(null, true, Exchange.Kind.CLIENT);
+  }
+
+  @Override
+  public void handle(Exchange exchange) {
+    api.accept(exchange);
+  }
+
+  @Override
+  public void refuse(Exchange exchange, int status, String detail) {
+    exchange.respond(status, "text/plain", detail.getBytes(ISO_8859_1));
+  }
+
+  /** One connection. */
+  public final class Client {
+    private final EmbeddedChannel channel;
+
+    private Client(InetSocketAddress address) {
+      channel =
+          new EmbeddedChannel() {
+            @Override
+            protected SocketAddress remoteAddress0() {
+              return address;
+            }
+          };
+      channel
+          .pipeline()
+          .addLast(new Connection(connections, channel, FakeNetwork.this, null, false));
+    }
+
+    public Client send(String bytes) {
+      if (isOpen()) {
+        channel.writeInbound(Unpooled.copiedBuffer(bytes, ISO_8859_1));
+      }
+      run();
+      return this;
+    }
+
+    /** Returns what the server has sent since the last call. */
+    public String received() {
+      run();
+      StringBuilder text = new StringBuilder();
+      for (ByteBuf part = channel.readOutbound(); part != null; part = channel.readOutbound()) {
+        text.append(part.toString(ISO_8859_1));
+        part.release();
+      }
+      return text.toString();
+    }
+
+    public boolean isOpen() {
+      return channel.isOpen();
+    }
+
+    /** Whether the server reads from this connection. */
+    public boolean isRead() {
+      return channel.config().isAutoRead();
+    }
+
+    public void close() {
+      channel.unsafe().close(channel.voidPromise());
+      channel.finishAndReleaseAll();
+      run();
+    }
+  }
+}

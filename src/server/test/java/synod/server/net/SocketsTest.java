@@ -1,0 +1,197 @@
+package synod.server.net;
+
+import static java.nio.charset.StandardCharsets.US_ASCII;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.net.SocketTimeoutException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import synod.http.ServerFixture;
+import synod.server.EventLoop;
+import synod.server.RequestMemory;
+import synod.wire.NodeLoop;
+
+/** No number of connections can use up the memory or the time of the event loop. */
+class SocketsTest implements Dispatcher {
+  private static final String REQUEST = "GET / HTTP/1.1\r\nHost: x\r\n\r\n";
+  private static final String UNANSWERED = "GET /wait HTTP/1.1\r\nHost: x\r\n\r\n";
+
+  private static final Duration SLOW = Duration.ofMillis(3);
+
+  private final NodeLoop thread = new NodeLoop("test");
+  private final EventLoop loop = new EventLoop(thread);
+  private final List<Socket> sockets = new ArrayList<>();
+  private final AtomicInteger slowRequests = new AtomicInteger();
+  private int port;
+
+  @BeforeEach
+  void listen() {
+    ClientLimits limits = new ClientLimits(32 << 20, 64 << 20, 3 << 20, 4 << 20, 20_000);
+    port =
+        new Server(loop, limits, new RequestMemory(1 << 20), Long.MAX_VALUE)
+            .listen(new InetSocketAddress("127.0.0.1", 0), Optional.empty(), false, this)
+            .toCompletableFuture()
+            .join()
+            .getPort();
+  }
+
+  @Override
+  public void identify(Exchange exchange) {
+    exchange.identify(null, true, Exchange.Kind.CLIENT);
+  }
+
+  @Override
+  public void handle(Exchange exchange) {
+    if (exchange.path().equals("/slow")) {
+      for (long since = System.nanoTime(); System.nanoTime() - since < SLOW.toNanos(); ) {
+        Thread.onSpinWait();
+      }
+      slowRequests.incrementAndGet();
+    }
+    if (!exchange.path().equals("/wait")) {
+      exchange.respond(200, "text/plain", new byte[] {'!'});
+    }
+  }
+
+  @Override
+  public void refuse(Exchange exchange, int status, String detail) {
+    exchange.status(status).end();
+  }
+
+  @AfterEach
+  void close() throws IOException {
+    for (Socket socket : sockets) {
+      socket.close();
+    }
+    thread.stop();
+  }
+
+  private Socket send(String text) throws IOException {
+    Socket socket = new Socket("127.0.0.1", port);
+    sockets.add(socket);
+    socket.setSoTimeout(20_000);
+    socket.getOutputStream().write(text.getBytes(US_ASCII));
+    return socket;
+  }
+
+  private static void assertServed(Socket socket) throws IOException {
+    socket.getOutputStream().write(REQUEST.getBytes(US_ASCII));
+    for (int next = 0; next != '!'; next = socket.getInputStream().read()) {
+      assertThat(next).as("the connection is open").isNotNegative();
+    }
+  }
+
+  private static boolean isClosed(Socket socket) {
+    try {
+      socket.setSoTimeout(1);
+      socket.getInputStream().readAllBytes();
+      return true;
+    } catch (SocketTimeoutException open) {
+      return false;
+    } catch (IOException reset) {
+      return true;
+    }
+  }
+
+  /** Each request is half a kilobyte long and takes about 16 KB of heap. */
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        REQUEST + "GET / HTTP/1.1\r\n",
+        "POST /wait HTTP/1.1\r\nHost: x\r\nTransfer-Encoding: chunked\r\n\r\n0\r\n"
+      })
+  void unfinishedHeadersCountWithTheirSizeOnTheHeap(String beginning) throws Exception {
+    Socket modest = send("");
+    assertServed(modest);
+    for (int i = 0; i < 500; i++) {
+      send(beginning + "a:b\r\n".repeat(99));
+    }
+    ServerFixture.await(() -> sockets.stream().skip(1).anyMatch(SocketsTest::isClosed));
+    assertServed(modest);
+  }
+
+  @Test
+  void aPipelinedRequestIsNotReadUntilThePreviousOneIsAnswered() {
+    FakeNetwork network = new FakeNetwork(1 << 20);
+    List<Exchange> open = new ArrayList<>();
+    network.serve(open::add);
+    FakeNetwork.Client client = network.connect("127.0.0.1").send(UNANSWERED.repeat(2));
+    assertThat(open).hasSize(1);
+    assertThat(client.isRead()).isFalse();
+
+    open.get(0).end();
+
+    assertThat(client.received()).startsWith("HTTP/1.1 200 ");
+    assertThat(open).hasSize(2);
+    assertThat(client.isRead()).isTrue();
+  }
+
+  @Test
+  void answeredRequestsNoLongerCount() throws IOException {
+    String large = "GET / HTTP/1.1\r\nHost: x\r\n" + "a:b\r\n".repeat(99) + "\r\n";
+    for (int i = 0; i < 500; i++) {
+      assertThat(send(large).getInputStream().readNBytes(12)).asString(US_ASCII).endsWith("200");
+    }
+    assertThat(sockets).noneMatch(SocketsTest::isClosed);
+  }
+
+  /** Each request takes more than the clients' share of a turn, on a machine of any speed. */
+  @Test
+  void timersRunBetweenTheRequestsOfAFlood() throws Exception {
+    int flood = 100;
+    for (int i = 0; i < flood; i++) {
+      assertServed(send(""));
+    }
+    CountDownLatch sent = new CountDownLatch(1);
+    CompletableFuture<Integer> mostInOneTurn = new CompletableFuture<>();
+    thread.submit(
+        () -> {
+          sent.await();
+          countPerTurn(slowRequests.get(), 0, flood, mostInOneTurn);
+          return null;
+        });
+    for (Socket socket : sockets) {
+      socket.getOutputStream().write(REQUEST.replace("/ ", "/slow ").getBytes(US_ASCII));
+    }
+    sent.countDown();
+
+    assertThat(mostInOneTurn.get(20, TimeUnit.SECONDS)).isBetween(1, 2);
+  }
+
+  private void countPerTurn(int before, int most, int total, CompletableFuture<Integer> result) {
+    int now = slowRequests.get();
+    if (before == total) {
+      result.complete(most);
+    } else {
+      loop.after(
+          Duration.ZERO, () -> countPerTurn(now, Math.max(most, now - before), total, result));
+    }
+  }
+
+  @Test
+  void theOldestSilentConnectionMakesRoomForANewOne() throws IOException {
+    Socket established = send("");
+    assertServed(established);
+    Socket oldest = send("");
+    for (int i = 0; i < 1024; i++) {
+      send("");
+    }
+
+    assertThat(oldest.getInputStream().read()).isEqualTo(-1);
+    assertServed(established);
+  }
+}
