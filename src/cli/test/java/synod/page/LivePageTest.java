@@ -187,7 +187,7 @@ class LivePageTest {
   void leasesAreShownWithTheirKeysWhileThereAreSome() throws Exception {
     open("n1");
     show("Locks");
-    send("POST", "n2", "/v1/leases?ttl=1h&id=5eed", "");
+    grant("5eed");
     send("PUT", "n2", "/v1/kv/worker?lease=5eed", "here");
     browser.await("leases", "5eed\\s*worker\\s*60 min\\s*60 min", TIMEOUT);
     show("Keys");
@@ -198,7 +198,7 @@ class LivePageTest {
     browser.id("put-value").sendKeys(" too");
     browser.id("put-save").click();
     browser.await("keys", "worker\\s*here too", TIMEOUT);
-    send("DELETE", "n2", "/v1/leases/5eed", "");
+    revoke("5eed");
     browser.await("!document.getElementById('keys').textContent.match(/here too/)", TIMEOUT);
     show("Locks");
     browser.await("leases", "^(?![^]*5eed)", TIMEOUT);
@@ -207,14 +207,14 @@ class LivePageTest {
   @Test
   void theOldestKeyOfAQueueIsShownAsItsHolder() throws Exception {
     for (String lease : List.of("b2", "a1")) {
-      send("POST", "n1", "/v1/leases?ttl=1h&id=" + lease, "");
+      grant(lease);
       put("n1", "backup%2F" + lease + "?lease=" + lease, "");
       put("n1", "primary%2F" + lease + "?lease=" + lease, "host-" + lease + ".");
     }
     open("n1");
     show("Locks");
     browser.await("locks", "backupLocklease b2[\\d,]+1primaryElectionhost-b2.[\\d,]+1$", TIMEOUT);
-    send("DELETE", "n1", "/v1/leases/b2", "");
+    revoke("b2");
     browser.await("locks", "backupLocklease a1[\\d,]+0primaryElectionhost-a1.[\\d,]+0$", TIMEOUT);
   }
 
@@ -599,6 +599,15 @@ class LivePageTest {
     send(
         HttpRequest.newBuilder(URI.create(cluster.node(node).url() + "/v1/kv/" + key))
             .PUT(HttpRequest.BodyPublishers.ofString(value)));
+  }
+
+  private static void grant(String lease) throws Exception {
+    send(
+        "POST", "n2", "/v3/lease/grant", "{\"TTL\":3600,\"ID\":" + Long.parseLong(lease, 16) + "}");
+  }
+
+  private static void revoke(String lease) throws Exception {
+    send("POST", "n2", "/v3/lease/revoke", "{\"ID\":" + Long.parseLong(lease, 16) + "}");
   }
 
   private static void send(String method, String node, String path, String json) throws Exception {

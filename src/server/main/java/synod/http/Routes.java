@@ -3,7 +3,6 @@ package synod.http;
 import static synod.server.Requirement.ADMIN;
 import static synod.server.Requirement.BACKUP;
 import static synod.server.Requirement.CHAOS;
-import static synod.server.Requirement.COMPACT;
 import static synod.server.Requirement.DISCOVER;
 import static synod.server.Requirement.INSPECT;
 import static synod.server.Requirement.MEMBERS;
@@ -37,14 +36,11 @@ import synod.http.io.Problem;
 import synod.http.io.RequestOptions;
 import synod.http.io.RequestTarget;
 import synod.http.kv.BatchHandler;
-import synod.http.kv.CompactHandler;
 import synod.http.kv.KeyHandler;
-import synod.http.kv.LeaseHandler;
 import synod.http.kv.ListHandler;
 import synod.http.kv.LoginHandler;
 import synod.http.kv.Reads;
 import synod.http.kv.SessionHandler;
-import synod.http.kv.TransactionHandler;
 import synod.http.kv.WatchHandler;
 import synod.http.kv.Writes;
 import synod.http.live.ClusterView;
@@ -139,7 +135,7 @@ final class Routes {
     Writes writes = new Writes(shared.gateway(), memory(HeapBudget.PREVIOUS_VALUES));
     keys = new KeyHandler(reads, writes, bodies, options);
     addStore(reads, writes, watches);
-    addSessionsAndLeases(reads, writes);
+    addSessions(reads, writes);
     addAdministration(view);
     addLiveView(view, recent);
     addMonitoring(metrics, memory(HeapBudget.METRICS));
@@ -155,17 +151,13 @@ final class Routes {
     at("/v1/kv")
         .onRead(READ_KEYS, list::get, ListHandler.PARAMETERS)
         .on("DELETE", WRITE_KEYS, list::delete, Set.of("prefix", "from", "to", "timeout"));
-    TransactionHandler txn = new TransactionHandler(shared, bodies, options);
-    at("/v1/txn").on("POST", WRITE_KEYS, txn::handle, TIMEOUT);
     BatchHandler batch = new BatchHandler(shared, reads, writes, bodies, authorization);
     at("/v1/batch").on("POST", READ_KEYS, batch::handle, NO_PARAMETERS);
     WatchHandler watch = new WatchHandler(shared, watches);
     at("/v1/watch").on("GET", READ_KEYS, watch::handle, Set.of("prefix", "from"));
-    CompactHandler compact = new CompactHandler(writes, options);
-    at("/v1/compact").on("POST", COMPACT, compact::handle, Set.of("revision", "timeout"));
   }
 
-  private void addSessionsAndLeases(Reads reads, Writes writes) {
+  private void addSessions(Reads reads, Writes writes) {
     LoginHandler login = new LoginHandler(shared, authorization, options);
     at(LoginHandler.PATH).on("POST", NONE, login::handle, TIMEOUT);
     SessionHandler sessions = new SessionHandler(reads, writes, bodies, options);
@@ -174,14 +166,6 @@ final class Routes {
         .on("POST", WRITE_KEYS, sessions::open, Set.of("ttl", "timeout"));
     at("/v1/sessions/*").on("DELETE", WRITE_KEYS, sessions::close, TIMEOUT);
     at("/v1/sessions/*/keep-alive").on("POST", WRITE_KEYS, sessions::keepAlive, TIMEOUT);
-    LeaseHandler leases = new LeaseHandler(reads, writes, options);
-    at("/v1/leases")
-        .onRead(READ_KEYS, leases::list, RequestOptions.readAnd("after", "limit"))
-        .on("POST", WRITE_KEYS, leases::grant, Set.of("ttl", "id", "timeout"));
-    at("/v1/leases/*")
-        .onRead(READ_KEYS, leases::get, RequestOptions.readAnd("after", "limit"))
-        .on("DELETE", WRITE_KEYS, leases::revoke, TIMEOUT);
-    at("/v1/leases/*/keep-alive").on("POST", WRITE_KEYS, leases::renew, TIMEOUT);
   }
 
   private void addAdministration(ClusterView view) {

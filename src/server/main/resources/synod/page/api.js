@@ -6,7 +6,7 @@ const TOKEN = 'synod-token';
 /** A request that got an error response. */
 export class Refusal extends Error {
   constructor(status, problem) {
-    super(problem.detail ?? problem.title ?? `status ${status}`);
+    super(problem.detail ?? problem.title ?? problem.message ?? `status ${status}`);
     this.status = status;
   }
 }

@@ -177,17 +177,18 @@ class LargeAnswersTest {
   }
 
   @Test
-  void aTransactionOverHttpKeepsItsPreviousValuesBesideACompaction() throws Exception {
+  void aJsonTransactionKeepsItsPreviousValuesBesideACompaction() throws Exception {
     fill("http/", 'a', 0);
-    InputStream unread =
-        post("/v1/txn", "{\"then\":[{\"op\":\"delete\",\"prefix\":\"http/\",\"prev\":true}]}");
+    String delete =
+        "{'success':[{'request_delete_range':{'key':'%s','range_end':'%s','prev_kv':true}}]}"
+            .formatted(b64("http/"), b64("http0"));
+    InputStream unread = post("/v3/kv/txn", delete.replace('\'', '"'));
     compact(fill("http/", 'b', 0));
     fill("http/", 'c', 0);
 
-    JsonNode result = json(unread).at("/results/0");
-    assertThat(result.get("previous")).hasSize(KEYS);
-    assertThat(result.at("/previous/599/value64").binaryValue()[0]).isEqualTo((byte) 'a');
-    assertThat(result.get("more").asBoolean()).isFalse();
+    JsonNode previous = json(unread).at("/responses/0/response_delete_range/prev_kvs");
+    assertThat(previous).hasSize(KEYS);
+    assertThat(previous.at("/599/value").binaryValue()[0]).isEqualTo((byte) 'a');
   }
 
   @Test

@@ -41,12 +41,15 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.security.crypto.bcrypt.BCrypt;
+import synod.client.InternalClient;
 import synod.client.SynodClient;
 import synod.client.WriteResult;
 import synod.client.config.ClientSettings;
 import synod.endpoint.ClientEndpoint;
 import synod.etcd.admin.EtcdOptions;
 import synod.etcd.rpc.EtcdError;
+import synod.model.internal.Query;
+import synod.model.request.Operation;
 import synod.node.Synod;
 import synod.node.config.ConfigFiles;
 import synod.node.config.Ports;
@@ -257,9 +260,17 @@ class PermissionsTest {
     put("secret", 8);
     assertThat(error("lease/keepalive", "{'ID':8}", ann)).isEqualTo(DENIED);
     assertThat(error("lease/leases", "{}", ann)).isEqualTo(DENIED);
-    assertThat(send("/v1/leases", "", ann, BodyHandlers.ofString()).statusCode()).isEqualTo(403);
-    assertThat(send("/v1/leases/8/keep-alive", " ", ann, BodyHandlers.ofString()).statusCode())
-        .isEqualTo(403);
+    try (SynodClient client = client("ann")) {
+      assertThatThrownBy(() -> client.keepLease(8).await()).hasMessageContaining("roles");
+      Query list = new Query.ListLeases(0, 10);
+      assertThatThrownBy(
+              () ->
+                  InternalClient.operations(client)
+                      .read(new Operation.LinearizableRead(list), null, answer -> answer)
+                      .toCompletableFuture()
+                      .join())
+          .hasMessageContaining("roles");
+    }
   }
 
   @Test

@@ -55,7 +55,7 @@ class AbandonedRequestsHttpTest {
 
   @Test
   void aRequestCountsUntilItsHandlerIsDone() throws IOException {
-    String invalid = "GET /v1/leases/invalid";
+    String invalid = "GET /v1/kv?limit=0";
     CompletableFuture<Void> resumed = new CompletableFuture<>();
     server.gateway.answer =
         request -> {
@@ -87,13 +87,11 @@ class AbandonedRequestsHttpTest {
   }
 
   @Test
-  void listsOfLeasesAndSessionsWaitForMemory() {
+  void aListOfSessionsWaitsForMemory() {
     MemoryBudget budget = server.binding.resources().answers();
     MemoryBudget.Reservation all = budget.reserve(budget.size()).join();
-    assertThat(server.get("/v1/leases?timeout=300ms").status()).isEqualTo(503);
     assertThat(server.get("/v1/sessions?timeout=300ms").status()).isEqualTo(503);
     all.release();
-    assertThat(server.get("/v1/leases").status()).isEqualTo(200);
     assertThat(server.get("/v1/sessions").status()).isEqualTo(200);
   }
 }

@@ -90,7 +90,7 @@ class BadInputHttpTest {
         "POST   | /v1/kv/a        | GET, HEAD, PUT, DELETE",
         "PATCH  | /v1/kv/a        | GET, HEAD, PUT, DELETE",
         "PUT    | /v1/kv          | GET, HEAD, DELETE",
-        "GET    | /v1/txn         | POST",
+        "GET    | /v1/batch       | POST",
         "PUT    | /v1/sessions    | GET, HEAD, POST",
         "GET    | /v1/sessions/1-0 | DELETE",
         "PUT    | /v1/sessions/1-0/keep-alive | POST",
@@ -238,5 +238,24 @@ class BadInputHttpTest {
     byte[] tlsHello = {0x16, 0x03, 0x01, 0x02, 0x00, 0x01, 0x00, 0x01, (byte) 0xfc, 0x03, 0x03};
     assertThat(server.raw(tlsHello)).doesNotContain("Exception", "\tat ");
     assertThat(server.raw("\r\n\r\n\r\n\0\0\0")).doesNotContain("Exception", "\tat ");
+  }
+
+  @Test
+  void aFloodOfEmptyObjectsIsRefusedWhileItIsParsed() {
+    String flood = "{\"members\":[" + "{},".repeat(20_000) + "{}]}";
+    Answer refused =
+        server.send(
+            "PUT", "/v1/members", flood, "Content-Type", "application/json", "If-Match", "\"0\"");
+    assertThat(refused.status()).isEqualTo(400);
+    assertThat(refused.detail()).contains("exceeds the maximum allowed (16384)");
+  }
+
+  @Test
+  void aRefusalQuotesOnlyTheBeginningOfALongField() {
+    Answer refused = server.json("POST", "/v1/sessions", "{\"" + "x".repeat(20_000) + "\":1}");
+    assertThat(refused.detail())
+        .contains("unknown field")
+        .endsWith("(shortened)")
+        .hasSizeLessThan(3_000);
   }
 }

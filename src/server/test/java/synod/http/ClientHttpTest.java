@@ -58,7 +58,7 @@ class ClientHttpTest {
   @BeforeAll
   static void start() throws Exception {
     node = new OneNode(directory);
-    client = SynodClient.connect(ClientSettings.of("127.0.0.1:" + node.uri("/").getPort()));
+    client = node.connectClient();
   }
 
   @AfterAll
@@ -174,7 +174,9 @@ class ClientHttpTest {
   @Test
   void aLeaseThatSomebodyElseRevokesIsLost() throws Exception {
     Lease lease = client.grantLease(Duration.ofSeconds(3)).await();
-    node.send("DELETE", "/v1/leases/" + lease.name(), "");
+    try (SynodClient other = node.connectClient()) {
+      other.keepLease(lease.id()).await().revoke().await();
+    }
     assertThat(lease.lost().toCompletableFuture().get(10, TimeUnit.SECONDS)).contains("has ended");
   }
 
@@ -224,7 +226,7 @@ class ClientHttpTest {
     }
     puts.forEach(Pending::await);
     long from = revision(client.put("pages/first", "").await());
-    node.send("DELETE", "/v1/leases/" + lease.name(), "");
+    lease.revoke().await();
     BlockingQueue<Notification> reported = new LinkedBlockingQueue<>();
 
     try (Watch watch =

@@ -56,7 +56,6 @@ class ForeignPagesHttpTest {
         "GET /v1/status",
         "GET /v1/watch",
         "POST /v1/sessions",
-        "POST /v1/compact?revision=1",
         "POST /v1/leader?node=n1",
         "POST /v1/chaos/kill",
       })

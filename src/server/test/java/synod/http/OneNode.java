@@ -14,6 +14,8 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import synod.client.SynodClient;
+import synod.client.config.ClientSettings;
 import synod.endpoint.ClientServer;
 import synod.etcd.admin.EtcdOptions;
 import synod.http.admin.Metrics;
@@ -105,6 +107,11 @@ public final class OneNode {
 
   public NodeServices services() {
     return node.services();
+  }
+
+  /** Returns a new Java client, which the caller must close. */
+  public SynodClient connectClient() {
+    return SynodClient.connect(ClientSettings.of("127.0.0.1:" + uri("/").getPort()));
   }
 
   public URI uri(String target) {

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
@@ -15,6 +16,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import synod.client.SynodClient;
 import synod.http.admin.Metrics;
 import synod.http.io.Authorization;
 import synod.http.io.Json;
@@ -98,23 +100,14 @@ class OpenApiTest {
 
   @Test
   void responsesMatchTheirSchemas() throws IOException {
-    check("POST /v1/leases", "?ttl=1h&id=1", "");
-    check("PUT /v1/kv/*", "?lease=1", "first");
-    check("PUT /v1/kv/*", "?lease=1&prev=true", "second");
-    check("GET /v1/kv", "", "");
+    try (SynodClient client = node.connectClient()) {
+      String lease = "?lease=" + client.grantLease(Duration.ofHours(1)).await().name();
+      check("PUT /v1/kv/*", lease, "first");
+      check("PUT /v1/kv/*", lease + "&prev=true", "second");
+      check("GET /v1/kv", "", "");
+    }
     check("GET /v1/kv", "?count=true", "");
-    check("GET /v1/leases", "", "");
-    check("GET /v1/leases/*", "", "");
-    check("POST /v1/leases/*/keep-alive", "", "");
-    check(
-        "POST /v1/txn",
-        "",
-        """
-        {"if": [{"key": "1", "is": ">", "version": 0}],
-         "then": [{"op": "get", "prefix": ""}, {"op": "delete", "key": "1", "prev": true}]}""");
     check("DELETE /v1/kv", "?prefix=", "");
-    check("DELETE /v1/leases/*", "", "");
-    check("POST /v1/compact", "?revision=2", "");
     check("POST /v1/sessions", "", "");
     check("POST /v1/leader", "?node=n1", "");
     for (String read : "sessions members log-level chaos digest".split(" ")) {

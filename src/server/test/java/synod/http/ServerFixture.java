@@ -26,6 +26,8 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
+import synod.client.SynodClient;
+import synod.client.config.ClientSettings;
 import synod.endpoint.ClientServer;
 import synod.etcd.admin.EtcdOptions;
 import synod.http.admin.Metrics;
@@ -167,6 +169,11 @@ public final class ServerFixture implements AutoCloseable {
             1),
         security,
         NodeConfig.Housekeeping.DEFAULT);
+  }
+
+  /** Returns a new Java client, which the caller must close. */
+  public SynodClient connectClient() {
+    return SynodClient.connect(ClientSettings.builder().node("n1", "127.0.0.1", port).build());
   }
 
   public URI uri(String target) {

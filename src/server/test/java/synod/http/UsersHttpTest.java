@@ -10,7 +10,6 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -151,20 +150,5 @@ class UsersHttpTest {
     new ClientGateway(new LocalGateway(server.services, Runnable::run), before)
         .submit(Principal.NOBODY, write, null, Duration.ofSeconds(5));
     assertThat(sent.get(10, TimeUnit.SECONDS)).isEqualTo(write);
-  }
-
-  @Test
-  void theLeasesOfAListAreCheckedOnlyUntilTheTimeout() {
-    for (int i = 0; i < 20; i++) {
-      server.send("POST", "/v1/leases?ttl=60s", "");
-    }
-    enableUsers();
-    assertThat(server.get("/v1/leases", tokenOf("ann")).json().path("leases")).hasSize(20);
-    server.gateway.answer =
-        request -> {
-          LockSupport.parkNanos(Duration.ofMillis(30).toNanos());
-          return server.gateway.serve(request);
-        };
-    assertThat(server.get("/v1/leases?timeout=200ms", tokenOf("ann")).status()).isEqualTo(503);
   }
 }

@@ -18,6 +18,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import synod.http.ServerFixture;
+import synod.model.internal.Command;
+import synod.model.request.ClientCodec;
+import synod.model.request.Operation;
+import synod.model.request.Request;
 
 /** Tests request bodies over HTTP/2, where a body ends when its stream ends. */
 class Http2BodyTest {
@@ -68,10 +72,12 @@ class Http2BodyTest {
   }
 
   @Test
-  void aTransactionWithoutALengthIsApplied() throws Exception {
-    begin("POST", "/v1/txn", 0, "content-type", "application/json");
-    String json = "{'then':[{'op':'put','key':'k','value':'new'}]}".replace('\'', '"');
-    frame(DATA, END_STREAM, json.getBytes(UTF_8));
+  void aBatchWithoutALengthIsApplied() throws Exception {
+    Command put =
+        new Command.Put("k".getBytes(UTF_8), "new".getBytes(UTF_8), Command.Condition.NONE, false);
+    Request request = new Request(1, new Operation.Write(put), null, 20_000);
+    begin("POST", "/v1/batch", 0);
+    frame(DATA, END_STREAM, ClientCodec.encodeRequests(List.of(request)));
     assertThat(valueAfterTheRequest()).isEqualTo("new");
   }
 

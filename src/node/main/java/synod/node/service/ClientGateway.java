@@ -1,7 +1,6 @@
 package synod.node.service;
 
 import java.time.Duration;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -15,7 +14,6 @@ import synod.model.internal.Command;
 import synod.model.internal.KvLimits;
 import synod.model.internal.Principal;
 import synod.model.internal.Query;
-import synod.model.internal.RequestLimits;
 import synod.model.internal.Result;
 import synod.model.request.Operation;
 import synod.model.request.Outcome;
@@ -32,11 +30,6 @@ import synod.store.ReadView;
  * authorized again when they are applied: see {@link AccessControl}.
  */
 public final class ClientGateway {
-  /** The number of keys per lease that are checked for read permission when a user lists leases. */
-  public static final int KEYS_CHECKED = 16;
-
-  /** The additional memory, in bytes, needed to check the permissions for a list of leases. */
-  public static final int LEASE_CHECK_MEMORY = KEYS_CHECKED * RequestLimits.KEY_ALLOWANCE;
 
   private static final Query REVISIONS = new Query.Revisions();
 
@@ -61,7 +54,7 @@ public final class ClientGateway {
       return verdict == AccessControl.Verdict.ALLOWED
           ? gateway
               .submit(operation, session, timeout)
-              .thenCompose(outcome -> checked(client, query, outcome, timeout))
+              .thenApply(outcome -> checked(client, query, outcome))
           : CompletableFuture.failedFuture(new NotPermittedException(verdict));
     }
     AccessControl.Verdict verdict = access.judge(client, write.command());
@@ -135,61 +128,20 @@ public final class ClientGateway {
     }
   }
 
-  private CompletionStage<Outcome> checked(
-      Principal client, Query query, Outcome outcome, Duration timeout) {
+  private Outcome checked(Principal client, Query query, Outcome outcome) {
     AccessControl access = latestAccess();
     NotPermittedException.require(access.judge(client, query));
     if (outcome instanceof Outcome.Answered answered) {
       if (answered.answer() instanceof Query.LeaseAnswer lease) {
         requireReadable(client, lease.keys());
       }
-      if (answered.answer() instanceof Query.LeasesAnswer page && !access.isUnrestricted(client)) {
-        return ifAllReadable(client, page.leases(), outcome, timeout);
+      // A restricted user may list only leases whose keys the user may read. That check needs a
+      // view, so such a user must list the leases through the etcd API.
+      if (answered.answer() instanceof Query.LeasesAnswer && !access.isUnrestricted(client)) {
+        throw new NotPermittedException(AccessControl.Verdict.DENIED);
       }
     }
-    return CompletableFuture.completedFuture(outcome);
-  }
-
-  /** As in etcd, a user may list the leases only if the user may read the keys attached to them. */
-  private CompletionStage<Outcome> ifAllReadable(
-      Principal client, List<Query.OpenLease> leases, Outcome list, Duration timeout) {
-    CompletableFuture<Outcome> refusal = new CompletableFuture<>();
-    checkNext(client, leases.iterator(), System.nanoTime() + timeout.toNanos(), refusal);
-    return refusal.thenApply(refused -> refused == null ? list : refused);
-  }
-
-  /**
-   * Checks one lease at a time, so that memory use does not depend on the number of leases.
-   *
-   * @param refusal completed with null if all leases pass
-   */
-  private void checkNext(
-      Principal client,
-      Iterator<Query.OpenLease> leases,
-      long deadline,
-      CompletableFuture<Outcome> refusal) {
-    Duration left = Duration.ofNanos(deadline - System.nanoTime());
-    if (!leases.hasNext()) {
-      refusal.complete(null);
-    } else if (left.toMillis() < 1) {
-      refusal.complete(
-          new Outcome.Refused(
-              Reason.UNAVAILABLE,
-              "the permissions for the leases were not checked within the timeout"));
-    } else {
-      Query keys = new Query.GetLease(leases.next().id(), new byte[0], KEYS_CHECKED);
-      submit(client, new Operation.StaleRead(keys, 0), null, left)
-          .whenComplete(
-              (outcome, failure) -> {
-                if (failure != null) {
-                  refusal.completeExceptionally(failure);
-                } else if (outcome instanceof Outcome.Answered) {
-                  checkNext(client, leases, deadline, refusal);
-                } else {
-                  refusal.complete(outcome);
-                }
-              });
-    }
+    return outcome;
   }
 
   private Outcome checked(Principal client, Outcome outcome) {

@@ -13,7 +13,6 @@ import synod.etcd.stream.StreamedMessage;
 import synod.model.KeyRange;
 import synod.model.internal.Principal;
 import synod.model.internal.Query;
-import synod.node.service.ClientGateway;
 import synod.node.service.NotPermittedException;
 import synod.store.ReadView;
 
@@ -23,6 +22,9 @@ record LeaseResponses(ReadView view, Principal client, ResponseHeader header) {
 
   /** Number of keys or leases read per page. No memory is reserved for a page. */
   private static final int PAGE = 64;
+
+  /** The number of keys per lease that are checked for read permission when a user lists leases. */
+  private static final int KEYS_CHECKED = 16;
 
   StreamedMessage timeToLive(long id, boolean withKeys) {
     Query.OpenLease lease = lease(id, FIRST, 0).found();
@@ -58,7 +60,7 @@ record LeaseResponses(ReadView view, Principal client, ResponseHeader header) {
     List<Query.OpenLease> page =
         ((Query.LeasesAnswer) view.read(new Query.ListLeases(id, PAGE))).leases();
     if (!view.access().isUnrestricted(client)) {
-      page.forEach(lease -> readableKeys(lease.id(), FIRST, ClientGateway.KEYS_CHECKED));
+      page.forEach(lease -> readableKeys(lease.id(), FIRST, KEYS_CHECKED));
     }
     return page;
   }

@@ -14,7 +14,6 @@ import com.fasterxml.jackson.databind.exc.UnrecognizedPropertyException;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import synod.model.internal.RequestLimits;
 
 /**
  * Reads and writes the JSON of requests and responses. Reading is strict: an unknown or repeated
@@ -28,11 +27,8 @@ public final class Json {
           .disable(MapperFeature.ALLOW_COERCION_OF_SCALARS)
           .build();
 
-  /**
-   * Limit on JSON tokens per transaction step; a typical step has about eight. Tokens are limited
-   * because two bytes of input can allocate an object.
-   */
-  private static final int TOKENS_PER_STEP = 16;
+  /** Limit on the tokens in a body, because two bytes of input can allocate an object. */
+  private static final int MAX_TOKENS = 16_384;
 
   private Json() {}
 
@@ -49,11 +45,6 @@ public final class Json {
    * @throws Problem if the content type isn't JSON, or the body isn't an object of this type
    */
   public static <T> T read(HttpRequest request, byte[] json, Class<T> as) {
-    return read(request, json, as, RequestLimits.DEFAULT);
-  }
-
-  /** Reads a document that may be as large as the largest transaction that the limits allow. */
-  public static <T> T read(HttpRequest request, byte[] json, Class<T> as, RequestLimits limits) {
     String type = request.getHeader("Content-Type").orElse("");
     if (!type.split(";", 2)[0].strip().equalsIgnoreCase(HttpResponse.JSON)) {
       throw new Problem(
@@ -68,9 +59,8 @@ public final class Json {
             .disable(JsonFactory.Feature.INTERN_FIELD_NAMES)
             .streamReadConstraints(
                 StreamReadConstraints.builder()
-                    .maxTokenCount((long) TOKENS_PER_STEP * limits.maxSteps())
+                    .maxTokenCount(MAX_TOKENS)
                     .maxNestingDepth(16)
-                    .maxStringLength(Integer.MAX_VALUE)
                     .build())
             .build();
     try (JsonParser parser = factory.createParser(json)) {

@@ -36,7 +36,6 @@ public final class Problem extends RuntimeException {
     NOT_LIVE(503, "A role of this node has failed permanently"),
     NOT_READY(503, "This node can't serve linearizable requests now"),
     TOO_MANY_SESSIONS(503, "Too many sessions are open"),
-    TOO_MANY_LEASES(503, "Too many leases are open"),
     OUTCOME_UNKNOWN(504, "Outcome unknown: may or may not be applied"),
     QUOTA_EXCEEDED(507, "A disk quota is used up: certainly not applied");
 

@@ -44,7 +44,9 @@ public final class Problems {
       return type.cast(answered.answer());
     }
     if (revision >= unreadable.oldest()) {
-      throw future(unreadable.revision());
+      throw new Problem(
+              Problem.Type.CONFLICT, "the store is only at revision " + unreadable.revision())
+          .with("revision", unreadable.revision());
     }
     throw new Problem(
             Problem.Type.COMPACTED,
@@ -54,17 +56,6 @@ public final class Problems {
                 + unreadable.oldest())
         .with("oldest", unreadable.oldest())
         .with("revision", unreadable.revision());
-  }
-
-  private static Problem future(long revision) {
-    return new Problem(
-            Problem.Type.CONFLICT, "the store is at revision " + revision + "; nothing was changed")
-        .with("revision", revision);
-  }
-
-  /** Returns the error response for a lease that does not exist or has expired. */
-  public static Problem leaseNotFound() {
-    return new Problem(Problem.Type.LEASE_NOT_FOUND, "there is no such lease, or it has ended");
   }
 
   /** Returns the error response for a command that failed without changing anything. */
@@ -81,32 +72,8 @@ public final class Problems {
                   : "the key does not exist; nothing was changed")
           .with("currentRevision", exists ? failed.modRevision() : null);
     }
-    if (result instanceof Result.FutureRevision future) {
-      return future(future.revision());
-    }
-    if (result instanceof Result.Unreadable unreadable) {
-      return new Problem(
-              Problem.Type.CONFLICT,
-              "the transaction reads revision "
-                  + unreadable.requested()
-                  + ", which is compacted or in the future; nothing was changed")
-          .with("revision", unreadable.revision());
-    }
-    return ofLease(result);
-  }
-
-  private static Problem ofLease(Result result) {
     if (result instanceof Result.LeaseNotFound) {
-      return leaseNotFound();
-    }
-    if (result instanceof Result.LeaseExists) {
-      return new Problem(
-          Problem.Type.CONFLICT, "a lease with this ID already exists; nothing was changed");
-    }
-    if (result instanceof Result.TooManyLeases) {
-      return new Problem(
-          Problem.Type.TOO_MANY_LEASES,
-          "this user has too many open leases: revoke some, or wait until they expire");
+      return new Problem(Problem.Type.LEASE_NOT_FOUND, "there is no such lease, or it has ended");
     }
     if (result instanceof Result.TooExpensive) {
       return new Problem(

@@ -31,11 +31,6 @@ public final class SlicedResponse implements Receiver<byte[]>, ResponseStream {
   private boolean isOver;
   private long progressAt;
 
-  /** Creates a JSON response. */
-  SlicedResponse(HttpRequest request, HttpResponse head) {
-    this(request, head, HttpResponse.JSON);
-  }
-
   /**
    * @param head the status and headers, which must be complete before the first slice arrives
    */

@@ -1,5 +1,5 @@
 /**
- * HTTP handlers for keys, transactions, leases, sessions and watches.
+ * HTTP handlers for keys, sessions, watches and the Java client's batches.
  *
  * <p>Internal API: may change in any release.
  */

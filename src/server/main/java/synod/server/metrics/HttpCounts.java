@@ -15,8 +15,6 @@ public final class HttpCounts {
     KEY("/v1/kv/", true),
     LIST("/v1/kv", true),
     BATCH("/v1/batch", false),
-    TXN("/v1/txn", true),
-    LEASE("/v1/leases", true),
     WATCH("/v1/watch", false),
     SESSION("/v1/sessions", false),
     OTHER("", false);
@@ -40,7 +38,7 @@ public final class HttpCounts {
       return ALL.get(index);
     }
 
-    /** Whether a request is exactly one operation on keys or leases. */
+    /** Whether a request is exactly one operation on keys. */
     public boolean isOperation() {
       return isOperation;
     }

@@ -11,12 +11,15 @@ import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import synod.client.Lease;
+import synod.client.SynodClient;
 import synod.http.OneNode;
 import synod.http.ServerFixture;
 import synod.model.internal.Query;
@@ -131,13 +134,15 @@ class MetricsTest {
   void keysAndLeasesAreCountedUntilTheyAreDeleted() {
     double keys = metric("etcd_debugging_mvcc_keys_total");
     double commits = metric("etcd_disk_backend_commit_duration_seconds_count");
-    node.send("POST", "/v1/leases?ttl=1h&id=7", "");
-    node.send("PUT", "/v1/kv/leased?lease=7", "1");
-    node.send("PUT", "/v1/kv/leased?lease=7", "2");
-    assertThat(metric("etcd_debugging_mvcc_keys_total")).isEqualTo(keys + 1);
-    assertThat(metric("synod_leases")).isEqualTo(1);
+    try (SynodClient client = node.connectClient()) {
+      Lease lease = client.grantLease(Duration.ofHours(1)).await();
+      node.send("PUT", "/v1/kv/leased?lease=" + lease.name(), "1");
+      node.send("PUT", "/v1/kv/leased?lease=" + lease.name(), "2");
+      assertThat(metric("etcd_debugging_mvcc_keys_total")).isEqualTo(keys + 1);
+      assertThat(metric("synod_leases")).isEqualTo(1);
 
-    node.send("DELETE", "/v1/leases/7", "");
+      lease.revoke().await();
+    }
 
     assertThat(metric("etcd_debugging_mvcc_keys_total")).isEqualTo(keys);
     assertThat(metric("synod_leases")).isZero();

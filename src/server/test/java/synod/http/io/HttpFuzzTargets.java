@@ -13,7 +13,6 @@ import synod.http.admin.ChaosOrder;
 import synod.http.admin.MembersHandler;
 import synod.http.kv.LeaseId;
 import synod.http.kv.SessionHandler;
-import synod.http.kv.TransactionJson;
 import synod.model.internal.AccessControl;
 import synod.model.internal.Principal;
 import synod.model.internal.Query;
@@ -32,7 +31,6 @@ public final class HttpFuzzTargets {
 
   private static final List<Class<?>> BODIES =
       List.of(
-          TransactionJson.class,
           MembersHandler.MembersJson.class,
           SessionHandler.Open.class,
           ChaosOrder.Schedule.class,
@@ -70,10 +68,7 @@ public final class HttpFuzzTargets {
 
   private static void body(byte[] input) {
     Class<?> type = selected(BODIES, input);
-    Object read = Json.read(JSON, Arrays.copyOfRange(input, 1, input.length), type);
-    if (read instanceof TransactionJson transaction) {
-      transaction.read();
-    }
+    Json.read(JSON, Arrays.copyOfRange(input, 1, input.length), type);
   }
 
   /** The first line is the request's target; the other lines are headers. */

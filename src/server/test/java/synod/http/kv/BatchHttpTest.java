@@ -237,6 +237,25 @@ class BatchHttpTest {
     assertThat(outcomes(List.of(write(largest, null))).get(0)).isInstanceOf(Outcome.Written.class);
   }
 
+  @Test
+  void aTransactionThatReusesTheSequenceOfADifferentOneGetsTheFirstResult() {
+    String session = server.send("POST", "/v1/sessions", "").json().path("session").asText();
+    Request.Stamp stamp = new Request.Stamp(SessionId.parse(session), 1, 0);
+    byte[] key = {'k'};
+    Transaction.Step put = new Transaction.Put(key, key, 0, false);
+    Transaction.Step delete = new Transaction.Delete(KeyRange.of(key), true);
+
+    Outcome.Written first = (Outcome.Written) outcomes(List.of(write(only(put), stamp))).get(0);
+    Outcome.Written second = (Outcome.Written) outcomes(List.of(write(only(delete), stamp))).get(0);
+
+    assertThat(second.result()).usingRecursiveComparison().isEqualTo(first.result());
+    assertThat(server.get("/v1/kv/k").text()).isEqualTo("k");
+  }
+
+  private static Command only(Transaction.Step step) {
+    return new Command.Transact(new Transaction(List.of(), List.of(step), List.of()));
+  }
+
   private static Request write(Command command, Request.Stamp stamp) {
     return new Request(1, new Operation.Write(command), stamp, 20_000);
   }

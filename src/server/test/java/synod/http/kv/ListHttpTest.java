@@ -5,13 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import synod.client.SynodClient;
+import synod.client.Txn;
 import synod.http.ServerFixture;
 import synod.http.ServerFixture.Answer;
 import synod.model.internal.RequestLimits;
@@ -116,20 +116,6 @@ class ListHttpTest {
     assertThat(server.get("/v1/kv?from=b&prefix=a").detail()).contains("not both");
   }
 
-  private static String puts(int group) {
-    return IntStream.range(0, RequestLimits.DEFAULT_OPERATIONS)
-        .mapToObj(
-            i ->
-                "{\"op\":\"put\",\"key\":\"many/"
-                    + group
-                    + "/"
-                    + i
-                    + "\",\"value\":\""
-                    + VALUE
-                    + "\"}")
-        .collect(Collectors.joining(","));
-  }
-
   @Test
   void keysAreCountedAsOfAnyRevisionAndHoweverManyThereAre() {
     assertThat(server.get("/v1/kv?prefix=user/&count=true").json().path("count").asInt())
@@ -140,8 +126,14 @@ class ListHttpTest {
     assertThat(past.path("count").asInt()).isEqualTo(10);
     assertThat(past.path("revision").asLong()).isEqualTo(11);
     // Write more keys than a replica reads at once.
-    for (int i = 0; i < 32; i++) {
-      server.json("POST", "/v1/txn", "{\"then\":[" + puts(i) + "]}");
+    try (SynodClient client = server.connectClient()) {
+      for (int group = 0; group < 32; group++) {
+        Txn puts = client.transaction();
+        for (int i = 0; i < RequestLimits.DEFAULT_OPERATIONS; i++) {
+          puts.put("many/" + group + "/" + i, VALUE);
+        }
+        puts.commit().await();
+      }
     }
     assertThat(server.get("/v1/kv?prefix=many/&count=true").json().path("count").asInt())
         .isEqualTo(32 * RequestLimits.DEFAULT_OPERATIONS);

@@ -211,16 +211,4 @@ class SessionHttpTest {
     System.arraycopy(more, 0, headers, 4, more.length);
     return server.put("/v1/kv/once", value, headers);
   }
-
-  @Test
-  void aTransactionThatReusesTheSequenceOfADifferentOneIsAConflict() {
-    String[] stamp = {
-      "Content-Type", "application/json", "Synod-Session", open(), "Synod-Sequence", "1"
-    };
-    String one = "{\"then\": [{\"op\": \"put\", \"key\": \"reused\", \"value\": \"\"}]}";
-    String other = "{\"then\": [{\"op\": \"delete\", \"key\": \"reused\"}]}";
-    assertThat(server.send("POST", "/v1/txn", one, stamp).status()).isEqualTo(200);
-
-    assertThat(server.send("POST", "/v1/txn", other, stamp).status()).isEqualTo(409);
-  }
 }

@@ -2,6 +2,7 @@ package synod.http.kv;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import java.io.BufferedReader;
@@ -11,6 +12,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Executors;
@@ -22,6 +24,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import synod.client.Lease;
+import synod.client.SynodClient;
 import synod.http.OneNode;
 import synod.http.io.Json;
 
@@ -30,6 +34,7 @@ import synod.http.io.Json;
 class WatchHttpTest {
   @TempDir static Path directory;
   private static OneNode node;
+  private static SynodClient client;
 
   /** A server-sent event, as the client received it. */
   private record Event(String id, String type, JsonNode data) {}
@@ -37,10 +42,12 @@ class WatchHttpTest {
   @BeforeAll
   static void start() throws Exception {
     node = new OneNode(directory);
+    client = node.connectClient();
   }
 
   @AfterAll
   static void stop() throws Exception {
+    client.close();
     node.close();
   }
 
@@ -132,13 +139,13 @@ class WatchHttpTest {
 
   @Test
   void onlyTheLastEventOfALargeRevisionHasAnId() throws Exception {
-    String lease = json(send("POST", "/v1/leases?ttl=60s", "")).path("lease").asText();
+    Lease lease = client.grantLease(Duration.ofMinutes(1)).await();
     for (int i = 0; i < 500; i++) {
-      send("PUT", "/v1/kv/large/" + i + "x".repeat(4_000) + "?lease=" + lease, "v");
+      send("PUT", "/v1/kv/large/" + i + "x".repeat(4_000) + "?lease=" + lease.name(), "v");
     }
     try (BufferedReader events = watch("/v1/watch?prefix=large/")) {
       long revision = Long.parseLong(next(events).id()) + 1;
-      send("DELETE", "/v1/leases/" + lease, "");
+      lease.revoke().await();
 
       for (int i = 1; i <= 500; i++) {
         Event event = next(events);
@@ -171,8 +178,7 @@ class WatchHttpTest {
   void compactedChangesAreReportedAndNotSkipped() throws Exception {
     long first = put("old", "1");
     long second = put("old", "2");
-    assertThat(send("POST", "/v1/compact?revision=" + first, "").body())
-        .isEqualTo("{\"compacted\":" + first + "}");
+    assertThat(client.compact(first).await()).isEqualTo(first);
 
     HttpResponse<String> refused = send("GET", "/v1/watch?prefix=old&from=" + first, "");
     assertThat(refused.statusCode()).isEqualTo(410);
@@ -194,7 +200,7 @@ class WatchHttpTest {
       for (int i = 0; i < 24; i++) {
         last = put("late/a", "x".repeat(1_000_000));
       }
-      send("POST", "/v1/compact?revision=" + last, "");
+      client.compact(last).await();
 
       Event event = next(events);
       while (!event.type().equals("compacted") && !event.id().equals(Long.toString(last))) {
@@ -209,11 +215,8 @@ class WatchHttpTest {
   void badInputIsNamed() {
     assertThat(detail("GET", "/v1/watch?from=0")).contains("from");
     assertThat(detail("GET", "/v1/watch?form=1")).contains("unknown query parameter form");
-    assertThat(detail("POST", "/v1/compact")).contains("revision is missing");
-    assertThat(detail("POST", "/v1/compact?revision=x")).contains("revision");
-    HttpResponse<String> future = send("POST", "/v1/compact?revision=1000000000", "");
-    assertThat(future.statusCode()).isEqualTo(409);
-    assertThat(json(future).path("detail").asText()).contains("the store is at revision");
+    assertThatThrownBy(() -> client.compact(1_000_000_000).await())
+        .hasMessageContaining("the store is only at revision");
   }
 
   private static String detail(String method, String target) {
