@@ -62,7 +62,6 @@
     <jspecify.version>1.0.1</jspecify.version>
     <logback.version>1.6.10</logback.version>
     <lz4.version>1.16.0</lz4.version>
-    <!-- The one that Vert.x was built with. -->
     <netty.version>4.2.22.Final</netty.version>
     <micrometer.version>1.18.1</micrometer.version>
     <picocli.version>4.7.7</picocli.version>
@@ -76,6 +75,7 @@
     <spring.security.version>6.5.11</spring.security.version>
     <slf4j.version>2.0.20</slf4j.version>
     <uplot.version>1.6.30</uplot.version>
+    <!-- Only for jetcd, in tests and benchmarks. This version works with the Netty above. -->
     <vertx.version>5.2.5</vertx.version>
     <!-- The newest there is. The one that jetcd asks for fails beside this Vert.x. -->
     <vertx.grpc.version>5.1.2</vertx.grpc.version>
@@ -351,22 +351,6 @@
           <exclusion>
             <groupId>com.fasterxml.jackson.core</groupId>
             <artifactId>jackson-core</artifactId>
-          </exclusion>
-        </exclusions>
-      </dependency>
-      <dependency>
-        <groupId>io.vertx</groupId>
-        <artifactId>vertx-codegen-api</artifactId>
-        <version>${vertx.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>io.vertx</groupId>
-        <artifactId>vertx-codegen-json</artifactId>
-        <version>${vertx.version}</version>
-        <exclusions>
-          <exclusion>
-            <groupId>*</groupId>
-            <artifactId>*</artifactId>
           </exclusion>
         </exclusions>
       </dependency>

@@ -36,7 +36,7 @@
         </exclusion>
       </exclusions>
     </dependency>
-    <!-- jetcd shares Vert.x with the nodes in these tests, and its own vertx-grpc is too old for that. -->
+    <!-- jetcd shares Netty with the nodes in these tests, and its own vertx-grpc is too old for that. -->
     <dependency>
       <groupId>io.vertx</groupId>
       <artifactId>vertx-grpc</artifactId>

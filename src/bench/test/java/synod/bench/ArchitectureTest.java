@@ -159,7 +159,7 @@ class ArchitectureTest {
   static final ArchRule theHttpServerDoesNotUseTheClient =
       noClasses()
           .that()
-          .resideInAnyPackage("synod.http..", "synod.server..")
+          .resideInAnyPackage("synod.endpoint..", "synod.http..", "synod.server..")
           .should()
           .dependOnClassesThat()
           .resideInAPackage("synod.client..");

@@ -26,8 +26,8 @@ import synod.embedded.internal.NodeSpec;
  * }
  * }</pre>
  *
- * <p>The replica loads its own Akka, Netty, Vert.x, Jackson and other libraries in a private class
- * loader, so the application may use any version of them. Several replicas may run in one JVM.
+ * <p>The replica loads its own Akka, Netty, Jackson and other libraries in a private class loader,
+ * so the application may use any version of them. Several replicas may run in one JVM.
  *
  * <p>A replica keeps the JVM alive until it is closed. It registers no shutdown hook, so that the
  * application can still use the store while it shuts down. If the JVM exits without {@link #close},

@@ -1,5 +1,5 @@
 /**
- * The HTTP server and its routes.
+ * Synod's own HTTP API and its routes.
  *
  * <p>Internal API: may change in any release.
  */

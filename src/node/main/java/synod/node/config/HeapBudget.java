@@ -45,13 +45,13 @@ public enum HeapBudget {
   /** Requests of authenticated clients, until they are answered. */
   REQUESTS(16, 6),
 
-  /** Unauthenticated requests on the etcd port. */
+  /** Unauthenticated requests. */
   UNAUTHENTICATED(3, 0),
 
   /** Large responses, until the client has read them. */
   RESPONSES(9, 4),
 
-  /** Small responses that etcd's clients have not read. */
+  /** Small responses that clients have not read. */
   UNSENT(4, 1),
 
   /** The previous values of keys, as returned by writes. */

@@ -262,7 +262,10 @@ final class Http1Protocol extends ChannelInboundHandlerAdapter implements Connec
     Call(HttpRequest request) {
       super(Http1Protocol.this.connection, request.method().name(), request.uri());
       this.request = request;
-      isOld = request.protocolVersion().equals(HttpVersion.HTTP_1_0);
+      // Netty labels a request that it cannot parse as HTTP/1.0.
+      isOld =
+          request.decoderResult().isSuccess()
+              && request.protocolVersion().equals(HttpVersion.HTTP_1_0);
       keepsAlive = HttpUtil.isKeepAlive(request);
       awaitsContinue = HttpUtil.is100ContinueExpected(request);
     }
@@ -326,17 +329,19 @@ final class Http1Protocol extends ChannelInboundHandlerAdapter implements Connec
       }
       if (status != 204 && status != 304 && !all.contains(HttpHeaderNames.CONTENT_LENGTH)) {
         if (length >= 0) {
-          HttpUtil.setContentLength(head, length);
+          all.set("Content-Length", length);
         } else if (isOld) {
           keepsAlive = false;
         } else {
-          HttpUtil.setTransferEncodingChunked(head, true);
+          all.set("Transfer-Encoding", "chunked");
         }
       }
       // A client that is still waiting for 100 Continue may or may not send the body.
       isOutOfStep |= awaitsContinue && !body().isComplete();
       keepsAlive &= !isOutOfStep && !isDraining;
-      HttpUtil.setKeepAlive(head, keepsAlive);
+      if (keepsAlive == isOld) {
+        all.set("Connection", keepsAlive ? "keep-alive" : "close");
+      }
       connection.channel.write(head, connection.channel.voidPromise());
     }
 
