@@ -189,7 +189,8 @@ final class Connection extends ChannelDuplexHandler {
     @Override
     protected void decode(ChannelHandlerContext context, ByteBuf input, List<Object> unused) {
       if (input.readableBytes() >= Integer.BYTES) {
-        boolean isHttp2 = input.getInt(input.readerIndex()) == HTTP2_BEGINNING;
+        // Anyone may use a monitoring port, so each of its connections gets one request at a time.
+        boolean isHttp2 = !isMonitoring && input.getInt(input.readerIndex()) == HTTP2_BEGINNING;
         protocol =
             isHttp2
                 ? Http2Protocol.install(Connection.this, context)

@@ -71,7 +71,7 @@ public final class Server {
   /**
    * Accepts clients at an address until the server or its event loop stops.
    *
-   * @param isMonitoring whether the connections count against the limit for monitoring ports
+   * @param isMonitoring whether the port speaks only HTTP/1, within the limit for monitoring ports
    * @return the bound address; fails if the address cannot be bound
    */
   public CompletionStage<InetSocketAddress> listen(
@@ -79,7 +79,8 @@ public final class Server {
       Optional<ClientTls> settings,
       boolean isMonitoring,
       Dispatcher dispatcher) {
-    ServerTls tls = settings.map(each -> new ServerTls(each, handshakes)).orElse(null);
+    ServerTls tls =
+        settings.map(each -> new ServerTls(each, !isMonitoring, handshakes)).orElse(null);
     ChannelFactory<ServerChannel> acceptor = () -> ClientChannel.acceptor(connections.turns);
     ChannelFuture binding =
         new ServerBootstrap()

@@ -33,7 +33,7 @@ final class ServerTls {
   private final SSLContext context;
   private final SSLParameters parameters = new SSLParameters();
 
-  ServerTls(ClientTls settings, Executor handshakes) {
+  ServerTls(ClientTls settings, boolean offersHttp2, Executor handshakes) {
     this.settings = settings;
     this.handshakes = handshakes;
     try {
@@ -47,7 +47,9 @@ final class ServerTls {
     if (!policy.cipherSuites().isEmpty()) {
       parameters.setCipherSuites(policy.cipherSuites().toArray(String[]::new));
     }
-    parameters.setApplicationProtocols(new String[] {"h2", "http/1.1", "http/1.0"});
+    if (offersHttp2) {
+      parameters.setApplicationProtocols(new String[] {"h2", "http/1.1", "http/1.0"});
+    }
     if (policy.requiresCertificate()) {
       parameters.setNeedClientAuth(true);
     } else {
