@@ -18,7 +18,8 @@ import synod.model.request.Outcome;
  * request.
  */
 final class Wiper {
-  private static final int PAGE = 1000;
+  /** Requests at a time. They must leave room for others within the limit on requests in flight. */
+  private static final int PAGE = 250;
 
   private Wiper() {}
 
