@@ -10,7 +10,9 @@ import java.util.Queue;
 import java.util.Random;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import synod.model.KeyRange;
 import synod.model.Reason;
+import synod.model.Selection;
 import synod.model.internal.FormatVersion;
 import synod.model.internal.Query;
 import synod.model.request.Operation;
@@ -60,8 +62,11 @@ class GatewayAvailabilityTest {
     DetachedRole.deliver(gateway, message);
   }
 
+  /** Reads a range, which stays in flight until a reader thread has run it. */
   private void read(long id) {
-    Operation read = new Operation.StaleRead(new Query.Get(new byte[] {1}), 0);
+    Query all =
+        Query.Range.page(KeyRange.ALL, new byte[0], 0, Selection.Content.ALL, Query.Range.PRESENT);
+    Operation read = new Operation.StaleRead(all, 0);
     receive(
         new GatewayMessage.Requests(List.of(new Request(id, read, null, 5_000)), client.getRef()));
   }
@@ -92,7 +97,10 @@ class GatewayAvailabilityTest {
     answer();
 
     assertThat(client.receiveMessage().replies())
-        .containsExactly(new Reply(1, new Outcome.Answered(new Query.KeyAnswer(null, 1), 0)));
+        .containsExactly(
+            new Reply(
+                1,
+                new Outcome.Answered(new Query.RangeAnswer(List.of(), false, 0, null, 1, 1), 0)));
     assertThat(leaving.receiveMessage()).isEqualTo(Done.done());
   }
 
