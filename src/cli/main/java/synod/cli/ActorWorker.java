@@ -14,9 +14,9 @@ import synod.akka.ClientActor;
 import synod.client.InternalClient;
 import synod.client.SynodClient;
 import synod.client.config.ClientSettings;
+import synod.concurrent.Worker;
 import synod.model.request.Operation;
 import synod.model.request.Outcome;
-import synod.model.request.Worker;
 
 /**
  * Forwards the console's operations to a {@link ClientActor}. The actor system is started in the

@@ -5,8 +5,8 @@ import java.util.function.Function;
 import synod.client.internal.Operations;
 import synod.client.thread.Scheduler;
 import synod.client.thread.SystemScheduler;
+import synod.concurrent.Worker;
 import synod.model.internal.Query;
-import synod.model.request.Worker;
 
 /**
  * Gives Synod's other packages access to the internals of a {@link SynodClient}.

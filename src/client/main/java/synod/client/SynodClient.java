@@ -21,6 +21,7 @@ import synod.client.internal.Operations;
 import synod.client.internal.Refusals;
 import synod.client.thread.Scheduler;
 import synod.client.thread.SystemScheduler;
+import synod.concurrent.Worker;
 import synod.model.KeyChange;
 import synod.model.KeyRange;
 import synod.model.Transaction;
@@ -28,7 +29,6 @@ import synod.model.internal.Command;
 import synod.model.internal.Query;
 import synod.model.internal.Query.KeyAnswer;
 import synod.model.internal.Result;
-import synod.model.request.Worker;
 
 /**
  * The Java client. It handles sessions, retries and failover. Create one instance per process. It

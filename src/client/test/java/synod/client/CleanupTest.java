@@ -15,12 +15,12 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import synod.client.thread.Scheduler;
+import synod.concurrent.Worker;
 import synod.model.internal.Command;
 import synod.model.internal.Query;
 import synod.model.internal.Result;
 import synod.model.request.Operation;
 import synod.model.request.Outcome;
-import synod.model.request.Worker;
 
 /** Tests that nothing is left running when a caller gives up or a listener fails. */
 class CleanupTest {

@@ -139,8 +139,13 @@ public final class ClientServer {
         new InetSocketAddress(self.host(), port),
         services.config().security().clientTls(),
         Listener.ALL,
-        "node %s can't listen for clients on %s (its host and %s in cluster.conf or in synod.listen)"
-            .formatted(self.name(), Hosts.withPort(self.host(), port), setting));
+        "node "
+            + self.name()
+            + " can't listen for clients on "
+            + Hosts.withPort(self.host(), port)
+            + " (its host and "
+            + setting
+            + " in cluster.conf or in synod.listen)");
   }
 
   private CompletionStage<Void> listen(Listener listener) {

@@ -29,9 +29,9 @@ import synod.client.config.ClientSettings;
 import synod.client.config.ClientSettings.Node;
 import synod.client.thread.SerialListener;
 import synod.client.thread.SystemScheduler;
+import synod.concurrent.Worker;
 import synod.model.request.Operation;
 import synod.model.request.Outcome;
-import synod.model.request.Worker;
 
 /** The client's single thread, with its connections to the nodes' HTTP servers. */
 public final class HttpWorker implements Worker, ClientCore.Shell {

@@ -1,9 +1,11 @@
-package synod.model.request;
+package synod.concurrent;
 
 import java.time.Duration;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import synod.model.request.Operation;
+import synod.model.request.Outcome;
 
 /** Executes a client's operations, over the network or through a replica in the same JVM. */
 public interface Worker {
