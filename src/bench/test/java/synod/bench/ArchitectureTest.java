@@ -164,6 +164,26 @@ class ArchitectureTest {
           .dependOnClassesThat()
           .resideInAPackage("synod.client..");
 
+  /** The client APIs share code only through {@code synod.server}. */
+  @ArchTest
+  static final ArchRule theHttpApiDoesNotUseTheEtcdApi = doesNotUse("synod.http..", "synod.etcd..");
+
+  @ArchTest
+  static final ArchRule theEtcdApiDoesNotUseTheHttpApi = doesNotUse("synod.etcd..", "synod.http..");
+
+  @ArchTest
+  static final ArchRule theServerUsesNoApi =
+      doesNotUse("synod.server..", "synod.etcd..", "synod.http..", "synod.endpoint..");
+
+  private static ArchRule doesNotUse(String own, String... forbidden) {
+    return noClasses()
+        .that()
+        .resideInAPackage(own)
+        .should()
+        .dependOnClassesThat()
+        .resideInAnyPackage(forbidden);
+  }
+
   /** Returns the rule that a package uses only itself, the JDK and the allowed packages. */
   private static ArchRule usesOnly(String own, String... allowed) {
     String[] all =

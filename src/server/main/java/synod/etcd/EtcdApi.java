@@ -10,7 +10,6 @@ import synod.etcd.admin.AutoPromotion;
 import synod.etcd.admin.EtcdOptions;
 import synod.etcd.admin.MaintenanceService;
 import synod.etcd.admin.Probes;
-import synod.etcd.admin.PublishedMembers;
 import synod.etcd.rpc.CallAuthorization;
 import synod.etcd.rpc.EtcdError;
 import synod.etcd.rpc.Format;
@@ -19,12 +18,15 @@ import synod.etcd.rpc.JsonFormat;
 import synod.etcd.rpc.Method;
 import synod.etcd.rpc.MethodTable;
 import synod.etcd.rpc.RpcCall;
+import synod.etcd.watch.PrefixWatch;
 import synod.etcd.watch.ReplicaChanges;
 import synod.etcd.watch.Watches;
 import synod.node.config.NodeConfig;
 import synod.node.service.NodeServices;
 import synod.server.Caller;
+import synod.server.PrefixWatches;
 import synod.server.SharedResources;
+import synod.server.members.PublishedMembers;
 import synod.server.net.Exchange;
 import synod.server.net.Listener.Service;
 
@@ -68,15 +70,18 @@ public final class EtcdApi {
     access = new CallAuthorization(resources, options.certificatesNameUsers());
   }
 
-  /** The node's watch engine. */
-  public Watches watches() {
-    return watches;
+  /** The node's watch engine, for use by other APIs. */
+  public PrefixWatches watches() {
+    return (prefix, from, subscriber) ->
+        new PrefixWatch(resources, watches, prefix, from, subscriber);
   }
 
   /** Does what a member that was started with etcd's flags does once it listens. Thread-safe. */
   public void publishMember() {
     new AutoPromotion(services);
-    resources.loop().execute(() -> PublishedMembers.publish(resources, options));
+    options
+        .attributes()
+        .ifPresent(own -> resources.loop().execute(() -> PublishedMembers.publish(resources, own)));
   }
 
   /** Whether this API answers a request at a port with the given services. */

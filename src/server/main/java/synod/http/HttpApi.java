@@ -2,7 +2,6 @@ package synod.http;
 
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.util.Set;
-import synod.etcd.watch.Watches;
 import synod.http.admin.Metrics;
 import synod.http.io.Authorization;
 import synod.http.io.HttpRequest;
@@ -13,6 +12,7 @@ import synod.http.live.ClusterView;
 import synod.http.live.RecentSlots;
 import synod.server.Caller;
 import synod.server.EventLoop;
+import synod.server.PrefixWatches;
 import synod.server.SharedResources;
 import synod.server.net.Exchange;
 
@@ -37,7 +37,7 @@ public final class HttpApi {
   private final RecentSlots recent;
   private final Router router;
 
-  public HttpApi(SharedResources shared, Metrics metrics, ClusterView view, Watches watches) {
+  public HttpApi(SharedResources shared, Metrics metrics, ClusterView view, PrefixWatches watches) {
     loop = shared.loop();
     authorization = new Authorization(shared);
     recent = new RecentSlots(shared.services().events());

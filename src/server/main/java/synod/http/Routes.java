@@ -17,7 +17,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import org.slf4j.LoggerFactory;
-import synod.etcd.watch.Watches;
 import synod.http.admin.ChaosHandler;
 import synod.http.admin.LeaderHandler;
 import synod.http.admin.LogLevelHandler;
@@ -51,6 +50,7 @@ import synod.http.live.StatusHandler;
 import synod.node.config.HeapBudget;
 import synod.node.service.NodeServices;
 import synod.server.MemoryBudget;
+import synod.server.PrefixWatches;
 import synod.server.Requirement;
 import synod.server.SharedResources;
 import synod.server.net.Exchange;
@@ -125,7 +125,7 @@ final class Routes {
       Metrics metrics,
       ClusterView view,
       RecentSlots recent,
-      Watches watches) {
+      PrefixWatches watches) {
     this.shared = shared;
     this.authorization = authorization;
     services = shared.services();
@@ -145,7 +145,7 @@ final class Routes {
     return new MemoryBudget(shared.loop(), services.config().budget(budget));
   }
 
-  private void addStore(Reads reads, Writes writes, Watches watches) {
+  private void addStore(Reads reads, Writes writes, PrefixWatches watches) {
 
     ListHandler list = new ListHandler(shared, reads, writes, options);
     at("/v1/kv")

@@ -1,5 +1,6 @@
 package synod.server;
 
+import synod.model.internal.Principal;
 import synod.model.internal.RequestLimits;
 import synod.node.config.HeapBudget;
 import synod.node.config.NodeConfig;
@@ -20,6 +21,7 @@ import synod.server.metrics.ClientTraffic;
  * @param answers the memory for large responses
  * @param reader reads responses from views
  * @param watches the memory that open watches retain
+ * @param readiness checks whether the node serves linearizable requests
  * @param traffic counts requests and watches
  */
 public record SharedResources(
@@ -32,6 +34,7 @@ public record SharedResources(
     MemoryBudget answers,
     ViewReader reader,
     RequestMemory watches,
+    Readiness readiness,
     ClientTraffic traffic) {
 
   public static SharedResources create(
@@ -54,6 +57,10 @@ public record SharedResources(
             answers,
             config.budget(HeapBudget.KEY_INDEX_COPY)),
         new RequestMemory(config.budget(HeapBudget.WATCHES)),
+        new Readiness(
+            services.status(),
+            (read, timeout) -> gateway.submit(Principal.NODE, read, null, timeout),
+            System::nanoTime),
         traffic);
   }
 

@@ -30,10 +30,11 @@ import synod.node.config.Members;
 import synod.node.config.NodeConfig;
 import synod.node.message.MembersMessage;
 import synod.node.service.NodeServices;
-import synod.node.status.NodeStatus;
 import synod.paxos.Role;
 import synod.server.EventLoop;
 import synod.server.SharedResources;
+import synod.server.members.EtcdMembers;
+import synod.server.members.PublishedMembers;
 
 /** The Cluster service, which presents the cluster's nodes as etcd members. */
 public final class ClusterService {
@@ -209,7 +210,7 @@ public final class ClusterService {
 
   private NodeConfig.Node find(long id) {
     return services.members().get().nodes().stream()
-        .filter(node -> MemberIds.member(node.name()) == id)
+        .filter(node -> EtcdMembers.id(node.name()) == id)
         .findFirst()
         .orElseThrow(() -> EtcdError.MEMBER_NOT_FOUND);
   }
@@ -290,27 +291,13 @@ public final class ClusterService {
       urls = List.of(node.etcdUrl(security.clientTls().isPresent()));
     }
     return Member.newBuilder()
-        .setID(MemberIds.member(node.name()))
+        .setID(EtcdMembers.id(node.name()))
         // An empty name indicates to clients that the member has not started yet.
         .setName(
             published.map(PublishedMembers.Attributes::name).orElse(isKnown ? node.name() : ""))
-        .setIsLearner(isLearner(node))
+        .setIsLearner(EtcdMembers.isLearner(node))
         .addPeerURLs(node.peerUrl(security.tls().isPresent()))
         .addAllClientURLs(urls)
         .build();
-  }
-
-  /**
-   * Whether this node is a learner in etcd's sense: it neither votes nor leads, either because of
-   * its roles or because it has lost its data.
-   */
-  public static boolean isLearner(NodeServices services) {
-    String self = services.config().self().name();
-    return services.status().view().membership() == NodeStatus.Membership.DATA_LOST
-        || services.members().get().node(self).filter(ClusterService::isLearner).isPresent();
-  }
-
-  private static boolean isLearner(NodeConfig.Node node) {
-    return !node.roles().contains(Role.ACCEPTOR) && !node.roles().contains(Role.PROPOSER);
   }
 }

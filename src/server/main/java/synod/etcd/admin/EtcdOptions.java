@@ -3,6 +3,7 @@ package synod.etcd.admin;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import synod.server.members.PublishedMembers;
 import synod.server.net.Listener;
 
 /**
@@ -38,7 +39,7 @@ public record EtcdOptions(
    * Returns the name and client URLs to publish, or empty if they are derived from the cluster
    * configuration.
    */
-  Optional<PublishedMembers.Attributes> attributes() {
+  public Optional<PublishedMembers.Attributes> attributes() {
     return name.isEmpty()
         ? Optional.empty()
         : Optional.of(

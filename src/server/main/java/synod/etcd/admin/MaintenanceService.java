@@ -40,6 +40,7 @@ import synod.node.service.NodeServices;
 import synod.node.status.NodeStatus;
 import synod.server.SharedResources;
 import synod.server.backup.Backups;
+import synod.server.members.EtcdMembers;
 
 /** The Maintenance service, used by operators and monitoring tools. Confined to the event loop. */
 public final class MaintenanceService {
@@ -77,8 +78,8 @@ public final class MaintenanceService {
             .setDbSize(bytes)
             .setDbSizeInUse(bytes)
             .setDbSizeQuota(services.config().limits().quotaBytes())
-            .setLeader(view.leadership().isHeard() ? MemberIds.member(view.leader().proposer()) : 0)
-            .setIsLearner(ClusterService.isLearner(services))
+            .setLeader(view.leadership().isHeard() ? EtcdMembers.id(view.leader().proposer()) : 0)
+            .setIsLearner(EtcdMembers.isLearner(services))
             .setRaftTerm(view.leader().round())
             .setRaftIndex(view.progress().chosenSlot())
             .setRaftAppliedIndex(view.appliedSlot())
@@ -89,7 +90,7 @@ public final class MaintenanceService {
   private List<String> errors(NodeStatus.View view) {
     List<String> errors = new ArrayList<>();
     for (String node : services.status().overQuota()) {
-      errors.add("memberID:" + MemberIds.member(node) + " alarm:NOSPACE ");
+      errors.add("memberID:" + EtcdMembers.id(node) + " alarm:NOSPACE ");
     }
     if (!view.live()) {
       errors.add(Probes.failedRole(view));
@@ -111,9 +112,7 @@ public final class MaintenanceService {
     if (request.getAction() == AlarmRequest.AlarmAction.GET) {
       for (String node : services.status().overQuota()) {
         answer.addAlarms(
-            AlarmMember.newBuilder()
-                .setMemberID(MemberIds.member(node))
-                .setAlarm(AlarmType.NOSPACE));
+            AlarmMember.newBuilder().setMemberID(EtcdMembers.id(node)).setAlarm(AlarmType.NOSPACE));
       }
     }
     return answer.build();
@@ -173,7 +172,7 @@ public final class MaintenanceService {
     String target =
         services.members().get().nodes().stream()
             .map(NodeConfig.Node::name)
-            .filter(node -> MemberIds.member(node) == request.getTargetID())
+            .filter(node -> EtcdMembers.id(node) == request.getTargetID())
             .findFirst()
             .orElseThrow(() -> EtcdError.BAD_LEADER);
     return AskPattern.<LeaderMessage, LeaderMessage.Moved>ask(

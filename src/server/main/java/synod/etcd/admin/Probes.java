@@ -3,7 +3,6 @@ package synod.etcd.admin;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.netty.handler.codec.http.QueryStringDecoder;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -11,14 +10,11 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.function.Consumer;
 import synod.etcd.rpc.JsonFormat;
-import synod.model.Reason;
-import synod.model.internal.Principal;
-import synod.model.internal.Query;
-import synod.model.request.Operation;
-import synod.model.request.Outcome;
 import synod.node.status.NodeStatus;
 import synod.paxos.Role;
+import synod.server.Readiness;
 import synod.server.SharedResources;
+import synod.server.members.EtcdMembers;
 import synod.server.net.Exchange;
 
 /**
@@ -27,11 +23,6 @@ import synod.server.net.Exchange;
  * the quota is exceeded. Confined to the event loop.
  */
 public final class Probes {
-  /** Timeout of the linearizable read that checks for a quorum. */
-  private static final Duration READ_TIMEOUT = Duration.ofSeconds(1);
-
-  private static final Operation READ = new Operation.LinearizableRead(new Query.Revisions());
-
   /** The checks that {@code /livez} and {@code /readyz} consist of. */
   private enum Check {
     DATA_CORRUPTION,
@@ -49,14 +40,6 @@ public final class Probes {
 
   private final SharedResources resources;
   private final NodeStatus status;
-
-  /**
-   * The probes that are waiting for the linearizable read in flight. Probes share one read, so that
-   * unauthenticated clients cannot flood the gateway.
-   */
-  private final List<Consumer<Boolean>> waiting = new ArrayList<>();
-
-  private boolean isReading;
 
   public Probes(SharedResources resources) {
     this.resources = resources;
@@ -139,9 +122,11 @@ public final class Probes {
       case DATA_CORRUPTION -> isCorrupt() ? "alarm activated: CORRUPT" : "";
       case SERIALIZABLE_READ -> whyNoLocalReads();
       case LINEARIZABLE_READ ->
-          isReadServed ? "" : "no read was confirmed within " + READ_TIMEOUT.toMillis() + " ms";
+          isReadServed
+              ? ""
+              : "no read was confirmed within " + Readiness.DEADLINE.toMillis() + " ms";
       case NON_LEARNER ->
-          ClusterService.isLearner(resources.services()) ? "not supported for learner" : "";
+          EtcdMembers.isLearner(resources.services()) ? "not supported for learner" : "";
     };
   }
 
@@ -201,33 +186,10 @@ public final class Probes {
       return;
     }
     exchange.beginWork();
-    waiting.add(whenDone.andThen(isServed -> exchange.endWork()));
-    if (isReading) {
-      return;
-    }
-    isReading = true;
     resources
-        .gateway()
-        .submit(Principal.NODE, READ, null, READ_TIMEOUT)
-        .handleAsync((outcome, failure) -> isServing(outcome), resources.loop()::next)
-        .thenAccept(
-            isServed -> {
-              List<Consumer<Boolean>> probes = List.copyOf(waiting);
-              waiting.clear();
-              isReading = false;
-              probes.forEach(probe -> probe.accept(isServed));
-            });
-  }
-
-  /**
-   * An overloaded node that has a leader counts as healthy, because it still serves the requests
-   * that it accepts.
-   */
-  private boolean isServing(Outcome outcome) {
-    return outcome instanceof Outcome.Answered
-        || (outcome instanceof Outcome.Refused refused
-            && refused.reason() == Reason.OVERLOADED
-            && status.view().ready());
+        .readiness()
+        .servesRead()
+        .thenAcceptAsync(whenDone.andThen(isServed -> exchange.endWork()), resources.loop()::next);
   }
 
   private static void text(Exchange exchange, int code, String text) {

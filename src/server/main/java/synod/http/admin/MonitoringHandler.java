@@ -14,9 +14,9 @@ import synod.http.io.Problem;
 import synod.http.io.RequestOptions;
 import synod.http.io.RequestTarget;
 import synod.http.live.StatusJson;
-import synod.model.internal.Principal;
 import synod.node.service.NodeServices;
 import synod.server.MemoryBudget;
+import synod.server.Readiness;
 import synod.server.SharedResources;
 import synod.server.metrics.ClientTraffic;
 
@@ -42,11 +42,7 @@ public final class MonitoringHandler {
     this.options = options;
     services = shared.services();
     traffic = shared.traffic();
-    readiness =
-        new Readiness(
-            services.status(),
-            (read, timeout) -> shared.gateway().submit(Principal.NODE, read, null, timeout),
-            System::nanoTime);
+    readiness = shared.readiness();
   }
 
   public CompletionStage<HttpResponse> live(HttpRequest request, RequestTarget target) {

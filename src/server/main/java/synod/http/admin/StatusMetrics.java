@@ -7,7 +7,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
-import synod.etcd.admin.ClusterService;
 import synod.node.config.NodeConfig;
 import synod.node.service.NodeServices;
 import synod.node.status.MemberStates;
@@ -16,6 +15,7 @@ import synod.node.status.NodeStatus;
 import synod.node.status.NodeStatus.Membership;
 import synod.paxos.Role;
 import synod.paxos.proposer.Proposer;
+import synod.server.members.EtcdMembers;
 
 /** The metrics of a node's status at one scrape. They have etcd's names where etcd has one. */
 final class StatusMetrics {
@@ -105,7 +105,7 @@ final class StatusMetrics {
     scrape.gauge(
         "etcd_server_is_learner",
         "1 if this member is a non-voting learner",
-        ClusterService.isLearner(services));
+        EtcdMembers.isLearner(services));
     scrape.gauge(
         "synod_removed",
         "1 if this node has been removed from the cluster and can be shut down",

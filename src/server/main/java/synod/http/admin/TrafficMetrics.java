@@ -7,7 +7,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.function.Function;
 import synod.concurrent.LatencyHistogram;
-import synod.etcd.kv.MemberIds;
+import synod.server.members.EtcdMembers;
 import synod.server.metrics.ClientTraffic;
 import synod.server.metrics.HttpCounts;
 import synod.server.metrics.RpcCounts;
@@ -113,7 +113,7 @@ final class TrafficMetrics {
     peers.forEach(
         (name, peer) ->
             series.put(
-                Labels.of(label, Long.toHexString(MemberIds.member(name))), value.apply(peer)));
+                Labels.of(label, Long.toHexString(EtcdMembers.id(name))), value.apply(peer)));
     return series;
   }
 }

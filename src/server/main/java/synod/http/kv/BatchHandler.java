@@ -14,7 +14,6 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import synod.bytes.CodecException;
 import synod.concurrent.Causes;
-import synod.etcd.admin.PublishedMembers;
 import synod.http.io.Authorization;
 import synod.http.io.Bodies;
 import synod.http.io.HttpRequest;
@@ -40,6 +39,7 @@ import synod.paxos.Role;
 import synod.server.Requirement;
 import synod.server.SharedResources;
 import synod.server.ViewReader;
+import synod.server.members.PublishedMembers;
 import synod.server.read.ViewLostException;
 import synod.store.expiry.Sessions;
 

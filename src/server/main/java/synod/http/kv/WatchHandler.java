@@ -2,7 +2,6 @@ package synod.http.kv;
 
 import java.time.Duration;
 import java.util.concurrent.CompletionStage;
-import synod.etcd.watch.Watches;
 import synod.http.io.EventStreams;
 import synod.http.io.HttpRequest;
 import synod.http.io.HttpResponse;
@@ -14,6 +13,7 @@ import synod.http.io.RequestTarget;
 import synod.model.internal.KvLimits;
 import synod.model.internal.Query;
 import synod.model.request.Operation;
+import synod.server.PrefixWatches;
 import synod.server.SharedResources;
 import synod.server.net.ClientLimits;
 
@@ -22,17 +22,15 @@ import synod.server.net.ClientLimits;
  * client gets every change from its start revision on, exactly once and in order. An event's ID is
  * its revision, which a disconnected client can use to resume on any node.
  *
- * <p>The changes come from {@link Watches}, which also backs the etcd Watch service. Confined to
- * the event loop.
+ * <p>The changes come from the node's watch engine, which also backs the etcd Watch service.
+ * Confined to the event loop.
  */
 public final class WatchHandler {
-  /**
-   * Memory for the small events queued for a client. {@link Watches} accounts for the watch itself.
-   */
+  /** Memory for the small events queued for a client. The engine accounts for the watch itself. */
   private static final int QUEUE_BYTES = 8 << 10;
 
   private final SharedResources shared;
-  private final Watches watches;
+  private final PrefixWatches watches;
 
   /**
    * Number of watches that are protected from eviction. Additional watches are evicted when their
@@ -42,7 +40,7 @@ public final class WatchHandler {
 
   private int protectedWatches;
 
-  public WatchHandler(SharedResources shared, Watches watches) {
+  public WatchHandler(SharedResources shared, PrefixWatches watches) {
     this.watches = watches;
     this.shared = shared;
     maxProtected = ClientLimits.of(shared.services().config()).connections() / 4;

@@ -13,19 +13,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import synod.concurrent.Causes;
-import synod.etcd.kv.Conversion;
-import synod.etcd.messages.Event;
-import synod.etcd.messages.KeyValue;
-import synod.etcd.messages.ResponseHeader;
-import synod.etcd.messages.WatchCreateRequest;
-import synod.etcd.messages.WatchProgressRequest;
-import synod.etcd.messages.WatchRequest;
-import synod.etcd.messages.WatchResponse;
-import synod.etcd.rpc.Answers;
-import synod.etcd.rpc.Requests;
-import synod.etcd.watch.ReplicaChanges;
-import synod.etcd.watch.WatchCall;
-import synod.etcd.watch.Watches;
 import synod.http.io.EventStreams;
 import synod.http.io.HttpRequest;
 import synod.http.io.Json;
@@ -37,6 +24,9 @@ import synod.model.internal.Query;
 import synod.server.Collector;
 import synod.server.EventLoop;
 import synod.server.MemoryBudget;
+import synod.server.PrefixWatches;
+import synod.server.PrefixWatches.Batch;
+import synod.server.PrefixWatches.Change;
 import synod.server.SharedResources;
 import synod.server.read.Slices;
 import synod.server.read.ViewLostException;
@@ -45,25 +35,28 @@ import synod.store.mvcc.KeySpace;
 import synod.store.mvcc.KeyVersion;
 
 /**
- * One HTTP client's watch. It acts as a client of etcd's Watch service, and converts the responses
- * to server-sent events. Confined to the event loop.
+ * One HTTP client's watch. It converts the changes to server-sent events. Confined to the event
+ * loop.
  *
- * <p>A slow client never misses events. If its queued responses are evicted, the watch is
- * cancelled, and is recreated when the client resumes reading.
+ * <p>A slow client never misses events. If its queued changes are evicted, the watch is cancelled,
+ * and is recreated when the client resumes reading.
  */
-final class WatchStream implements ResponseStream, Answers<WatchResponse> {
+final class WatchStream implements ResponseStream, PrefixWatches.Subscriber {
   private static final Duration KEEP_ALIVE = Duration.ofSeconds(10);
 
   private final SharedResources shared;
-  private final Watches watches;
+  private final PrefixWatches watches;
   private final HttpRequest request;
   private final byte[] prefix;
   private final Runnable whenClosed;
   private EventLoop.Timer keepAliveTimer;
   private final Deque<Queued> queue = new ArrayDeque<>();
 
-  /** The underlying etcd watch; null before the first piece and after an eviction. */
-  private WatchCall call;
+  /** The underlying watch; null before the first piece and after an eviction. */
+  private PrefixWatches.Watch watch;
+
+  /** The event that ends the stream after the queued changes; null if there is none to send. */
+  private Piece lastEvent;
 
   /** The revision up to which all matching changes have been returned as pieces. */
   private long position;
@@ -94,19 +87,19 @@ final class WatchStream implements ResponseStream, Answers<WatchResponse> {
    *
    * @param skipped the number of matching changes in {@code revision} that precede the piece
    * @param endsRevision whether the last event is the last matching change of its revision
-   * @param bytes the length of the response that had the events
+   * @param bytes the size of the batch that had the events
    */
   private record Extent(long revision, int skipped, int count, boolean endsRevision, long bytes) {}
 
   private record Queued(
-      WatchResponse response, MemoryBudget.Reservation memory, CompletableFuture<Void> taken) {}
+      Batch batch, MemoryBudget.Reservation memory, CompletableFuture<Void> taken) {}
 
   /**
    * @param from the first revision to send
    */
   WatchStream(
       SharedResources shared,
-      Watches watches,
+      PrefixWatches watches,
       HttpRequest request,
       byte[] prefix,
       long from,
@@ -128,15 +121,21 @@ final class WatchStream implements ResponseStream, Answers<WatchResponse> {
     if (!queue.isEmpty()) {
       return piece(queue.remove());
     }
+    if (lastEvent != null) {
+      Piece piece = lastEvent;
+      lastEvent = null;
+      return CompletableFuture.completedFuture(piece);
+    }
     if (isOver || !shared.services().status().view().live()) {
       return CompletableFuture.completedFuture(null);
     }
-    if (call == null) {
-      createWatch();
+    if (watch == null) {
+      repeated = begun;
+      watch = watches.open(prefix, position + 1, this);
     }
     if (lastId < 0 || isKeepAliveDue) {
       isKeepAliveDue = false;
-      return CompletableFuture.completedFuture(new Piece(progress(), null));
+      return CompletableFuture.completedFuture(new Piece(progressEvent(), null));
     }
     wakeUp = new CompletableFuture<>();
     return wakeUp.thenComposeAsync(woken -> next(), shared.loop()::next);
@@ -145,11 +144,8 @@ final class WatchStream implements ResponseStream, Answers<WatchResponse> {
   /** Runs between two keep-alives, so that each of them reports a recent revision. */
   private void askForProgress() {
     keepAliveTimer = shared.loop().after(KEEP_ALIVE.dividedBy(2), this::keepAlive);
-    if (call != null) {
-      call.take(
-          WatchRequest.newBuilder()
-              .setProgressRequest(WatchProgressRequest.getDefaultInstance())
-              .build());
+    if (watch != null) {
+      watch.requestProgress();
     }
   }
 
@@ -160,7 +156,7 @@ final class WatchStream implements ResponseStream, Answers<WatchResponse> {
   }
 
   /** Returns a progress event, or an SSE comment if the client already knows its position. */
-  private byte[] progress() {
+  private byte[] progressEvent() {
     ByteArrayOutputStream text = new ByteArrayOutputStream();
     if (lastId < 0) {
       text.writeBytes(EventStreams.RETRY.getBytes(UTF_8));
@@ -175,14 +171,11 @@ final class WatchStream implements ResponseStream, Answers<WatchResponse> {
   }
 
   private CompletionStage<Piece> piece(Queued next) {
-    WatchResponse response = next.response;
+    Batch batch = next.batch;
     lastTaken = next.taken;
-    if (response.getCanceled()) {
-      return CompletableFuture.completedFuture(compacted(response));
-    }
-    int skipped = Math.min(repeated, response.getEventsCount());
+    int skipped = Math.min(repeated, batch.changes().size());
     repeated -= skipped;
-    List<Event> events = response.getEventsList().subList(skipped, response.getEventsCount());
+    List<Change> events = batch.changes().subList(skipped, batch.changes().size());
     if (events.isEmpty()) {
       if (next.memory != null) {
         next.memory.release();
@@ -190,11 +183,11 @@ final class WatchStream implements ResponseStream, Answers<WatchResponse> {
       return CompletableFuture.completedFuture(null)
           .thenComposeAsync(none -> next(), shared.loop()::next);
     }
-    long first = events.get(0).getKv().getModRevision();
-    boolean endsRevision = !response.getFragment();
-    last = new Extent(first, begun, events.size(), endsRevision, response.getSerializedSize());
+    long first = events.get(0).revision();
+    boolean endsRevision = batch.endsRevision();
+    last = new Extent(first, begun, events.size(), endsRevision, batch.bytes());
     if (endsRevision) {
-      lastId = events.get(events.size() - 1).getKv().getModRevision();
+      lastId = events.get(events.size() - 1).revision();
       position = lastId;
       begun = 0;
     } else {
@@ -204,22 +197,11 @@ final class WatchStream implements ResponseStream, Answers<WatchResponse> {
     return encode(events, endsRevision, next.memory);
   }
 
-  private static KeyChange change(Event event) {
-    KeyValue kv = event.getKv();
-    return new KeyChange(
-        kv.getModRevision(),
-        kv.getKey().toByteArray(),
-        kv.getValue().toByteArray(),
-        kv.getCreateRevision(),
-        kv.getVersion(),
-        kv.getLease());
-  }
-
   /** Large pieces are slow to encode, so they are encoded off the event loop. */
   private CompletionStage<Piece> encode(
-      List<Event> events, boolean endsRevision, MemoryBudget.Reservation memory) {
+      List<Change> events, boolean endsRevision, MemoryBudget.Reservation memory) {
     Supplier<byte[]> encoded =
-        () -> text(events.stream().map(WatchStream::change).toList(), endsRevision);
+        () -> text(events.stream().map(event -> event.content().get()).toList(), endsRevision);
     if (memory == null) {
       return CompletableFuture.completedFuture(new Piece(encoded.get(), null));
     }
@@ -247,15 +229,6 @@ final class WatchStream implements ResponseStream, Answers<WatchResponse> {
       EventStreams.append(text, isLast ? json.revision() : null, json.type(), Json.bytes(json));
     }
     return text.toByteArray();
-  }
-
-  private static Piece compacted(WatchResponse response) {
-    long compacted = response.getCompactRevision() - 1;
-    long revision = response.getHeader().getRevision();
-    ByteArrayOutputStream text = new ByteArrayOutputStream();
-    EventStreams.append(
-        text, null, "compacted", Json.bytes(Map.of("compacted", compacted, "revision", revision)));
-    return new Piece(text.toByteArray(), null);
   }
 
   /**
@@ -302,36 +275,14 @@ final class WatchStream implements ResponseStream, Answers<WatchResponse> {
 
   // The watch
 
-  private void createWatch() {
-    KeyRange range = KeyRange.withPrefix(prefix);
-    WatchCreateRequest.Builder create =
-        WatchCreateRequest.newBuilder()
-            .setKey(Conversion.shared(range.key()))
-            .setRangeEnd(Conversion.shared(range.end()))
-            .setStartRevision(position + 1)
-            .setFragment(true);
-    repeated = begun;
-    call =
-        new WatchCall(
-            watches,
-            shared.answers(),
-            revision -> ResponseHeader.newBuilder().setRevision(revision).build(),
-            new ReplicaChanges(shared)::access,
-            this);
-    call.take(WatchRequest.newBuilder().setCreateRequest(create).build())
-        .exceptionally(
-            failure -> {
-              fail(failure);
-              return null;
-            });
-  }
-
-  /** Cancels the watch, and drops the queued responses. */
+  /** Cancels the watch, and drops the queued changes. */
   private void cancelWatch() {
-    if (call != null) {
-      call.close();
-      call = null;
+    if (watch != null) {
+      watch.close();
+      watch = null;
     }
+    // A client that has missed changes must not receive an event that follows them.
+    lastEvent = null;
     while (!queue.isEmpty()) {
       Queued dropped = queue.remove();
       if (dropped.memory != null) {
@@ -342,28 +293,29 @@ final class WatchStream implements ResponseStream, Answers<WatchResponse> {
   }
 
   @Override
-  public CompletionStage<Void> send(WatchResponse response, MemoryBudget.Reservation memory) {
-    if (response.getCanceled()) {
-      end();
-    }
-    if (response.getEventsCount() == 0 && response.getCompactRevision() == 0) {
-      if (queue.isEmpty() && !response.getCanceled()) {
-        position = Math.max(position, response.getHeader().getRevision());
-      }
-      return Requests.DONE;
-    }
+  public CompletionStage<Void> changes(Batch batch, MemoryBudget.Reservation memory) {
     if (memory != null) {
       memory.evictBy(this::cancelWatch);
     }
-    Queued queued = new Queued(response, memory, new CompletableFuture<>());
+    Queued queued = new Queued(batch, memory, new CompletableFuture<>());
     queue.add(queued);
     wakeUp.complete(null);
     return queued.taken;
   }
 
   @Override
-  public void end(WatchResponse last, MemoryBudget.Reservation memory) {
-    send(last, memory);
+  public void progress(long revision) {
+    if (queue.isEmpty()) {
+      position = Math.max(position, revision);
+    }
+  }
+
+  @Override
+  public void compacted(long compacted, long revision) {
+    ByteArrayOutputStream text = new ByteArrayOutputStream();
+    EventStreams.append(
+        text, null, "compacted", Json.bytes(Map.of("compacted", compacted, "revision", revision)));
+    lastEvent = new Piece(text.toByteArray(), null);
     end();
   }
 
@@ -397,10 +349,5 @@ final class WatchStream implements ResponseStream, Answers<WatchResponse> {
   @Override
   public String client() {
     return request.client();
-  }
-
-  @Override
-  public Duration timeout() {
-    return shared.services().config().timing().requestTimeout();
   }
 }

@@ -1,4 +1,4 @@
-package synod.etcd.admin;
+package synod.server.members;
 
 import java.net.URI;
 import java.time.Duration;
@@ -30,7 +30,7 @@ public final class PublishedMembers {
   /**
    * @param servesHttp whether the client URLs serve Synod's HTTP API too
    */
-  record Attributes(String name, List<String> clientUrls, boolean servesHttp) {}
+  public record Attributes(String name, List<String> clientUrls, boolean servesHttp) {}
 
   private final long revision;
   private final String clusterId;
@@ -59,7 +59,7 @@ public final class PublishedMembers {
     }
   }
 
-  Optional<Attributes> of(String node) {
+  public Optional<Attributes> of(String node) {
     return Optional.ofNullable(byNode.get(node));
   }
 
@@ -102,19 +102,19 @@ public final class PublishedMembers {
    * Publishes this node's attributes once the node is ready. Retries until the attributes appear in
    * the local replica.
    */
-  public static void publish(SharedResources resources, EtcdOptions options) {
+  public static void publish(SharedResources resources, Attributes attributes) {
     NodeServices services = resources.services();
-    Runnable again = () -> resources.loop().after(INTERVAL, () -> publish(resources, options));
+    Runnable again = () -> resources.loop().after(INTERVAL, () -> publish(resources, attributes));
     if (!services.status().view().ready() || !services.status().hasBeenCurrent()) {
       again.run();
       return;
     }
     String self = services.config().self().name();
     PublishedMembers present = read(services);
-    if (options.attributes().isPresent() && !present.of(self).equals(options.attributes())) {
+    if (!present.of(self).equals(Optional.of(attributes))) {
       List<String> removed =
           services.members().get().former().stream().map(NodeConfig.Node::name).toList();
-      Command publish = present.with(self, options.attributes().orElseThrow(), removed);
+      Command publish = present.with(self, attributes, removed);
       resources
           .gateway()
           .submit(Principal.NODE, new Operation.Write(publish), null, TIMEOUT)

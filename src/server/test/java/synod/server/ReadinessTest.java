@@ -1,4 +1,4 @@
-package synod.http.admin;
+package synod.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -84,6 +84,18 @@ class ReadinessTest {
     asked = ask();
     reads.get(1).complete(ANSWER);
     assertThat(asked.join()).isEmpty();
+  }
+
+  @Test
+  void etcdsProbesShareTheReadInFlightButNeverAnEarlierResult() {
+    ask();
+    CompletableFuture<Boolean> served = readiness.servesRead().toCompletableFuture();
+    reads.get(0).complete(ANSWER);
+    assertThat(served).isCompletedWithValue(true);
+
+    served = readiness.servesRead().toCompletableFuture();
+    reads.get(1).complete(new Outcome.Refused(Reason.UNAVAILABLE, "no quorum"));
+    assertThat(served).isCompletedWithValue(false);
   }
 
   @Test

@@ -1,4 +1,4 @@
-package synod.http.admin;
+package synod.server;
 
 import java.time.Duration;
 import java.util.Optional;
@@ -15,15 +15,15 @@ import synod.node.status.NotReady;
 /**
  * Determines whether this node can currently serve linearizable requests. Local state is not
  * enough, because the node may receive messages from a leader that it cannot reach. The check
- * therefore performs a linearizable read on demand, at most once per second, and all callers in
- * that second share the result. Thread-safe.
+ * therefore performs a linearizable read on demand. Callers share the read in flight, so that
+ * unauthenticated clients cannot flood the gateway. Thread-safe.
  */
 public final class Readiness {
-  /** How long a read's result is reused, measured from the start of the read. */
+  /** How long {@link #whyNot} reuses a read's result, measured from the start of the read. */
   static final Duration FRESH = Duration.ofSeconds(1);
 
   /** Timeout of the read. */
-  static final Duration DEADLINE = Duration.ofSeconds(1);
+  public static final Duration DEADLINE = Duration.ofSeconds(1);
 
   /** Sends requests to the node's gateway. */
   public interface Requests {
@@ -50,24 +50,34 @@ public final class Readiness {
   /** Returns the reason why the node is not ready, or empty if the node is ready. */
   public CompletionStage<Optional<String>> whyNot() {
     String known = NotReady.reason(status.view());
-    return known == null ? whyNotServed() : CompletableFuture.completedFuture(Optional.of(known));
+    return known == null
+        ? whyNotServed(FRESH)
+        : CompletableFuture.completedFuture(Optional.of(known));
   }
 
-  private synchronized CompletionStage<Optional<String>> whyNotServed() {
+  /** Returns whether the read in flight is served. Starts a read if none is in flight. */
+  public CompletionStage<Boolean> servesRead() {
+    return whyNotServed(Duration.ZERO).handle((why, failure) -> failure == null && why.isEmpty());
+  }
+
+  private synchronized CompletionStage<Optional<String>> whyNotServed(Duration maxAge) {
     long now = nanoTime.getAsLong();
-    boolean isCurrent = latest != null && (!latest.isDone() || now - startedAt < FRESH.toNanos());
+    boolean isCurrent = latest != null && (!latest.isDone() || now - startedAt < maxAge.toNanos());
     if (!isCurrent) {
       startedAt = now;
-      latest = requests.submit(READ, DEADLINE).thenApply(Readiness::why).toCompletableFuture();
+      latest = requests.submit(READ, DEADLINE).thenApply(this::why).toCompletableFuture();
     }
     return latest;
   }
 
-  private static Optional<String> why(Outcome outcome) {
-    // An overloaded node still counts as ready, because it serves the requests that it accepts.
+  private Optional<String> why(Outcome outcome) {
+    // An overloaded node that has a leader counts as ready, because it serves the requests that it
+    // accepts.
     boolean isServing =
         outcome instanceof Outcome.Answered
-            || outcome instanceof Outcome.Refused refused && refused.reason() == Reason.OVERLOADED;
+            || (outcome instanceof Outcome.Refused refused
+                && refused.reason() == Reason.OVERLOADED
+                && status.view().ready());
     return isServing
         ? Optional.empty()
         : Optional.of(

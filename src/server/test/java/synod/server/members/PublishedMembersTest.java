@@ -1,4 +1,4 @@
-package synod.etcd.admin;
+package synod.server.members;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,0 +1,147 @@
+package synod.etcd.watch;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
+import synod.etcd.kv.Conversion;
+import synod.etcd.messages.Event;
+import synod.etcd.messages.KeyValue;
+import synod.etcd.messages.ResponseHeader;
+import synod.etcd.messages.WatchCreateRequest;
+import synod.etcd.messages.WatchProgressRequest;
+import synod.etcd.messages.WatchRequest;
+import synod.etcd.messages.WatchResponse;
+import synod.etcd.rpc.Answers;
+import synod.etcd.rpc.Requests;
+import synod.model.KeyChange;
+import synod.model.KeyRange;
+import synod.model.internal.Principal;
+import synod.server.MemoryBudget;
+import synod.server.PrefixWatches;
+import synod.server.SharedResources;
+
+/**
+ * Serves one watch of {@link PrefixWatches} by acting as a client of the Watch service. Confined to
+ * the event loop.
+ */
+public final class PrefixWatch implements PrefixWatches.Watch, Answers<WatchResponse> {
+  private final PrefixWatches.Subscriber subscriber;
+  private final Duration timeout;
+  private final WatchCall call;
+
+  /** Starts the watch, as described in {@link PrefixWatches#open}. */
+  public PrefixWatch(
+      SharedResources shared,
+      Watches watches,
+      byte[] prefix,
+      long from,
+      PrefixWatches.Subscriber subscriber) {
+    this.subscriber = subscriber;
+    timeout = shared.services().config().timing().requestTimeout();
+    call =
+        new WatchCall(
+            watches,
+            shared.answers(),
+            revision -> ResponseHeader.newBuilder().setRevision(revision).build(),
+            new ReplicaChanges(shared)::access,
+            this);
+    KeyRange range = KeyRange.withPrefix(prefix);
+    WatchCreateRequest.Builder create =
+        WatchCreateRequest.newBuilder()
+            .setKey(Conversion.shared(range.key()))
+            .setRangeEnd(Conversion.shared(range.end()))
+            .setStartRevision(from)
+            .setFragment(true);
+    call.take(WatchRequest.newBuilder().setCreateRequest(create).build())
+        .exceptionally(
+            failure -> {
+              fail(failure);
+              return null;
+            });
+  }
+
+  @Override
+  public void requestProgress() {
+    call.take(
+        WatchRequest.newBuilder()
+            .setProgressRequest(WatchProgressRequest.getDefaultInstance())
+            .build());
+  }
+
+  @Override
+  public void close() {
+    call.close();
+  }
+
+  @Override
+  public CompletionStage<Void> send(
+      WatchResponse response, MemoryBudget.@Nullable Reservation memory) {
+    long revision = response.getHeader().getRevision();
+    if (response.getCompactRevision() != 0) {
+      subscriber.compacted(response.getCompactRevision() - 1, revision);
+    } else if (response.getCanceled()) {
+      subscriber.end();
+    } else if (response.getEventsCount() == 0) {
+      subscriber.progress(revision);
+    } else {
+      List<PrefixWatches.Change> changes =
+          response.getEventsList().stream()
+              .map(
+                  event ->
+                      new PrefixWatches.Change(event.getKv().getModRevision(), () -> change(event)))
+              .toList();
+      return subscriber.changes(
+          new PrefixWatches.Batch(changes, !response.getFragment(), response.getSerializedSize()),
+          memory);
+    }
+    return Requests.DONE;
+  }
+
+  private static KeyChange change(Event event) {
+    KeyValue kv = event.getKv();
+    return new KeyChange(
+        kv.getModRevision(),
+        kv.getKey().toByteArray(),
+        kv.getValue().toByteArray(),
+        kv.getCreateRevision(),
+        kv.getVersion(),
+        kv.getLease());
+  }
+
+  @Override
+  public void end(WatchResponse last, MemoryBudget.@Nullable Reservation memory) {
+    send(last, memory);
+    end();
+  }
+
+  @Override
+  public void end() {
+    subscriber.end();
+  }
+
+  @Override
+  public void fail(Throwable failure) {
+    subscriber.fail(failure);
+  }
+
+  @Override
+  public boolean isOver() {
+    return subscriber.isOver();
+  }
+
+  @Override
+  public Principal principal() {
+    return subscriber.principal();
+  }
+
+  @Override
+  public String client() {
+    return subscriber.client();
+  }
+
+  @Override
+  public Duration timeout() {
+    return timeout;
+  }
+}

@@ -1,0 +1,6 @@
+/**
+ * The IDs, names and client URLs under which the client APIs present the cluster's nodes.
+ *
+ * <p>Internal API: may change in any release.
+ */
+package synod.server.members;
