@@ -95,4 +95,12 @@ class ForeignPagesHttpTest {
         .startsWith("HTTP/1.1 200 ");
     assertThat(ask("GET /health/live", "Host: whatever.example.com")).startsWith("HTTP/1.1 200 ");
   }
+
+  @Test
+  void metricsAreServedUnderAnyNameButNotToForeignPages() {
+    String service = "store.apps.svc.cluster.local";
+    assertThat(ask("GET /metrics", "Host: " + service)).startsWith("HTTP/1.1 200 ");
+    assertThat(ask("GET /metrics", "Host: " + service, "Origin: http://" + service))
+        .startsWith("HTTP/1.1 403 ");
+  }
 }

@@ -1,5 +1,6 @@
 package synod.cli.node;
 
+import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
@@ -11,6 +12,8 @@ import io.grpc.ManagedChannel;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
+import java.io.IOException;
+import java.net.Socket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -30,10 +33,11 @@ import synod.etcd.GrpcProbe;
 import synod.etcd.messages.PutRequest;
 import synod.node.Synod;
 
-/** Checks CORS and gzip at a running member that was configured with etcd's flags. */
+/** Checks CORS, host names and gzip at a running member that was configured with etcd's flags. */
 @Tag("slow")
 class EtcdMemberTest {
   private static final String ALLOWED = "https://app.example.com";
+  private static final String SERVICE = "store.apps.svc.cluster.local";
   private static final String ORIGIN = "Access-Control-Allow-Origin";
   private static final HttpClient WEB =
       HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
@@ -118,5 +122,42 @@ class EtcdMemberTest {
             .setKey(ByteString.copyFromUtf8("zeros"))
             .setValue(ByteString.copyFrom(new byte[bytes]))
             .build());
+  }
+
+  /** Returns the status code of a request for the name of a Kubernetes Service. */
+  private static int askService(String request, String headers) throws IOException {
+    try (Socket socket = new Socket(url.getHost(), url.getPort())) {
+      String body = request.startsWith("POST") ? "{}" : "";
+      String text =
+          "%s HTTP/1.1\r\nHost: %s\r\n%sContent-Length: %d\r\n\r\n%s"
+              .formatted(request, SERVICE, headers, body.length(), body);
+      socket.getOutputStream().write(text.getBytes(US_ASCII));
+      String start = new String(socket.getInputStream().readNBytes(12), US_ASCII);
+      return Integer.parseInt(start.substring("HTTP/1.1 ".length()));
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "GET /metrics",
+        "GET /health",
+        "GET /livez",
+        "GET /readyz",
+        "GET /health/ready",
+        "GET /version",
+        "POST /v3/maintenance/status"
+      })
+  void monitoringAndEtcdClientsMayUseAnyHostName(String request) throws IOException {
+    assertThat(askService(request, "")).isEqualTo(200);
+  }
+
+  @Test
+  void aPageThatHasReboundItsNameReachesNoKeys() throws IOException {
+    String origin = "Origin: http://" + SERVICE + "\r\n";
+    assertThat(askService("POST /v3/kv/range", origin)).isEqualTo(403);
+    // Browsers send no origin with a GET to the page's own site.
+    assertThat(askService("GET /v3/kv/range", "")).isEqualTo(405);
+    assertThat(askService("GET /v1/kv", "")).isEqualTo(403);
   }
 }
