@@ -20,6 +20,7 @@ import synod.storage.StoppedNode;
 import synod.storage.backup.BackupFile;
 import synod.storage.backup.EtcdDirectory;
 import synod.storage.file.DurableFiles;
+import synod.storage.file.Identity;
 
 /**
  * The directory that etcd's {@code --data-dir} names. A restore prepares the data without knowing
@@ -31,6 +32,7 @@ import synod.storage.file.DurableFiles;
  * _restored/       restored data that no node has taken over yet
  * _forced          exists while --force-new-cluster is set and has taken effect
  * _scratch/        temporary files of --force-new-cluster
+ * member           a file that prevents etcd from starting with an empty store in this directory
  * member/          the data of etcd, or the result of etcdutl snapshot restore
  * member.imported/ the result of etcdutl snapshot restore, after it has been converted
  * </pre>
@@ -45,10 +47,53 @@ record EtcdData(Path directory) {
 
       Then stop etcd on all members, copy the snapshot to each of them, and run there:
 
-        mv %1$s %1$s.etcd
+        mv %1$s %2$s
         scripts/synod restore snapshot.db --data-dir %1$s --keep-revisions
 
       Start all members again with the same --initial-cluster. docs/migration.md has the details.""";
+
+  private static final String MIXED =
+      """
+      --data-dir %1$s contains the data of Synod, and was not changed. etcd or etcdutl has also
+      stored data there. etcd cannot read Synod's data, so that second store lacks Synod's keys.
+      To continue with Synod's data, stop etcd, run this command, and start again:
+
+        mv %2$s %3$s
+
+      Anything that clients wrote to etcd stays in the renamed directory, and Synod does not serve it.""";
+
+  private static final String GUARD =
+      """
+      This directory contains the data of Synod, which etcd cannot read. etcd needs a directory with
+      the name of this file, so it refuses to start here instead of serving an empty store.
+      Do not delete this file. To return to etcd, follow docs/migration.md.
+      """;
+
+  private Path member() {
+    return directory.resolve(EtcdDirectory.MEMBER);
+  }
+
+  /** Makes etcd fail in this directory. The directory must contain no data of etcd. */
+  private void lockOutEtcd() {
+    try {
+      if (!Files.isRegularFile(member())) {
+        // etcd can leave an empty directory behind. Any other directory makes this call fail.
+        Files.deleteIfExists(member());
+        DurableFiles.replace(member(), GUARD);
+      }
+    } catch (IOException e) {
+      throw failure(e);
+    }
+  }
+
+  /** Returns a free name to rename a directory to, since mv would move it into an existing one. */
+  private static Path unused(Path path, String suffix) {
+    Path free = Path.of(path + suffix);
+    for (int number = 2; Files.exists(free); number++) {
+      free = Path.of(path + suffix + number);
+    }
+    return free;
+  }
 
   private Path restored() {
     return directory.resolve("_restored");
@@ -91,14 +136,21 @@ record EtcdData(Path directory) {
   void restore(BackupFile backup, Restore.Revisions revisions) {
     DataDirectory.makeParent(restored());
     try (Stream<Path> files = Files.list(directory)) {
-      if (files.anyMatch(file -> !file.equals(restored()) && !file.endsWith("lost+found"))) {
+      if (!files.allMatch(this::mayPrecedeRestore)) {
         throw new CommandFailedException(
             "--data-dir " + directory + " is not empty; move it aside, or name a new directory");
       }
     } catch (IOException e) {
       throw failure(e);
     }
+    lockOutEtcd();
     Restore.unassigned(restored(), backup, revisions);
+  }
+
+  private boolean mayPrecedeRestore(Path file) {
+    return file.equals(restored())
+        || file.endsWith("lost+found")
+        || (file.equals(member()) && Files.isRegularFile(file));
   }
 
   /**
@@ -113,9 +165,15 @@ record EtcdData(Path directory) {
       return;
     }
     Map<String, String> restoredFor = peerUrls(EtcdDirectory.restoredMembers(directory));
+    Path absolute = directory.toAbsolutePath().normalize();
+    // An interrupted conversion leaves restored data beside the result of etcdutl, and is repeated.
+    if (hasNodeData() || (restoredFor.isEmpty() && Files.exists(restored()))) {
+      Path ofEtcd = absolute.resolve(EtcdDirectory.MEMBER);
+      throw new CommandFailedException(MIXED.formatted(absolute, ofEtcd, unused(ofEtcd, ".etcd")));
+    }
     if (restoredFor.isEmpty()) {
-      Path absolute = directory.toAbsolutePath().normalize();
-      throw new CommandFailedException(IN_USE_BY_ETCD.formatted(absolute));
+      throw new CommandFailedException(
+          IN_USE_BY_ETCD.formatted(absolute, unused(absolute, ".etcd")));
     }
     if (!isForced && !restoredFor.keySet().equals(members)) {
       throw new CommandFailedException(
@@ -125,6 +183,16 @@ record EtcdData(Path directory) {
               + restoredFor.entrySet().stream()
                   .map(member -> member.getKey() + "=" + member.getValue())
                   .collect(Collectors.joining(",")));
+    }
+  }
+
+  /** Whether a node of any name has run in the directory. */
+  private boolean hasNodeData() {
+    try (Stream<Path> files = Files.list(directory)) {
+      return files.anyMatch(
+          file -> !file.equals(restored()) && Files.exists(file.resolve(Identity.FILE)));
+    } catch (IOException e) {
+      throw failure(e);
     }
   }
 
@@ -150,7 +218,6 @@ record EtcdData(Path directory) {
   void detach(String node, Runnable storeCluster) {
     Path old = directory.resolve(node);
     Path scratch = directory.resolve("_scratch");
-    refuseMixedData(old);
     try {
       DurableFiles.deleteTree(scratch);
       if (!Files.exists(old)) {
@@ -179,32 +246,29 @@ record EtcdData(Path directory) {
     }
   }
 
-  /** Gives restored data, if there is any, to the node. Call {@link #requireUsable} first. */
+  /**
+   * Reserves the directory for the node, and gives it any restored data. Call {@link
+   * #requireUsable} first.
+   */
   void assignTo(NodeConfig node) {
-    refuseMixedData(node.dataDirectory());
     if (EtcdDirectory.exists(directory)) {
       convert();
     }
+    DataDirectory.makeParent(node.dataDirectory());
+    lockOutEtcd();
     if (Files.exists(restored()) && !Files.exists(node.dataDirectory())) {
       Restore.assign(restored(), node);
-    }
-  }
-
-  private void refuseMixedData(Path nodeData) {
-    if (Files.exists(nodeData) && EtcdDirectory.exists(directory)) {
-      throw new CommandFailedException(
-          "--data-dir " + directory + " contains data of both etcd and Synod; move one aside");
     }
   }
 
   /** Converts the database. Revisions continue from the snapshot, or from its --bump-revision. */
   private void convert() {
     BackupFile backup = EtcdDirectory.verifyDatabase(directory);
-    Path imported = directory.resolve(EtcdDirectory.MEMBER + ".imported");
+    Path imported = unused(member(), ".imported");
     try {
       DurableFiles.deleteTree(restored());
       Restore.unassigned(restored(), backup, Restore.Revisions.KEEP);
-      Files.move(directory.resolve(EtcdDirectory.MEMBER), imported);
+      Files.move(member(), imported);
       DurableFiles.syncDirectory(directory);
     } catch (IOException e) {
       throw failure(e);

@@ -26,6 +26,7 @@ import synod.node.config.FreePorts;
 import synod.node.config.Hosts;
 import synod.server.net.Listener;
 import synod.server.net.Listener.Service;
+import synod.storage.backup.EtcdDirectory;
 
 /** Translates etcd's flags into the settings of a node. */
 final class EtcdSettings {
@@ -65,6 +66,10 @@ final class EtcdSettings {
   EtcdSettings(EtcdFlags flags) {
     this.flags = flags;
     name = flags.text("name").orElse("default");
+    if (name.equals(EtcdDirectory.MEMBER)) {
+      throw new CommandFailedException(
+          "--name member is reserved, because etcd uses that name in --data-dir; choose another name");
+    }
     clientUrls = urls("listen-client-urls", CLIENT_URL);
     peerUrl = choosePeerUrl();
     readMembers();
@@ -217,7 +222,7 @@ final class EtcdSettings {
     }
     if (isForced() && data().wasForced()) {
       warnings.add(
-          "Ignoring --force-new-cluster, which has taken effect already. Remove the flag. To force another cluster, first delete "
+          "Ignoring --force-new-cluster, which has taken effect already. Remove the flag. To force another cluster, which loses the writes that this member has not received, first delete "
               + data().forcedMarker()
               + ".");
     }

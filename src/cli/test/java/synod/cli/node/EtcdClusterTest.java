@@ -2,8 +2,10 @@ package synod.cli.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import com.typesafe.config.Config;
+import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.URI;
@@ -29,6 +31,9 @@ import synod.node.config.ConfigReader;
 import synod.node.config.ConfigurationException;
 import synod.node.config.NodeConfig;
 import synod.node.config.Ports;
+import synod.storage.Restore;
+import synod.storage.backup.BackupFile;
+import synod.storage.backup.TestBackups;
 
 /** Tests nodes started with etcd's flags, including a node that joins a running cluster. */
 class EtcdClusterTest {
@@ -193,5 +198,63 @@ class EtcdClusterTest {
     EtcdSettings joined = settings("b", b);
     assertThat(ConfigReader.read(joined.config(), joined.cluster().node()).joins())
         .contains(again.fingerprint());
+  }
+
+  /** Creates the directories that etcd creates when it starts. */
+  private void runEtcd() throws IOException {
+    Files.createDirectories(directory.resolve("a/member/snap"));
+    Files.createDirectories(directory.resolve("a/member/wal"));
+  }
+
+  /** Runs the one command in the message with which a start is refused. */
+  private void followAdvice(EtcdSettings refused) throws Exception {
+    String message = catchThrowable(refused::config).getMessage();
+    List<String> commands = message.lines().filter(line -> line.startsWith("  ")).toList();
+    assertThat(commands).as(message).hasSize(1);
+    assertThat(new ProcessBuilder("sh", "-c", commands.get(0)).start().waitFor()).isZero();
+  }
+
+  @Tag("slow")
+  @Test
+  void etcdCannotRunOnTheDataAndTheAdviceAfterAForcedRunKeepsIt() throws Exception {
+    String key = "{\"key\":\"aw==\"}";
+    try (Synod first = start(settings("a", a))) {
+      assertThat(first.isReady()).isTrue();
+      post("/v3/kv/put", key);
+    }
+    assertThatThrownBy(this::runEtcd).isInstanceOf(IOException.class);
+
+    Files.delete(directory.resolve("a/member"));
+    runEtcd();
+    followAdvice(settings("a", a));
+
+    try (Synod again = start(settings("a", a))) {
+      assertThat(again.isReady()).isTrue();
+      assertThat(post("/v3/kv/range", key)).contains("\"mod_revision\":\"2\"");
+    }
+    assertThat(directory.resolve("a/member.etcd/wal")).exists();
+    assertThatThrownBy(this::runEtcd).isInstanceOf(IOException.class);
+  }
+
+  @Test
+  void restoredDataIsProtectedFromEtcdBeforeTheFirstStart() throws Exception {
+    EtcdSettings settings = settings("a", a, "--initial-cluster=a=http://127.0.0.1:" + a.akka());
+    Path backup = Files.write(directory.resolve("backup"), TestBackups.empty());
+    settings.data().restore(BackupFile.verify(backup), Restore.Revisions.KEEP);
+    assertThatThrownBy(this::runEtcd).isInstanceOf(IOException.class);
+
+    Files.delete(directory.resolve("a/member"));
+    Files.createDirectories(directory.resolve("a/member.etcd/member"));
+    runEtcd();
+    followAdvice(settings);
+
+    settings.config();
+    assertThat(settings.data().isRestoredBySynod()).isTrue();
+    assertThat(directory.resolve("a/member.etcd2/wal")).exists();
+  }
+
+  @Test
+  void theNameOfEtcdsDirectoryIsRefused() {
+    assertThatThrownBy(() -> settings("member", a)).hasMessageContaining("is reserved");
   }
 }
