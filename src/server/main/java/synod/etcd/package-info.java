@@ -5,4 +5,7 @@
  *
  * <p>Internal API: may change in any release.
  */
+@NullMarked
 package synod.etcd;
+
+import org.jspecify.annotations.NullMarked;

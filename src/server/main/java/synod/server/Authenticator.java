@@ -7,6 +7,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import synod.model.internal.AccessControl;
 import synod.model.internal.Command;
 import synod.model.internal.Principal;
@@ -78,7 +79,7 @@ public final class Authenticator {
    *
    * @param token null unless the result is {@link Result#WELCOME}
    */
-  public record Login(Result result, String token) {
+  public record Login(Result result, @Nullable String token) {
     public enum Result {
       WELCOME,
       /** There is no such user, or the password is wrong. */

@@ -3,6 +3,7 @@ package synod.server;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
 import synod.server.read.ViewLostException;
 
 /**
@@ -12,8 +13,8 @@ import synod.server.read.ViewLostException;
 public final class Collector<T> implements Receiver<T> {
   private final String client;
   private final BooleanSupplier isOver;
-  private T last;
-  private MemoryBudget.Reservation reserved;
+  private @Nullable T last;
+  private MemoryBudget.@Nullable Reservation reserved;
 
   public Collector(String client, BooleanSupplier isOver) {
     this.client = client;
@@ -21,7 +22,8 @@ public final class Collector<T> implements Receiver<T> {
   }
 
   @Override
-  public CompletionStage<Void> take(T slice, MemoryBudget.Reservation memory, boolean isLast) {
+  public CompletionStage<Void> take(
+      T slice, MemoryBudget.@Nullable Reservation memory, boolean isLast) {
     if (isLast) {
       last = slice;
       reserved = memory;
@@ -44,7 +46,7 @@ public final class Collector<T> implements Receiver<T> {
   }
 
   /** The memory of the last slice, which the caller must release; null if the slice is small. */
-  public MemoryBudget.Reservation memory() {
+  public MemoryBudget.@Nullable Reservation memory() {
     return reserved;
   }
 

@@ -7,6 +7,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Limits the memory of large responses. A response reserves memory before its data is read from the
@@ -60,7 +61,7 @@ public final class MemoryBudget {
     /**
      * The eviction task. Null while the data is being read from the store, which prevents eviction.
      */
-    private Runnable evict;
+    private @Nullable Runnable evict;
 
     private LongSupplier lastProgress = () -> progressAt;
 
@@ -92,7 +93,7 @@ public final class MemoryBudget {
      * @param task drops the data, after which {@link #release} is called; null makes the
      *     reservation non-evictable again
      */
-    public void evictBy(Runnable task) {
+    public void evictBy(@Nullable Runnable task) {
       evict = task;
       progress();
     }
@@ -168,7 +169,7 @@ public final class MemoryBudget {
    *
    * @return null if the memory is not available
    */
-  public Reservation tryReserve(long bytes) {
+  public @Nullable Reservation tryReserve(long bytes) {
     if (!waiting.isEmpty() || inUse + bytes > size) {
       return null;
     }

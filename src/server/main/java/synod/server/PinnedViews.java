@@ -8,6 +8,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 import synod.store.ReadView;
 import synod.store.mvcc.KeySpace;
 
@@ -75,7 +76,7 @@ final class PinnedViews {
    *
    * @param latest null if no view is published
    */
-  void limitHeap(ReadView latest) {
+  void limitHeap(@Nullable ReadView latest) {
     List<Transfer<?>> newestFirst = new ArrayList<>(holders);
     newestFirst.sort(Comparator.comparingLong(transfer -> -transfer.view().applied()));
     KeySpace later = latest == null ? null : latest.keys();

@@ -5,6 +5,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 import synod.model.Reason;
 import synod.model.internal.Query;
 import synod.model.request.Operation;
@@ -37,7 +38,7 @@ public final class Readiness {
   private final LongSupplier nanoTime;
 
   /** Why the latest read failed, or empty if it succeeded; null before the first read. */
-  private CompletableFuture<Optional<String>> latest;
+  private @Nullable CompletableFuture<Optional<String>> latest;
 
   private long startedAt;
 
@@ -62,8 +63,7 @@ public final class Readiness {
 
   private synchronized CompletionStage<Optional<String>> whyNotServed(Duration maxAge) {
     long now = nanoTime.getAsLong();
-    boolean isCurrent = latest != null && (!latest.isDone() || now - startedAt < maxAge.toNanos());
-    if (!isCurrent) {
+    if (latest == null || (latest.isDone() && now - startedAt >= maxAge.toNanos())) {
       startedAt = now;
       latest = requests.submit(READ, DEADLINE).thenApply(this::why).toCompletableFuture();
     }

@@ -2,6 +2,7 @@ package synod.server;
 
 import java.time.Duration;
 import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
 import synod.server.read.Slices;
 
 /**
@@ -17,7 +18,7 @@ public interface Receiver<T> {
    *     slice
    * @return a stage that must complete before the next slice is read
    */
-  CompletionStage<Void> take(T slice, MemoryBudget.Reservation memory, boolean isLast);
+  CompletionStage<Void> take(T slice, MemoryBudget.@Nullable Reservation memory, boolean isLast);
 
   /** Whether the client has stopped waiting for the response. */
   boolean isOver();

@@ -1,5 +1,7 @@
 package synod.server;
 
+import static java.util.Objects.requireNonNull;
+
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -7,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Limits the total size of the unanswered requests of all APIs. A client address gets at most three
@@ -100,7 +103,7 @@ public final class RequestMemory {
         if (!isGranted && reserved > 0) {
           break;
         }
-        Consumer<Boolean> done = first.whenDone;
+        Consumer<Boolean> done = requireNonNull(first.whenDone);
         first.stopWaiting();
         done.accept(isGranted);
       }
@@ -118,7 +121,7 @@ public final class RequestMemory {
     private long wanted;
 
     /** The callback of a pending reservation; null unless the account is waiting. */
-    private Consumer<Boolean> whenDone;
+    private @Nullable Consumer<Boolean> whenDone;
 
     private Account(String client) {
       this.client = client;
@@ -176,7 +179,7 @@ public final class RequestMemory {
     private void stopWaiting() {
       if (isWaiting()) {
         whenDone = null;
-        Set<Account> queue = waiting.get(client);
+        Set<Account> queue = requireNonNull(waiting.get(client));
         queue.remove(this);
         if (queue.isEmpty()) {
           waiting.remove(client);

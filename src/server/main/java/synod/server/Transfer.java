@@ -1,8 +1,11 @@
 package synod.server;
 
+import static java.util.Objects.requireNonNull;
+
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import synod.server.read.Slices;
 import synod.store.ReadView;
 import synod.store.backend.NotInMemoryException;
@@ -30,11 +33,11 @@ final class Transfer<T> {
   final long startedAt = System.nanoTime();
 
   /** Pins a new view; null if the response must be read from its original view. */
-  final Supplier<ReadView> pin;
+  final @Nullable Supplier<ReadView> pin;
 
   private final Function<ReadView, Slices<T>> open;
-  private ReadView view;
-  private Slices<T> slices;
+  private @Nullable ReadView view;
+  private @Nullable Slices<T> slices;
 
   State state = State.PLACE;
 
@@ -47,17 +50,17 @@ final class Transfer<T> {
   /** The memory that the planned slice needs. */
   long needed = Slices.UNPLANNED;
 
-  CompletableFuture<MemoryBudget.Reservation> awaitedMemory;
-  MemoryBudget.Reservation memory;
+  @Nullable CompletableFuture<MemoryBudget.Reservation> awaitedMemory;
+  MemoryBudget.@Nullable Reservation memory;
 
   // The outcome of the latest step
-  private T slice;
+  private @Nullable T slice;
   boolean hasSlice;
   boolean isComplete;
-  Throwable failure;
+  @Nullable Throwable failure;
 
   Transfer(
-      Supplier<ReadView> pin,
+      @Nullable Supplier<ReadView> pin,
       boolean isShort,
       Function<ReadView, Slices<T>> open,
       Receiver<T> receiver) {
@@ -68,7 +71,7 @@ final class Transfer<T> {
   }
 
   ReadView view() {
-    return view;
+    return requireNonNull(view, "the transfer has no view");
   }
 
   void use(ReadView pinned) {
@@ -79,7 +82,7 @@ final class Transfer<T> {
    * Reads the planned slice if its memory is reserved or not needed, and then plans the next slice.
    */
   void step() {
-    step(view);
+    step(view());
   }
 
   /**
@@ -87,7 +90,7 @@ final class Transfer<T> {
    * leaves the transfer as it was before its first step.
    */
   boolean completeInMemory() {
-    step(view.inMemory());
+    step(view().inMemory());
     if (failure == null ? isComplete : !(failure instanceof NotInMemoryException)) {
       return true;
     }
@@ -108,7 +111,7 @@ final class Transfer<T> {
       if (needed == Slices.UNPLANNED) {
         needed = slices.plan();
       }
-      if (needed != Slices.UNPLANNED && (memory != null || needsNoReservation())) {
+      if (needed != Slices.UNPLANNED && (memory != null || needsNoReservation(slices))) {
         isComplete = slices.isLast();
         slice = slices.read();
         hasSlice = true;
@@ -120,8 +123,8 @@ final class Transfer<T> {
   }
 
   /** A transfer that may still be restarted must not read any slice but its last. */
-  private boolean needsNoReservation() {
-    return slices.isLast() ? needed <= ViewReader.SMALL_BYTES : needed == 0 && pin == null;
+  private boolean needsNoReservation(Slices<T> planned) {
+    return planned.isLast() ? needed <= ViewReader.SMALL_BYTES : needed == 0 && pin == null;
   }
 
   /**
@@ -129,7 +132,7 @@ final class Transfer<T> {
    * slice may be read.
    */
   CompletableFuture<Void> deliver() {
-    T taken = slice;
+    T taken = requireNonNull(slice);
     MemoryBudget.Reservation reserved = memory;
     slice = null;
     memory = null;

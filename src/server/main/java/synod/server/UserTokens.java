@@ -13,6 +13,7 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
+import org.jspecify.annotations.Nullable;
 import synod.bytes.ByteReader;
 import synod.bytes.ByteWriter;
 import synod.bytes.CodecException;
@@ -91,7 +92,7 @@ public final class UserTokens {
     return last.principal();
   }
 
-  private Use read(String token, byte[] key) {
+  private @Nullable Use read(String token, byte[] key) {
     try {
       byte[] bytes = Base64.getUrlDecoder().decode(token);
       int length = Math.max(0, bytes.length - SIGNATURE_BYTES);

@@ -1,5 +1,7 @@
 package synod.server;
 
+import static java.util.Objects.requireNonNull;
+
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -10,6 +12,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import synod.model.Transaction;
 import synod.model.internal.AccessControl;
 import synod.model.internal.Principal;
@@ -206,7 +209,7 @@ public final class ViewReader {
     }
   }
 
-  private void start(Transfer<?> transfer, ReadView view, boolean mayBeInMemory) {
+  private void start(Transfer<?> transfer, @Nullable ReadView view, boolean mayBeInMemory) {
     if (view == null) {
       end(transfer, new ViewLostException("this node's replica is not open"));
       return;
@@ -267,7 +270,7 @@ public final class ViewReader {
     }
   }
 
-  private void proceed(Transfer<?> transfer, Throwable failure) {
+  private void proceed(Transfer<?> transfer, @Nullable Throwable failure) {
     if (transfer.state == State.ENDED) {
       return;
     }
@@ -289,9 +292,9 @@ public final class ViewReader {
   }
 
   /** Ends a transfer and releases its resources. Must not be called during a step. */
-  private void end(Transfer<?> transfer, Throwable failure) {
+  private void end(Transfer<?> transfer, @Nullable Throwable failure) {
     if (transfer.state == State.MEMORY) {
-      transfer.awaitedMemory.cancel(false);
+      requireNonNull(transfer.awaitedMemory).cancel(false);
     }
     transfer.state = State.ENDED;
     if (transfer.memory != null) {
@@ -324,7 +327,7 @@ public final class ViewReader {
   private void restartLater(Transfer<?> transfer) {
     transfer.state = State.PLACE;
     transfer.unpin();
-    Supplier<ReadView> pin = transfer.pin;
+    Supplier<ReadView> pin = requireNonNull(transfer.pin);
     awaitPlace(transfer.receiver.client())
         .whenComplete(
             (free, failure) -> {

@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.util.EnumMap;
 import java.util.Map;
 import java.util.SplittableRandom;
+import org.jspecify.annotations.Nullable;
 import synod.node.config.NodeConfig;
 import synod.node.message.ChaosMessage;
 import synod.node.message.ChaosMessage.Answer;
@@ -77,7 +78,7 @@ public final class ChaosActor extends AbstractBehavior<ChaosMessage> {
     return this;
   }
 
-  private Answer kill(Role role, Duration requestedDowntime) {
+  private Answer kill(Role role, @Nullable Duration requestedDowntime) {
     String target = "the " + role.label() + " of " + node.name();
     if (roles.get(role).actor() == null) {
       return new Answer(false, node.name() + " runs no " + role.label());

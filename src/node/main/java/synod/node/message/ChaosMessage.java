@@ -3,6 +3,7 @@ package synod.node.message;
 import akka.actor.typed.ActorRef;
 import java.time.Duration;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 import synod.node.config.NodeConfig;
 import synod.paxos.Role;
 
@@ -13,14 +14,16 @@ public interface ChaosMessage {
    *
    * @param downtime how long the role stays down; null for a random time in the configured range
    */
-  record Kill(Role role, Duration downtime, ActorRef<Answer> replyTo) implements ChaosMessage {}
+  record Kill(Role role, @Nullable Duration downtime, ActorRef<Answer> replyTo)
+      implements ChaosMessage {}
 
   /**
    * Stops this node's proposer, if it is the leader, directly after its next proposal.
    *
    * @param downtime as for {@link Kill}
    */
-  record KillAfterProposing(Duration downtime, ActorRef<Answer> replyTo) implements ChaosMessage {}
+  record KillAfterProposing(@Nullable Duration downtime, ActorRef<Answer> replyTo)
+      implements ChaosMessage {}
 
   /** Restarts a stopped role of this node before its downtime is over. */
   record Restart(Role role, ActorRef<Answer> replyTo) implements ChaosMessage {}

@@ -1,5 +1,7 @@
 package synod.node.service;
 
+import static java.util.Objects.requireNonNull;
+
 import synod.model.internal.AccessControl;
 
 /**
@@ -36,5 +38,10 @@ public final class NotPermittedException extends RuntimeException {
     if (verdict != AccessControl.Verdict.ALLOWED) {
       throw new NotPermittedException(verdict);
     }
+  }
+
+  @Override
+  public String getMessage() {
+    return requireNonNull(super.getMessage());
   }
 }

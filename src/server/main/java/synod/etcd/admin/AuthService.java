@@ -1,6 +1,7 @@
 package synod.etcd.admin;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Objects.requireNonNull;
 
 import com.google.protobuf.ByteString;
 import java.util.Base64;
@@ -180,7 +181,7 @@ public final class AuthService {
                   case WELCOME ->
                       AuthenticateResponse.newBuilder()
                           .setHeader(ids.header())
-                          .setToken(login.token())
+                          .setToken(requireNonNull(login.token()))
                           .build();
                 });
   }

@@ -1,6 +1,7 @@
 package synod.etcd.admin;
 
 import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
 import synod.etcd.kv.Conversion;
 import synod.etcd.kv.MemberIds;
 import synod.etcd.kv.Outcomes;
@@ -71,7 +72,7 @@ final class SnapshotCall implements Requests<SnapshotRequest>, Receiver<Snapshot
 
   @Override
   public CompletionStage<Void> take(
-      SnapshotResponse part, MemoryBudget.Reservation memory, boolean isLast) {
+      SnapshotResponse part, MemoryBudget.@Nullable Reservation memory, boolean isLast) {
     progressAt = System.nanoTime();
     if (!isLast) {
       return call.send(part, memory);

@@ -6,6 +6,7 @@ import com.google.protobuf.ByteString;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 import synod.etcd.kv.Conversion;
 import synod.etcd.kv.KvService;
 import synod.etcd.messages.Compare;
@@ -37,8 +38,8 @@ final class LockCandidate {
   private final LockService locks;
   private final Answers<?> call;
   private final EtcdError expired;
-  private ByteString name;
-  private ByteString key;
+  private ByteString name = ByteString.EMPTY;
+  private ByteString key = ByteString.EMPTY;
   private long lease;
 
   /** The revision that created the key; 0 until the key exists. */
@@ -53,7 +54,7 @@ final class LockCandidate {
   private boolean isGone;
 
   /** Completes when the predecessor's key is deleted; null before the first wait. */
-  private CompletableFuture<Void> awaited;
+  private @Nullable CompletableFuture<Void> awaited;
 
   /**
    * @param call the call of the waiting client
@@ -123,7 +124,8 @@ final class LockCandidate {
    * @return a header with a revision at which this candidate was first; clients use the revision
    *     for fencing
    */
-  CompletionStage<ResponseHeader> enter(ByteString name, long givenLease, ByteString value) {
+  CompletionStage<ResponseHeader> enter(
+      ByteString name, long givenLease, @Nullable ByteString value) {
     this.name = name;
     return locks
         .leaseOf(givenLease, call)
@@ -135,7 +137,7 @@ final class LockCandidate {
             });
   }
 
-  private CompletionStage<TxnResponse> putKey(long lease, ByteString value) {
+  private CompletionStage<TxnResponse> putKey(long lease, @Nullable ByteString value) {
     this.lease = lease;
     key = name.concat(ByteString.copyFrom("/" + Long.toHexString(lease), US_ASCII));
     TxnRequest enter =

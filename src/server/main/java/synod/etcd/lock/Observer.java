@@ -1,6 +1,9 @@
 package synod.etcd.lock;
 
+import static java.util.Objects.requireNonNull;
+
 import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
 import synod.etcd.messages.LeaderRequest;
 import synod.etcd.messages.LeaderResponse;
 import synod.etcd.messages.RangeRequest;
@@ -20,7 +23,7 @@ final class Observer implements Requests<LeaderRequest> {
   private final ElectionService elections;
   private final QueueWatch watch;
   private final Answers<LeaderResponse> answers;
-  private LeaderRequest election;
+  private @Nullable LeaderRequest election;
 
   /** The latest read of the election's leader. */
   private CompletionStage<Void> reading = DONE;
@@ -69,7 +72,8 @@ final class Observer implements Requests<LeaderRequest> {
       return;
     }
     isLooking = true;
-    reading = elections.first(election.getName(), answers).thenCompose(this::sendLeader);
+    reading =
+        elections.first(requireNonNull(election).getName(), answers).thenCompose(this::sendLeader);
     reading.whenComplete(
         (sent, failure) -> {
           isLooking = false;

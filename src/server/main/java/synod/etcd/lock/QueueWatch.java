@@ -3,6 +3,7 @@ package synod.etcd.lock;
 import java.time.Duration;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import synod.etcd.messages.WatchCreateRequest;
 import synod.etcd.messages.WatchRequest;
 import synod.etcd.messages.WatchResponse;
@@ -49,7 +50,8 @@ final class QueueWatch implements Answers<WatchResponse> {
   }
 
   @Override
-  public CompletionStage<Void> send(WatchResponse answer, MemoryBudget.Reservation memory) {
+  public CompletionStage<Void> send(
+      WatchResponse answer, MemoryBudget.@Nullable Reservation memory) {
     if (memory != null) {
       memory.release();
     }
@@ -62,7 +64,7 @@ final class QueueWatch implements Answers<WatchResponse> {
   }
 
   @Override
-  public void end(WatchResponse last, MemoryBudget.Reservation memory) {
+  public void end(WatchResponse last, MemoryBudget.@Nullable Reservation memory) {
     send(last, memory);
   }
 

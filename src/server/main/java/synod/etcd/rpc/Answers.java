@@ -4,6 +4,7 @@ import com.google.protobuf.Message;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
 import synod.model.internal.Principal;
 import synod.server.MemoryBudget;
 import synod.server.Receiver;
@@ -22,7 +23,7 @@ public interface Answers<A extends Message> {
    *     response
    * @return completes when the response has been written to the connection or dropped
    */
-  CompletionStage<Void> send(A answer, MemoryBudget.Reservation memory);
+  CompletionStage<Void> send(A answer, MemoryBudget.@Nullable Reservation memory);
 
   /**
    * Sends several small responses that differ in only a few fields.
@@ -43,7 +44,7 @@ public interface Answers<A extends Message> {
    *
    * @param memory as for {@link #send}
    */
-  void end(A last, MemoryBudget.Reservation memory);
+  void end(A last, MemoryBudget.@Nullable Reservation memory);
 
   /** How the messages of a call are encoded. */
   enum Encoding {

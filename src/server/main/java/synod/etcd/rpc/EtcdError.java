@@ -1,5 +1,7 @@
 package synod.etcd.rpc;
 
+import static java.util.Objects.requireNonNull;
+
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import synod.concurrent.Causes;
@@ -162,5 +164,10 @@ public final class EtcdError extends RuntimeException {
 
   Code code() {
     return code;
+  }
+
+  @Override
+  public String getMessage() {
+    return requireNonNull(super.getMessage());
   }
 }

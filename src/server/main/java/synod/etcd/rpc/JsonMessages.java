@@ -17,6 +17,7 @@ import java.io.UncheckedIOException;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 import synod.model.internal.RequestLimits;
 
 /**
@@ -150,7 +151,7 @@ public final class JsonMessages {
     }
   }
 
-  private static FieldDescriptor field(Message.Builder of, String name) {
+  private static @Nullable FieldDescriptor field(Message.Builder of, String name) {
     Descriptor type = of.getDescriptorForType();
     for (int i = 0; i < type.getFieldCount(); i++) {
       FieldDescriptor field = type.getField(i);

@@ -1,10 +1,13 @@
 package synod.etcd.rpc;
 
+import static java.util.Objects.requireNonNull;
+
 import com.google.protobuf.Message;
 import java.util.Objects;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 import synod.server.MemoryBudget;
 import synod.server.Requirement;
 import synod.server.metrics.ClientTraffic;
@@ -67,10 +70,15 @@ public record Method<Q extends Message, A extends Message>(
   /**
    * A response with its reserved memory.
    *
-   * @param message null if the response has already been sent
+   * @param unsent null if the response has already been sent
    * @param memory null if the response is small
    */
-  public record Answer<A>(A message, MemoryBudget.Reservation memory) {
+  public record Answer<A>(@Nullable A unsent, MemoryBudget.@Nullable Reservation memory) {
+    /** Returns the response, which must not have been sent. */
+    public A message() {
+      return requireNonNull(unsent, "the response has already been sent");
+    }
+
     public Answer(A message) {
       this(message, null);
     }
@@ -80,12 +88,12 @@ public record Method<Q extends Message, A extends Message>(
       if (memory != null) {
         memory.release();
       }
-      return message;
+      return message();
     }
 
     /** A placeholder for a response that has already been sent in slices. */
     public static <A> Answer<A> sent() {
-      return new Answer<>(null);
+      return new Answer<>(null, null);
     }
   }
 
@@ -121,7 +129,7 @@ public record Method<Q extends Message, A extends Message>(
           .apply(request, answers)
           .thenAccept(
               answer -> {
-                if (answer.message() == null) {
+                if (answer.unsent() == null) {
                   answers.end();
                 } else {
                   answers.end(answer.message(), answer.memory());

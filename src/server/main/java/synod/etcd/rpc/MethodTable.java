@@ -12,6 +12,7 @@ import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 import synod.etcd.rpc.Method.Answer;
 import synod.server.Requirement;
 import synod.server.metrics.ClientTraffic;
@@ -27,7 +28,7 @@ public final class MethodTable {
    *
    * @param path the JSON path after the version prefix; null if the method has no JSON form
    */
-  public void add(String path, Method<?, ?> method) {
+  public void add(@Nullable String path, Method<?, ?> method) {
     MethodDescriptor rpc = describe(method);
     byName.put(rpc.getService().getFullName() + "/" + rpc.getName(), method);
     String type =
@@ -53,7 +54,7 @@ public final class MethodTable {
 
   /** Adds a unary method whose response is small. See {@link Method} for the parameters. */
   public <Q extends Message, A extends Message> void unary(
-      String path,
+      @Nullable String path,
       Q example,
       Requirement needed,
       BiFunction<Q, Answers<?>, CompletionStage<A>> handler) {
@@ -62,7 +63,7 @@ public final class MethodTable {
 
   /** Adds a unary method that may reserve memory for its response. */
   public <Q extends Message, A extends Message> void large(
-      String path,
+      @Nullable String path,
       Q example,
       Requirement needed,
       BiFunction<Q, Answers<?>, CompletionStage<Answer<A>>> handler) {

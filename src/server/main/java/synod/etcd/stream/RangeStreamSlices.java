@@ -1,9 +1,12 @@
 package synod.etcd.stream;
 
+import static java.util.Objects.requireNonNull;
+
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 import synod.etcd.messages.RangeResponse;
 import synod.etcd.messages.RangeStreamResponse;
 import synod.server.read.Slices;
@@ -18,7 +21,7 @@ public final class RangeStreamSlices implements Slices<byte[]> {
   private final RangeResponse summary;
   private final Iterator<KeyVersion> versions;
   private final Function<KeyVersion, Element> element;
-  private StreamedMessage planned;
+  private @Nullable StreamedMessage planned;
 
   /**
    * @param summary the fields of the last message other than its keys
@@ -55,6 +58,6 @@ public final class RangeStreamSlices implements Slices<byte[]> {
 
   @Override
   public byte[] read() {
-    return ProtobufSlices.encode(planned);
+    return ProtobufSlices.encode(requireNonNull(planned));
   }
 }

@@ -5,6 +5,7 @@ import java.util.ArrayDeque;
 import java.util.Collections;
 import java.util.Deque;
 import java.util.Iterator;
+import org.jspecify.annotations.Nullable;
 
 /** Visits a {@link StreamedMessage} depth first, and can be suspended after any token. */
 final class Walk {
@@ -20,17 +21,17 @@ final class Walk {
   /**
    * @param field the field that contains the element; null for the outermost message
    */
-  record Token(Kind kind, FieldDescriptor field, Element element) {}
+  record Token(Kind kind, @Nullable FieldDescriptor field, Element element) {}
 
   /** A message that is being visited, and the current position within its streamed fields. */
   private static final class Frame {
-    final FieldDescriptor container;
+    final @Nullable FieldDescriptor container;
     final StreamedMessage message;
     int fieldsBegun;
-    FieldDescriptor field;
+    @Nullable FieldDescriptor field;
     Iterator<Element> elements = Collections.emptyIterator();
 
-    Frame(FieldDescriptor container, StreamedMessage message) {
+    Frame(@Nullable FieldDescriptor container, StreamedMessage message) {
       this.container = container;
       this.message = message;
     }
@@ -39,7 +40,7 @@ final class Walk {
   private final Deque<Frame> open = new ArrayDeque<>(4);
 
   /** The outermost message; null once the traversal has entered it. */
-  private StreamedMessage root;
+  private @Nullable StreamedMessage root;
 
   Walk(StreamedMessage root) {
     this.root = root;
@@ -55,7 +56,7 @@ final class Walk {
       root = null;
       return open(null, first);
     }
-    Frame frame = open.peek();
+    Frame frame = open.element();
     while (!frame.elements.hasNext()) {
       if (frame.fieldsBegun == frame.message.fields.size()) {
         open.pop();
@@ -71,7 +72,7 @@ final class Walk {
         : new Token(Kind.LEAF, frame.field, element);
   }
 
-  private Token open(FieldDescriptor field, StreamedMessage message) {
+  private Token open(@Nullable FieldDescriptor field, StreamedMessage message) {
     open.push(new Frame(field, message));
     return new Token(Kind.OPEN, field, message);
   }

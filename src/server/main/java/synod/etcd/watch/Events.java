@@ -3,6 +3,7 @@ package synod.etcd.watch;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongFunction;
+import org.jspecify.annotations.Nullable;
 import synod.etcd.messages.Event;
 import synod.etcd.messages.ResponseHeader;
 import synod.etcd.messages.WatchResponse;
@@ -23,9 +24,9 @@ final class Events {
    * The events grouped by revision. Computed when the events are first sent; no events are added
    * after that.
    */
-  private List<Events> byRevision;
+  private @Nullable List<Events> byRevision;
 
-  private CommonFields<WatchResponse> answer;
+  private @Nullable CommonFields<WatchResponse> answer;
 
   void add(Event event) {
     list.add(event);

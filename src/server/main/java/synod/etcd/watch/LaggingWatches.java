@@ -1,10 +1,13 @@
 package synod.etcd.watch;
 
+import static java.util.Objects.requireNonNull;
+
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 import synod.server.Collector;
 import synod.server.MemoryBudget;
 import synod.store.mvcc.Change;
@@ -40,7 +43,7 @@ final class LaggingWatches {
 
   void remove(Watcher watcher) {
     if (behind.remove(watcher)) {
-      Set<Watcher> alike = byFilter.get(watcher.filter());
+      Set<Watcher> alike = requireNonNull(byFilter.get(watcher.filter()));
       alike.remove(watcher);
       if (alike.isEmpty()) {
         byFilter.remove(watcher.filter());
@@ -105,7 +108,7 @@ final class LaggingWatches {
     source.after(Watches.RETRY, () -> watches.proceed(watcher));
   }
 
-  private static LoadedChange select(Change change, WatchFilter filter) {
+  private static @Nullable LoadedChange select(Change change, WatchFilter filter) {
     LoadedChange.Need need = filter.need(change.version());
     return need == LoadedChange.Need.NOTHING ? null : new LoadedChange(change, need);
   }
@@ -113,11 +116,12 @@ final class LaggingWatches {
   /**
    * @param reserved null for a small page
    */
-  private void take(Watcher watcher, Page page, MemoryBudget.Reservation reserved) {
+  private void take(Watcher watcher, Page page, MemoryBudget.@Nullable Reservation reserved) {
     watches.observe(page.revision());
     WatchCall call = watcher.call();
     Events events = new Events();
-    page.changes().forEach(change -> events.add(change.event(watcher.filter().need())));
+    page.changes()
+        .forEach(change -> events.add(requireNonNull(change.event(watcher.filter().need()))));
     if (!events.isEmpty() && !call.isBackedUp()) {
       watcher.advance(page.next());
       call.catchUp(watcher, events, page.next() - 1, reserved)

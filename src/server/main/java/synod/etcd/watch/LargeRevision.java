@@ -1,11 +1,14 @@
 package synod.etcd.watch;
 
+import static java.util.Objects.requireNonNull;
+
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.Iterator;
 import java.util.List;
 import java.util.NoSuchElementException;
+import org.jspecify.annotations.Nullable;
 import synod.etcd.messages.Event;
 import synod.etcd.messages.WatchResponse;
 import synod.etcd.rpc.Answers;
@@ -63,9 +66,10 @@ final class LargeRevision implements Iterable<Change> {
         return !batch.isEmpty();
       }
 
-      private void take(Change change) {
-        hasScannedAll = change == null || span.endsBefore(change.version());
-        if (!hasScannedAll) {
+      private void take(@Nullable Change change) {
+        if (change == null || span.endsBefore(change.version())) {
+          hasScannedAll = true;
+        } else {
           position = change.version().position() + 1;
           if (filter.need(change.version()) != LoadedChange.Need.NOTHING) {
             batch.add(change);
@@ -129,7 +133,7 @@ final class LargeRevision implements Iterable<Change> {
         WatchResponse.Builder fragment = fields.toBuilder().setFragment(!isLast());
         for (LoadedChange change : planned) {
           change.load(keys);
-          fragment.addEvents(change.event(filter.need()));
+          fragment.addEvents(requireNonNull(change.event(filter.need())));
         }
         planned.clear();
         return fragment.build();

@@ -1,5 +1,6 @@
 package synod.etcd.watch;
 
+import org.jspecify.annotations.Nullable;
 import synod.etcd.kv.Conversion;
 import synod.etcd.messages.Event;
 import synod.etcd.messages.KeyValue;
@@ -24,8 +25,8 @@ final class LoadedChange {
 
   private final Change change;
   private final Need need;
-  private Event plain;
-  private Event withPrevious;
+  private @Nullable Event plain;
+  private @Nullable Event withPrevious;
 
   LoadedChange(Change change, Need need) {
     this.change = change;
@@ -39,15 +40,16 @@ final class LoadedChange {
   /** The size in bytes that the change will have once loaded. Reads no values. */
   long bytes() {
     long bytes = bytes(version(), need != Need.NOTHING);
-    return hasPrevious() ? bytes + bytes(change.previous(), true) : bytes;
+    KeyVersion previous = previous();
+    return previous == null ? bytes : bytes + bytes(previous, true);
   }
 
   private static long bytes(KeyVersion version, boolean withValue) {
     return VERSION_OVERHEAD_BYTES + version.key().length + (withValue ? version.valueBytes() : 0L);
   }
 
-  private boolean hasPrevious() {
-    return need == Need.PREVIOUS && change.previous() != null;
+  private @Nullable KeyVersion previous() {
+    return need == Need.PREVIOUS ? change.previous() : null;
   }
 
   /** Reads the values. May block on the disk. */
@@ -59,11 +61,10 @@ final class LoadedChange {
         version().isDeleted()
             ? deletion(version())
             : Event.newBuilder().setKv(Conversion.keyValue(keys.keyValue(version()))).build();
+    KeyVersion previous = previous();
     withPrevious =
-        hasPrevious()
-            ? plain.toBuilder()
-                .setPrevKv(Conversion.keyValue(keys.keyValue(change.previous())))
-                .build()
+        previous != null
+            ? plain.toBuilder().setPrevKv(Conversion.keyValue(keys.keyValue(previous))).build()
             : plain;
   }
 
@@ -79,7 +80,7 @@ final class LoadedChange {
   }
 
   /** Returns the event for a watch, or null if the watch needs values that were not loaded. */
-  Event event(Need wanted) {
+  @Nullable Event event(Need wanted) {
     if (wanted.compareTo(need) > 0) {
       return null;
     }

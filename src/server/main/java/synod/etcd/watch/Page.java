@@ -3,6 +3,7 @@ package synod.etcd.watch;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 import synod.server.read.Slices;
 import synod.store.mvcc.Change;
 import synod.store.mvcc.ChangeCursor;
@@ -27,7 +28,7 @@ final class Page implements Slices<Page> {
 
   private final KeySpace keys;
   private final long from;
-  private final Span span;
+  private final @Nullable Span span;
   private final Function<Change, LoadedChange> select;
   private final List<LoadedChange> changes = new ArrayList<>();
   private long next;
@@ -38,7 +39,7 @@ final class Page implements Slices<Page> {
    * @param span limits the page to a part of revision {@code from}; null for no limit
    * @param select returns null for a change that the page omits
    */
-  Page(KeySpace keys, long from, Span span, Function<Change, LoadedChange> select) {
+  Page(KeySpace keys, long from, @Nullable Span span, Function<Change, LoadedChange> select) {
     this.keys = keys;
     this.from = from;
     this.span = span;

@@ -5,10 +5,12 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.LongFunction;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import synod.etcd.messages.ResponseHeader;
 import synod.etcd.messages.WatchCreateRequest;
 import synod.etcd.messages.WatchRequest;
@@ -137,7 +139,7 @@ public final class WatchCall implements Requests<WatchRequest> {
     return send(answer(ALL, revision).setCreated(true).setCanceled(true).setCancelReason(reason));
   }
 
-  private String problem(WatchCreateRequest request) {
+  private @Nullable String problem(WatchCreateRequest request) {
     if (request.getStartRevision() < 0) {
       return EtcdError.COMPACTED.getMessage();
     }
@@ -157,7 +159,7 @@ public final class WatchCall implements Requests<WatchRequest> {
   }
 
   /** Returns an error if the client is not currently allowed to read the range, otherwise null. */
-  private EtcdError whyForbidden(KeyRange range) {
+  private @Nullable EtcdError whyForbidden(KeyRange range) {
     AccessControl.Verdict verdict = access.get().judge(answers.principal(), range, false);
     return verdict == AccessControl.Verdict.ALLOWED ? null : EtcdError.of(verdict);
   }
@@ -263,7 +265,7 @@ public final class WatchCall implements Requests<WatchRequest> {
    * @param revision as for {@link #send}
    */
   CompletionStage<Void> catchUp(
-      Watcher watcher, Events events, long revision, MemoryBudget.Reservation reserved) {
+      Watcher watcher, Events events, long revision, MemoryBudget.@Nullable Reservation reserved) {
     EtcdError reason = whyForbidden(watcher.range());
     if (reason != null) {
       endForbidden(watcher, reason);
@@ -287,7 +289,7 @@ public final class WatchCall implements Requests<WatchRequest> {
       return CompletableFuture.completedFuture(false);
     }
     watcher.setActive(true);
-    Span span = watcher.span() == null ? Span.whole(watcher.next()) : watcher.span();
+    Span span = Objects.requireNonNullElse(watcher.span(), Span.whole(watcher.next()));
     WatchResponse fields = answer(watcher.id(), span.revision()).build();
     return outbox.sendLarge(
         source,
@@ -300,7 +302,7 @@ public final class WatchCall implements Requests<WatchRequest> {
    * @return a stage that completes when the events have been written to the connection or dropped
    */
   private CompletionStage<Void> send(
-      Watcher watcher, Events events, long revision, MemoryBudget.Reservation reserved) {
+      Watcher watcher, Events events, long revision, MemoryBudget.@Nullable Reservation reserved) {
     watcher.setActive(true);
     WatchResponse response = answer(watcher.id(), revision).addAllEvents(events.list()).build();
     return outbox.send(response, events.bytes(), reserved);

@@ -1,5 +1,7 @@
 package synod.etcd.watch;
 
+import static java.util.Objects.requireNonNull;
+
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -39,7 +41,7 @@ final class WatchGroup {
   }
 
   void remove(Watcher watcher) {
-    Set<Watcher> ofCall = ofCalls.get(watcher.call());
+    Set<Watcher> ofCall = requireNonNull(ofCalls.get(watcher.call()));
     ofCall.remove(watcher);
     if (ofCall.isEmpty()) {
       ofCalls.remove(watcher.call());

@@ -1,5 +1,7 @@
 package synod.etcd.watch;
 
+import static java.util.Objects.requireNonNull;
+
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
@@ -47,12 +49,12 @@ final class WatchIndex {
     if (!all.remove(watcher)) {
       return false;
     }
-    WatchGroup group = groups.get(watcher.filter());
+    WatchGroup group = requireNonNull(groups.get(watcher.filter()));
     group.remove(watcher);
     if (group.isEmpty()) {
       groups.remove(watcher.filter());
       byte[] prefix = watcher.filter().commonPrefix();
-      List<WatchGroup> alike = byPrefix.get(prefix);
+      List<WatchGroup> alike = requireNonNull(byPrefix.get(prefix));
       alike.remove(group);
       if (alike.isEmpty()) {
         byPrefix.remove(prefix);

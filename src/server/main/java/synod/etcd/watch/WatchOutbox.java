@@ -6,6 +6,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.function.LongFunction;
+import org.jspecify.annotations.Nullable;
 import synod.concurrent.Causes;
 import synod.etcd.messages.ResponseHeader;
 import synod.etcd.messages.WatchResponse;
@@ -42,7 +43,7 @@ final class WatchOutbox {
   private CompletionStage<Void> drained = Requests.DONE;
 
   /** Responses deferred until a large revision has been sent; null if none is being sent. */
-  private List<Runnable> deferred;
+  private @Nullable List<Runnable> deferred;
 
   private boolean isClosed;
 
@@ -97,7 +98,8 @@ final class WatchOutbox {
    * @param reserved the memory reserved for the response; null for a small response
    * @return a stage that completes when the response has been written or dropped
    */
-  CompletionStage<Void> send(WatchResponse events, long bytes, MemoryBudget.Reservation reserved) {
+  CompletionStage<Void> send(
+      WatchResponse events, long bytes, MemoryBudget.@Nullable Reservation reserved) {
     if (reserved == null) {
       waiting += bytes;
       drained = answers.send(events, null).thenRun(() -> waiting -= bytes);
@@ -113,7 +115,7 @@ final class WatchOutbox {
     if (isClosed) {
       return Requests.DONE;
     }
-    if (!isSendingLarge()) {
+    if (deferred == null) {
       return answers.send(notice, null);
     }
     CompletableFuture<Void> sent = new CompletableFuture<>();
@@ -132,7 +134,8 @@ final class WatchOutbox {
       ChangeSource source, Function<KeySpace, LargeRevision> open, boolean asFragments) {
     CompletableFuture<Void> ended = new CompletableFuture<>();
     drained = ended;
-    deferred = new ArrayList<>();
+    List<Runnable> notices = new ArrayList<>();
+    deferred = notices;
     Answers.Encoding encoding = answers.encoding();
     CompletionStage<Boolean> sent =
         asFragments
@@ -140,7 +143,6 @@ final class WatchOutbox {
             : transfer(source, open.andThen(all -> all.asOneResponse(encoding)), answers.slices());
     return sent.whenComplete(
         (isSent, failure) -> {
-          List<Runnable> notices = deferred;
           deferred = null;
           notices.forEach(Runnable::run);
           ended.complete(null);
@@ -174,7 +176,8 @@ final class WatchOutbox {
     }
 
     @Override
-    public CompletionStage<Void> take(T slice, MemoryBudget.Reservation memory, boolean isLast) {
+    public CompletionStage<Void> take(
+        T slice, MemoryBudget.@Nullable Reservation memory, boolean isLast) {
       hasBegun = true;
       return receiver.take(slice, memory, isLast);
     }
@@ -200,7 +203,7 @@ final class WatchOutbox {
 
     @Override
     public CompletionStage<Void> take(
-        WatchResponse fragment, MemoryBudget.Reservation memory, boolean isLast) {
+        WatchResponse fragment, MemoryBudget.@Nullable Reservation memory, boolean isLast) {
       progressAt = System.nanoTime();
       return answers.send(fragment, memory);
     }

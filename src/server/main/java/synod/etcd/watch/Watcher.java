@@ -1,5 +1,6 @@
 package synod.etcd.watch;
 
+import org.jspecify.annotations.Nullable;
 import synod.etcd.messages.WatchCreateRequest;
 import synod.etcd.messages.WatchResponse;
 import synod.model.KeyRange;
@@ -20,7 +21,7 @@ final class Watcher {
   private long next;
 
   /** The positions of the matching changes within a large revision; null if unknown. */
-  private Span span;
+  private @Nullable Span span;
 
   /** Whether events were sent since the last periodic progress check. */
   private boolean isActive;
@@ -83,7 +84,7 @@ final class Watcher {
   }
 
   /** The positions of the matching changes within revision {@link #next}; null if unknown. */
-  Span span() {
+  @Nullable Span span() {
     return span != null && span.revision() == next ? span : null;
   }
 

@@ -1,5 +1,7 @@
 package synod.http.admin;
 
+import static java.util.Objects.requireNonNull;
+
 import java.util.concurrent.CompletionStage;
 import synod.http.admin.ChaosOrder.Action;
 import synod.http.admin.ChaosOrder.Kill;
@@ -74,9 +76,9 @@ public final class ChaosHandler {
               }
               ChaosOrder.Answer answer = Json.parse(bytes, ChaosOrder.Answer.class);
               if (answer.problem() != null) {
-                throw new Problem(answer.problem(), answer.detail());
+                throw new Problem(answer.problem(), requireNonNull(answer.detail()));
               }
-              return Json.response(200, answer.result());
+              return Json.response(200, requireNonNull(answer.result()));
             });
   }
 }

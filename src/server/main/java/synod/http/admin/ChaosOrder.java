@@ -2,6 +2,7 @@ package synod.http.admin;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 import synod.http.io.Problem;
 
 /**
@@ -11,7 +12,8 @@ import synod.http.io.Problem;
  * @param kill set only for {@link Action#KILL}, otherwise null
  * @param restart set only for {@link Action#RESTART}, otherwise null
  */
-public record ChaosOrder(Action action, Schedule schedule, Kill kill, Restart restart) {
+public record ChaosOrder(
+    Action action, @Nullable Schedule schedule, @Nullable Kill kill, @Nullable Restart restart) {
   enum Action {
     DESCRIBE,
     CONFIGURE,
@@ -34,10 +36,11 @@ public record ChaosOrder(Action action, Schedule schedule, Kill kill, Restart re
    * @param afterProposing true to stop the leader's proposer directly after its next proposal; null
    *     means false
    */
-  public record Kill(String role, String downtime, Boolean afterProposing) {}
+  public record Kill(
+      @Nullable String role, @Nullable String downtime, @Nullable Boolean afterProposing) {}
 
   /** Ends the downtime of a stopped role. */
-  public record Restart(String role) {}
+  public record Restart(@Nullable String role) {}
 
   /**
    * The reply of a node that received a chaos command from another node.
@@ -46,5 +49,6 @@ public record ChaosOrder(Action action, Schedule schedule, Kill kill, Restart re
    * @param detail describes the problem
    * @param result null if the command was refused
    */
-  record Answer(Problem.Type problem, String detail, JsonNode result) {}
+  record Answer(
+      Problem.@Nullable Type problem, @Nullable String detail, @Nullable JsonNode result) {}
 }

@@ -1,5 +1,7 @@
 package synod.http.admin;
 
+import static java.util.Objects.requireNonNull;
+
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.DistributionSummary;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -158,16 +160,18 @@ final class EventMetrics {
     } else if (event instanceof NodeEvent.BatchSent batch) {
       (batch.writes() ? writes : reads).record(batch.requests());
     } else if (event instanceof NodeEvent.RequestsUnserved unserved) {
-      unserved.refused().forEach((reason, number) -> refused.get(reason).increment(number));
+      unserved
+          .refused()
+          .forEach((reason, number) -> requireNonNull(refused.get(reason)).increment(number));
       unknown.increment(unserved.unknown());
     } else if (event instanceof NodeEvent.RoleStopped stopped) {
-      stops.get(stopped.role()).increment();
+      requireNonNull(stops.get(stopped.role())).increment();
     } else if (event instanceof NodeEvent.RoleFailed failed) {
-      failures.get(failed.role()).increment();
+      requireNonNull(failures.get(failed.role())).increment();
     } else if (event instanceof NodeEvent.RoleFailedForGood failed) {
-      failures.get(failed.role()).increment();
+      requireNonNull(failures.get(failed.role())).increment();
     } else if (event instanceof NodeEvent.RoleResumed resumed && resumed.incarnation() > 1) {
-      resumes.get(resumed.role()).increment();
+      requireNonNull(resumes.get(resumed.role())).increment();
     }
   }
 
@@ -178,7 +182,7 @@ final class EventMetrics {
       chosen.record(TimeUnit.MICROSECONDS.toNanos(slot.micros()));
       slotBytes.record(slot.bytes());
     } else if (event instanceof ProtocolEvent.MessagesRepeated again) {
-      repeated.get(step.role()).increment(again.messages());
+      requireNonNull(repeated.get(step.role())).increment(again.messages());
     } else if (event instanceof ProtocolEvent.LeaderElected elected) {
       countLeader(elected.ballot());
     } else if (event instanceof ProtocolEvent.LeaderObserved observed) {

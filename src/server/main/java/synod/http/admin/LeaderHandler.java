@@ -5,6 +5,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 import synod.http.io.Actors;
 import synod.http.io.HttpRequest;
 import synod.http.io.HttpResponse;
@@ -49,7 +50,7 @@ public final class LeaderHandler {
         .thenApply(moved -> answer(node, timeout, moved));
   }
 
-  private String candidate(String name) {
+  private String candidate(@Nullable String name) {
     if (name == null) {
       throw Problem.invalid("query parameter node is missing: it names the new leader");
     }

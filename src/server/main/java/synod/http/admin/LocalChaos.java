@@ -1,5 +1,7 @@
 package synod.http.admin;
 
+import static java.util.Objects.requireNonNull;
+
 import akka.actor.typed.ActorRef;
 import java.time.Duration;
 import java.util.EnumSet;
@@ -7,6 +9,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import synod.concurrent.Causes;
@@ -69,9 +72,9 @@ public final class LocalChaos {
   CompletionStage<?> execute(ChaosOrder order) {
     return switch (order.action()) {
       case DESCRIBE -> ask(ChaosMessage.Describe::new).thenApply(LocalChaos::schedule);
-      case CONFIGURE -> configure(order.schedule());
-      case KILL -> kill(order.kill());
-      case RESTART -> restart(role(order.restart().role()));
+      case CONFIGURE -> configure(requireNonNull(order.schedule()));
+      case KILL -> kill(requireNonNull(order.kill()));
+      case RESTART -> restart(role(requireNonNull(order.restart()).role()));
     };
   }
 
@@ -108,7 +111,7 @@ public final class LocalChaos {
 
   private CompletionStage<Done> kill(Kill kill) {
     Role role = role(kill.role());
-    Duration downtime = duration("downtime", kill.downtime(), null);
+    Duration downtime = kill.downtime() == null ? null : duration("downtime", kill.downtime());
     if (!Boolean.TRUE.equals(kill.afterProposing())) {
       return done(replyTo -> new ChaosMessage.Kill(role, downtime, replyTo));
     }
@@ -122,7 +125,7 @@ public final class LocalChaos {
     return done(replyTo -> new ChaosMessage.Restart(role, replyTo));
   }
 
-  private static Role role(String field) {
+  private static Role role(@Nullable String field) {
     if (field == null) {
       throw Problem.invalid("field role is missing");
     }
@@ -145,10 +148,11 @@ public final class LocalChaos {
     return Actors.ask(services, "chaos scheduler", services.chaos(), TIMEOUT, message);
   }
 
-  private static Duration duration(String field, String text, Duration otherwise) {
-    if (text == null) {
-      return otherwise;
-    }
+  private static Duration duration(String field, @Nullable String text, Duration otherwise) {
+    return text == null ? otherwise : duration(field, text);
+  }
+
+  private static Duration duration(String field, String text) {
     Duration duration = Parameters.duration("field " + field, text);
     if (duration.toMillis() < 1) {
       throw Problem.invalid("field " + field + " must be at least 1ms, not " + text);

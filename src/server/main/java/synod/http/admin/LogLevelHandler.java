@@ -8,6 +8,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 import synod.http.io.HttpResponse;
 import synod.http.io.Json;
@@ -55,7 +56,7 @@ public final class LogLevelHandler {
     return levels().now();
   }
 
-  private Logger logger(String name) {
+  private Logger logger(@Nullable String name) {
     if (name == null || name.equals(ROOT)) {
       return loggers.getLogger(Logger.ROOT_LOGGER_NAME);
     }

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
 import synod.http.io.Actors;
 import synod.http.io.Bodies;
 import synod.http.io.Conditions;
@@ -59,7 +60,7 @@ public final class MembersHandler {
       String cluster,
       String joins,
       Long epoch,
-      StatusJson.QuorumsJson quorums,
+      StatusJson.@Nullable QuorumsJson quorums,
       List<MemberJson> members) {}
 
   /**
@@ -74,8 +75,8 @@ public final class MembersHandler {
       int httpPort,
       int etcdPort,
       List<String> roles,
-      String disk,
-      StateJson state) {}
+      @Nullable String disk,
+      @Nullable StateJson state) {}
 
   /**
    * @param disk the ID of the node's current disk
@@ -177,7 +178,7 @@ public final class MembersHandler {
   }
 
   private static MemberJson shown(
-      NodeConfig.Node node, Members members, MembersMessage.Report report, long highest) {
+      NodeConfig.Node node, Members members, MembersMessage.@Nullable Report report, long highest) {
     return new MemberJson(
         node.name(),
         node.host(),

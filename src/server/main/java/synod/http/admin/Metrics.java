@@ -9,6 +9,7 @@ import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import io.prometheus.metrics.model.registry.MultiCollector;
 import io.prometheus.metrics.model.snapshots.MetricSnapshots;
+import org.jspecify.annotations.Nullable;
 import synod.node.service.NodeServices;
 import synod.node.status.NodeEvent;
 import synod.server.AuditLog;
@@ -29,7 +30,7 @@ public final class Metrics implements AutoCloseable {
   private final EventMetrics events = new EventMetrics(registry);
 
   /** The values for the scrape in progress; null before the first scrape. Guarded by this. */
-  private MetricSnapshots current;
+  private @Nullable MetricSnapshots current;
 
   public Metrics() {
     gc.bindTo(registry);

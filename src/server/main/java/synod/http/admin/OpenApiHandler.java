@@ -7,6 +7,7 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import org.jspecify.annotations.Nullable;
 import synod.http.io.HttpRequest;
 import synod.http.io.HttpResponse;
 import synod.http.io.RequestTarget;
@@ -20,7 +21,7 @@ public final class OpenApiHandler {
 
   private final Executor blocking;
   private final Executor loop;
-  private CompletableFuture<byte[]> content;
+  private @Nullable CompletableFuture<byte[]> content;
 
   /**
    * @param blocking the executor that reads the file

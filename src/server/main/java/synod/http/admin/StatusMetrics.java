@@ -61,15 +61,19 @@ final class StatusMetrics {
     scrape.gauge(
         "synod_acceptor_behind_slots",
         "How far each acceptor lags behind the last chosen slot; only at the leader",
-        by("acceptor", contacts.keySet(), name -> name, name -> contacts.get(name).slotsBehind()));
+        by(
+            "acceptor",
+            contacts.entrySet(),
+            Map.Entry::getKey,
+            each -> each.getValue().slotsBehind()));
     scrape.gauge(
         "synod_acceptor_silent_seconds",
         "Time since each acceptor last answered; only at the leader",
         by(
             "acceptor",
-            contacts.keySet(),
-            name -> name,
-            name -> contacts.get(name).silentNanos() / 1e9));
+            contacts.entrySet(),
+            Map.Entry::getKey,
+            each -> each.getValue().silentNanos() / 1e9));
   }
 
   private void leadership() {

@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 import synod.node.service.NodeServices;
 
 /**
@@ -24,7 +25,7 @@ public final class Actors {
   public static <M, T> CompletionStage<T> ask(
       NodeServices services,
       String who,
-      ActorRef<M> actor,
+      @Nullable ActorRef<M> actor,
       Duration timeout,
       Function<ActorRef<T>, M> question) {
     if (actor == null) {

@@ -3,6 +3,7 @@ package synod.http.io;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.ByteArrayOutputStream;
+import org.jspecify.annotations.Nullable;
 
 /** Responses that are streams of server-sent events. */
 public final class EventStreams {
@@ -19,7 +20,8 @@ public final class EventStreams {
    * @param id null for an event without an ID
    * @param json a single line
    */
-  public static void append(ByteArrayOutputStream to, Object id, String type, byte[] json) {
+  public static void append(
+      ByteArrayOutputStream to, @Nullable Object id, String type, byte[] json) {
     String head = (id == null ? "" : "id: " + id + "\n") + "event: " + type + "\ndata: ";
     to.writeBytes(head.getBytes(UTF_8));
     to.writeBytes(json);

@@ -2,6 +2,7 @@ package synod.http.io;
 
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Ends a stream when the caller loses permission to read it. The check runs after each piece is
@@ -22,7 +23,7 @@ record GuardedStream(ResponseStream source, BooleanSupplier isAllowed, boolean h
     return source.again().thenApply(this::checked);
   }
 
-  private Piece checked(Piece piece) {
+  private @Nullable Piece checked(@Nullable Piece piece) {
     if (piece == null || isAllowed.getAsBoolean()) {
       return piece;
     }

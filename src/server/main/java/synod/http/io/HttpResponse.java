@@ -7,6 +7,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import synod.server.MemoryBudget;
 
 /** A response under construction. It is used by one thread at a time, and is sent once. */
@@ -24,9 +25,9 @@ public final class HttpResponse {
   private final Map<String, String> headers = new LinkedHashMap<>();
 
   private byte[] body = NOTHING;
-  private ResponseStream stream;
+  private @Nullable ResponseStream stream;
 
-  private MemoryBudget.Reservation reservation;
+  private MemoryBudget.@Nullable Reservation reservation;
   private long length;
 
   private HttpResponse() {}
@@ -69,7 +70,7 @@ public final class HttpResponse {
   }
 
   /** Keeps the given memory reserved until the response has been sent. The argument may be null. */
-  public HttpResponse holding(MemoryBudget.Reservation memory) {
+  public HttpResponse holding(MemoryBudget.@Nullable Reservation memory) {
     reservation = memory;
     return this;
   }
@@ -100,12 +101,12 @@ public final class HttpResponse {
   }
 
   /** The streamed body; null if the whole body is in memory. */
-  ResponseStream stream() {
+  @Nullable ResponseStream stream() {
     return stream;
   }
 
   /** The memory reserved for this response; null if there is none. */
-  public MemoryBudget.Reservation reservation() {
+  public MemoryBudget.@Nullable Reservation reservation() {
     return reservation;
   }
 

@@ -5,6 +5,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Percent-encoding of bytes in URLs. Keys are bytes, not text, so {@code %00}, {@code %2F} and
@@ -39,7 +40,7 @@ public final class PercentEncoding {
   }
 
   /** Decodes UTF-8; null if the bytes aren't valid. */
-  public static String text(byte[] bytes) {
+  public static @Nullable String text(byte[] bytes) {
     try {
       return StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(bytes)).toString();
     } catch (CharacterCodingException e) {

@@ -1,8 +1,11 @@
 package synod.http.io;
 
+import static java.util.Objects.requireNonNull;
+
 import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * An error response in the format of RFC 9457. Clients should match on {@code type} and {@code
@@ -80,7 +83,7 @@ public final class Problem extends RuntimeException {
   }
 
   /** Adds a field to the JSON; null becomes a JSON null. */
-  public Problem with(String field, Object value) {
+  public Problem with(String field, @Nullable Object value) {
     fields.put(field, value);
     return this;
   }
@@ -120,5 +123,10 @@ public final class Problem extends RuntimeException {
     return HttpResponse.create()
         .withStatus(status)
         .withEntity("application/problem+json", Json.bytes(body));
+  }
+
+  @Override
+  public String getMessage() {
+    return requireNonNull(super.getMessage());
   }
 }

@@ -5,6 +5,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 import synod.model.internal.KvLimits;
 import synod.model.internal.Query;
 import synod.model.internal.SessionId;
@@ -97,7 +98,7 @@ public final class RequestOptions {
   }
 
   /** The session and sequence number of a write; null if it has no session. */
-  public Request.Stamp session(HttpRequest request) {
+  public Request.@Nullable Stamp session(HttpRequest request) {
     String id = request.header("Synod-Session");
     if (id == null) {
       if (request.header("Synod-Sequence") != null) {

@@ -5,6 +5,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A request's target: the path, percent-encoded as sent, and the query parameters, decoded to bytes
@@ -107,7 +108,7 @@ public final class RequestTarget {
   }
 
   /** The parameter as text; null if it isn't given. */
-  public String text(String name) {
+  public @Nullable String text(String name) {
     if (!has(name)) {
       return null;
     }
@@ -138,7 +139,7 @@ public final class RequestTarget {
   }
 
   /** The parameter as a duration; null if it isn't given. */
-  public Duration duration(String name) {
+  public @Nullable Duration duration(String name) {
     String text = text(name);
     return text == null ? null : Parameters.duration("query parameter " + name, text);
   }

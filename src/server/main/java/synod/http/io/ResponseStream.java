@@ -1,6 +1,7 @@
 package synod.http.io;
 
 import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
 import synod.server.MemoryBudget;
 
 /**
@@ -13,7 +14,7 @@ public interface ResponseStream {
    *
    * @param reservation memory reserved for it, released once it is sent; null if the piece is small
    */
-  record Piece(byte[] bytes, MemoryBudget.Reservation reservation) {}
+  record Piece(byte[] bytes, MemoryBudget.@Nullable Reservation reservation) {}
 
   /**
    * Returns the next piece, or null at the end. On failure, the implementation logs the cause, and

@@ -12,6 +12,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 import synod.bytes.CodecException;
 import synod.concurrent.Causes;
 import synod.http.io.Authorization;
@@ -205,7 +206,7 @@ public final class BatchHandler {
   }
 
   /** Returns the request's transaction if its reply may contain keys; otherwise null. */
-  private static Transaction reading(Request each) {
+  private static @Nullable Transaction reading(Request each) {
     return each.operation() instanceof Operation.Write write
             && write.command() instanceof Command.Transact transact
             && TransactionAnalysis.mayRead(transact.transaction())
@@ -241,12 +242,12 @@ public final class BatchHandler {
             && stale.minRevision() > services.status().view().revision();
   }
 
-  private static boolean isOneKey(Query query) {
+  private static boolean isOneKey(@Nullable Query query) {
     return query instanceof Query.Get
         || query instanceof Query.Range range && range.selection().range().isOneKey();
   }
 
-  private static Query query(Operation operation) {
+  private static @Nullable Query query(Operation operation) {
     return operation instanceof Operation.Read read ? read.query() : null;
   }
 
@@ -285,19 +286,19 @@ public final class BatchHandler {
   private Outcome refused(HttpRequest request, Request each, Throwable failure) {
     Throwable cause = Causes.unwrap(failure);
     if (cause instanceof NotPermittedException refusal) {
-      authorization.refused(request, cause.getMessage());
+      authorization.refused(request, refusal.getMessage());
       // Users or roles changed while the read was waiting. A retryable error makes the client log
       // in again and keep its watches open.
       boolean mayRetry =
           refusal.verdict() != AccessControl.Verdict.DENIED && query(each.operation()) != null;
       return new Outcome.Refused(
-          mayRetry ? Reason.UNAVAILABLE : Reason.INVALID, cause.getMessage());
+          mayRetry ? Reason.UNAVAILABLE : Reason.INVALID, refusal.getMessage());
     }
-    if (cause instanceof ViewLostException) {
-      return new Outcome.Refused(Reason.UNAVAILABLE, cause.getMessage());
+    if (cause instanceof ViewLostException lost) {
+      return new Outcome.Refused(Reason.UNAVAILABLE, lost.getMessage());
     }
-    if (cause instanceof Problem) {
-      return new Outcome.Refused(Reason.OVERLOADED, cause.getMessage());
+    if (cause instanceof Problem problem) {
+      return new Outcome.Refused(Reason.OVERLOADED, problem.getMessage());
     }
     throw new CompletionException(cause);
   }

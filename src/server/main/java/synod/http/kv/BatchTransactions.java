@@ -1,5 +1,7 @@
 package synod.http.kv;
 
+import static java.util.Objects.requireNonNull;
+
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Queue;
@@ -7,6 +9,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import synod.concurrent.Causes;
 import synod.http.io.Problem;
 import synod.http.io.ResponseStream.Piece;
@@ -63,7 +66,7 @@ final class BatchTransactions {
             () -> submit.get().thenApply(outcome -> response.outcome = outcome),
             outcome -> Writes.transacted(outcome, transaction).result(),
             (done, keys) -> {
-              Outcome.Written written = (Outcome.Written) response.outcome;
+              Outcome.Written written = (Outcome.Written) requireNonNull(response.outcome);
               return keys == null
                   ? Slices.single(0, () -> written)
                   : new Pages(
@@ -111,24 +114,24 @@ final class BatchTransactions {
     isOver = true;
     for (Response response : List.copyOf(streamed)) {
       response.coming.cancel(false);
-      response.wanted.complete(null);
+      requireNonNull(response.wanted).complete(null);
     }
   }
 
-  private record Slice(Outcome outcome, MemoryBudget.Reservation memory) {}
+  private record Slice(Outcome outcome, MemoryBudget.@Nullable Reservation memory) {}
 
   private final class Response implements Receiver<Outcome> {
     private final long id;
 
     /** The gateway's outcome, without entries; null until it has arrived. */
-    private Outcome outcome;
+    private @Nullable Outcome outcome;
 
     private CompletableFuture<Slice> coming = new CompletableFuture<>();
 
     /** Completing this future requests another slice. Null before the first slice. */
-    private CompletableFuture<Void> wanted;
+    private @Nullable CompletableFuture<Void> wanted;
 
-    private Throwable failure;
+    private @Nullable Throwable failure;
 
     Response(long id) {
       this.id = id;
@@ -136,7 +139,7 @@ final class BatchTransactions {
 
     @Override
     public CompletionStage<Void> take(
-        Outcome slice, MemoryBudget.Reservation memory, boolean isLast) {
+        Outcome slice, MemoryBudget.@Nullable Reservation memory, boolean isLast) {
       if (wanted == null && !isLast) {
         streamed.add(this);
       }
@@ -150,7 +153,7 @@ final class BatchTransactions {
       CompletableFuture<Slice> next = new CompletableFuture<>();
       coming = next;
       if (failure == null) {
-        wanted.complete(null);
+        requireNonNull(wanted).complete(null);
       } else {
         failed(failure);
       }

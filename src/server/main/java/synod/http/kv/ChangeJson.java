@@ -1,6 +1,7 @@
 package synod.http.kv;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import org.jspecify.annotations.Nullable;
 import synod.http.io.PercentEncoding;
 import synod.model.KeyChange;
 
@@ -15,11 +16,11 @@ import synod.model.KeyChange;
 record ChangeJson(
     String type,
     long revision,
-    String key,
+    @Nullable String key,
     byte[] key64,
-    byte[] value64,
-    Long createRevision,
-    Long version) {
+    byte @Nullable [] value64,
+    @Nullable Long createRevision,
+    @Nullable Long version) {
   static ChangeJson of(KeyChange change) {
     boolean isPut = !change.isDelete();
     return new ChangeJson(

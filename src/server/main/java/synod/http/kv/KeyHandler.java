@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import synod.http.io.Bodies;
 import synod.http.io.Conditions;
 import synod.http.io.HttpRequest;
@@ -111,7 +112,11 @@ public final class KeyHandler {
   }
 
   private CompletionStage<HttpResponse> write(
-      HttpRequest request, Command command, boolean prev, Request.Stamp session, Duration timeout) {
+      HttpRequest request,
+      Command command,
+      boolean prev,
+      Request.@Nullable Stamp session,
+      Duration timeout) {
     Supplier<CompletionStage<HttpResponse>> write =
         () ->
             writes

@@ -1,6 +1,7 @@
 package synod.http.kv;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import org.jspecify.annotations.Nullable;
 import synod.http.io.PercentEncoding;
 import synod.model.KeyValue;
 
@@ -14,13 +15,13 @@ import synod.model.KeyValue;
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 record KeyJson(
-    String key,
+    @Nullable String key,
     byte[] key64,
-    byte[] value64,
+    byte @Nullable [] value64,
     long createRevision,
     long modRevision,
     long version,
-    String lease) {
+    @Nullable String lease) {
   static KeyJson of(KeyValue found) {
     return of(found, found.value());
   }
@@ -29,7 +30,7 @@ record KeyJson(
     return of(found, null);
   }
 
-  private static KeyJson of(KeyValue found, byte[] value) {
+  private static KeyJson of(KeyValue found, byte @Nullable [] value) {
     return new KeyJson(
         PercentEncoding.text(found.key()),
         found.key(),

@@ -5,6 +5,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import org.jspecify.annotations.Nullable;
 import synod.http.io.HttpRequest;
 import synod.http.io.HttpResponse;
 import synod.http.io.Json;
@@ -57,7 +58,7 @@ public final class ListHandler {
    * @param next the percent-encoded {@code after} parameter for the next page; null on the last
    *     page
    */
-  record Page(List<KeyJson> entries, boolean more, String next, long revision) {
+  record Page(List<KeyJson> entries, boolean more, @Nullable String next, long revision) {
     static Page of(Query.RangeAnswer answer, boolean keysOnly) {
       List<KeyValue> entries = answer.entries();
       return new Page(

@@ -1,6 +1,7 @@
 package synod.http.kv;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
+import static java.util.Objects.requireNonNull;
 
 import java.util.concurrent.CompletionStage;
 import synod.http.io.Authorization;
@@ -51,7 +52,7 @@ public final class LoginHandler {
       case WELCOME ->
           HttpResponse.create()
               .addHeader("Cache-Control", "no-store")
-              .withEntity("text/plain", login.token().getBytes(US_ASCII));
+              .withEntity("text/plain", requireNonNull(login.token()).getBytes(US_ASCII));
       case WRONG ->
           throw Authorization.wrongPassword("there is no such user, or the password is wrong");
       case BUSY ->

@@ -3,6 +3,7 @@ package synod.http.kv;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
 import synod.http.io.Bodies;
 import synod.http.io.HttpRequest;
 import synod.http.io.HttpResponse;
@@ -45,7 +46,7 @@ public final class SessionHandler {
   }
 
   /** The body of a request that opens a session; every field is optional. */
-  public record Open(String ttl) {}
+  public record Open(@Nullable String ttl) {}
 
   /** A new session. */
   record Opened(String session, long ttlMillis) {}
@@ -72,7 +73,12 @@ public final class SessionHandler {
    * @param client the owner's IP address; null for a gateway's own session, or if unknown
    * @param node the node that opened it; null if unknown
    */
-  record Shown(String session, String client, String node, long ttlMillis, long idleMillis) {
+  record Shown(
+      String session,
+      @Nullable String client,
+      @Nullable String node,
+      long ttlMillis,
+      long idleMillis) {
     static Shown of(Query.OpenSession session) {
       return new Shown(
           session.id().toString(),
@@ -86,7 +92,7 @@ public final class SessionHandler {
   /**
    * @param next the {@code after} parameter for the next page; null on the last page
    */
-  record Page(List<Shown> sessions, boolean more, String next, long revision) {
+  record Page(List<Shown> sessions, boolean more, @Nullable String next, long revision) {
     static Page of(Query.SessionsAnswer answer) {
       List<Shown> sessions = answer.sessions().stream().map(Shown::of).toList();
       String last = answer.more() ? sessions.get(sessions.size() - 1).session() : null;
@@ -133,7 +139,7 @@ public final class SessionHandler {
         .thenApply(done -> HttpResponse.create().withStatus(204));
   }
 
-  private static Duration ttl(HttpRequest request, Duration fromQuery, byte[] body) {
+  private static Duration ttl(HttpRequest request, @Nullable Duration fromQuery, byte[] body) {
     String fromBody = body.length == 0 ? null : Json.read(request, body, Open.class).ttl();
     if (fromBody != null && fromQuery != null) {
       throw Problem.invalid("give ttl as a query parameter or in the body, not both");

@@ -2,6 +2,7 @@ package synod.http.kv;
 
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
 import synod.http.io.HttpRequest;
 import synod.http.io.HttpResponse;
 import synod.http.io.ResponseStream;
@@ -24,7 +25,7 @@ public final class SlicedResponse implements Receiver<byte[]>, ResponseStream {
   private CompletableFuture<Piece> coming = new CompletableFuture<>();
 
   /** Completes when the exchange asks for another piece. */
-  private CompletableFuture<Void> wanted;
+  private CompletableFuture<Void> wanted = new CompletableFuture<>();
 
   private boolean hasBegun;
   private boolean hasAll;
@@ -57,7 +58,8 @@ public final class SlicedResponse implements Receiver<byte[]>, ResponseStream {
   }
 
   @Override
-  public CompletionStage<Void> take(byte[] slice, MemoryBudget.Reservation memory, boolean isLast) {
+  public CompletionStage<Void> take(
+      byte[] slice, MemoryBudget.@Nullable Reservation memory, boolean isLast) {
     if (isLast && !response.isDone()) {
       response.complete(head.withEntity(contentType, slice).holding(memory));
       return DONE;

@@ -1,6 +1,7 @@
 package synod.http.kv;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Objects.requireNonNull;
 
 import java.io.ByteArrayOutputStream;
 import java.time.Duration;
@@ -12,6 +13,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import synod.concurrent.Causes;
 import synod.http.io.EventStreams;
 import synod.http.io.HttpRequest;
@@ -53,10 +55,10 @@ final class WatchStream implements ResponseStream, PrefixWatches.Subscriber {
   private final Deque<Queued> queue = new ArrayDeque<>();
 
   /** The underlying watch; null before the first piece and after an eviction. */
-  private PrefixWatches.Watch watch;
+  private PrefixWatches.@Nullable Watch watch;
 
   /** The event that ends the stream after the queued changes; null if there is none to send. */
-  private Piece lastEvent;
+  private @Nullable Piece lastEvent;
 
   /** The revision up to which all matching changes have been returned as pieces. */
   private long position;
@@ -71,7 +73,7 @@ final class WatchStream implements ResponseStream, PrefixWatches.Subscriber {
   private int repeated;
 
   /** The most recent piece that contained events. */
-  private Extent last;
+  private @Nullable Extent last;
 
   /** Completes when the connection has taken the last piece. */
   private CompletableFuture<Void> lastTaken = new CompletableFuture<>();
@@ -92,7 +94,7 @@ final class WatchStream implements ResponseStream, PrefixWatches.Subscriber {
   private record Extent(long revision, int skipped, int count, boolean endsRevision, long bytes) {}
 
   private record Queued(
-      Batch batch, MemoryBudget.Reservation memory, CompletableFuture<Void> taken) {}
+      Batch batch, MemoryBudget.@Nullable Reservation memory, CompletableFuture<Void> taken) {}
 
   /**
    * @param from the first revision to send
@@ -199,7 +201,7 @@ final class WatchStream implements ResponseStream, PrefixWatches.Subscriber {
 
   /** Large pieces are slow to encode, so they are encoded off the event loop. */
   private CompletionStage<Piece> encode(
-      List<Change> events, boolean endsRevision, MemoryBudget.Reservation memory) {
+      List<Change> events, boolean endsRevision, MemoryBudget.@Nullable Reservation memory) {
     Supplier<byte[]> encoded =
         () -> text(events.stream().map(event -> event.content().get()).toList(), endsRevision);
     if (memory == null) {
@@ -210,7 +212,7 @@ final class WatchStream implements ResponseStream, PrefixWatches.Subscriber {
         () -> piece(encoded.get(), memory), shared.services().system().executionContext());
   }
 
-  private static Piece piece(byte[] text, MemoryBudget.Reservation memory) {
+  private static Piece piece(byte[] text, MemoryBudget.@Nullable Reservation memory) {
     if (memory != null) {
       memory.resize(text.length);
     }
@@ -237,7 +239,7 @@ final class WatchStream implements ResponseStream, PrefixWatches.Subscriber {
    */
   @Override
   public CompletionStage<Piece> again() {
-    Extent extent = last;
+    Extent extent = requireNonNull(last);
     Collector<byte[]> text = new Collector<>(client(), () -> false);
     return shared
         .reader()
@@ -256,7 +258,7 @@ final class WatchStream implements ResponseStream, PrefixWatches.Subscriber {
     int matched = 0;
     try (ChangeCursor cursor = keys.changes(extent.revision, 0)) {
       while (changes.size() < extent.count) {
-        KeyVersion version = cursor.next().version();
+        KeyVersion version = requireNonNull(cursor.next()).version();
         if (range.contains(version.key()) && matched++ >= extent.skipped) {
           changes.add(keys.keyChange(version));
         }
@@ -293,7 +295,7 @@ final class WatchStream implements ResponseStream, PrefixWatches.Subscriber {
   }
 
   @Override
-  public CompletionStage<Void> changes(Batch batch, MemoryBudget.Reservation memory) {
+  public CompletionStage<Void> changes(Batch batch, MemoryBudget.@Nullable Reservation memory) {
     if (memory != null) {
       memory.evictBy(this::cancelWatch);
     }

@@ -3,6 +3,7 @@ package synod.http.kv;
 import java.time.Duration;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import synod.http.io.HttpRequest;
 import synod.http.io.HttpResponse;
 import synod.http.io.Json;
@@ -57,7 +58,7 @@ public final class Writes {
   <R extends Result> CompletionStage<Written<R>> submit(
       HttpRequest request,
       Command command,
-      Request.Stamp session,
+      Request.@Nullable Stamp session,
       Duration timeout,
       Class<R> success) {
     RequestOptions.check(KvLimits.check(command));

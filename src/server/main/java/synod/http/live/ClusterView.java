@@ -13,6 +13,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import synod.bytes.CodecException;
@@ -71,7 +72,7 @@ public final class ClusterView implements LiveView, AutoCloseable {
   private final Set<String> silent = new HashSet<>();
   private final Set<String> unreadable = new HashSet<>();
   private final List<StreamEvent> progress = new ArrayList<>();
-  private NodeStatus.View lastStatus;
+  private NodeStatus.@Nullable View lastStatus;
   private long lastStatusAt;
   private long ratesAt;
   private boolean watchedHere;

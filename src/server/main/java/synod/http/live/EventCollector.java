@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Deque;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.atomic.LongAdder;
 import synod.node.status.NodeEvent;
 import synod.node.status.NodeEvents;
@@ -178,7 +179,7 @@ final class EventCollector implements AutoCloseable {
   private synchronized void addSlots(int kind, NodeEvent event, long from, long upTo) {
     slotsNow[kind] += upTo - from + 1;
     if (isSampled(from, upTo)) {
-      append(EventJson.of(event, ++number));
+      Optional.ofNullable(EventJson.of(event, ++number)).ifPresent(this::append);
     } else {
       leftOut++;
     }

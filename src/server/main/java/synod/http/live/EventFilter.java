@@ -3,6 +3,7 @@ package synod.http.live;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 import synod.http.io.Problem;
 import synod.http.io.RequestTarget;
 
@@ -10,7 +11,7 @@ import synod.http.io.RequestTarget;
  * Selects the events that match all of a reader's parameters. Events about the stream itself are
  * always sent.
  */
-record EventFilter(Set<String> kinds, Set<String> nodes, long slot, String key)
+record EventFilter(Set<String> kinds, Set<String> nodes, long slot, @Nullable String key)
     implements Predicate<StreamEvent> {
 
   /**

@@ -10,6 +10,7 @@ import java.util.LinkedHashSet;
 import java.util.Locale;
 import java.util.Set;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 import synod.http.io.Json;
 import synod.model.internal.Command;
 import synod.node.status.NodeEvent;
@@ -37,7 +38,7 @@ final class EventJson {
   /**
    * @return null for events that aren't reported
    */
-  static StreamEvent of(NodeEvent event, long number) {
+  static @Nullable StreamEvent of(NodeEvent event, long number) {
     Draft draft = new Draft();
     String kind = event instanceof NodeEvent.Protocol step ? step(step, draft) : own(event, draft);
     return kind == null ? null : draft.event(event.node(), number, kind);
@@ -72,11 +73,11 @@ final class EventJson {
         .put("atMicros", now);
   }
 
-  static String text(Ballot ballot) {
+  static @Nullable String text(Ballot ballot) {
     return ballot.equals(Ballot.NONE) ? null : ballot.toString();
   }
 
-  private static String step(NodeEvent.Protocol step, Draft draft) {
+  private static @Nullable String step(NodeEvent.Protocol step, Draft draft) {
     ObjectNode json = draft.json;
     ProtocolEvent event = step.event();
     if (event instanceof ProtocolEvent.EntryAccepted accepted) {
@@ -124,7 +125,7 @@ final class EventJson {
     return storage(event, draft);
   }
 
-  private static String storage(ProtocolEvent event, Draft draft) {
+  private static @Nullable String storage(ProtocolEvent event, Draft draft) {
     ObjectNode json = draft.json;
     if (event instanceof ProtocolEvent.EntriesTrimmed trimmed) {
       json.put("belowSlot", trimmed.below());
@@ -147,7 +148,7 @@ final class EventJson {
     return null;
   }
 
-  private static String own(NodeEvent event, Draft draft) {
+  private static @Nullable String own(NodeEvent event, Draft draft) {
     ObjectNode json = draft.json;
     if (event instanceof NodeEvent.RoleStopped stopped) {
       json.put("role", stopped.role().label()).put("downtimeMillis", stopped.downtime().toMillis());

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import java.io.ByteArrayOutputStream;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
 import synod.http.io.EventStreams;
 import synod.http.io.HttpRequest;
 import synod.http.io.HttpResponse;
@@ -48,7 +49,7 @@ public final class EventsHandler {
     private final EventFilter filter;
     private final String last;
 
-    private String name;
+    private String name = "";
 
     /** Number of the next event to read; 0 at the start. */
     private long from;
@@ -108,7 +109,7 @@ public final class EventsHandler {
      * Combines all events into one response piece, because sending many small pieces costs more
      * than building them.
      */
-    private Piece text(ClusterFeed.Chunk chunk) {
+    private @Nullable Piece text(ClusterFeed.@Nullable Chunk chunk) {
       if (chunk == null) {
         return null;
       }
@@ -142,7 +143,7 @@ public final class EventsHandler {
   /**
    * @param events the number of lost events; null if unknown
    */
-  private StreamEvent lost(Long events, String detail) {
+  private StreamEvent lost(@Nullable Long events, String detail) {
     return StreamEvent.of(EventJson.head("lost", node).put("events", events).put("detail", detail));
   }
 }

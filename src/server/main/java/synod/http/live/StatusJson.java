@@ -9,6 +9,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 import synod.node.cluster.CredentialRenewal;
 import synod.node.config.Members;
 import synod.node.config.NodeConfig;
@@ -39,10 +40,10 @@ public record StatusJson(
     Cluster cluster,
     boolean live,
     boolean ready,
-    String notReady,
-    BallotJson leader,
+    @Nullable String notReady,
+    @Nullable BallotJson leader,
     boolean leading,
-    BallotJson promised,
+    @Nullable BallotJson promised,
     Slots slots,
     long revision,
     History history,
@@ -52,7 +53,7 @@ public record StatusJson(
     boolean lowSpace,
     SortedSet<String> overQuota,
     Disk disk,
-    Certificate certificate,
+    @Nullable Certificate certificate,
     List<RecentSlots.SlotJson> recentSlots,
     Map<String, RoleJson> roles,
     SortedSet<String> members,
@@ -62,13 +63,13 @@ public record StatusJson(
   /**
    * @param id null while the cluster has not formed
    */
-  record Cluster(String name, String id, String membership) {}
+  record Cluster(String name, @Nullable String id, String membership) {}
 
   /**
    * @param incarnation a string, because the value may have more digits than JSON numbers preserve
    */
   record BallotJson(long epoch, long round, String proposer, String incarnation) {
-    static BallotJson of(Ballot ballot) {
+    static @Nullable BallotJson of(Ballot ballot) {
       return ballot.equals(Ballot.NONE)
           ? null
           : new BallotJson(
@@ -94,7 +95,8 @@ public record StatusJson(
    * @param announced the version that each node supports, by node name. Empty unless this node is
    *     the leader and supports a higher version than the cluster uses
    */
-  record Version(String release, int program, int cluster, SortedMap<String, Integer> announced) {}
+  record Version(
+      @Nullable String release, int program, int cluster, SortedMap<String, Integer> announced) {}
 
   /**
    * Disk usage of the data directory; all zeros before the first measurement.
@@ -104,7 +106,7 @@ public record StatusJson(
    * @param data the size of the keys, values and history
    * @param quota the maximum size of the data; null for no limit
    */
-  record Disk(SortedMap<String, Long> used, long free, long data, Long quota) {
+  record Disk(SortedMap<String, Long> used, long free, long data, @Nullable Long quota) {
     static Disk of(DiskUse use, long data, long quota) {
       return new Disk(use.usedBytes(), use.freeBytes(), data, quota == 0 ? null : (Long) quota);
     }
@@ -136,7 +138,12 @@ public record StatusJson(
    * @param backInMillis the time until the restart; null if the role is not stopped
    */
   record RoleJson(
-      String state, String backAt, Long backInMillis, long stops, long failures, String detail) {
+      String state,
+      @Nullable String backAt,
+      @Nullable Long backInMillis,
+      long stops,
+      long failures,
+      String detail) {
     static RoleJson of(RoleView role, long nowMillis) {
       boolean away = role.downUntilMillis() > 0;
       return new RoleJson(
@@ -221,7 +228,7 @@ public record StatusJson(
   }
 
   /** Describes which role has failed permanently and why, or returns null if no role has. */
-  public static String notLive(NodeStatus.View view) {
+  public static @Nullable String notLive(NodeStatus.View view) {
     return view.roles().entrySet().stream()
         .filter(role -> role.getValue().state() == NodeStatus.RoleState.FAILED)
         .map(role -> "the " + role.getKey().label() + " failed: " + role.getValue().detail())

@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 import synod.model.internal.AccessControl;
 import synod.server.MemoryBudget;
 import synod.server.Receiver;
@@ -103,7 +104,8 @@ public final class Backups {
 
   private record LongRunning<T>(Receiver<T> receiver) implements Receiver<T> {
     @Override
-    public CompletionStage<Void> take(T slice, MemoryBudget.Reservation memory, boolean isLast) {
+    public CompletionStage<Void> take(
+        T slice, MemoryBudget.@Nullable Reservation memory, boolean isLast) {
       return receiver.take(slice, memory, isLast);
     }
 

@@ -1,11 +1,14 @@
 package synod.server.members;
 
+import static java.util.Objects.requireNonNull;
+
 import java.net.URI;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 import synod.bytes.ByteReader;
 import synod.bytes.ByteWriter;
 import synod.model.internal.Command;
@@ -33,11 +36,11 @@ public final class PublishedMembers {
   public record Attributes(String name, List<String> clientUrls, boolean servesHttp) {}
 
   private final long revision;
-  private final String clusterId;
+  private final @Nullable String clusterId;
   private final SortedMap<String, Attributes> byNode = new TreeMap<>();
 
   /** Ignores attributes that were restored from the backup of another cluster. */
-  PublishedMembers(MemberAttributes stored, String clusterId) {
+  PublishedMembers(MemberAttributes stored, @Nullable String clusterId) {
     this.revision = stored.revision();
     this.clusterId = clusterId;
     ByteReader from = new ByteReader(stored.encoded());
@@ -88,7 +91,7 @@ public final class PublishedMembers {
     SortedMap<String, Attributes> next = new TreeMap<>(byNode);
     removed.forEach(next::remove);
     next.put(node, attributes);
-    ByteWriter to = new ByteWriter().string(clusterId).varint(next.size());
+    ByteWriter to = new ByteWriter().string(requireNonNull(clusterId)).varint(next.size());
     next.forEach(
         (name, each) ->
             to.string(name)

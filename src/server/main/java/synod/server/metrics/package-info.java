@@ -4,4 +4,7 @@
  *
  * <p>Internal API: may change in any release.
  */
+@NullMarked
 package synod.server.metrics;
+
+import org.jspecify.annotations.NullMarked;

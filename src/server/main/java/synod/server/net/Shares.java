@@ -29,7 +29,7 @@ final class Shares<K> {
    */
   Optional<K> giverTo(K holder) {
     int least = held.getOrDefault(holder, 0) + 2;
-    return largest(any -> true).filter(most -> held.get(most) >= least);
+    return largest(any -> true).filter(most -> held.getOrDefault(most, 0) >= least);
   }
 
   /** The candidate with the largest share. The earliest candidate wins a tie. */

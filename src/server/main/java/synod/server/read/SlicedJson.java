@@ -10,7 +10,7 @@ import java.io.UncheckedIOException;
 /** One JSON document that is written in slices. Only small buffers are retained between slices. */
 public final class SlicedJson {
   private final JsonGenerator generator;
-  private ByteArrayOutputStream slice;
+  private ByteArrayOutputStream slice = new ByteArrayOutputStream(0);
 
   /** Writes a part of a document. */
   public interface Part {
@@ -60,7 +60,7 @@ public final class SlicedJson {
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     } finally {
-      slice = null;
+      slice = new ByteArrayOutputStream(0);
     }
   }
 }

@@ -1,5 +1,7 @@
 package synod.server.read;
 
+import static java.util.Objects.requireNonNull;
+
 /**
  * Thrown when a response cannot obtain a read view or loses its view. If the request was a read,
  * the client may retry it.
@@ -9,5 +11,10 @@ public final class ViewLostException extends RuntimeException {
 
   public ViewLostException(String reason) {
     super(reason, null, false, false);
+  }
+
+  @Override
+  public String getMessage() {
+    return requireNonNull(super.getMessage());
   }
 }
