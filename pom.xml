@@ -59,6 +59,7 @@
     <jackson.version>2.23.1</jackson.version>
     <jetcd.version>0.8.6</jetcd.version>
     <jline.version>4.7.0</jline.version>
+    <jna.version>5.17.0</jna.version>
     <jspecify.version>1.0.1</jspecify.version>
     <logback.version>1.6.10</logback.version>
     <lz4.version>1.16.0</lz4.version>
@@ -385,6 +386,11 @@
         <groupId>org.yaml</groupId>
         <artifactId>snakeyaml</artifactId>
         <version>${snakeyaml.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>net.java.dev.jna</groupId>
+        <artifactId>jna</artifactId>
+        <version>${jna.version}</version>
       </dependency>
       <dependency>
         <groupId>org.jline</groupId>

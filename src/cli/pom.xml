@@ -41,6 +41,11 @@
       <groupId>org.jline</groupId>
       <artifactId>jline</artifactId>
     </dependency>
+    <!-- Sends the readiness message to systemd. -->
+    <dependency>
+      <groupId>net.java.dev.jna</groupId>
+      <artifactId>jna</artifactId>
+    </dependency>
     <dependency>
       <groupId>org.yaml</groupId>
       <artifactId>snakeyaml</artifactId>
@@ -122,7 +127,7 @@
                   <classpathPrefix>lib/</classpathPrefix>
                 </manifest>
                 <manifestEntries>
-                  <!-- RocksDB and JLine load native code; newer JDKs require this declaration. -->
+                  <!-- RocksDB, JLine and JNA load native code; newer JDKs require this declaration. -->
                   <Enable-Native-Access>ALL-UNNAMED</Enable-Native-Access>
                 </manifestEntries>
               </archive>

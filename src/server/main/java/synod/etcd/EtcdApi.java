@@ -32,9 +32,6 @@ import synod.server.net.Listener.Service;
 
 /** The etcd API: gRPC, JSON and the probes. Confined to the event loop. */
 public final class EtcdApi {
-  /** The etcd version whose API is implemented. */
-  public static final String VERSION = MaintenanceService.VERSION;
-
   private static final AsciiString GRPC_TIMEOUT = AsciiString.cached("grpc-timeout");
   private static final Pattern TIMEOUT = Pattern.compile("([0-9]{1,8})([HMSmun])");
 
@@ -114,8 +111,8 @@ public final class EtcdApi {
           exchange,
           200,
           JsonFormat.object()
-              .put("etcdserver", VERSION)
-              .put("etcdcluster", MaintenanceService.CLUSTER_VERSION));
+              .put("etcdserver", services.config().etcdVersion())
+              .put("etcdcluster", MaintenanceService.clusterVersion(services.config())));
     } else {
       json(exchange, JSON_PATH.matcher(path));
     }

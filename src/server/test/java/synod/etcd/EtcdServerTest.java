@@ -367,7 +367,7 @@ class EtcdServerTest {
             StatusRequest.getDefaultInstance(),
             StatusResponse.getDefaultInstance(),
             CallOptions.DEFAULT.withAuthority("http://localhost:2379"));
-    assertThat(status.getVersion()).isEqualTo(EtcdApi.VERSION);
+    assertThat(status.getVersion()).isEqualTo("3.5.30");
   }
 
   @Test

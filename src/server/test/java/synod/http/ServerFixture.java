@@ -151,6 +151,7 @@ public final class ServerFixture implements AutoCloseable {
         Optional.empty(),
         false,
         false,
+        "3.5.30",
         new NodeConfig.Timing(
             Duration.ofMillis(60),
             Duration.ofMillis(300),

@@ -18,8 +18,8 @@ import synod.cli.etcd.LogFlags;
 import synod.cli.io.Failures;
 import synod.cli.io.Version;
 import synod.endpoint.ClientEndpoint;
-import synod.etcd.EtcdApi;
 import synod.etcd.admin.EtcdOptions;
+import synod.node.config.ConfigFiles;
 import synod.node.config.ConfigReader;
 import synod.node.config.NodeConfig;
 
@@ -33,8 +33,9 @@ public final class EtcdCommand implements Runnable {
       """
       Usage: scripts/etcd [FLAGS]
 
-      Runs a node of Synod that serves etcd's v3 interface, until Ctrl-C or SIGTERM. Takes etcd's
-      flags, its environment variables (ETCD_NAME for --name), and its --config-file.
+      Runs a node of Synod that serves etcd's v3 interface, until Ctrl-C, SIGTERM or its removal from
+      the cluster. Takes etcd's flags, its environment variables (ETCD_NAME for --name), and its
+      --config-file.
 
       %s
       etcd's other flags are ignored with a warning, or refused. docs/etcd-flags.md lists them all.
@@ -84,7 +85,8 @@ public final class EtcdCommand implements Runnable {
       return;
     }
     if (flags.contains("--version") || flags.contains("-version")) {
-      out.println("etcd Version: " + EtcdApi.VERSION);
+      Config defaults = new ConfigFiles(null, null, Map.of()).load();
+      out.println("etcd Version: " + defaults.getString(ConfigReader.ETCD_VERSION));
       out.println(new Version().getVersion()[0]);
       out.flush();
       return;

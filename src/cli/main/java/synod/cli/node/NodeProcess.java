@@ -4,6 +4,7 @@ import com.typesafe.config.Config;
 import java.time.Duration;
 import java.util.stream.Stream;
 import org.jline.utils.Signals;
+import org.slf4j.LoggerFactory;
 import synod.cli.io.CommandFailedException;
 import synod.cli.io.Waiting;
 import synod.endpoint.ClientEndpoint;
@@ -11,7 +12,10 @@ import synod.node.Synod;
 import synod.node.config.NodeConfig;
 import synod.node.service.Endpoint;
 
-/** Runs a node as this process's only task, until Ctrl-C or SIGTERM. */
+/**
+ * Runs a node as this process's only task, until Ctrl-C or SIGTERM. Like etcd, a node with etcd's
+ * flags also stops after it has been removed from its cluster.
+ */
 final class NodeProcess {
   /**
    * Shutdown timeout, counted from the end of the delay that lets clients move to other nodes. It
@@ -52,14 +56,25 @@ final class NodeProcess {
             Synod.start(config, akka, endpoints), STOP_TIMEOUT.plus(config.timing().drainTime()));
     Signals.register("TERM", process::stop);
     Signals.register("INT", process::stop);
+    if (config.usesEtcdFlags()) {
+      process.node.services().status().whenReleased().thenRun(process::stopAfterRemoval);
+    }
     if (process.node.awaitReady()) {
       whenReady.run();
-      Systemd.notifyReady();
+      Systemd.notifyReady(config.libraryDirectory().orElse(config.dataDirectory()));
     }
     process.node.awaitEnd();
     if (!process.stopRequested) {
       throw new CommandFailedException(name + " stopped unexpectedly; its log says why");
     }
+  }
+
+  private void stopAfterRemoval() {
+    LoggerFactory.getLogger(NodeProcess.class)
+        .warn(
+            "This member has been removed from the cluster, and stops. To add it again, run"
+                + " \"etcdctl member add\", and start it with a new --data-dir.");
+    stop();
   }
 
   private void stop() {

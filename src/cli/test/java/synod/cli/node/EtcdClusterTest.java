@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import com.typesafe.config.Config;
+import com.typesafe.config.ConfigValueFactory;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -59,7 +60,10 @@ class EtcdClusterTest {
   }
 
   static Synod start(EtcdSettings settings) {
-    Config config = settings.config();
+    return start(settings, settings.config());
+  }
+
+  private static Synod start(EtcdSettings settings, Config config) {
     NodeConfig node = ConfigReader.read(config, settings.cluster().node());
     settings.data().assignTo(node);
     Synod started =
@@ -256,5 +260,24 @@ class EtcdClusterTest {
   @Test
   void theNameOfEtcdsDirectoryIsRefused() {
     assertThatThrownBy(() -> settings("member", a)).hasMessageContaining("is reserved");
+  }
+
+  private static Config withVersion(EtcdSettings settings, String version) {
+    return settings
+        .config()
+        .withValue("synod.etcd-version", ConfigValueFactory.fromAnyRef(version));
+  }
+
+  @Tag("slow")
+  @Test
+  void aSettingOverridesTheReportedVersion() throws Exception {
+    EtcdSettings settings = settings("a", a);
+    assertThatThrownBy(() -> ConfigReader.read(withVersion(settings, "3.6"), "a"))
+        .hasMessageContainingAll("synod.etcd-version", "a version such as");
+    try (Synod node = start(settings, withVersion(settings, "3.6.12"))) {
+      assertThat(node.isReady()).isTrue();
+      assertThat(post("/v3/maintenance/status", "{}")).contains("\"version\":\"3.6.12\"");
+      assertThat(post("/version", "")).contains("\"3.6.12\"", "\"3.6.0\"");
+    }
   }
 }

@@ -246,6 +246,7 @@ final class ActorSimulation extends Schedule {
         Optional.empty(),
         true,
         false,
+        "3.5.30",
         new NodeConfig.Timing(
             settings.heartbeatInterval(),
             settings.electionTimeoutMin(),

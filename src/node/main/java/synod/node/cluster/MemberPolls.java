@@ -4,6 +4,7 @@ import akka.actor.typed.ActorRef;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -36,6 +37,7 @@ final class MemberPolls {
       Members members,
       List<String> asked,
       SortedMap<String, Report> reports,
+      List<MembersMessage.Answer> answers,
       Consumer<Seen> then) {}
 
   private final NodeContext node;
@@ -64,7 +66,15 @@ final class MemberPolls {
             .distinct()
             .filter(name -> members.known(name).isPresent())
             .toList();
-    Poll poll = new Poll(node.randomPositive(), node.now(), members, asked, new TreeMap<>(), then);
+    Poll poll =
+        new Poll(
+            node.randomPositive(),
+            node.now(),
+            members,
+            asked,
+            new TreeMap<>(),
+            new ArrayList<>(),
+            then);
     open.add(poll);
     for (String name : asked) {
       if (name.equals(node.name())) {
@@ -97,7 +107,11 @@ final class MemberPolls {
       peers.send(
           question.from(),
           new MembersMessage.Answer(
-              question.fingerprint(), node.name(), question.nonce(), report()));
+              question.fingerprint(),
+              node.name(),
+              question.nonce(),
+              report(),
+              participation.members().node(question.from()).isPresent()));
     }
   }
 
@@ -105,7 +119,11 @@ final class MemberPolls {
     if (answer.fingerprint().equals(node.config().fingerprint())) {
       open.stream()
           .filter(poll -> poll.nonce == answer.nonce())
-          .forEach(poll -> poll.reports.put(answer.from(), answer.report()));
+          .forEach(
+              poll -> {
+                poll.reports.put(answer.from(), answer.report());
+                poll.answers.add(answer);
+              });
     }
   }
 
@@ -113,9 +131,29 @@ final class MemberPolls {
     for (Poll poll : List.copyOf(open)) {
       if (poll.asked.stream().noneMatch(name -> isAwaited(poll, name))) {
         open.remove(poll);
+        if (isReleased(node.name(), poll.members, poll.answers)) {
+          node.status().release();
+        }
         poll.then.accept(new Seen(poll.members, Collections.unmodifiableSortedMap(poll.reports)));
       }
     }
+  }
+
+  /**
+   * Whether a node was removed and is no longer needed. Its own epoch does not prove this: the new
+   * members need the removed acceptors until they have a leader, and a node that was added again
+   * replays the epoch of its earlier removal. So the most advanced answer decides.
+   */
+  static boolean isReleased(String name, Members known, List<MembersMessage.Answer> answers) {
+    return known.former().stream().anyMatch(former -> former.name().equals(name))
+        && known.node(name).isEmpty()
+        && answers.stream()
+            .max(Comparator.comparingLong(answer -> answer.report().epoch()))
+            .filter(latest -> !latest.listsAsker())
+            .map(MembersMessage.Answer::report)
+            .filter(report -> report.leaderEpoch() >= report.epoch())
+            .filter(report -> report.epoch() >= known.epoch())
+            .isPresent();
   }
 
   boolean isIdle() {

@@ -26,6 +26,9 @@ import synod.paxos.Role;
  * the node's actor system. Reports all problems at once.
  */
 public final class ConfigReader {
+  /** The setting for the version that etcd's API reports. */
+  public static final String ETCD_VERSION = "synod.etcd-version";
+
   /** The fingerprint's path in an actor system's configuration. */
   static final String FINGERPRINT = "synod.cluster.fingerprint";
 
@@ -59,6 +62,7 @@ public final class ConfigReader {
 
   private static final Pattern ANYTHING = Pattern.compile(".+");
   private static final Pattern ANYTHING_OR_NOTHING = Pattern.compile(".*");
+  private static final Pattern THREE_NUMBERS = Pattern.compile("[0-9]+\\.[0-9]+\\.[0-9]+");
   private static final Pattern AFTER_DISK_LOSS = Pattern.compile("refuse|learn");
 
   private final Settings settings;
@@ -139,6 +143,7 @@ public final class ConfigReader {
     String afterDiskLoss =
         settings.text("synod.storage.after-disk-loss", AFTER_DISK_LOSS, "refuse or learn");
     boolean usesEtcdFlags = settings.flag("synod.etcd-flags");
+    String etcdVersion = settings.text(ETCD_VERSION, THREE_NUMBERS, "a version such as 3.5.30");
     NodeConfig.Timing timing = timing();
     NodeConfig.Limits limits = limits();
     NodeConfig.Admission admission = admission();
@@ -165,6 +170,7 @@ public final class ConfigReader {
             : Optional.of(Path.of(library).toAbsolutePath().normalize()),
         afterDiskLoss.equals("learn"),
         usesEtcdFlags,
+        etcdVersion,
         timing,
         limits,
         admission,

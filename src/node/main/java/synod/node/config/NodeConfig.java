@@ -35,6 +35,7 @@ import synod.paxos.Role;
  * @param learnsAfterDiskLoss whether an acceptor that has lost its data continues as a learner
  *     instead of refusing to start
  * @param usesEtcdFlags whether the operator configures the node with etcd's flags
+ * @param etcdVersion the version that etcd's API reports, as MAJOR.MINOR.PATCH
  */
 public record NodeConfig(
     String clusterName,
@@ -48,6 +49,7 @@ public record NodeConfig(
     Optional<Path> libraryDirectory,
     boolean learnsAfterDiskLoss,
     boolean usesEtcdFlags,
+    String etcdVersion,
     Timing timing,
     Limits limits,
     Admission admission,

@@ -88,8 +88,12 @@ public sealed interface MembersMessage {
   record Ask(String fingerprint, String from, long nonce)
       implements MembersMessage, CborSerializable {}
 
-  /** The answer to an {@link Ask}. */
-  record Answer(String fingerprint, String from, long nonce, Report report)
+  /**
+   * The answer to an {@link Ask}.
+   *
+   * @param listsAsker whether the node that asked is a member in the epoch of the report
+   */
+  record Answer(String fingerprint, String from, long nonce, Report report, boolean listsAsker)
       implements MembersMessage, CborSerializable {}
 
   /**

@@ -9,6 +9,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import synod.model.internal.AccessControl;
@@ -288,6 +290,8 @@ public final class NodeStatus {
 
   private volatile boolean hasBeenCurrent;
 
+  private final CompletableFuture<Void> released = new CompletableFuture<>();
+
   private final NodeLoad load = new NodeLoad();
   private final ReadViews views = new ReadViews();
   private final RequestQueue requests = new RequestQueue(() -> view().isUp(Role.GATEWAY));
@@ -310,6 +314,19 @@ public final class NodeStatus {
 
   public View view() {
     return view;
+  }
+
+  /**
+   * Completes when this node has been removed and the remaining members have a leader, so that they
+   * no longer need this node. Callbacks must not block.
+   */
+  public CompletionStage<Void> whenReleased() {
+    return released;
+  }
+
+  /** Completes {@link #whenReleased}. */
+  public void release() {
+    released.complete(null);
   }
 
   public synchronized ReplicaView replica() {

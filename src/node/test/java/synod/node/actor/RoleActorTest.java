@@ -127,6 +127,7 @@ public class RoleActorTest {
         Optional.empty(),
         false,
         false,
+        "3.5.30",
         new NodeConfig.Timing(
             Duration.ofMillis(60),
             Duration.ofMillis(300),

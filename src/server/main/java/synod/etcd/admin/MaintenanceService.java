@@ -44,14 +44,6 @@ import synod.server.members.EtcdMembers;
 
 /** The Maintenance service, used by operators and monitoring tools. Confined to the event loop. */
 public final class MaintenanceService {
-  /**
-   * The etcd version whose API is implemented. Clients use the version to enable features: for
-   * example, Kubernetes sends progress requests only to 3.5.13 and later.
-   */
-  public static final String VERSION = "3.5.17";
-
-  public static final String CLUSTER_VERSION = "3.5.0";
-
   private final SharedResources resources;
   private final Backups backups;
   private final NodeServices services;
@@ -67,14 +59,19 @@ public final class MaintenanceService {
     this.ids = ids;
   }
 
+  /** The version of the cluster and its storage, in which etcd always sets the patch level to 0. */
+  public static String clusterVersion(NodeConfig config) {
+    return config.etcdVersion().replaceFirst("[0-9]+$", "0");
+  }
+
   public CompletionStage<StatusResponse> status(StatusRequest request, Answers<?> call) {
     NodeStatus.View view = services.status().view();
     long bytes = services.status().replica().dataBytes();
     return completedFuture(
         StatusResponse.newBuilder()
             .setHeader(ids.header(view.revision()))
-            .setVersion(VERSION)
-            .setStorageVersion(CLUSTER_VERSION)
+            .setVersion(services.config().etcdVersion())
+            .setStorageVersion(clusterVersion(services.config()))
             .setDbSize(bytes)
             .setDbSizeInUse(bytes)
             .setDbSizeQuota(services.config().limits().quotaBytes())
