@@ -117,7 +117,7 @@
     <!-- Everything that javac knows to warn about is an error. -->
     <lint>all</lint>
     <!-- NullAway checks all main code except these packages and their subpackages. -->
-    <nullaway.unchecked>synod.bench,synod.lab</nullaway.unchecked>
+    <nullaway.unchecked>synod.bench</nullaway.unchecked>
     <!-- Flags for the short-lived JVMs of the build, as in scripts/lib.sh. The optimizing compiler and the verification of bytecode take
          a large share of their processor time. -->
     <short.lived.flags>-XX:TieredStopAtLevel=1 -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote</short.lived.flags>

@@ -63,6 +63,7 @@ class ArchitectureTest {
           .resideInAnyPackage(
               "java..",
               "com.fasterxml.jackson..",
+              "org.jspecify.annotations",
               "synod.lab.check..",
               "synod.lab.history..",
               "synod.lab.search..");

@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 import synod.lab.check.TextModel.Op;
 import synod.lab.history.Lines;
 import synod.lab.search.Budget;
@@ -27,14 +28,14 @@ abstract class EventLog implements Lines.Parser {
    * @param what the operation without its outcome, as written in the log
    * @param open the operation with an unknown outcome, or null if it would impose no constraint
    */
-  private record Started(String part, String what, Op open, long line) {}
+  private record Started(String part, String what, @Nullable Op open, long line) {}
 
   /** Starts an empty log in which every key has the given initial value. */
   EventLog(String initial) {
     this.model = new TextModel(initial);
   }
 
-  final void begin(String process, String part, String what, Op open, long line) {
+  final void begin(String process, String part, String what, @Nullable Op open, long line) {
     if (running.containsKey(process)) {
       throw new IllegalArgumentException(
           "process " + process + " starts an operation before it has finished " + what(process));
@@ -47,7 +48,7 @@ abstract class EventLog implements Lines.Parser {
    *
    * @param operation the operation with its outcome, or null if it imposes no constraint
    */
-  final void end(String process, String part, String what, Op operation, long line) {
+  final void end(String process, String part, String what, @Nullable Op operation, long line) {
     Started started = running.get(process);
     if (started == null || !started.part().equals(part) || !started.what().equals(what)) {
       throw new IllegalArgumentException(

@@ -1,8 +1,11 @@
 package synod.lab.check;
 
+import static java.util.Objects.requireNonNull;
+
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 import synod.lab.history.Bytes;
 import synod.lab.history.Invocation;
 import synod.lab.history.Invocation.Condition;
@@ -23,13 +26,13 @@ final class KeyModel implements Model<KeyState, KeyModel.Op> {
    *
    * @param outcome null if unknown
    */
-  record Op(Invocation operation, Response outcome) {
+  record Op(Invocation operation, @Nullable Response outcome) {
     static Op of(OperationHistory.Entry entry) {
       return new Op(entry.operation(), entry.open() ? null : entry.outcome());
     }
 
     /** The value that the operation observed (for a write, the previous value); null if none. */
-    Seen seen() {
+    @Nullable Seen seen() {
       if (outcome instanceof Response.Read read) {
         return read.seen();
       }
@@ -48,7 +51,7 @@ final class KeyModel implements Model<KeyState, KeyModel.Op> {
   }
 
   @Override
-  public KeyState step(KeyState state, Op op) {
+  public @Nullable KeyState step(KeyState state, Op op) {
     if (op.outcome() == null) {
       return effect(state, op.operation());
     }
@@ -68,7 +71,7 @@ final class KeyModel implements Model<KeyState, KeyModel.Op> {
   }
 
   /** Returns the state after a write with an unknown outcome, assuming that it took effect. */
-  private static KeyState effect(KeyState state, Invocation operation) {
+  private static @Nullable KeyState effect(KeyState state, Invocation operation) {
     KeyState before = holding(state, operation.condition());
     if (before == null) {
       return null;
@@ -79,7 +82,8 @@ final class KeyModel implements Model<KeyState, KeyModel.Op> {
     return before.absent() ? null : before.changed(null);
   }
 
-  private static KeyState applied(KeyState state, Invocation operation, Response.Applied applied) {
+  private static @Nullable KeyState applied(
+      KeyState state, Invocation operation, Response.Applied applied) {
     KeyState before = holding(state, operation.condition());
     if (before != null && applied.previous() != null) {
       before = narrow(before, applied.previous());
@@ -94,7 +98,7 @@ final class KeyModel implements Model<KeyState, KeyModel.Op> {
   }
 
   /** Narrows the key's possible states to those in which the condition holds. */
-  private static KeyState holding(KeyState state, Condition condition) {
+  private static @Nullable KeyState holding(KeyState state, Condition condition) {
     return switch (condition.kind()) {
       case NONE -> state;
       case ABSENT -> state.absent() ? state : null;
@@ -107,7 +111,7 @@ final class KeyModel implements Model<KeyState, KeyModel.Op> {
    * Narrows the key's possible states to those in which the condition fails and the key has the
    * reported mod revision.
    */
-  private static KeyState failed(KeyState state, Condition condition, long reported) {
+  private static @Nullable KeyState failed(KeyState state, Condition condition, long reported) {
     KeyState failing =
         switch (condition.kind()) {
           case NONE -> null;
@@ -121,11 +125,11 @@ final class KeyModel implements Model<KeyState, KeyModel.Op> {
     return reported == 0 ? (failing.absent() ? failing : null) : failing.at(reported);
   }
 
-  private static KeyState narrow(KeyState state, Seen seen) {
-    if (seen.absent()) {
+  private static @Nullable KeyState narrow(KeyState state, Seen seen) {
+    if (seen.value() == null) {
       return state.absent() ? state : null;
     }
-    if (!seen.value().equals(state.value())) {
+    if (!Objects.equals(seen.value(), state.value())) {
       return null;
     }
     return seen.modRevision() == Response.UNREPORTED ? state : state.at(seen.modRevision());
@@ -139,7 +143,7 @@ final class KeyModel implements Model<KeyState, KeyModel.Op> {
   }
 
   @Override
-  public Op withoutOutcome(Op op) {
+  public @Nullable Op withoutOutcome(Op op) {
     return observes(op) ? null : new Op(op.operation(), null);
   }
 
@@ -197,7 +201,7 @@ final class KeyModel implements Model<KeyState, KeyModel.Op> {
       return Optional.empty();
     }
     Bytes value = first.operation().operation() instanceof Invocation.Put put ? put.value() : null;
-    KeyState state = KeyState.INITIAL.changedAt(applied.revision(), value);
+    KeyState state = requireNonNull(KeyState.INITIAL.changedAt(applied.revision(), value));
     List<Interval<Op>> later =
         operations.stream()
             .filter(each -> each != first && isAfter(each, first, applied.revision()))

@@ -3,6 +3,7 @@ package synod.lab.check;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 import synod.lab.history.Bytes;
 
 /**
@@ -18,7 +19,7 @@ import synod.lab.history.Bytes;
  * @param ruledOut the excluded revisions above the lower bound, in ascending order; empty if the
  *     revision is exact or the key is absent
  */
-record KeyState(Bytes value, long lowest, boolean exact, List<Long> ruledOut) {
+record KeyState(@Nullable Bytes value, long lowest, boolean exact, List<Long> ruledOut) {
   static final KeyState INITIAL = new KeyState(null, 0, false, List.of());
 
   boolean absent() {
@@ -28,19 +29,19 @@ record KeyState(Bytes value, long lowest, boolean exact, List<Long> ruledOut) {
   /**
    * Returns the state after a put at the given revision, or after a deletion if the value is null.
    */
-  KeyState changedAt(long revision, Bytes newValue) {
+  @Nullable KeyState changedAt(long revision, @Nullable Bytes newValue) {
     return revision > lowest ? new KeyState(newValue, revision, newValue != null, List.of()) : null;
   }
 
   /**
    * Returns the state after a put at an unknown revision, or after a deletion if the value is null.
    */
-  KeyState changed(Bytes newValue) {
+  KeyState changed(@Nullable Bytes newValue) {
     return new KeyState(newValue, lowest + 1, false, List.of());
   }
 
   /** Narrows the state to the case in which the key exists with the given mod revision. */
-  KeyState at(long revision) {
+  @Nullable KeyState at(long revision) {
     if (absent() || !mayBeAt(revision)) {
       return null;
     }
@@ -51,7 +52,7 @@ record KeyState(Bytes value, long lowest, boolean exact, List<Long> ruledOut) {
    * Narrows the state to the cases in which the key is absent or its mod revision differs from the
    * given one.
    */
-  KeyState notAt(long revision) {
+  @Nullable KeyState notAt(long revision) {
     if (absent() || !mayBeAt(revision)) {
       return this;
     }

@@ -1,5 +1,7 @@
 package synod.lab.check;
 
+import static java.util.Objects.requireNonNull;
+
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -57,11 +59,14 @@ public final class LinearizabilityChecker {
     Map<Bytes, List<Interval<KeyModel.Op>>> keys = new LinkedHashMap<>();
     for (OperationHistory.Entry entry : entries) {
       if (constrains(entry)) {
-        int end = entry.open() ? Interval.OPEN : ends.get(entry.id());
+        int end = entry.open() ? Interval.OPEN : requireNonNull(ends.get(entry.id()));
         keys.computeIfAbsent(entry.operation().key(), key -> new ArrayList<>())
             .add(
                 new Interval<>(
-                    KeyModel.Op.of(entry), calls.get(entry.id()), end, (int) entry.id()));
+                    KeyModel.Op.of(entry),
+                    requireNonNull(calls.get(entry.id())),
+                    end,
+                    (int) entry.id()));
       }
     }
     List<PartChecker.Part<KeyModel.Op>> parts = new ArrayList<>();

@@ -2,6 +2,7 @@ package synod.lab.check;
 
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 import synod.lab.check.TextModel.Kind;
 import synod.lab.check.TextModel.Op;
 import synod.lab.history.Bytes;
@@ -34,12 +35,12 @@ final class MapLog extends EventLog {
     String process = line.group(1);
     String function = line.group(3);
     String part = "key \"" + line.group(4) + '"';
-    String value = line.group(5) == null ? null : line.group(5).replaceAll("\\\\(.)", "$1");
+    String value = line.group(5) == null ? "" : line.group(5).replaceAll("\\\\(.)", "$1");
     boolean invocation = line.group(2).equals("invoke");
     if (!invocation && !line.group(2).equals("ok")) {
       throw new IllegalArgumentException("unknown type :" + line.group(2));
     }
-    if (value == null && !(invocation && function.equals("get"))) {
+    if (line.group(5) == null && !(invocation && function.equals("get"))) {
       throw new IllegalArgumentException(":" + function + " without a value");
     }
     String what = function.equals("get") ? function : function + " " + value;
@@ -50,7 +51,7 @@ final class MapLog extends EventLog {
     }
   }
 
-  private static Op operation(String function, String value, boolean open) {
+  private static @Nullable Op operation(String function, String value, boolean open) {
     return switch (function) {
       case "get" ->
           open ? null : new Op(Kind.READ, value, null, false, "get -> " + Bytes.utf8(value));

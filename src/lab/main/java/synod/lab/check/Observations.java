@@ -6,6 +6,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 import synod.lab.check.KeyModel.Op;
 import synod.lab.history.Bytes;
 import synod.lab.history.Invocation;
@@ -32,7 +33,7 @@ final class Observations {
   private final Map<Bytes, Integer> writers = new HashMap<>();
   private final Map<Bytes, Sighting> sightings = new HashMap<>();
   private final Set<Bytes> seen = new HashSet<>();
-  private Bytes anyUnseen;
+  private @Nullable Bytes anyUnseen;
 
   /**
    * The earliest observation of a value together with its revision.
@@ -74,7 +75,9 @@ final class Observations {
       return each;
     }
     Sighting sighting = sightings.get(put.value());
-    if (sighting != null && writers.get(put.value()) == 1 && sighting.before() > each.call()) {
+    if (sighting != null
+        && writers.getOrDefault(put.value(), 0) == 1
+        && sighting.before() > each.call()) {
       Op applied = new Op(put, new Response.Applied(sighting.revision()));
       return new Interval<>(applied, each.call(), sighting.before(), each.source());
     }

@@ -1,5 +1,6 @@
 package synod.lab.check;
 
+import static java.util.Objects.requireNonNull;
 import static synod.lab.check.RevisionCheck.conflict;
 
 import java.util.ArrayList;
@@ -10,6 +11,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 import synod.lab.check.RevisionCheck.Conflict;
 import synod.lab.history.Bytes;
 import synod.lab.history.Invocation;
@@ -39,7 +41,7 @@ final class PrefixCheck {
    * @param value the value, or null if the key was deleted
    * @param by the operation that reported the version
    */
-  private record Version(Bytes value, OperationHistory.Entry by) {}
+  private record Version(@Nullable Bytes value, OperationHistory.Entry by) {}
 
   private PrefixCheck() {}
 
@@ -77,7 +79,7 @@ final class PrefixCheck {
   }
 
   private static Optional<Conflict> learn(
-      KeyHistory key, long revision, Bytes value, OperationHistory.Entry by) {
+      KeyHistory key, long revision, @Nullable Bytes value, OperationHistory.Entry by) {
     Version known = key.versions.putIfAbsent(revision, new Version(value, by));
     return known == null || Objects.equals(value, known.value())
         ? Optional.empty()
@@ -88,7 +90,7 @@ final class PrefixCheck {
     if (!(entry.outcome() instanceof Response.Read read)) {
       return Optional.empty();
     }
-    KeyHistory key = keys.get(entry.operation().key());
+    KeyHistory key = requireNonNull(keys.get(entry.operation().key()));
     long asked = entry.operation() instanceof Invocation.StaleGet stale ? stale.minRevision() : 0;
     long reported = read.storeRevision();
     if (reported != Response.UNREPORTED
@@ -120,9 +122,9 @@ final class PrefixCheck {
   }
 
   private static boolean mayHaveWritten(
-      OperationHistory.Entry write, Bytes value, OperationHistory.Entry reader) {
+      OperationHistory.Entry write, @Nullable Bytes value, OperationHistory.Entry reader) {
     return write.operation() instanceof Invocation.Put put
-        && put.value().equals(value)
+        && Objects.equals(put.value(), value)
         && begunBefore(write, reader);
   }
 

@@ -2,6 +2,7 @@ package synod.lab.check;
 
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 import synod.lab.check.TextModel.Kind;
 import synod.lab.check.TextModel.Op;
 
@@ -47,7 +48,7 @@ final class RegisterLog extends EventLog {
     }
   }
 
-  private static Op operation(String function, String value, boolean open) {
+  private static @Nullable Op operation(String function, String value, boolean open) {
     return switch (function) {
       case "read" -> open ? null : new Op(Kind.READ, value, null, false, "read -> " + value);
       case "write" -> new Op(Kind.WRITE, null, value, open, "write " + value);

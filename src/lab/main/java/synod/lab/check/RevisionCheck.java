@@ -1,5 +1,7 @@
 package synod.lab.check;
 
+import static java.util.Objects.requireNonNull;
+
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -9,6 +11,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 import synod.lab.history.Bytes;
 import synod.lab.history.Invocation;
 import synod.lab.history.OperationHistory;
@@ -36,7 +39,7 @@ final class RevisionCheck {
   private Reached reached = new Reached(0, null);
 
   /** The highest revision reported so far, and the operation that reported it. */
-  private record Reached(long revision, OperationHistory.Entry by) {}
+  private record Reached(long revision, OperationHistory.@Nullable Entry by) {}
 
   /** Two operations whose outcomes contradict each other. */
   record Conflict(String what, OperationHistory.Entry one, OperationHistory.Entry other) {}
@@ -63,7 +66,7 @@ final class RevisionCheck {
       reachedAtCall.put(entry.id(), reached);
       return Optional.empty();
     }
-    Reached bound = reachedAtCall.remove(entry.id());
+    Reached bound = requireNonNull(reachedAtCall.remove(entry.id()));
     Optional<Conflict> found = made(entry, bound).or(() -> read(entry, bound));
     for (long revision : revisionsOfKey(entry)) {
       OperationHistory.Entry witness = witnesses.putIfAbsent(revision, entry);
@@ -94,7 +97,7 @@ final class RevisionCheck {
       String what = "a write made revision %d although revision %d was known before it began";
       return conflict(
           String.format(Locale.ROOT, what, applied.revision(), bound.revision()),
-          bound.by(),
+          requireNonNull(bound.by()),
           entry);
     }
     return Optional.empty();
@@ -114,7 +117,8 @@ final class RevisionCheck {
             && answer.storeRevision() < bound.revision();
     String what = "a read saw a store older than revision %d, which was known before it began";
     return late
-        ? conflict(String.format(Locale.ROOT, what, bound.revision()), bound.by(), entry)
+        ? conflict(
+            String.format(Locale.ROOT, what, bound.revision()), requireNonNull(bound.by()), entry)
         : Optional.empty();
   }
 

@@ -1,5 +1,7 @@
 package synod.lab.check;
 
+import static java.util.Objects.requireNonNull;
+
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -65,7 +67,7 @@ final class SeenTransactions {
       if (seen == null || seen.absent() || seen.modRevision() == Response.UNREPORTED) {
         continue;
       }
-      Value value = new Value(reader.operation().key(), seen.value());
+      Value value = new Value(reader.operation().key(), requireNonNull(seen.value()));
       OperationHistory.Entry writer = ambiguous.contains(value) ? null : writers.get(value);
       if (writer != null && isOpenPut(writer) && writer.invokedAt() < reader.completedAt()) {
         found.merge(

@@ -1,5 +1,6 @@
 package synod.lab.check;
 
+import org.jspecify.annotations.Nullable;
 import synod.lab.search.Model;
 
 /**
@@ -23,7 +24,8 @@ record TextModel(String initial) implements Model<String, TextModel.Op> {
    * @param open whether the outcome is unknown
    * @param text the operation's description for reports; for a write, it excludes the outcome
    */
-  record Op(Kind kind, String expected, String value, boolean open, String text) {
+  record Op(
+      Kind kind, @Nullable String expected, @Nullable String value, boolean open, String text) {
     @Override
     public String toString() {
       return kind == Kind.READ || kind == Kind.FAILED_CAS
@@ -38,7 +40,7 @@ record TextModel(String initial) implements Model<String, TextModel.Op> {
   }
 
   @Override
-  public String step(String state, Op op) {
+  public @Nullable String step(String state, Op op) {
     String after =
         switch (op.kind()) {
           case READ -> state.equals(op.expected()) ? state : null;
@@ -56,7 +58,7 @@ record TextModel(String initial) implements Model<String, TextModel.Op> {
   }
 
   @Override
-  public Op withoutOutcome(Op op) {
+  public @Nullable Op withoutOutcome(Op op) {
     return observes(op) ? null : new Op(op.kind(), op.expected(), op.value(), true, op.text());
   }
 

@@ -7,4 +7,7 @@
  *
  * <p>Internal API: may change in any release.
  */
+@NullMarked
 package synod.lab.check;
+
+import org.jspecify.annotations.NullMarked;

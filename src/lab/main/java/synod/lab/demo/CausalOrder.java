@@ -1,5 +1,7 @@
 package synod.lab.demo;
 
+import static java.util.Objects.requireNonNull;
+
 import java.util.ArrayDeque;
 import java.util.BitSet;
 import java.util.Collection;
@@ -51,7 +53,7 @@ final class CausalOrder {
 
   /** Adds the next event of a node's journal. */
   void add(Observed event) {
-    unreleased.get(event.node()).add(event);
+    unreleased(event.node()).add(event);
   }
 
   /** Records that all of a node's events up to the given time have been added. */
@@ -98,7 +100,7 @@ final class CausalOrder {
       return prepared.contains(ballot);
     }
     // A leader that recovers a long log proposes values before it reports its election.
-    Observed next = unreleased.get(ballot.proposer()).peek();
+    Observed next = unreleased(ballot.proposer()).peek();
     return next != null
         && ((next.step() instanceof ProtocolEvent.SlotChosen)
             || (next.step() instanceof ProtocolEvent.EntryAccepted own
@@ -107,7 +109,7 @@ final class CausalOrder {
 
   private void release(Observed event) {
     String node = event.node();
-    unreleased.get(node).remove();
+    unreleased(node).remove();
     Object step = event.step();
     if (step instanceof ProtocolEvent.CampaignStarted campaign) {
       prepared.add(campaign.ballot());
@@ -121,6 +123,10 @@ final class CausalOrder {
     } else if (step instanceof ProtocolEvent.LeaderElected || event.endsBallot()) {
       campaigns.remove(node);
     }
+  }
+
+  private Deque<Observed> unreleased(String node) {
+    return requireNonNull(unreleased.get(node));
   }
 
   private BitSet slots(String acceptor, Ballot ballot) {

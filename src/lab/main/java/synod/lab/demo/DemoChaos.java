@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 import synod.cli.io.Http;
 import synod.cli.io.HttpNode;
 import synod.lab.workload.NodeStatuses;
@@ -64,7 +65,7 @@ final class DemoChaos {
    * A planned stop of one role. The node is null if the choice of node depends on the current
    * leader or on which nodes are up.
    */
-  private record Stop(HttpNode node, String role) {}
+  private record Stop(@Nullable HttpNode node, String role) {}
 
   /** Creates an empty plan. A cluster is shared if other clients also use it. */
   DemoChaos(

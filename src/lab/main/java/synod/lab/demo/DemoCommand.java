@@ -78,8 +78,6 @@ public final class DemoCommand implements AddedCommand {
   private final Screen screen = Screen.standard();
   private final BufferedReader keyboard =
       new BufferedReader(new InputStreamReader(System.in, UTF_8));
-  private Path directory;
-  private LocalCluster cluster;
 
   /** The current step. Changed only while holding this object's lock, for the shutdown hook. */
   private int step = 1;
@@ -92,39 +90,40 @@ public final class DemoCommand implements AddedCommand {
     DemoChaos.Mode mode = mode();
     options.check();
     options.require(nodes >= 3, "--nodes must be at least 3, so that an acceptor can fail");
-    directory = Files.createTempDirectory("synod-demo-");
-    cluster =
+    Path directory = Files.createTempDirectory("synod-demo-");
+    LocalCluster cluster =
         LocalCluster.create(
-            directory, Ports.free(nodes), SETTINGS.formatted(options.seed()), launcher());
-    Thread onSignal = new Thread(() -> fail("was interrupted"));
+            directory, Ports.free(nodes), SETTINGS.formatted(options.seed()), launcher(directory));
+    Thread onSignal = new Thread(() -> fail(cluster, "was interrupted"));
     Runtime.getRuntime().addShutdownHook(onSignal);
     try {
-      play(mode);
+      play(cluster, directory, mode);
     } catch (CommandFailedException | IOException e) {
-      fail("failed: " + e.getMessage());
+      fail(cluster, "failed: " + e.getMessage());
       return ExitCode.SOFTWARE;
     } catch (RuntimeException | Error e) {
-      fail("failed: " + e);
+      fail(cluster, "failed: " + e);
       throw e;
     }
-    succeed();
+    succeed(directory);
     return ExitCode.OK;
   }
 
   /** The nodes run without the optimizing compiler, which would only cost CPU in so short a run. */
-  private NodeLauncher launcher() {
+  private NodeLauncher launcher(Path directory) {
     return new NodeLauncher(
         DemoNode.class.getName(),
         NodeLauncher.small(
             192, "-XX:TieredStopAtLevel=1", "-D" + DemoNode.JOURNALS + "=" + directory));
   }
 
-  private void play(DemoChaos.Mode mode) throws IOException, InterruptedException {
+  private void play(LocalCluster cluster, Path directory, DemoChaos.Mode mode)
+      throws IOException, InterruptedException {
     Quorums quorums = Quorums.majority(cluster.nodes().stream().map(LocalNode::name).toList());
     introduce(quorums);
     heading("The first election");
     screen.status("  starting " + nodes + " Java processes");
-    startNodes();
+    startNodes(cluster);
     cluster.awaitServing(cluster.nodes(), Stage.TIMEOUT, progress -> {});
     Stage stage = new Stage(cluster, quorums, directory, screen);
     DemoRun run =
@@ -185,14 +184,14 @@ public final class DemoCommand implements AddedCommand {
     }
   }
 
-  private synchronized void startNodes() {
+  private synchronized void startNodes(LocalCluster cluster) {
     if (!hasEnded) {
       cluster.nodes().forEach(LocalNode::start);
     }
   }
 
   /** Kills the nodes and says what happened, unless the demo has already ended. */
-  private synchronized void fail(String what) {
+  private synchronized void fail(LocalCluster cluster, String what) {
     if (hasEnded) {
       return;
     }
@@ -207,7 +206,7 @@ public final class DemoCommand implements AddedCommand {
     err.flush();
   }
 
-  private synchronized void succeed() throws IOException {
+  private synchronized void succeed(Path directory) throws IOException {
     if (hasEnded) {
       return;
     }

@@ -1,5 +1,7 @@
 package synod.lab.demo;
 
+import static java.util.Objects.requireNonNull;
+
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -209,7 +211,8 @@ final class DemoRun {
       try {
         client.get();
       } catch (ExecutionException e) {
-        throw new CommandFailedException("a client failed: " + e.getCause().getMessage(), e);
+        throw new CommandFailedException(
+            "a client failed: " + requireNonNull(e.getCause()).getMessage(), e);
       }
     }
   }

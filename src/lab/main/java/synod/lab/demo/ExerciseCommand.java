@@ -19,6 +19,7 @@ import synod.cli.io.HttpAnswer;
 import synod.cli.io.HttpNode;
 import synod.cli.io.UsageException;
 import synod.cli.remote.ClusterAccess;
+import synod.concurrent.Causes;
 import synod.lab.workload.Failover;
 import synod.lab.workload.HistoryAudit;
 import synod.lab.workload.NodeStatuses;
@@ -54,7 +55,7 @@ public final class ExerciseCommand implements AddedCommand {
     try {
       return exercise(access.http(DemoRun.HTTP_TIMEOUT));
     } catch (UsageException e) {
-      throw options.invalid(e.getMessage());
+      throw options.invalid(Causes.message(e));
     }
   }
 

@@ -7,6 +7,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 import synod.cli.io.JsonOutput;
 import synod.lab.workload.NodeStatuses;
 import synod.paxos.Quorums;
@@ -23,10 +24,10 @@ final class Explanation {
   /** The largest set of acceptors that were down at the same time. */
   private Set<String> worst = Set.of();
 
-  private Slot latest;
+  private @Nullable Slot latest;
 
   /** The example slot: the slot that had the largest number of its voters down at the same time. */
-  private Slot example;
+  private @Nullable Slot example;
 
   /** The acceptors that voted for the example slot and later stopped. */
   private Set<String> lost = Set.of();
@@ -89,12 +90,12 @@ final class Explanation {
                       : "which is not a quorum: the cluster waited instead of guessing"));
     }
     if (example != null) {
-      lines.addAll(whyNothingIsLost());
+      lines.addAll(whyNothingIsLost(example));
     }
     return lines;
   }
 
-  private List<String> whyNothingIsLost() {
+  private List<String> whyNothingIsLost(Slot example) {
     Set<String> kept = new TreeSet<>(example.voters());
     kept.removeAll(lost);
     return List.of(

@@ -1,5 +1,7 @@
 package synod.lab.demo;
 
+import static java.util.Objects.requireNonNull;
+
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -107,7 +109,8 @@ final class Stage {
     try {
       return pending.join();
     } catch (CompletionException e) {
-      throw new CommandFailedException(operation + " failed: " + e.getCause().getMessage(), e);
+      throw new CommandFailedException(
+          operation + " failed: " + requireNonNull(e.getCause()).getMessage(), e);
     }
   }
 

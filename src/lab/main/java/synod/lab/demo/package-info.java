@@ -4,4 +4,7 @@
  *
  * <p>Internal API: may change in any release.
  */
+@NullMarked
 package synod.lab.demo;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,7 @@
 package synod.lab.etcd;
 
+import static java.util.Objects.requireNonNull;
+
 import io.etcd.jetcd.api.WatchResponse;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -116,7 +118,8 @@ final class Authorship {
       Observation write = unknown.get(i);
       if (write.start() < seen
           && !tried.get(i)
-          && new TxnEvaluation(model, revision - 1, Transactions.request(write.request()))
+          && new TxnEvaluation(
+                  model, revision - 1, requireNonNull(Transactions.request(write.request())))
               .events()
               .equals(model.events(revision))) {
         tried.set(i);

@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Checks a recorded run. The first pass builds a model of the store from the reference watch, and
@@ -178,7 +179,7 @@ final class EtcdChecker {
   }
 
   /** Checks a failed call. {@code transaction} is null if the call does not access keys. */
-  private void checkError(Observation call, TxnRequest transaction) {
+  private void checkError(Observation call, @Nullable TxnRequest transaction) {
     List<RequestOp> operations =
         transaction == null ? List.of() : Transactions.operations(transaction).toList();
     if (call.hasUnknownOutcome()) {

@@ -1,5 +1,7 @@
 package synod.lab.etcd;
 
+import static java.util.Objects.requireNonNull;
+
 import io.etcd.jetcd.api.Event;
 import io.etcd.jetcd.api.KeyValue;
 import io.etcd.jetcd.api.LeaseGrantRequest;
@@ -197,7 +199,9 @@ final class LeaseRules {
    * @param revision a revision that the end of a lease {@link #explains}
    */
   void requireTimelyEnd(long revision) {
-    long lease = model.get(model.events(revision).get(0).getKv().getKey(), revision - 1).getLease();
+    long lease =
+        requireNonNull(model.get(model.events(revision).get(0).getKv().getKey(), revision - 1))
+            .getLease();
     Life life = life(lease);
     Map.Entry<Long, Long> lastPut = putsSent.lowerEntry(revision);
     if (lastPut != null && life.renewedBy < lastPut.getValue()) {

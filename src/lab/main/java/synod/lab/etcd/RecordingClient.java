@@ -30,6 +30,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
+import org.jspecify.annotations.Nullable;
+import synod.concurrent.Causes;
 import synod.lab.machine.Lab;
 import synod.lab.machine.Poll;
 
@@ -66,7 +68,7 @@ final class RecordingClient implements AutoCloseable {
   private final Duration timeout;
   private final Map<InetSocketAddress, ManagedChannel> channels = new HashMap<>();
   private final Map<InetSocketAddress, Long> avoidedUntil = new HashMap<>();
-  private InetSocketAddress previous;
+  private @Nullable InetSocketAddress previous;
   private int watches;
 
   RecordingClient(String name, Context context, Random random, Duration timeout) {
@@ -79,11 +81,12 @@ final class RecordingClient implements AutoCloseable {
   /**
    * Sends a request to a node other than the previously used one. Returns null if the call fails.
    */
-  <Q extends Message, A extends Message> A call(MethodDescriptor<Q, A> method, Q request) {
+  <Q extends Message, A extends Message> @Nullable A call(
+      MethodDescriptor<Q, A> method, Q request) {
     return call(nextNode(), method, request);
   }
 
-  <Q extends Message, A extends Message> A call(
+  <Q extends Message, A extends Message> @Nullable A call(
       InetSocketAddress node, MethodDescriptor<Q, A> method, Q request) {
     long start = now();
     try {
@@ -96,7 +99,7 @@ final class RecordingClient implements AutoCloseable {
       record(name, node, start, request, response, "");
       return response;
     } catch (StatusRuntimeException e) {
-      if (record(name, node, start, request, Empty.getDefaultInstance(), e.getMessage())
+      if (record(name, node, start, request, Empty.getDefaultInstance(), Causes.message(e))
           .hasUnknownOutcome()) {
         avoid(node);
       }
@@ -141,7 +144,7 @@ final class RecordingClient implements AutoCloseable {
         }
       }
     } catch (StatusException e) {
-      record(id, node, start, watch, Empty.getDefaultInstance(), e.getMessage());
+      record(id, node, start, watch, Empty.getDefaultInstance(), Causes.message(e));
       avoid(node);
     } catch (TimeoutException e) {
       avoid(node);
@@ -153,7 +156,8 @@ final class RecordingClient implements AutoCloseable {
   }
 
   /** Returns the next response, or null if none arrives within a short timeout. */
-  private static WatchResponse poll(BlockingClientCall<WatchRequest, WatchResponse> stream)
+  private static @Nullable WatchResponse poll(
+      BlockingClientCall<WatchRequest, WatchResponse> stream)
       throws InterruptedException, StatusException {
     try {
       WatchResponse response = stream.read(PROGRESS_NANOS, TimeUnit.NANOSECONDS);

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A model of the store's contents at every revision, built from the events of the reference watch.
@@ -45,7 +46,7 @@ final class RevisionModel {
   }
 
   /** Returns the key-value pair at the given revision, or null if the key did not exist. */
-  KeyValue get(ByteString key, long revision) {
+  @Nullable KeyValue get(ByteString key, long revision) {
     Map.Entry<Long, Event> latest =
         keys.getOrDefault(key, Collections.emptyNavigableMap()).floorEntry(revision);
     return latest == null || latest.getValue().getType() == Event.EventType.DELETE

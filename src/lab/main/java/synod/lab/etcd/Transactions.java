@@ -13,6 +13,7 @@ import io.etcd.jetcd.api.ResponseOp;
 import io.etcd.jetcd.api.TxnRequest;
 import io.etcd.jetcd.api.TxnResponse;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Converts put, delete and range requests to transactions, so that one set of rules covers all four
@@ -22,7 +23,7 @@ final class Transactions {
   private Transactions() {}
 
   /** Returns the equivalent transaction, or null if the request does not access keys. */
-  static TxnRequest request(Message request) {
+  static @Nullable TxnRequest request(Message request) {
     RequestOp.Builder only = RequestOp.newBuilder();
     if (request instanceof RangeRequest range) {
       only.setRequestRange(range);

@@ -17,7 +17,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
-import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import synod.cli.io.CommandFailedException;
 import synod.cli.io.HttpAnswer;
@@ -65,10 +64,13 @@ record ClockFaults(Lab lab, Clocks clocks) {
             victims.forEach(
                 node -> seen.compute(node, (same, old) -> secondsAhead(node).orElse(null))));
     before.forEach((node, seconds) -> clocks.set(node.name(), seconds));
-    Predicate<LocalNode> jumped =
-        node ->
-            Math.abs(seen.getOrDefault(node, 0L) - jumps.get(node)) < Math.abs(jumps.get(node)) / 2;
-    return new Effect(victims.stream().allMatch(jumped), describe(seen, "%s was seen %+d s off"));
+    boolean haveJumped =
+        jumps.entrySet().stream()
+            .allMatch(
+                jump ->
+                    Math.abs(seen.getOrDefault(jump.getKey(), 0L) - jump.getValue())
+                        < Math.abs(jump.getValue()) / 2);
+    return new Effect(haveJumped, describe(seen, "%s was seen %+d s off"));
   }
 
   private static String describe(Map<LocalNode, Long> offsets, String format) {

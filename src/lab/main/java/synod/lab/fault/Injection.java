@@ -15,6 +15,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 import synod.cli.io.CommandFailedException;
 import synod.cli.io.Http;
 import synod.cli.io.HttpAnswer;
@@ -39,7 +40,7 @@ record Injection(Lab lab, Random random, Consumer<String> narration, Consumer<St
   /** A request to a node. */
   interface Question<T> {
     /** Returns the result, or null to retry. */
-    T ask(LocalNode node) throws IOException;
+    @Nullable T ask(LocalNode node) throws IOException;
   }
 
   /** Announces the fault, and keeps it active for the given time. */

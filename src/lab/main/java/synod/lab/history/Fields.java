@@ -11,6 +11,7 @@ import java.io.UncheckedIOException;
 import java.util.Base64;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The fields of one line of a history file. Each field is removed when it is read, so any remaining
@@ -43,7 +44,7 @@ final class Fields {
     }
   }
 
-  private static Object value(JsonParser json) throws IOException {
+  private static @Nullable Object value(JsonParser json) throws IOException {
     return switch (json.nextToken()) {
       case VALUE_STRING -> json.getText();
       case VALUE_NUMBER_INT -> json.getLongValue();
@@ -59,7 +60,7 @@ final class Fields {
   }
 
   /** The field's value; null if it is missing. */
-  Object any(String name) {
+  @Nullable Object any(String name) {
     return fields.remove(name);
   }
 

@@ -2,6 +2,7 @@ package synod.lab.history;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import org.jspecify.annotations.Nullable;
 import synod.lab.history.Invocation.Condition;
 
 /**
@@ -102,7 +103,7 @@ final class HistoryCodec {
   }
 
   private static void putSeen(ObjectNode fields, String name, String revisionName, Seen seen) {
-    if (!seen.absent()) {
+    if (seen.value() != null) {
       putBytes(fields, name, seen.value());
     }
     putReported(fields, revisionName, seen.modRevision());
@@ -160,7 +161,7 @@ final class HistoryCodec {
     };
   }
 
-  private static Seen previous(Fields fields) {
+  private static @Nullable Seen previous(Fields fields) {
     long revision = fields.reported("previousRevision");
     if (fields.has("previous") || fields.has("previous64")) {
       return new Seen(fields.bytes("previous"), revision);

@@ -63,7 +63,7 @@ public final class Lines {
     } catch (CharacterCodingException notText) {
       return Optional.of("not UTF-8");
     } catch (IllegalArgumentException problem) {
-      return Optional.of(problem.getMessage());
+      return Optional.of(String.valueOf(problem.getMessage()));
     }
   }
 }

@@ -1,6 +1,7 @@
 package synod.lab.history;
 
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The response that a client received for an operation. Revisions are store revisions and start at
@@ -21,7 +22,7 @@ public sealed interface Response {
    * @param revision the revision that it created
    * @param previous the key's previous state; null if not requested
    */
-  record Applied(long revision, Seen previous) implements Response {
+  record Applied(long revision, @Nullable Seen previous) implements Response {
     public Applied {
       if (revision < 1) {
         throw new IllegalArgumentException("not a revision: " + revision);

@@ -1,5 +1,7 @@
 package synod.lab.history;
 
+import org.jspecify.annotations.Nullable;
+
 /**
  * A key's state as reported to a client.
  *
@@ -7,7 +9,7 @@ package synod.lab.history;
  * @param modRevision the mod revision; 0 if the key was absent, or {@link Response#UNREPORTED} if
  *     the response did not include it
  */
-public record Seen(Bytes value, long modRevision) {
+public record Seen(@Nullable Bytes value, long modRevision) {
   /** The key didn't exist. */
   public static final Seen ABSENT = new Seen(null, 0);
 
@@ -26,7 +28,7 @@ public record Seen(Bytes value, long modRevision) {
 
   @Override
   public String toString() {
-    if (absent()) {
+    if (value == null) {
       return "absent";
     }
     return modRevision == Response.UNREPORTED

@@ -11,6 +11,7 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
 import synod.cli.io.CommandFailedException;
+import synod.concurrent.Causes;
 import synod.node.security.Tls;
 
 /**
@@ -49,7 +50,7 @@ final class CertificateAuthority {
     try {
       trust = Tls.trusting(certificate());
     } catch (IOException e) {
-      throw new CommandFailedException(e.getMessage(), e);
+      throw new CommandFailedException(Causes.message(e), e);
     }
   }
 

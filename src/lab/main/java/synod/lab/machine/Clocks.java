@@ -1,5 +1,7 @@
 package synod.lab.machine;
 
+import static java.util.Objects.requireNonNull;
+
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -78,7 +80,7 @@ public final class Clocks {
 
   /** The offset that was last set for a node's clock; negative if the clock is behind. */
   public long secondsAhead(String node) {
-    return ahead.get(node);
+    return requireNonNull(ahead.get(node));
   }
 
   /**

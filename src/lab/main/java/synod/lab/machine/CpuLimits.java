@@ -21,7 +21,7 @@ public final class CpuLimits implements AutoCloseable {
   private static final int PERCENT_MICROS = 1_000;
 
   private final boolean isVersion1 = Files.exists(VERSION_1.resolve("cpu.cfs_quota_us"));
-  private final Path root = isVersion1 ? VERSION_1 : VERSION_1.getParent();
+  private final Path root = isVersion1 ? VERSION_1 : Path.of("/sys/fs/cgroup");
   private final Path home = ownGroup();
   private final String name;
   private final Set<Long> limited = new HashSet<>();

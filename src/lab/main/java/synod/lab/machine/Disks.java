@@ -1,5 +1,7 @@
 package synod.lab.machine;
 
+import static java.util.Objects.requireNonNull;
+
 import java.io.File;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -69,20 +71,24 @@ public final class Disks implements AutoCloseable {
   }
 
   /** Removes a node's disk and its contents; the node must not be running. */
+  private Path directory(String node) {
+    return requireNonNull(mounted.get(node), node + " has no disk");
+  }
+
   void unmount(String node) {
     if (ext4) {
-      loops.remove(node).remove();
+      requireNonNull(loops.remove(node)).remove();
     } else {
-      Shell.run("umount", "--lazy", mounted.get(node).toString());
+      Shell.run("umount", "--lazy", directory(node).toString());
     }
     mounted.remove(node);
   }
 
   /** Writes a file without syncing it, and cuts the disk's power. Only ext4 disks support this. */
   public synchronized void cutPower(String node) {
-    Path unsynced = mounted.get(node).resolve(UNSYNCED);
+    Path unsynced = directory(node).resolve(UNSYNCED);
     Shell.files("the disk of " + node, () -> Files.write(unsynced, new byte[BLOCK]));
-    loops.get(node).cutPower();
+    requireNonNull(loops.get(node)).cutPower();
   }
 
   /**
@@ -91,8 +97,8 @@ public final class Disks implements AutoCloseable {
    * @return whether the file that was not synced has lost its contents
    */
   public synchronized boolean restorePower(String node) {
-    loops.get(node).restorePower();
-    File unsynced = mounted.get(node).resolve(UNSYNCED).toFile();
+    requireNonNull(loops.get(node)).restorePower();
+    File unsynced = directory(node).resolve(UNSYNCED).toFile();
     boolean lost = unsynced.length() < BLOCK;
     unsynced.delete();
     return lost;
@@ -100,7 +106,7 @@ public final class Disks implements AutoCloseable {
 
   long usable(String node) {
     try {
-      return Files.getFileStore(mounted.get(node)).getUsableSpace();
+      return Files.getFileStore(directory(node)).getUsableSpace();
     } catch (IOException e) {
       throw new CommandFailedException("the disk of " + node + ": " + e, e);
     }
@@ -113,7 +119,7 @@ public final class Disks implements AutoCloseable {
    */
   public void fill(String node, long left) {
     byte[] block = new byte[BLOCK];
-    Path file = mounted.get(node).resolve(FILLER);
+    Path file = directory(node).resolve(FILLER);
     try (OutputStream filler =
         Files.newOutputStream(file, StandardOpenOption.CREATE, StandardOpenOption.APPEND)) {
       // Preallocating the blocks is fast and keeps the disk image sparse.
@@ -133,7 +139,7 @@ public final class Disks implements AutoCloseable {
   }
 
   public void free(String node) {
-    Path filler = mounted.get(node).resolve(FILLER);
+    Path filler = directory(node).resolve(FILLER);
     Shell.files("the disk of " + node + " can't be freed", () -> Files.deleteIfExists(filler));
   }
 

@@ -1,5 +1,7 @@
 package synod.lab.machine;
 
+import static java.util.Objects.requireNonNull;
+
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
@@ -15,6 +17,7 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import synod.cli.LocalMembers;
 import synod.cli.io.CommandFailedException;
 import synod.cli.io.Http;
@@ -57,8 +60,8 @@ public final class Lab implements AutoCloseable {
   /** All nodes that were ever started, including former members. */
   private final Set<LocalNode> started = new LinkedHashSet<>();
 
-  private Http http;
-  private volatile LocalCluster cluster;
+  private @Nullable Http http;
+  private volatile @Nullable LocalCluster cluster;
 
   /** The numeric suffix of the newest node's name. */
   private int lastNumber;
@@ -110,7 +113,7 @@ public final class Lab implements AutoCloseable {
     String name = newMachine();
     Ports ports = machines.ports(1).get(0);
     change(members -> members.admit(name, machines.host(name), ports));
-    return cluster.node(name);
+    return cluster().node(name);
   }
 
   private synchronized String newMachine() {
@@ -127,7 +130,7 @@ public final class Lab implements AutoCloseable {
    */
   public void change(Consumer<LocalMembers> change) {
     LocalMembers members =
-        new LocalMembers(cluster.directory(), launcher(), RECOVERY_TIMEOUT, line -> {});
+        new LocalMembers(cluster().directory(), launcher(), RECOVERY_TIMEOUT, line -> {});
     long start = System.nanoTime();
     while (true) {
       try {
@@ -140,7 +143,7 @@ public final class Lab implements AutoCloseable {
         Poll.pause(Poll.INTERVAL_MILLIS);
       }
     }
-    cluster = LocalCluster.open(cluster.directory(), launcher());
+    cluster = LocalCluster.open(cluster().directory(), launcher());
   }
 
   /**
@@ -152,7 +155,7 @@ public final class Lab implements AutoCloseable {
     try {
       Files.createDirectories(kept.resolve("run"));
       for (String file : List.of("cluster.conf", "application.conf")) {
-        Files.copy(cluster.directory().resolve(file), kept.resolve(file));
+        Files.copy(cluster().directory().resolve(file), kept.resolve(file));
       }
       Files.createSymbolicLink(kept.resolve("data"), node.dataDirectory().getParent());
     } catch (IOException e) {
@@ -222,11 +225,11 @@ public final class Lab implements AutoCloseable {
   }
 
   public LocalCluster cluster() {
-    return cluster;
+    return requireNonNull(cluster, "the lab is not prepared");
   }
 
   public List<LocalNode> nodes() {
-    return cluster.nodes();
+    return cluster().nodes();
   }
 
   /** Returns the normal number of nodes. The actual number may differ during membership changes. */
@@ -267,7 +270,7 @@ public final class Lab implements AutoCloseable {
 
   /** The client for administrative requests. */
   public Http http() {
-    return http;
+    return requireNonNull(http, "the lab is not prepared");
   }
 
   /**
@@ -334,7 +337,7 @@ public final class Lab implements AutoCloseable {
   /** Starts all nodes and waits until they are available. */
   public void startAll(Duration timeout, Consumer<String> progress) {
     nodes().forEach(this::start);
-    cluster.awaitServing(nodes(), timeout, progress);
+    cluster().awaitServing(nodes(), timeout, progress);
   }
 
   /**
@@ -343,7 +346,7 @@ public final class Lab implements AutoCloseable {
    * @throws CommandFailedException if that takes longer than {@link #RECOVERY_TIMEOUT}
    */
   public void awaitServing(List<LocalNode> nodes) {
-    cluster.awaitServing(nodes, RECOVERY_TIMEOUT, waiting -> {});
+    cluster().awaitServing(nodes, RECOVERY_TIMEOUT, waiting -> {});
   }
 
   private void requireOpen() {

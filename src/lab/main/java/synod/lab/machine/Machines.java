@@ -15,6 +15,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 import synod.cli.io.CommandFailedException;
 import synod.cli.local.LocalNode;
 import synod.cli.local.NodeLauncher;
@@ -38,12 +39,12 @@ public final class Machines {
   /** The command prefix of each node. */
   private final Map<String, List<String>> wrappers = new HashMap<>();
 
-  private Network network;
-  private HostNames names;
-  private CpuLimits cpuLimits;
-  private Disks disks;
-  private Clocks clocks;
-  private CertificateAuthority ca;
+  private @Nullable Network network;
+  private @Nullable HostNames names;
+  private @Nullable CpuLimits cpuLimits;
+  private @Nullable Disks disks;
+  private @Nullable Clocks clocks;
+  private @Nullable CertificateAuthority ca;
 
   Machines(Set<FaultKind> wanted) {
     this.wanted = wanted;
@@ -107,7 +108,7 @@ public final class Machines {
    * Creates a component that the given kinds of faults need. Returns null if none of these kinds is
    * selected or if creation fails.
    */
-  private <T> T tryFor(String what, Set<FaultKind> uses, Supplier<T> creation) {
+  private <T> @Nullable T tryFor(String what, Set<FaultKind> uses, Supplier<T> creation) {
     List<FaultKind> needed = uses.stream().filter(wanted::contains).toList();
     try {
       return needed.isEmpty() ? null : creation.get();
@@ -135,8 +136,8 @@ public final class Machines {
 
   /** Assigns a new network namespace and a new address to a stopped node. */
   void move(String node) {
-    network.remove(node);
-    network.add(node);
+    network().orElseThrow().remove(node);
+    network().orElseThrow().add(node);
     publishAddress(node);
   }
 

@@ -1,5 +1,7 @@
 package synod.lab.machine;
 
+import static java.util.Objects.requireNonNull;
+
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetSocketAddress;
@@ -115,7 +117,7 @@ public final class Network implements AutoCloseable {
     // and its interface alive.
     ip("-n", bridgeNamespace(), "link", "del", node);
     ip("netns", "del", namespace(node));
-    unused.add(numbers.remove(node));
+    unused.add(requireNonNull(numbers.remove(node)));
   }
 
   private List<String> nodes() {

@@ -5,6 +5,8 @@ import java.io.BufferedOutputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.net.Socket;
 import java.nio.ByteBuffer;
@@ -37,8 +39,8 @@ public final class RawHttp2 {
   /** The flow-control windows of the connection and of stream 1, in bytes. */
   private final int[] windows = {DEFAULT_WINDOW, DEFAULT_WINDOW};
 
-  private DataInputStream in;
-  private DataOutputStream out;
+  private DataInputStream in = new DataInputStream(InputStream.nullInputStream());
+  private DataOutputStream out = new DataOutputStream(OutputStream.nullOutputStream());
 
   /**
    * Connects to the node's etcd port and advertises a zero flow-control window, so that the node

@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import synod.concurrent.Causes;
 
 /**
  * Serves the live page's scripts and styles and one {@code /data} resource on a free loopback port.
@@ -77,7 +78,7 @@ public final class PageServer implements AutoCloseable {
       try {
         send(exchange, 200, "plain", data.open(query(exchange)));
       } catch (IllegalArgumentException e) {
-        refuse(exchange, 400, e.getMessage());
+        refuse(exchange, 400, Causes.message(e));
       }
     } else {
       sendFile(exchange, aliases.getOrDefault(path, path));

@@ -1,6 +1,7 @@
 package synod.lab.sandbox;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Objects.requireNonNull;
 
 import java.time.Duration;
 import java.util.ArrayList;
@@ -10,6 +11,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 import synod.paxos.Ballot;
 import synod.paxos.Configuration;
 import synod.paxos.Effect;
@@ -36,7 +38,7 @@ final class Sandbox {
 
   private static final String READER = "r";
 
-  private final Rule broken;
+  private final @Nullable Rule broken;
   private final Map<String, SandboxAcceptor> acceptors = new TreeMap<>();
   private final Map<String, SandboxProposer> proposers = new TreeMap<>();
   private final List<String> lines = new ArrayList<>();
@@ -63,7 +65,7 @@ final class Sandbox {
    *
    * @param promised the promised ballot, or null if the acceptor has made no promise
    */
-  record Disk(String name, String promised, List<Vote> votes) {}
+  record Disk(String name, @Nullable String promised, List<Vote> votes) {}
 
   /** An accepted value. */
   record Vote(long slot, String ballot, String value) {}
@@ -88,7 +90,7 @@ final class Sandbox {
     }
   }
 
-  private Sandbox(Rule broken) {
+  private Sandbox(@Nullable Rule broken) {
     this.broken = broken;
     Configuration configuration =
         configuration(
@@ -105,7 +107,7 @@ final class Sandbox {
   }
 
   /** Runs a schedule with one rule broken, or with all rules obeyed if {@code broken} is null. */
-  static Outcome play(List<Step> schedule, Rule broken) {
+  static Outcome play(List<Step> schedule, @Nullable Rule broken) {
     Sandbox sandbox = new Sandbox(broken);
     for (Step step : schedule) {
       sandbox.lines.add(step.toString());
@@ -117,20 +119,24 @@ final class Sandbox {
   private void take(Step step) {
     switch (step.kind()) {
       case LEADS -> {
-        SandboxProposer proposer = proposers.get(step.who());
+        SandboxProposer proposer = requireNonNull(proposers.get(step.who()));
         lead(proposer, step.reached());
         if (!proposer.leads()) {
           narrate(proposer.name() + " doesn't lead: no quorum has promised");
         }
       }
-      case WRITES -> write(proposers.get(step.who()), step.reached());
+      case WRITES -> write(requireNonNull(proposers.get(step.who())), step.reached());
       case RESTARTS -> {
-        SandboxAcceptor acceptor = acceptors.get(step.who());
+        SandboxAcceptor acceptor = acceptor(step.who());
         String verb = broken == Rule.MEMORY ? " has forgotten: " : " reads from its disk: ";
         narrate(step.who() + verb + known(acceptor));
         acceptor.restart();
       }
     }
+  }
+
+  private SandboxAcceptor acceptor(String name) {
+    return requireNonNull(acceptors.get(name));
   }
 
   private static String known(SandboxAcceptor acceptor) {
@@ -143,7 +149,7 @@ final class Sandbox {
   private void lead(SandboxProposer proposer, List<String> reached) {
     proposer.campaign(
         reached.stream()
-            .map(name -> acceptors.get(name).highest())
+            .map(name -> acceptor(name).highest())
             .max(Ballot::compareTo)
             .orElse(Ballot.NONE));
     exchange(proposer, reached);
@@ -181,7 +187,7 @@ final class Sandbox {
         if (reached.contains(send.node())) {
           answers
               .computeIfAbsent(send.node(), any -> new ArrayList<>())
-              .addAll(acceptors.get(send.node()).receive(proposer.name(), send.message()));
+              .addAll(acceptor(send.node()).receive(proposer.name(), send.message()));
         }
       }
       narrate(answers);
@@ -265,7 +271,7 @@ final class Sandbox {
   }
 
   private Disk disk(String name) {
-    SandboxAcceptor acceptor = acceptors.get(name);
+    SandboxAcceptor acceptor = acceptor(name);
     return new Disk(
         name,
         acceptor.promised().equals(Ballot.NONE) ? null : acceptor.promised().toString(),

@@ -2,6 +2,7 @@ package synod.lab.sandbox;
 
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 import synod.paxos.Ballot;
 import synod.paxos.Configuration;
 import synod.paxos.Effect;
@@ -13,14 +14,14 @@ import synod.paxos.acceptor.Acceptor;
 final class SandboxAcceptor {
   private final String name;
   private final Configuration configuration;
-  private final Rule broken;
+  private final @Nullable Rule broken;
   private MemoryLog disk = new MemoryLog();
   private Acceptor core;
 
   /**
    * Creates an acceptor that breaks the given rule, or obeys all rules if {@code broken} is null.
    */
-  SandboxAcceptor(String name, Configuration configuration, Rule broken) {
+  SandboxAcceptor(String name, Configuration configuration, @Nullable Rule broken) {
     this.name = name;
     this.configuration = configuration;
     this.broken = broken;

@@ -6,6 +6,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 import synod.cli.io.JsonOutput;
 
 /**
@@ -40,7 +41,7 @@ public final class SandboxPage {
   }
 
   private static Play play(Map<String, String> query) {
-    Rule rule = Rule.named(query.get("rule"));
+    Rule rule = Rule.named(query.getOrDefault("rule", ""));
     String text = query.getOrDefault("schedule", "").strip();
     List<Step> steps =
         text.matches("\\d{1,18}")
@@ -69,7 +70,7 @@ public final class SandboxPage {
     };
   }
 
-  private static List<Sandbox.Outcome> outcomes(List<Step> steps, Rule broken) {
+  private static List<Sandbox.Outcome> outcomes(List<Step> steps, @Nullable Rule broken) {
     return IntStream.rangeClosed(0, steps.size())
         .mapToObj(count -> Sandbox.play(steps.subList(0, count), broken))
         .toList();

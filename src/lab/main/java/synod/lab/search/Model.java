@@ -2,6 +2,7 @@ package synod.lab.search;
 
 import java.util.List;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The sequential specification of a register, map or key. A state may represent a set of concrete
@@ -22,7 +23,7 @@ public interface Model<S, O> {
    * Returns the state after the operation. Returns null if the operation's outcome is impossible in
    * the given state, or if the outcome is unknown and the operation would change nothing.
    */
-  S step(S state, O operation);
+  @Nullable S step(S state, O operation);
 
   /** Returns whether the operation, given its outcome, is guaranteed to leave the key unchanged. */
   boolean observes(O operation);
@@ -31,7 +32,7 @@ public interface Model<S, O> {
    * Returns a copy of the operation with an unknown outcome, which can only permit more
    * linearizations. Returns null if the copy would impose no constraint.
    */
-  O withoutOutcome(O operation);
+  @Nullable O withoutOutcome(O operation);
 
   /**
    * Returns whether every sequence of operations that is possible from state {@code b} is also

@@ -6,6 +6,7 @@ import java.util.BitSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Places open operations, whose outcome is unknown, in the linearization. An open operation never
@@ -77,7 +78,7 @@ final class OpenEffects<S, O> {
    * Returns the step that linearizes the given operation with no open operation before it, or null
    * if the operation's outcome is impossible in the given state.
    */
-  Step<S> direct(S state, int operation, O what) {
+  @Nullable Step<S> direct(S state, int operation, O what) {
     S after = stepper.step(state, what);
     return after == null ? null : new Step<>(operation, NO_CHAIN, after);
   }

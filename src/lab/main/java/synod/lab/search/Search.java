@@ -1,5 +1,7 @@
 package synod.lab.search;
 
+import static java.util.Objects.requireNonNull;
+
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -7,6 +9,7 @@ import java.util.Comparator;
 import java.util.Deque;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 import synod.lab.search.OpenEffects.Step;
 
 /**
@@ -101,7 +104,7 @@ public final class Search<S, O> {
       if (step == null) {
         path.pop();
         if (!path.isEmpty()) {
-          undo(path.peek().taken);
+          undo(requireNonNull(path.element().taken));
         }
       } else {
         take(step);
@@ -174,7 +177,7 @@ public final class Search<S, O> {
     private boolean forced;
 
     /** The step being tried. */
-    Step<S> taken;
+    @Nullable Step<S> taken;
 
     Node(S state, Window window) {
       this.state = state;
@@ -185,7 +188,7 @@ public final class Search<S, O> {
      * Returns the next step to try, or null if none remains. Steps that involve only completed
      * operations are tried first.
      */
-    Step<S> next() {
+    @Nullable Step<S> next() {
       if (forced) {
         return null;
       }
@@ -215,7 +218,7 @@ public final class Search<S, O> {
       return chains.get(chainsTried++);
     }
 
-    private Step<S> readOnlyStep() {
+    private @Nullable Step<S> readOnlyStep() {
       for (int operation : window.candidates()) {
         if (model.observes(what(operation))) {
           Step<S> step = openEffects.direct(state, operation, what(operation));

@@ -1,5 +1,7 @@
 package synod.lab.search;
 
+import org.jspecify.annotations.Nullable;
+
 /** Runs the model's steps and counts them against a limit. */
 final class Stepper<S, O> {
   private final Model<S, O> model;
@@ -15,7 +17,7 @@ final class Stepper<S, O> {
     return model;
   }
 
-  S step(S state, O operation) {
+  @Nullable S step(S state, O operation) {
     taken++;
     return model.step(state, operation);
   }

@@ -3,4 +3,7 @@
  *
  * <p>Internal API: may change in any release.
  */
+@NullMarked
 package synod.lab.search;
+
+import org.jspecify.annotations.NullMarked;

@@ -6,4 +6,7 @@
  *
  * <p>Internal API: may change in any release.
  */
+@NullMarked
 package synod.lab.torture;
+
+import org.jspecify.annotations.NullMarked;

@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import org.jspecify.annotations.Nullable;
 import synod.cli.io.Http;
 import synod.cli.io.HttpAnswer;
 import synod.cli.io.HttpNode;
@@ -63,7 +64,7 @@ public final class Failover {
    *
    * @param response null if no definite response arrived in time
    */
-  public record Answer(HttpAnswer response) {
+  public record Answer(@Nullable HttpAnswer response) {
     /** The HTTP status; 0 if no definite response arrived in time. */
     public int status() {
       return response == null ? 0 : response.status();

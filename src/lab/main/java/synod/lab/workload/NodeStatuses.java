@@ -1,5 +1,7 @@
 package synod.lab.workload;
 
+import static java.util.Objects.requireNonNull;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.time.Duration;
@@ -38,16 +40,16 @@ public record NodeStatuses(Map<String, JsonNode> nodes) {
   public static NodeStatuses await(
       List<? extends HttpNode> nodes, Http http, Predicate<NodeStatuses> healthy) {
     AtomicReference<NodeStatuses> last = new AtomicReference<>();
-    if (!Poll.until(
-        HEALTH_TIMEOUT, () -> healthy.test(last.updateAndGet(old -> read(nodes, http))))) {
+    boolean isHealthy =
+        Poll.until(HEALTH_TIMEOUT, () -> healthy.test(last.updateAndGet(old -> read(nodes, http))));
+    NodeStatuses statuses = requireNonNull(last.get());
+    if (!isHealthy) {
       throw new CommandFailedException(
           "the cluster didn't become healthy within %d s; down: %s, answering: %s"
               .formatted(
-                  HEALTH_TIMEOUT.toSeconds(),
-                  last.get().down().keySet(),
-                  last.get().nodes().keySet()));
+                  HEALTH_TIMEOUT.toSeconds(), statuses.down().keySet(), statuses.nodes().keySet()));
     }
-    return last.get();
+    return statuses;
   }
 
   public static NodeStatuses read(List<? extends HttpNode> nodes, Http http) {
@@ -65,12 +67,12 @@ public record NodeStatuses(Map<String, JsonNode> nodes) {
   /** Returns the node that reports itself as leader with the highest ballot. */
   public Optional<String> leader() {
     return nodes.keySet().stream()
-        .filter(name -> nodes.get(name).path("leading").asBoolean())
-        .max(Comparator.comparingLong(name -> nodes.get(name).at("/leader/round").asLong()));
+        .filter(name -> of(name).path("leading").asBoolean())
+        .max(Comparator.comparingLong(name -> of(name).at("/leader/round").asLong()));
   }
 
   public String ballot(String node) {
-    JsonNode leader = nodes.get(node).path("leader");
+    JsonNode leader = of(node).path("leader");
     return leader.path("round").asText() + "." + leader.path("proposer").asText();
   }
 
@@ -101,13 +103,13 @@ public record NodeStatuses(Map<String, JsonNode> nodes) {
    * up.
    */
   public boolean runs(String node, String role) {
-    return nodes.containsKey(node) && nodes.get(node).path("roles").has(role);
+    return nodes.containsKey(node) && of(node).path("roles").has(role);
   }
 
   /** The nodes whose acceptors are up. */
   public Set<String> upAcceptors() {
     return nodes.keySet().stream()
-        .filter(name -> nodes.get(name).at("/roles/acceptor/state").asText().equals("up"))
+        .filter(name -> of(name).at("/roles/acceptor/state").asText().equals("up"))
         .collect(Collectors.toSet());
   }
 
@@ -146,7 +148,7 @@ public record NodeStatuses(Map<String, JsonNode> nodes) {
   /** The latest slot that the leader knows to be chosen. */
   public Optional<JsonNode> latestSlot() {
     return leader()
-        .map(name -> nodes.get(name).path("recentSlots"))
+        .map(name -> of(name).path("recentSlots"))
         .filter(slots -> !slots.isEmpty())
         .map(slots -> slots.get(slots.size() - 1));
   }
@@ -164,5 +166,9 @@ public record NodeStatuses(Map<String, JsonNode> nodes) {
                 .distinct()
                 .count()
             == 1;
+  }
+
+  private JsonNode of(String node) {
+    return requireNonNull(nodes.get(node), node + " did not answer");
   }
 }

@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Random;
+import org.jspecify.annotations.Nullable;
 import synod.cli.io.CommandFailedException;
 import synod.cli.io.Http;
 import synod.cli.io.HttpAnswer;
@@ -34,7 +35,7 @@ public final class StoreClient {
   private final StoreRequests requests;
   private final Failover failover;
 
-  private String session;
+  private @Nullable String session;
   private long sequence;
 
   /**

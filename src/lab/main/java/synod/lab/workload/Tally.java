@@ -31,15 +31,13 @@ public final class Tally {
 
   private final Map<Kind, Counts> counts = new EnumMap<>(Kind.class);
 
-  public Tally() {
-    for (Kind kind : Kind.values()) {
-      counts.put(kind, new Counts());
-    }
+  private Counts of(Kind kind) {
+    return counts.computeIfAbsent(kind, first -> new Counts());
   }
 
   /** Counts a successful operation, with times from {@link System#nanoTime()}. */
   public synchronized void succeeded(Kind kind, long startNanos, long endNanos) {
-    counts.get(kind).micros.recordValue(Math.max(1, (endNanos - startNanos) / 1_000));
+    of(kind).micros.recordValue(Math.max(1, (endNanos - startNanos) / 1_000));
   }
 
   public synchronized long succeeded() {
@@ -47,7 +45,7 @@ public final class Tally {
   }
 
   public synchronized void failed(Kind kind) {
-    counts.get(kind).failed++;
+    of(kind).failed++;
   }
 
   public synchronized long total() {
@@ -55,7 +53,7 @@ public final class Tally {
   }
 
   synchronized Line line(Kind kind) {
-    Counts of = counts.get(kind);
+    Counts of = of(kind);
     long succeeded = of.micros.getTotalCount();
     return new Line(
         kind,

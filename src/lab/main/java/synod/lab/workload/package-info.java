@@ -4,4 +4,7 @@
  *
  * <p>Internal API: may change in any release.
  */
+@NullMarked
 package synod.lab.workload;
+
+import org.jspecify.annotations.NullMarked;
