@@ -140,7 +140,7 @@ class ArchitectureTest {
           "synod.concurrent..",
           "synod.node.config..",
           "org.rocksdb..",
-          "org.slf4j..");
+          "synod.log..");
 
   @ArchTest
   static final ArchRule theChannelUsesNoActor =
@@ -153,7 +153,18 @@ class ArchitectureTest {
           "synod.bytes..",
           "synod.model..",
           "io.netty..",
-          "org.slf4j..");
+          "synod.log..");
+
+  /** An appender may block, so a node logs only through {@code synod.log}. */
+  @ArchTest
+  static final ArchRule aNodeNeverCallsAnAppender =
+      noClasses()
+          .that()
+          .resideInAnyPackage(
+              "synod.node..", "synod.endpoint..", "synod.etcd..", "synod.http..", "synod.server..")
+          .should()
+          .dependOnClassesThat()
+          .haveFullyQualifiedName("org.slf4j.Logger");
 
   /** The HTTP server and the client share a protocol, but no code. */
   @ArchTest

@@ -11,6 +11,7 @@ import ch.qos.logback.core.ConsoleAppender;
 import ch.qos.logback.core.FileAppender;
 import ch.qos.logback.core.LayoutBase;
 import ch.qos.logback.core.OutputStreamAppender;
+import ch.qos.logback.core.UnsynchronizedAppenderBase;
 import ch.qos.logback.core.encoder.LayoutWrappingEncoder;
 import ch.qos.logback.core.spi.ContextAwareBase;
 import ch.qos.logback.core.status.NopStatusListener;
@@ -19,6 +20,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
 import java.util.Locale;
+import synod.log.LogQueue;
 
 /**
  * Configures Logback for the command line and its nodes. The configuration is written in Java,
@@ -51,7 +53,7 @@ public final class Logging extends ContextAwareBase implements Configurator {
     Logger root = logs.getLogger(Logger.ROOT_LOGGER_NAME);
     root.setLevel(level);
     for (String target : System.getProperty("synod.log.target", "System.out").split(",", -1)) {
-      root.addAppender(appender(logs, target));
+      root.addAppender(new Queued(appender(logs, target)));
     }
     // From Akka, log only membership changes and problems.
     logs.getLogger("akka")
@@ -89,6 +91,24 @@ public final class Logging extends ContextAwareBase implements Configurator {
     appender.setEncoder(encoder);
     appender.start();
     return appender;
+  }
+
+  /** Passes the lines of libraries through the queue as well, because they log on the loop too. */
+  static final class Queued extends UnsynchronizedAppenderBase<ILoggingEvent> {
+    private final Appender<ILoggingEvent> target;
+
+    Queued(Appender<ILoggingEvent> target) {
+      this.target = target;
+      start();
+    }
+
+    @Override
+    protected void append(ILoggingEvent event) {
+      LogQueue.SHARED.add(
+          String.valueOf(event.getFormattedMessage()).length(),
+          event.getThrowableProxy() != null,
+          () -> target.doAppend(event));
+    }
   }
 
   /** One JSON object per line. The field names are those of etcd's log, plus {@code node}. */

@@ -5,13 +5,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.LoggerContext;
+import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.classic.spi.LoggingEvent;
+import ch.qos.logback.core.AppenderBase;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import java.time.OffsetDateTime;
 import java.time.ZoneOffset;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 class LoggingTest {
   private static String line(Level level, Throwable failure) {
@@ -49,5 +53,25 @@ class LoggingTest {
             " ERROR \\S+ events - n1 is up\\Rjava.lang.IllegalStateException: outer\\R\\tat ")
         .contains("Caused by: java.lang.Error: inner")
         .endsWith(System.lineSeparator());
+  }
+
+  @Test
+  @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+  void aLibraryDoesNotWaitForTheReaderOfTheLog() {
+    CompletableFuture<Void> resumed = new CompletableFuture<>();
+    CompletableFuture<String> written = new CompletableFuture<>();
+    AppenderBase<ILoggingEvent> pipe =
+        new AppenderBase<>() {
+          @Override
+          protected void append(ILoggingEvent event) {
+            resumed.join();
+            written.complete(event.getFormattedMessage());
+          }
+        };
+    pipe.start();
+    Logger logger = new LoggerContext().getLogger("io.netty");
+    new Logging.Queued(pipe).doAppend(new LoggingEvent("", logger, Level.WARN, "slow", null, null));
+    resumed.complete(null);
+    assertThat(written.join()).isEqualTo("slow");
   }
 }

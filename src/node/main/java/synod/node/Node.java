@@ -22,9 +22,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import scala.concurrent.ExecutionContext;
+import synod.log.Log;
 import synod.model.internal.FormatVersion;
 import synod.node.cluster.AkkaMembershipListener;
 import synod.node.cluster.CredentialRenewal;
@@ -67,7 +66,7 @@ public final class Node {
   private static final Duration TERMINATION_TIMEOUT = Duration.ofSeconds(3);
 
   private static final String SEED_NODES = "akka.cluster.seed-nodes";
-  private static final Logger LOG = LoggerFactory.getLogger(Node.class);
+  private static final Log LOG = Log.of(Node.class);
 
   private final NodeContext node;
   private final LocalRoles roles;

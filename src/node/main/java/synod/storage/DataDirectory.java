@@ -6,8 +6,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.EnumSet;
 import java.util.Set;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
+import synod.log.Log;
 import synod.paxos.acceptor.Formation.Standing;
 import synod.storage.file.DirectoryLock;
 import synod.storage.file.DirectorySwap;
@@ -39,7 +38,7 @@ public final class DataDirectory implements AutoCloseable {
   /** The name of the directory that holds the checkpoints. */
   public static final String CHECKPOINTS = "checkpoints";
 
-  private static final Logger LOG = LoggerFactory.getLogger(DataDirectory.class);
+  private static final Log LOG = Log.of(DataDirectory.class);
 
   /** The name of the directory that holds the log. */
   public static final String ACCEPTOR = "acceptor";

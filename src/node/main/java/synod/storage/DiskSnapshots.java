@@ -8,8 +8,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.function.Supplier;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
+import synod.log.Log;
 import synod.paxos.Snapshot;
 import synod.storage.file.StorageFailure;
 import synod.storage.file.TransientStorageFailure;
@@ -21,7 +20,7 @@ import synod.storage.snapshot.SnapshotStore;
 
 /** The snapshots in a node's data directory. */
 final class DiskSnapshots implements SnapshotStore, AutoCloseable {
-  private static final Logger LOG = LoggerFactory.getLogger(DiskSnapshots.class);
+  private static final Log LOG = Log.of(DiskSnapshots.class);
 
   /** Access to the learner's state, which is replaced when a snapshot is installed. */
   interface State {

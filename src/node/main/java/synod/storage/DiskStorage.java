@@ -9,9 +9,8 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import synod.concurrent.Causes;
+import synod.log.Log;
 import synod.node.config.NodeConfig;
 import synod.paxos.DiskHistory;
 import synod.paxos.DurableRecord;
@@ -41,7 +40,7 @@ public final class DiskStorage implements NodeStorage {
 
   private static final Duration RETRY = Duration.ofSeconds(1);
   private static final int ATTEMPTS_PER_WARNING = 60;
-  private static final Logger LOG = LoggerFactory.getLogger(DiskStorage.class);
+  private static final Log LOG = Log.of(DiskStorage.class);
 
   private final DataDirectory directory;
   private final AcceptorStorage acceptor;

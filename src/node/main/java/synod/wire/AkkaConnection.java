@@ -10,8 +10,7 @@ import io.netty.handler.codec.CorruptedFrameException;
 import java.net.InetSocketAddress;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
+import synod.log.Log;
 
 /**
  * Forwards an inbound Akka remoting (Artery) connection to this node's Akka listener on the
@@ -22,7 +21,7 @@ import org.slf4j.LoggerFactory;
  * frames. This class therefore forwards only complete frames of a valid length.
  */
 final class AkkaConnection extends ByteToMessageDecoder {
-  private static final Logger LOG = LoggerFactory.getLogger(AkkaConnection.class);
+  private static final Log LOG = Log.of(AkkaConnection.class);
 
   /**
    * The ASCII bytes of {@code AKKA}. Read as a frame length, this number exceeds the limit for peer

@@ -7,10 +7,9 @@ import io.netty.handler.timeout.ReadTimeoutHandler;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import synod.bytes.ByteReader;
 import synod.bytes.CodecException;
+import synod.log.Log;
 import synod.paxos.Message;
 import synod.paxos.Role;
 
@@ -19,7 +18,7 @@ import synod.paxos.Role;
  * limits apply, because without TLS anyone can connect.
  */
 final class InboundConnection extends SimpleChannelInboundHandler<byte[]> {
-  private static final Logger LOG = LoggerFactory.getLogger(InboundConnection.class);
+  private static final Log LOG = Log.of(InboundConnection.class);
   private static final int MAX_HELLO_BYTES = 1 << 10;
 
   /**

@@ -25,6 +25,11 @@ public final class NodeLoop extends SingleThreadIoEventLoop {
   /** Threshold for reporting a slow turn. It is longer than the heartbeat interval. */
   private static final long LONG_TURN_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
+  /**
+   * A node's timers cause a turn at least every second, so this is not reached while it is idle.
+   */
+  private static final long STUCK_NANOS = TimeUnit.SECONDS.toNanos(5);
+
   private static final long NO_QUIET_PERIOD = 0;
   private static final long STOP_SECONDS = 2;
 
@@ -34,7 +39,7 @@ public final class NodeLoop extends SingleThreadIoEventLoop {
   private volatile LongConsumer onLongTurn = nanos -> {};
 
   /** When the current loop iteration finished its I/O and started running tasks. */
-  private long turnBegan = System.nanoTime();
+  private volatile long turnBegan = System.nanoTime();
 
   public NodeLoop(String name) {
     super(
@@ -52,6 +57,14 @@ public final class NodeLoop extends SingleThreadIoEventLoop {
    */
   public void onLongTurn(LongConsumer listener) {
     onLongTurn = listener;
+  }
+
+  /**
+   * Whether a turn has begun in the last five seconds. Only the loop updates the node's status, so
+   * a health check on another thread must not trust the status otherwise. Thread-safe.
+   */
+  public boolean isTurning() {
+    return System.nanoTime() - turnBegan < STUCK_NANOS;
   }
 
   /** Writes to a connection and flushes at the end of this turn. Call only on the loop's thread. */

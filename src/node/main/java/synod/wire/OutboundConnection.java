@@ -14,10 +14,9 @@ import java.net.ConnectException;
 import java.net.InetSocketAddress;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import synod.bytes.ByteReader;
 import synod.bytes.ByteWriter;
+import synod.log.Log;
 
 /**
  * The connection on which this node sends to one peer. Every connection attempt resolves the peer's
@@ -29,7 +28,7 @@ import synod.bytes.ByteWriter;
  * trigger it.
  */
 final class OutboundConnection {
-  private static final Logger LOG = LoggerFactory.getLogger(OutboundConnection.class);
+  private static final Log LOG = Log.of(OutboundConnection.class);
   private static final int MAX_ANSWER_BYTES = 4 << 10;
 
   /**

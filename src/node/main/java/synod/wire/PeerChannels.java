@@ -13,9 +13,8 @@ import java.util.concurrent.Executor;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import synod.bytes.ByteWriter;
+import synod.log.Log;
 import synod.model.internal.RequestLimits;
 import synod.paxos.Message;
 import synod.paxos.Role;
@@ -30,7 +29,7 @@ import synod.paxos.Role;
  * peer are dropped when its buffer is full, so that other peers are not delayed. Thread-safe.
  */
 public final class PeerChannels {
-  private static final Logger LOG = LoggerFactory.getLogger(PeerChannels.class);
+  private static final Log LOG = Log.of(PeerChannels.class);
 
   /**
    * Maximum size of a frame from a node that has identified itself: a full batch plus the largest

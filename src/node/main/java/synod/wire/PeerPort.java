@@ -25,8 +25,7 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
+import synod.log.Log;
 
 /**
  * The only port on which a node accepts connections from other nodes. After the TLS handshake, if
@@ -37,7 +36,7 @@ import org.slf4j.LoggerFactory;
  * limited.
  */
 public final class PeerPort {
-  private static final Logger LOG = LoggerFactory.getLogger(PeerPort.class);
+  private static final Log LOG = Log.of(PeerPort.class);
 
   /** Time allowed for the TLS handshake and the first frame. */
   static final long HANDSHAKE_SECONDS = 5;

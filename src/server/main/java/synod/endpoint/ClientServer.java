@@ -8,8 +8,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import synod.concurrent.Causes;
 import synod.etcd.EtcdApi;
 import synod.etcd.admin.EtcdOptions;
@@ -17,6 +15,7 @@ import synod.http.HttpApi;
 import synod.http.admin.LocalChaos;
 import synod.http.admin.Metrics;
 import synod.http.live.ClusterView;
+import synod.log.Log;
 import synod.node.config.Hosts;
 import synod.node.config.NodeConfig;
 import synod.node.security.ClientTls;
@@ -40,7 +39,7 @@ import synod.server.net.Server;
  * event loop until the actor system terminates. No request can crash the node.
  */
 public final class ClientServer {
-  private static final Logger LOG = LoggerFactory.getLogger(ClientServer.class);
+  private static final Log LOG = Log.of(ClientServer.class);
 
   private final NodeServices services;
   private final SharedResources resources;

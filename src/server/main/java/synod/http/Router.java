@@ -5,8 +5,6 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import synod.concurrent.Causes;
 import synod.http.io.Authorization;
 import synod.http.io.HttpRequest;
@@ -15,6 +13,7 @@ import synod.http.io.Problem;
 import synod.http.io.RequestTarget;
 import synod.http.kv.KeyHandler;
 import synod.http.kv.LoginHandler;
+import synod.log.Log;
 import synod.node.service.NodeServices;
 import synod.node.service.NotPermittedException;
 import synod.node.status.NotReady;
@@ -29,7 +28,7 @@ import synod.server.read.ViewLostException;
  * on the event loop.
  */
 final class Router {
-  private static final Logger LOG = LoggerFactory.getLogger(Router.class);
+  private static final Log LOG = Log.of(Router.class);
   private static final Set<String> MONITORING = Set.of("/metrics", "/health/live", "/health/ready");
 
   private final NodeServices services;

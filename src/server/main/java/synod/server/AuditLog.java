@@ -6,8 +6,7 @@ import java.time.Duration;
 import java.util.Locale;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
+import synod.log.Log;
 
 /**
  * Logs and counts failed logins, refused requests and changes to users and roles. Client-supplied
@@ -21,7 +20,7 @@ public final class AuditLog {
 
   private static final Duration INTERVAL = Duration.ofSeconds(10);
   private static final int MAX_CHARACTERS = 256;
-  private static final Logger LOG = LoggerFactory.getLogger("synod.audit");
+  private static final Log LOG = Log.of("synod.audit");
 
   private final BiConsumer<Duration, Runnable> timer;
   private final Category failedLogins;

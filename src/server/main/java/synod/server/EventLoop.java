@@ -5,7 +5,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
-import org.slf4j.LoggerFactory;
+import synod.log.Log;
 
 /**
  * The node's event loop, as the server uses it. The same thread serves all clients and runs the
@@ -60,7 +60,7 @@ public record EventLoop(io.netty.channel.EventLoop thread) implements Executor {
       try {
         task.run();
       } catch (RuntimeException e) {
-        LoggerFactory.getLogger(EventLoop.class).error("a timer of the server failed", e);
+        Log.of(EventLoop.class).error("a timer of the server failed", e);
       }
     };
   }

@@ -7,6 +7,7 @@ import ch.qos.logback.core.AppenderBase;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.slf4j.LoggerFactory;
+import synod.log.LogQueue;
 
 /**
  * Captures the messages that a logger and its children log at WARN or above, and keeps them off the
@@ -17,6 +18,7 @@ public final class CapturedLog extends AppenderBase<ILoggingEvent> implements Au
   private final List<ILoggingEvent> events = new CopyOnWriteArrayList<>();
 
   public CapturedLog(String name) {
+    LogQueue.SHARED.flush();
     logger = (Logger) LoggerFactory.getLogger(name);
     setContext(logger.getLoggerContext());
     start();
@@ -25,6 +27,7 @@ public final class CapturedLog extends AppenderBase<ILoggingEvent> implements Au
   }
 
   public List<ILoggingEvent> warnings() {
+    LogQueue.SHARED.flush();
     return events;
   }
 
@@ -38,6 +41,7 @@ public final class CapturedLog extends AppenderBase<ILoggingEvent> implements Au
 
   @Override
   public void close() {
+    LogQueue.SHARED.flush();
     logger.detachAppender(this);
     logger.setAdditive(true);
     stop();

@@ -8,6 +8,8 @@ import org.slf4j.LoggerFactory;
 import synod.cli.io.CommandFailedException;
 import synod.cli.io.Waiting;
 import synod.endpoint.ClientEndpoint;
+import synod.log.Log;
+import synod.log.LogQueue;
 import synod.node.Synod;
 import synod.node.config.NodeConfig;
 import synod.node.service.Endpoint;
@@ -64,6 +66,7 @@ final class NodeProcess {
       Systemd.notifyReady(config.libraryDirectory().orElse(config.dataDirectory()));
     }
     process.node.awaitEnd();
+    LogQueue.SHARED.flush();
     if (!process.stopRequested) {
       throw new CommandFailedException(name + " stopped unexpectedly; its log says why");
     }
@@ -91,7 +94,9 @@ final class NodeProcess {
    */
   private void haltAfterTimeout() {
     Waiting.pause(timeout);
-    System.err.println("synod: the node did not stop within " + timeout.toSeconds() + " s");
+    // The node may hang because nobody reads its output, so this thread must not write to it.
+    Log.of(NodeProcess.class).error("the node did not stop within {} s", timeout.toSeconds());
+    LogQueue.SHARED.flush();
     Runtime.getRuntime().halt(1);
   }
 }

@@ -7,6 +7,7 @@ import java.util.function.BiConsumer;
 import synod.client.InternalClient;
 import synod.client.SynodClient;
 import synod.embedded.internal.NodeHandle;
+import synod.log.LogQueue;
 import synod.model.internal.AccessControl;
 import synod.node.Synod;
 import synod.node.service.LocalWorker;
@@ -26,7 +27,7 @@ final class HostedNode implements NodeHandle {
     NodeStatus.View view = node.services().status().view();
     Ballot ballot = view.leader();
     return new State(
-        node.isReady(),
+        node.isReady() && node.services().loop().isTurning(),
         view.revision(),
         Optional.of(ballot.proposer()).filter(name -> !name.isEmpty()),
         ballot.epoch(),
@@ -64,6 +65,9 @@ final class HostedNode implements NodeHandle {
 
   @Override
   public CompletionStage<Void> whenStopped() {
-    return node.whenEnded();
+    // The application may stop its logging next. A flush may block, so it gets its own thread.
+    return node.whenEnded()
+        .thenRunAsync(
+            LogQueue.SHARED::flush, flush -> new Thread(flush, "synod-log-flush").start());
   }
 }

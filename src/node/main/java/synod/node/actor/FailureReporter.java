@@ -3,6 +3,7 @@ package synod.node.actor;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.BehaviorInterceptor;
 import akka.actor.typed.TypedActorContext;
+import synod.log.Log;
 import synod.node.message.RoleProtocol;
 import synod.node.runtime.RoleEnvironment;
 import synod.node.runtime.RoleLifecycle;
@@ -13,6 +14,8 @@ import synod.storage.file.TransientStorageFailure;
 
 /** Records a role's failures in the node's status before the supervisor handles them. */
 final class FailureReporter extends BehaviorInterceptor<RoleProtocol, RoleProtocol> {
+  private static final Log LOG = Log.of(FailureReporter.class);
+
   private final Role role;
   private final RoleLifecycle lifecycle;
 
@@ -39,7 +42,7 @@ final class FailureReporter extends BehaviorInterceptor<RoleProtocol, RoleProtoc
       throw restart;
     } catch (RuntimeException failure) {
       lifecycle.failed(failure);
-      context.asJava().getLog().error("{} failed and is restarted", role.label(), failure);
+      LOG.error("{} failed and is restarted", role.label(), failure);
       throw failure;
     }
   }

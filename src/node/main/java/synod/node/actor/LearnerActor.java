@@ -12,9 +12,8 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import synod.bytes.CodecException;
+import synod.log.Log;
 import synod.node.config.HeapBudget;
 import synod.node.config.NodeConfig;
 import synod.node.message.GatewayMessage;
@@ -48,7 +47,7 @@ import synod.store.log.EntryCodec;
  * queued behind deferred work to preserve the order.
  */
 public final class LearnerActor extends RoleActor {
-  private static final Logger LOG = LoggerFactory.getLogger(LearnerActor.class);
+  private static final Log LOG = Log.of(LearnerActor.class);
 
   /**
    * Number of bytes verified per scrub step. The learner applies no entries during a step, which

@@ -5,9 +5,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Consumer;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import synod.gateway.Gateway;
+import synod.log.Log;
 import synod.model.internal.Query;
 import synod.node.message.GatewayMessage;
 import synod.node.runtime.LocalRoles;
@@ -23,7 +22,7 @@ import synod.store.backend.NotInMemoryException;
  * each other. Confined to the gateway actor.
  */
 final class LocalReads {
-  private static final Logger LOG = LoggerFactory.getLogger(LocalReads.class);
+  private static final Log LOG = Log.of(LocalReads.class);
 
   private final NodeContext node;
   private final LocalRoles roles;

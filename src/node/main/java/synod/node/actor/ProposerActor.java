@@ -12,10 +12,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import synod.bytes.CodecException;
 import synod.concurrent.Causes;
+import synod.log.Log;
 import synod.node.message.ProposerMessage;
 import synod.node.message.RoleMessage;
 import synod.node.message.RoleProtocol;
@@ -38,7 +37,7 @@ import synod.store.log.LogClock;
  * using the {@link Proposer} core. Its round is durable, so a restart never reuses a ballot.
  */
 public final class ProposerActor extends RoleActor {
-  private static final Logger LOG = LoggerFactory.getLogger(ProposerActor.class);
+  private static final Log LOG = Log.of(ProposerActor.class);
 
   private final Peers peers;
   private final Proposer proposer;

@@ -7,9 +7,8 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.Map;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import synod.concurrent.Causes;
+import synod.log.Log;
 import synod.node.config.NodeConfig;
 import synod.node.security.OwnCertificate;
 
@@ -22,7 +21,7 @@ public final class CredentialRenewal {
   /** A certificate that expires within this time is due for renewal. */
   public static final Duration SOON = Duration.ofDays(30);
 
-  private static final Logger LOG = LoggerFactory.getLogger(CredentialRenewal.class);
+  private static final Log LOG = Log.of(CredentialRenewal.class);
   private static final Duration EVERY = Duration.ofSeconds(10);
   private static final Duration REMIND_EVERY = Duration.ofDays(1);
 

@@ -16,8 +16,7 @@ import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
+import synod.log.Log;
 import synod.node.config.ClusterId;
 import synod.node.config.Members;
 import synod.node.message.CborSerializable;
@@ -45,7 +44,7 @@ public final class FormationActor extends AbstractBehavior<FormationActor.Comman
   /** The name of this actor below the guardian. */
   public static final String NAME = "formation";
 
-  private static final Logger LOG = LoggerFactory.getLogger(FormationActor.class);
+  private static final Log LOG = Log.of(FormationActor.class);
 
   private static final Duration ASK_INTERVAL = Duration.ofMillis(100);
 

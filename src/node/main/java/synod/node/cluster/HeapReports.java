@@ -2,8 +2,7 @@ package synod.node.cluster;
 
 import java.util.List;
 import java.util.function.LongPredicate;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
+import synod.log.Log;
 import synod.node.config.HeapBudget;
 import synod.node.config.NodeConfig;
 import synod.node.message.CborSerializable;
@@ -16,7 +15,7 @@ import synod.node.status.MemberHeaps;
  * node's heap limits the cluster's capacity. Not thread-safe.
  */
 final class HeapReports {
-  private static final Logger LOG = LoggerFactory.getLogger(HeapReports.class);
+  private static final Log LOG = Log.of(HeapReports.class);
 
   /**
    * The sender's heap size, and the sizes that it expects the other members to support. All sizes

@@ -12,6 +12,7 @@ import akka.actor.typed.javadsl.TimerScheduler;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Supplier;
+import synod.log.Log;
 import synod.model.internal.AccessControl;
 import synod.model.internal.Command;
 import synod.model.internal.Principal;
@@ -49,6 +50,8 @@ import synod.paxos.Role;
  * </ul>
  */
 public final class HousekeepingActor extends AbstractBehavior<HousekeepingActor.Message> {
+  private static final Log LOG = Log.of(HousekeepingActor.class);
+
   public static final String NAME = "housekeeping";
 
   /** The interval between checks for work. */
@@ -392,7 +395,7 @@ public final class HousekeepingActor extends AbstractBehavior<HousekeepingActor.
 
   private Behavior<Message> onAnswered(Answered answer) {
     for (Reply reply : answer.replies().replies()) {
-      getContext().getLog().debug("housekeeping command {}: {}", reply.id(), reply.outcome());
+      LOG.debug("housekeeping command {}: {}", reply.id(), reply.outcome());
       if (reply.id() == CATCH_UP && reply.outcome() instanceof Outcome.Answered) {
         node.status().confirmCurrent(true);
         shareAccess();

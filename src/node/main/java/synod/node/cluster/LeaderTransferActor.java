@@ -9,6 +9,7 @@ import akka.actor.typed.javadsl.TimerScheduler;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import synod.log.Log;
 import synod.node.message.LeaderMessage;
 import synod.node.message.LeaderMessage.Result;
 import synod.node.runtime.NodeContext;
@@ -24,6 +25,8 @@ import synod.paxos.Role;
  * higher ballot deposes it, so an unresponsive target causes no outage.
  */
 public final class LeaderTransferActor extends AbstractBehavior<LeaderMessage> {
+  private static final Log LOG = Log.of(LeaderTransferActor.class);
+
   public static final String NAME = "leader";
 
   private static final Duration LOOK_INTERVAL = Duration.ofMillis(10);
@@ -62,13 +65,8 @@ public final class LeaderTransferActor extends AbstractBehavior<LeaderMessage> {
     }
 
     private boolean end(Result result, Ballot leader) {
-      getContext()
-          .getLog()
-          .info(
-              "leadership transfer to {}: {}, the leader is {}",
-              move.to(),
-              result,
-              leader.proposer());
+      LOG.info(
+          "leadership transfer to {}: {}, the leader is {}", move.to(), result, leader.proposer());
       move.replyTo().tell(new LeaderMessage.Moved(result, leader));
       return true;
     }

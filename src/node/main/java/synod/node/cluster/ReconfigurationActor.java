@@ -20,10 +20,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import synod.bytes.CodecException;
 import synod.concurrent.Causes;
+import synod.log.Log;
 import synod.model.internal.Command;
 import synod.model.internal.Result;
 import synod.model.request.Operation;
@@ -53,7 +52,7 @@ import synod.store.Epoch;
 public final class ReconfigurationActor extends AbstractBehavior<MembersMessage> {
   public static final String NAME = "members";
 
-  private static final Logger LOG = LoggerFactory.getLogger("synod.members");
+  private static final Log LOG = Log.of("synod.members");
 
   private static final Duration LOOK_INTERVAL = Duration.ofMillis(10);
   private static final Duration SURVEY_INTERVAL = Duration.ofSeconds(5);
@@ -311,7 +310,7 @@ public final class ReconfigurationActor extends AbstractBehavior<MembersMessage>
 
   private void answer(MembersMessage.Change change, MembersMessage.Result result, String detail) {
     if (!detail.isEmpty() && !detail.equals(lastDetail)) {
-      getContext().getLog().info("a change of members: {}, {}", result, detail);
+      LOG.info("a change of members: {}, {}", result, detail);
     }
     lastDetail = detail;
     change.replyTo().tell(new Changed(result, participation.members(), detail));

@@ -8,13 +8,12 @@ import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import synod.concurrent.Causes;
+import synod.log.Log;
 
 /** Checks whether a node can bind its addresses. */
 public final class Addresses {
-  private static final Logger LOG = LoggerFactory.getLogger(Addresses.class);
+  private static final Log LOG = Log.of(Addresses.class);
 
   /** How long to wait for DNS. Exceeds the 10 s for which the JVM caches a failed lookup. */
   private static final Duration DNS_TIMEOUT = Duration.ofSeconds(30);

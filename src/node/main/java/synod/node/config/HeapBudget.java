@@ -25,7 +25,7 @@ public enum HeapBudget {
   KEY_INDEX_COPY(15, 20),
 
   /** The cache of small values that were recently written or read. */
-  RECENT_VALUES(2, 1),
+  RECENT_VALUES(1, 1),
 
   /** Applied changes that RocksDB has not received yet. */
   WRITE_QUEUE(1, 0),
@@ -58,7 +58,10 @@ public enum HeapBudget {
   PREVIOUS_VALUES(3, 1),
 
   /** Metrics that are being sent. */
-  METRICS(2, 0);
+  METRICS(2, 0),
+
+  /** Log lines that have not been written yet. */
+  LOG(1, 0);
 
   /** The smallest supported value of {@code -Xmx}. */
   public static final long MINIMUM_HEAP = 192L << 20;

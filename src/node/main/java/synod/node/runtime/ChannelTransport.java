@@ -13,8 +13,7 @@ import java.util.Set;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
+import synod.log.Log;
 import synod.node.config.Members;
 import synod.node.config.NodeConfig;
 import synod.node.message.CborSerializable;
@@ -32,7 +31,7 @@ import synod.wire.PeerPort;
  * roles.
  */
 public final class ChannelTransport implements PeerTransport, PeerChannels.Local {
-  private static final Logger LOG = LoggerFactory.getLogger(ChannelTransport.class);
+  private static final Log LOG = Log.of(ChannelTransport.class);
 
   /** Maximum number of actor messages queued for deserialization; further messages are dropped. */
   private static final int MAX_UNDECODED = 64;

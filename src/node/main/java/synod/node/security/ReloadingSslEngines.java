@@ -7,9 +7,8 @@ import java.time.Duration;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLSession;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import scala.Option;
+import synod.log.Log;
 
 /**
  * Provides Akka's TLS engines for peer connections, and verifies the peer's certificate. The TLS
@@ -18,7 +17,7 @@ import scala.Option;
  * Akka instantiates this class by reflection.
  */
 public final class ReloadingSslEngines implements SSLEngineProvider {
-  private static final Logger LOG = LoggerFactory.getLogger(ReloadingSslEngines.class);
+  private static final Log LOG = Log.of(ReloadingSslEngines.class);
   private static final long READ_EVERY_NANOS = Duration.ofSeconds(10).toNanos();
 
   private final Tls tls;

@@ -1,12 +1,11 @@
 package synod.node.status;
 
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
+import synod.log.Log;
 import synod.paxos.ProtocolEvent;
 
 /** Logs a node's events, one line each: rare events at INFO or above, per-slot events at TRACE. */
 public final class EventLogger {
-  private static final Logger LOG = LoggerFactory.getLogger("synod.events");
+  private static final Log LOG = Log.of("synod.events");
 
   private EventLogger() {}
 

@@ -4,7 +4,7 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.LoggerFactory;
+import synod.log.Log;
 
 /**
  * Closes what a failed start has opened, without hiding why the start failed. The caller throws the
@@ -30,7 +30,7 @@ public final class FailedStart {
         .execute(
             () -> {
               if (!closed.isDone()) {
-                LoggerFactory.getLogger(FailedStart.class)
+                Log.of(FailedStart.class)
                     .error("the start failed, and closing what it opened is slow", cause);
               }
             });

@@ -11,9 +11,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import synod.bytes.CodecException;
+import synod.log.Log;
 import synod.paxos.Ballot;
 import synod.paxos.DiskHistory;
 import synod.paxos.DurableRecord;
@@ -43,7 +42,7 @@ import synod.storage.file.TransientStorageFailure;
  * and reads reflect every write that has returned.
  */
 public final class AcceptorStorage implements AcceptorLog, ChosenLog, DurableLog, AutoCloseable {
-  private static final Logger LOG = LoggerFactory.getLogger(AcceptorStorage.class);
+  private static final Log LOG = Log.of(AcceptorStorage.class);
 
   /**
    * The size of a log file in bytes. Trimming leaves at most one file's worth of obsolete data,

@@ -3,8 +3,7 @@ package synod.storage.log;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
+import synod.log.Log;
 import synod.storage.file.DurableFiles;
 
 /**
@@ -12,7 +11,7 @@ import synod.storage.file.DurableFiles;
  * only data. Their content is never read, and losing them is harmless. Not thread-safe.
  */
 final class SpareFiles {
-  private static final Logger LOG = LoggerFactory.getLogger(SpareFiles.class);
+  private static final Log LOG = Log.of(SpareFiles.class);
 
   /** The maximum number of spare files. */
   static final int MAX = 4;

@@ -9,8 +9,7 @@ import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.MutableColumnFamilyOptions;
 import org.rocksdb.MutableColumnFamilyOptions.MutableColumnFamilyOptionsBuilder;
 import org.rocksdb.SstFileMetaData;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
+import synod.log.Log;
 import synod.storage.file.StorageFailure;
 import synod.storage.file.TransientStorageFailure;
 
@@ -26,7 +25,7 @@ import synod.storage.file.TransientStorageFailure;
  * that exists only while it is needed.
  */
 final class SpaceReclaimer implements AutoCloseable {
-  private static final Logger LOG = LoggerFactory.getLogger(SpaceReclaimer.class);
+  private static final Log LOG = Log.of(SpaceReclaimer.class);
 
   /** The fraction of garbage in the value files above which garbage collection starts. */
   private static final double MAX_GARBAGE = 0.45;

@@ -17,9 +17,8 @@ import java.util.TreeMap;
 import java.util.function.LongSupplier;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import synod.bytes.CodecException;
+import synod.log.Log;
 import synod.paxos.Snapshot;
 import synod.storage.file.DurableFiles;
 import synod.storage.file.Identity;
@@ -55,7 +54,7 @@ public final class Checkpoints {
   static final String CONTENTS = "CONTENTS";
   static final String STATE = "state";
 
-  private static final Logger LOG = LoggerFactory.getLogger(Checkpoints.class);
+  private static final Log LOG = Log.of(Checkpoints.class);
   private static final String UNFINISHED = "next.tmp";
   private static final Pattern SLOT = Pattern.compile("[0-9]{1,18}");
 

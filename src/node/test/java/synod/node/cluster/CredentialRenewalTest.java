@@ -21,6 +21,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.LoggerFactory;
+import synod.log.LogQueue;
 import synod.node.config.NodeConfig;
 import synod.node.security.AccessTokens;
 import synod.node.security.Permission;
@@ -39,6 +40,7 @@ class CredentialRenewalTest {
 
   @BeforeEach
   void listen() {
+    LogQueue.SHARED.flush();
     log.start();
     logger.addAppender(log);
   }
@@ -49,6 +51,7 @@ class CredentialRenewalTest {
   }
 
   private List<String> said(Level level) {
+    LogQueue.SHARED.flush();
     return log.list.stream()
         .filter(event -> event.getLevel().equals(level))
         .map(ILoggingEvent::getFormattedMessage)

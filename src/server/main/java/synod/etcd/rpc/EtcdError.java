@@ -1,10 +1,8 @@
 package synod.etcd.rpc;
 
 import static java.util.Objects.requireNonNull;
-
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import synod.concurrent.Causes;
+import synod.log.Log;
 import synod.model.internal.AccessControl;
 import synod.node.service.NotPermittedException;
 import synod.server.read.ViewLostException;
@@ -16,7 +14,7 @@ import synod.server.read.ViewLostException;
  */
 public final class EtcdError extends RuntimeException {
   private static final long serialVersionUID = 1L;
-  private static final Logger LOG = LoggerFactory.getLogger(EtcdError.class);
+  private static final Log LOG = Log.of(EtcdError.class);
 
   /** The gRPC status codes, each with its number and the corresponding HTTP status. */
   public enum Code {

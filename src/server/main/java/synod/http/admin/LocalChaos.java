@@ -10,8 +10,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import synod.concurrent.Causes;
 import synod.http.admin.ChaosOrder.Answer;
 import synod.http.admin.ChaosOrder.Kill;
@@ -21,6 +19,7 @@ import synod.http.io.Authorization;
 import synod.http.io.Json;
 import synod.http.io.Parameters;
 import synod.http.io.Problem;
+import synod.log.Log;
 import synod.node.config.NodeConfig;
 import synod.node.message.ChaosMessage;
 import synod.node.service.NodeServices;
@@ -28,7 +27,7 @@ import synod.paxos.Role;
 
 /** Passes chaos commands from HTTP clients and from other nodes to this node's chaos scheduler. */
 public final class LocalChaos {
-  private static final Logger LOG = LoggerFactory.getLogger(LocalChaos.class);
+  private static final Log LOG = Log.of(LocalChaos.class);
   private static final Duration TIMEOUT = Duration.ofSeconds(3);
 
   private final NodeServices services;

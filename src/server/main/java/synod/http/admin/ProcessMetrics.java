@@ -8,10 +8,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import synod.log.LogQueue;
 
 /**
  * The standard process metrics of Prometheus clients, which Micrometer lacks or names differently.
- * A metric that the operating system does not report is left out.
+ * A metric that the operating system does not report is left out. The log queue also belongs to the
+ * process.
  */
 final class ProcessMetrics {
   private static final Pattern RESIDENT = Pattern.compile("VmRSS:\\s*(\\d+) kB");
@@ -19,6 +21,10 @@ final class ProcessMetrics {
   private ProcessMetrics() {}
 
   static void addTo(Scrape scrape) {
+    scrape.counter(
+        "synod_dropped_log_lines",
+        "Log lines that were dropped because the log did not accept them in time",
+        (double) LogQueue.SHARED.dropped());
     if (ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean unix) {
       scrape.counter(
           "process_cpu_seconds", "User and system CPU time", unix.getProcessCpuTime() / 1e9);

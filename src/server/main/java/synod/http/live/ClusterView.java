@@ -14,10 +14,9 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import synod.bytes.CodecException;
 import synod.http.io.Json;
+import synod.log.Log;
 import synod.node.message.LiveView;
 import synod.node.message.RelayMessage;
 import synod.node.service.NodeServices;
@@ -31,7 +30,7 @@ import synod.wire.PeerTraffic;
  * nothing is collected, sent or kept, except the latest rare events and the recent load.
  */
 public final class ClusterView implements LiveView, AutoCloseable {
-  private static final Logger LOG = LoggerFactory.getLogger(ClusterView.class);
+  private static final Log LOG = Log.of(ClusterView.class);
 
   /**
    * How long events are still collected after the last reader disconnects, so that the reader can

@@ -17,8 +17,7 @@ import java.util.List;
 import java.util.Set;
 import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
+import synod.log.Log;
 
 /**
  * One client's connection, and the first handler of its pipeline. The client's first bytes, after
@@ -26,7 +25,7 @@ import org.slf4j.LoggerFactory;
  * loop.
  */
 final class Connection extends ChannelDuplexHandler {
-  private static final Logger LOG = LoggerFactory.getLogger(Connection.class);
+  private static final Log LOG = Log.of(Connection.class);
 
   /** Factor by which heap bytes are weighted, because the heap is scarcer than off-heap memory. */
   static final int HEAP = 4;

@@ -18,13 +18,12 @@ import javax.net.ssl.SSLSession;
 import javax.net.ssl.SSLSocket;
 import javax.net.ssl.TrustManager;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
+import synod.log.Log;
 import synod.node.security.ClientTls;
 
 /** Applies {@link ClientTls} to connections. The cryptography of handshakes runs off the loop. */
 final class ServerTls {
-  private static final Logger LOG = LoggerFactory.getLogger(ServerTls.class);
+  private static final Log LOG = Log.of(ServerTls.class);
 
   private static final int WARM_UP_TIMEOUT_MILLIS = 10_000;
 

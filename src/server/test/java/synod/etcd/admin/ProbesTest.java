@@ -1,11 +1,16 @@
 package synod.etcd.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.net.http.HttpTimeoutException;
+import java.time.Duration;
+import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -63,5 +68,30 @@ class ProbesTest {
     assertThat(probe(OLD_LIVENESS)).startsWith("503 ");
     assertThat(probe("/readyz/serializable_read")).startsWith("503 ");
     assertThat(probe("/readyz/data_corruption")).startsWith("200 ");
+  }
+
+  @Test
+  void aNodeWhoseLoopIsStuckFailsItsLivenessProbes() {
+    CompletableFuture<Void> resumed = new CompletableFuture<>();
+    CompletableFuture<Void> stuck = new CompletableFuture<>();
+    node.binding
+        .resources()
+        .loop()
+        .next(
+            () -> {
+              stuck.complete(null);
+              resumed.join();
+            });
+    stuck.join();
+    try {
+      for (String path : List.of("/livez", "/health/live")) {
+        HttpRequest probe =
+            HttpRequest.newBuilder(node.uri(path)).timeout(Duration.ofMillis(300)).build();
+        assertThatThrownBy(() -> OneNode.CLIENT.send(probe, HttpResponse.BodyHandlers.discarding()))
+            .isInstanceOf(HttpTimeoutException.class);
+      }
+    } finally {
+      resumed.complete(null);
+    }
   }
 }

@@ -1,0 +1,137 @@
+package synod.log;
+
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Writes log lines in order on a thread of its own, because a write blocks while the reader of the
+ * log stalls. If the queue is full, the oldest lines are dropped, so that the last error before an
+ * exit is kept. Dropped lines are counted, and reported when writing resumes. Thread-safe.
+ */
+public final class LogQueue {
+  /** The queue of this process. It is flushed when the JVM exits. */
+  public static final LogQueue SHARED = flushedAtExit(new LogQueue(1 << 20));
+
+  /** Estimated heap size of a queued line, without its text and its exception. */
+  private static final int LINE_BYTES = 200;
+
+  /** Estimated heap size of an exception with its stack trace. */
+  private static final int EXCEPTION_BYTES = 4 << 10;
+
+  /** Maximum duration of a flush, so that a stalled log cannot prevent an exit. */
+  private static final Duration FLUSH_TIMEOUT = Duration.ofSeconds(2);
+
+  private record Line(long bytes, Runnable write) {}
+
+  private final long maxBytes;
+  private final Thread writer = new Thread(this::writeForever, "synod-log");
+  private final Deque<Line> lines = new ArrayDeque<>();
+
+  /** Invariant: at most {@link #maxBytes}, unless the queue holds a single line. */
+  private long bytes;
+
+  private boolean isWriting;
+  private long dropped;
+
+  /** The value of {@link #dropped} at the last report. */
+  private long reported;
+
+  LogQueue(long maxBytes) {
+    this.maxBytes = maxBytes;
+    writer.setDaemon(true);
+    // An application's appenders expect its class loader, which has also loaded SLF4J.
+    writer.setContextClassLoader(LoggerFactory.class.getClassLoader());
+    writer.start();
+  }
+
+  private static LogQueue flushedAtExit(LogQueue queue) {
+    try {
+      Runtime.getRuntime().addShutdownHook(new Thread(queue::flush, "synod-log-flush"));
+    } catch (IllegalStateException expected) {
+      // The JVM is already exiting, so it is too late for a hook.
+    }
+    return queue;
+  }
+
+  /**
+   * Queues a line without blocking. A line that is added by another line's write is written at
+   * once.
+   *
+   * @param length the number of characters in the line
+   * @param write writes the line, and may block
+   */
+  public void add(int length, boolean hasException, Runnable write) {
+    if (Thread.currentThread().equals(writer)) {
+      write.run();
+    } else {
+      add(new Line(LINE_BYTES + 2L * length + (hasException ? EXCEPTION_BYTES : 0), write));
+    }
+  }
+
+  private synchronized void add(Line line) {
+    while (bytes + line.bytes() > maxBytes && !lines.isEmpty()) {
+      bytes -= lines.remove().bytes();
+      dropped++;
+    }
+    lines.add(line);
+    bytes += line.bytes();
+    notifyAll();
+  }
+
+  /** The number of lines that were lost because the queue was full or their write failed. */
+  public synchronized long dropped() {
+    return dropped;
+  }
+
+  /** Blocks until all lines are written, but for at most two seconds. */
+  public synchronized void flush() {
+    long deadline = System.nanoTime() + FLUSH_TIMEOUT.toNanos();
+    try {
+      while ((isWriting || !lines.isEmpty()) && deadline - System.nanoTime() > 0) {
+        TimeUnit.NANOSECONDS.timedWait(this, deadline - System.nanoTime());
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  private void writeForever() {
+    while (true) {
+      try {
+        next().run();
+      } catch (InterruptedException ignored) {
+        // The thread serves every node of the process, so it must outlive any interrupt.
+      } catch (RuntimeException | Error e) {
+        // A broken appender leaves no place to report its failure.
+        countFailure();
+      }
+    }
+  }
+
+  private synchronized void countFailure() {
+    dropped++;
+  }
+
+  private synchronized Runnable next() throws InterruptedException {
+    while (lines.isEmpty()) {
+      isWriting = false;
+      notifyAll();
+      wait();
+    }
+    isWriting = true;
+    Line line = lines.remove();
+    bytes -= line.bytes();
+    long lost = dropped - reported;
+    reported = dropped;
+    return () -> {
+      if (lost > 0) {
+        LoggerFactory.getLogger(LogQueue.class)
+            .warn("{} log lines were dropped, because the log did not accept them in time", lost);
+      }
+      line.write().run();
+    };
+  }
+}
