@@ -257,6 +257,9 @@ class PermissionsTest {
     assertThat(ask("lease/leases", "{}", ann).findValuesAsText("ID")).contains("7");
 
     operate("lease/grant", "{'ID':8,'TTL':600}");
+    for (int i = 0; i < 20; i++) {
+      put("app/leased" + i, 8);
+    }
     put("secret", 8);
     assertThat(error("lease/keepalive", "{'ID':8}", ann)).isEqualTo(DENIED);
     assertThat(error("lease/leases", "{}", ann)).isEqualTo(DENIED);

@@ -4,7 +4,6 @@ import static java.util.Objects.requireNonNull;
 
 import java.util.List;
 import org.jspecify.annotations.Nullable;
-import synod.model.KeyRange;
 import synod.model.Transaction;
 import synod.model.internal.AccessControl;
 import synod.model.internal.Command;
@@ -27,13 +26,6 @@ import synod.store.mvcc.TransactionPath;
  * A failed condition or the deletion of a missing key creates no revision.
  */
 final class CommandExecutor implements Command.Visitor<Result> {
-  /**
-   * Maximum number of a lease's keys that are checked for write permission when a client renews the
-   * lease or attaches a key to it. A client that may not revoke a lease must not attach keys to it
-   * either. A sample is sufficient, because each key passed the same check when it was attached.
-   */
-  private static final int KEYS_CHECKED = 16;
-
   private final ChecksummedStore records;
   private final Keys keys;
   private final History history;
@@ -216,12 +208,7 @@ final class CommandExecutor implements Command.Visitor<Result> {
 
   /** Ends a lease and deletes its keys in one revision. Returns the number of keys. */
   private int endLease(long id) {
-    leases.visitKeys(
-        id,
-        key -> {
-          keys.delete(requireNonNull(keys.get(key)));
-          return true;
-        });
+    leases.visitKeys(id, key -> keys.delete(requireNonNull(keys.get(key))));
     leases.remove(id);
     return keys.endRevision();
   }
@@ -241,7 +228,7 @@ final class CommandExecutor implements Command.Visitor<Result> {
   @Override
   public Result renewLeases(Command.RenewLeases renewal) {
     for (long id : isRestricted() ? renewal.ids() : List.<Long>of()) {
-      Result refusal = leases.isOpen(id) ? writeRefusal(id, KEYS_CHECKED) : null;
+      Result refusal = leases.isOpen(id) ? writeRefusal(id) : null;
       if (refusal != null) {
         return refusal;
       }
@@ -254,7 +241,7 @@ final class CommandExecutor implements Command.Visitor<Result> {
     if (!leases.isOpen(revocation.id())) {
       return new Result.LeaseNotFound();
     }
-    Result refusal = writeRefusal(revocation.id(), Long.MAX_VALUE);
+    Result refusal = writeRefusal(revocation.id());
     if (refusal != null) {
       return refusal;
     }
@@ -270,26 +257,16 @@ final class CommandExecutor implements Command.Visitor<Result> {
     if (to != 0 && !leases.isOpen(to)) {
       return new Result.LeaseNotFound();
     }
-    return to == 0 || to == from ? null : writeRefusal(to, KEYS_CHECKED);
+    return to == 0 || to == from ? null : writeRefusal(to);
   }
 
   /**
-   * Returns an error result if the sender may not write the first {@code limit} keys of a lease;
-   * otherwise null.
+   * Returns an error result if the sender may not write all keys of a lease; otherwise null. A
+   * client that may not revoke a lease must not renew it or attach keys to it either.
    */
-  private @Nullable Result writeRefusal(long lease, long limit) {
-    if (!isRestricted()) {
-      return null;
-    }
-    AccessControl.Verdict[] verdict = {AccessControl.Verdict.ALLOWED};
-    long[] left = {limit};
-    leases.visitKeys(
-        lease,
-        key -> {
-          verdict[0] = access.judge(principal, KeyRange.of(key), true);
-          return verdict[0] == AccessControl.Verdict.ALLOWED && --left[0] > 0;
-        });
-    return verdict[0] == AccessControl.Verdict.ALLOWED ? null : new Result.NotPermitted(verdict[0]);
+  private @Nullable Result writeRefusal(long lease) {
+    AccessControl.Verdict verdict = access.judgeAll(principal, leases.keys(lease), true);
+    return verdict == AccessControl.Verdict.ALLOWED ? null : new Result.NotPermitted(verdict);
   }
 
   /**

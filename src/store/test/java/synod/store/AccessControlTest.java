@@ -183,6 +183,25 @@ class AccessControlTest {
   }
 
   @Test
+  void everyKeyOfALargeLeaseIsChecked() {
+    begin(all("a", "b"), all("c", "d"));
+    Command renew = new Command.RenewLeases(List.of(7L));
+    by(Principal.NODE, new Command.GrantLease(7, 60_000));
+    for (int i = 0; i < 40; i++) {
+      assertThat(by(ANN, putWithLease("a" + i))).isInstanceOf(Result.Transacted.class);
+      assertThat(by(ANN, putWithLease("c" + i))).isInstanceOf(Result.Transacted.class);
+    }
+    for (String foreign : List.of("b", "bz", "d")) {
+      assertThat(by(ANN, renew)).isInstanceOf(Result.LeasesRenewed.class);
+      by(Principal.NODE, putWithLease(foreign));
+      assertThat(by(ANN, renew)).isEqualTo(denied(Verdict.DENIED));
+      assertThat(by(ANN, putWithLease("a-more"))).isEqualTo(denied(Verdict.DENIED));
+      assertThat(by(ANN, new Command.RevokeLease(7))).isEqualTo(denied(Verdict.DENIED));
+      by(Principal.NODE, Replica.put(foreign, "detached"));
+    }
+  }
+
+  @Test
   void onlyRootCompacts() {
 
     client.apply(new Command.SetAccess(access(1)));

@@ -222,14 +222,7 @@ public record AccessControl(
     KeyRange wanted = KeyRangeSet.withEnd(range);
     byte[] from = wanted.key();
     while (true) {
-      byte[] furthest = null;
-      for (String name : user.roles()) {
-        Role role = role(name);
-        byte[] end = (writes ? role.writable() : role.readable()).endFrom(from);
-        if (end != null && (furthest == null || KeyRangeSet.isBehind(end, furthest))) {
-          furthest = end;
-        }
-      }
+      byte[] furthest = permittedUntil(user, from, writes);
       if (furthest == null) {
         return false;
       }
@@ -238,6 +231,48 @@ public record AccessControl(
       }
       from = furthest;
     }
+  }
+
+  /** Returns the furthest end of a user's ranges that contain a key, or null if there is none. */
+  private byte @Nullable [] permittedUntil(User user, byte[] key, boolean writes) {
+    byte[] furthest = null;
+    for (String name : user.roles()) {
+      Role role = role(name);
+      byte[] end = (writes ? role.writable() : role.readable()).endFrom(key);
+      if (end != null && (furthest == null || KeyRangeSet.isBehind(end, furthest))) {
+        furthest = end;
+      }
+    }
+    return furthest;
+  }
+
+  /**
+   * Checks whether a principal may read or write every key of a sorted set. The check skips to the
+   * end of each permitted range, so it needs at most one lookup per range, however large the set
+   * is.
+   *
+   * @param writes true to check for writing, false for reading
+   */
+  public Verdict judgeAll(Principal principal, SortedKeys keys, boolean writes) {
+    return judge(
+        principal,
+        user -> {
+          byte[] key = keys.firstFrom(new byte[0]);
+          while (key != null) {
+            byte[] end = permittedUntil(user, key, writes);
+            if (end == null) {
+              return false;
+            }
+            key = KeyRangeSet.isOpen(end) ? null : keys.firstFrom(end);
+          }
+          return true;
+        });
+  }
+
+  /** A set of keys in unsigned byte order. */
+  public interface SortedKeys {
+    /** Returns the first key that is not less than the given key, or null if there is none. */
+    byte @Nullable [] firstFrom(byte[] key);
   }
 
   /**

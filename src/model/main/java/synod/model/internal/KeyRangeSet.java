@@ -58,7 +58,7 @@ record KeyRangeSet(List<KeyRange> ranges) {
     return !isOpen(other) && (isOpen(end) || Arrays.compareUnsigned(end, other) > 0);
   }
 
-  private static boolean isOpen(byte[] end) {
+  static boolean isOpen(byte[] end) {
     return end.length == 1 && end[0] == 0;
   }
 

@@ -23,9 +23,6 @@ record LeaseResponses(ReadView view, Principal client, ResponseHeader header) {
   /** Number of keys or leases read per page. No memory is reserved for a page. */
   private static final int PAGE = 64;
 
-  /** The number of keys per lease that are checked for read permission when a user lists leases. */
-  private static final int KEYS_CHECKED = 16;
-
   StreamedMessage timeToLive(long id, boolean withKeys) {
     Query.OpenLease lease = lease(id, FIRST, 0).found();
     LeaseTimeToLiveResponse.Builder fixed =
@@ -37,7 +34,7 @@ record LeaseResponses(ReadView view, Principal client, ResponseHeader header) {
         .setTTL(LeaseService.seconds(lease.remainingMillis()))
         .setGrantedTTL(LeaseService.seconds(lease.ttlMillis()));
     StreamedMessage response = StreamedMessage.of(fixed.build());
-    Iterable<byte[]> keys = pages(last -> readableKeys(id, last == null ? FIRST : last, PAGE));
+    Iterable<byte[]> keys = pages(last -> readableKeys(id, last == null ? FIRST : last));
     return withKeys
         ? response.with(LeaseTimeToLiveResponse.KEYS_FIELD_NUMBER, keys, Element.Bytes::new)
         : response;
@@ -59,14 +56,15 @@ record LeaseResponses(ReadView view, Principal client, ResponseHeader header) {
   private List<Query.OpenLease> leasesAfter(long id) {
     List<Query.OpenLease> page =
         ((Query.LeasesAnswer) view.read(new Query.ListLeases(id, PAGE))).leases();
-    if (!view.access().isUnrestricted(client)) {
-      page.forEach(lease -> readableKeys(lease.id(), FIRST, KEYS_CHECKED));
+    for (Query.OpenLease lease : page) {
+      NotPermittedException.require(
+          view.access().judgeAll(client, view.expiring().keys(lease.id()), false));
     }
     return page;
   }
 
-  private List<byte[]> readableKeys(long id, byte[] after, int limit) {
-    List<byte[]> keys = lease(id, after, limit).keys();
+  private List<byte[]> readableKeys(long id, byte[] after) {
+    List<byte[]> keys = lease(id, after, PAGE).keys();
     for (byte[] key : keys) {
       NotPermittedException.require(view.access().judge(client, KeyRange.of(key), false));
     }

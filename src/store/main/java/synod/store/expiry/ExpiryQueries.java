@@ -5,6 +5,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
+import synod.model.internal.AccessControl;
 import synod.model.internal.KvLimits;
 import synod.model.internal.Query;
 import synod.store.backend.StoreKeys;
@@ -26,6 +27,11 @@ public record ExpiryQueries(StoreReader store, long logTime, long revision) {
   private Query.@Nullable OpenLease find(long id) {
     byte[] stored = store.get(StoreKeys.lease(id));
     return stored == null ? null : show(LeaseRecord.decode(id, stored));
+  }
+
+  /** Returns the keys that are attached to a lease. */
+  public AccessControl.SortedKeys keys(long lease) {
+    return Leases.keys(store, lease);
   }
 
   /** Returns a lease and a page of its keys. */

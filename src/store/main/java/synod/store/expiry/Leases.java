@@ -8,8 +8,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeSet;
-import java.util.function.Predicate;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import synod.model.internal.AccessControl;
 import synod.model.internal.KvLimits;
 import synod.model.internal.Result;
 import synod.model.internal.SessionId;
@@ -232,17 +233,30 @@ public final class Leases {
   }
 
   /**
-   * Visits the keys that are attached to a lease at the time of the call, in order, until the
-   * visitor returns false. The visitor may delete the keys.
+   * Visits the keys that are attached to a lease at the time of the call, in order. The visitor may
+   * delete the keys.
    */
-  public void visitKeys(long id, Predicate<byte[]> visitor) {
+  public void visitKeys(long id, Consumer<byte[]> visitor) {
     try (StoreReader.Cursor leased =
         records.scan(StoreKeys.leased(id, NO_KEY), StoreKeys.endOfLeased(id))) {
-      boolean continues = true;
-      while (continues && leased.next()) {
-        continues = visitor.test(StoreKeys.leasedKey(leased.key()));
+      while (leased.next()) {
+        visitor.accept(StoreKeys.leasedKey(leased.key()));
       }
     }
+  }
+
+  /** Returns the keys that are attached to a lease. */
+  public AccessControl.SortedKeys keys(long id) {
+    return keys(records, id);
+  }
+
+  static AccessControl.SortedKeys keys(StoreReader store, long id) {
+    return from -> {
+      try (StoreReader.Cursor leased =
+          store.scan(StoreKeys.leased(id, from), StoreKeys.endOfLeased(id))) {
+        return leased.next() ? StoreKeys.leasedKey(leased.key()) : null;
+      }
+    };
   }
 
   /** Moves a key from one lease to another. A lease ID of 0 means no lease. */
