@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import akka.actor.typed.javadsl.AskPattern;
 import java.nio.file.Path;
 import java.time.Duration;
+import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -31,6 +32,17 @@ class LeaderClusterTest {
             services.system().scheduler())
         .toCompletableFuture()
         .join();
+  }
+
+  @RepeatedTest(2)
+  void aNewClusterHoldsOneElection() throws Exception {
+    try (TestCluster cluster = new TestCluster(directory, 3, LONG_TIMEOUTS).startAll()) {
+      assertThat(cluster.put("n3", "k", "v")).isInstanceOf(Outcome.Written.class);
+      for (String name : new String[] {"n1", "n2", "n3"}) {
+        assertThat(cluster.status(name).leader().proposer()).isEqualTo("n1");
+        assertThat(cluster.status(name).leader().round()).isEqualTo(1);
+      }
+    }
   }
 
   /** Node n4 neither votes nor runs a proposer. */

@@ -21,6 +21,7 @@ import synod.node.message.RoleProtocol;
 import synod.node.runtime.Peers;
 import synod.node.runtime.RoleEnvironment;
 import synod.node.status.LogTime;
+import synod.paxos.Configuration;
 import synod.paxos.Effect;
 import synod.paxos.InvariantViolation;
 import synod.paxos.Message;
@@ -41,6 +42,7 @@ public final class ProposerActor extends RoleActor {
 
   private final Peers peers;
   private final Proposer proposer;
+  private final boolean isFirstProposer;
 
   /** Whether the node's status shows this proposer as the leader. */
   private boolean wasLeading;
@@ -72,12 +74,14 @@ public final class ProposerActor extends RoleActor {
     super(incarnation);
     RoleEnvironment env = incarnation.env();
     this.peers = env.peers();
+    Configuration configuration = env.participation().members().configuration();
+    this.isFirstProposer = configuration.proposers().headSet(node.name()).isEmpty();
     this.proposer =
         new Proposer(
             node.name(),
             node.incarnation(),
             node.storage().round(),
-            env.participation().members().configuration(),
+            configuration,
             node.paxos(),
             () -> new LogClock(() -> logTime.get().millis(), this::progressTime)::entry,
             ValueInspector.inPrimaryOrder(EntryCodec::endsEpoch),
@@ -112,9 +116,16 @@ public final class ProposerActor extends RoleActor {
     return proceed();
   }
 
+  /**
+   * The proposers of a new cluster all start at the same moment. If they all campaigned early, a
+   * second ballot would often depose the first leader. A proposer that has never campaigned
+   * therefore waits for a whole election timeout, unless it is the first by name.
+   */
   @Override
   void resumed() {
-    proposer.start(node.now());
+    if (node.storage().round() > 0 || isFirstProposer) {
+      proposer.start(node.now());
+    }
   }
 
   @Override
