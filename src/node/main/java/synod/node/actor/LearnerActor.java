@@ -326,9 +326,10 @@ public final class LearnerActor extends RoleActor {
       long slot, List<byte[]> values, Predicate<String> isWanted) {
     try {
       int version = machine.version();
-      List<AppliedCommand> results =
-          machine.apply(
-              slot, values, isWanted, 2 * node.config().budget(HeapBudget.PREVIOUS_VALUES));
+      // The results are messages for the gateway. The four roles' queues take four sixths of this
+      // budget.
+      long maxRepeatedBytes = node.config().budget(HeapBudget.REPLICATION) / 8;
+      List<AppliedCommand> results = machine.apply(slot, values, isWanted, maxRepeatedBytes);
       if (machine.version() > version) {
         // The version that this node reports must not decrease after a crash.
         node.storage().state().flush();
