@@ -89,7 +89,7 @@ final class Methods {
     table.streaming("watch", WatchRequest.getDefaultInstance(), WATCH, watching);
     addLeases(table, leases);
     addLocks(table, new LockService(keys, leases, watching));
-    addMaintenance(table, new MaintenanceService(resources, views, ids));
+    addMaintenance(table, new MaintenanceService(resources, keys, views, ids));
     addCluster(table, new ClusterService(resources, ids, options));
     AuthMethods.addTo(table, new AuthService(resources, ids));
     table.unary(
@@ -110,7 +110,6 @@ final class Methods {
     table.add(
         "kv/txn",
         Method.single(TxnRequest.getDefaultInstance(), KvService::needed, keys::transact));
-    table.unary("kv/compaction", CompactionRequest.getDefaultInstance(), COMPACT, keys::compact);
   }
 
   private static void addLeases(MethodTable table, LeaseService leases) {
@@ -148,13 +147,14 @@ final class Methods {
   }
 
   private static void addMaintenance(MethodTable table, MaintenanceService node) {
+    table.unary("kv/compaction", CompactionRequest.getDefaultInstance(), COMPACT, node::compact);
     table.unary("maintenance/status", StatusRequest.getDefaultInstance(), INSPECT, node::status);
     table.add(
         "maintenance/alarm",
         Method.single(
             AlarmRequest.getDefaultInstance(),
             request -> request.getAction() == AlarmRequest.AlarmAction.GET ? DISCOVER : ADMIN,
-            (request, call) -> completedFuture(new Answer<>(node.alarm(request)))));
+            (request, call) -> node.alarm(request, call).thenApply(Answer::new)));
     table.unary(
         "maintenance/defragment", DefragmentRequest.getDefaultInstance(), ADMIN, node::defragment);
     table.unary("maintenance/hashkv", HashKVRequest.getDefaultInstance(), INSPECT, node::hashAt);

@@ -37,13 +37,24 @@ public final class OneNode {
   private final ClientServer binding;
 
   public OneNode(Path directory) throws Exception {
-    this(directory, HeapBudget.heapOfJvm());
+    this(directory, "");
+  }
+
+  /**
+   * @param settings additional settings, in HOCON
+   */
+  public OneNode(Path directory, String settings) throws Exception {
+    this(directory, HeapBudget.heapOfJvm(), settings);
   }
 
   /**
    * @param heap size of the heap from which the node derives its budgets
    */
   OneNode(Path directory, long heap) throws Exception {
+    this(directory, heap, "");
+  }
+
+  private OneNode(Path directory, long heap, String settings) throws Exception {
     List<Integer> ports = FreePorts.find(2);
     Config config =
         ConfigFactory.parseString(
@@ -60,6 +71,7 @@ public final class OneNode {
                 }
                 """
                     .formatted(directory, heap, ports.get(0), ports.get(1)))
+            .withFallback(ConfigFactory.parseString(settings))
             .withFallback(ConfigFiles.DEFAULT.load());
     NodeConfig read = ConfigReader.read(config, "n1");
     Metrics metrics = new Metrics();

@@ -82,7 +82,7 @@ public final class HousekeepingActor extends AbstractBehavior<HousekeepingActor.
 
   /**
    * Reports that the sender has exceeded its quota or that its disk is nearly full. The message is
-   * repeated while the condition lasts.
+   * repeated while the condition lasts, and sent once more when it has ended.
    */
   public record ShortOfSpace(String fingerprint, String from, boolean overQuota, boolean nearlyFull)
       implements Message, CborSerializable {}
@@ -111,6 +111,8 @@ public final class HousekeepingActor extends AbstractBehavior<HousekeepingActor.
 
     /** The pause after a step of deleting compacted history is over. */
     SWEEP,
+    /** The size of the replica has changed in a way that cannot wait for the next look. */
+    SPACE,
 
     /** The gateway has started or restarted, and any earlier request to it is lost. */
     GATEWAY_RESUMED
@@ -177,6 +179,14 @@ public final class HousekeepingActor extends AbstractBehavior<HousekeepingActor.
                     self.tell(Internal.GATEWAY_RESUMED);
                   }
                 });
+    node.status()
+        .onReplicaChange(
+            (before, after) -> {
+              if (space.isUrgent(before, after)) {
+                self.tell(Internal.SPACE);
+              }
+            });
+    self.tell(Internal.SPACE);
     shareAccess();
   }
 
@@ -192,6 +202,7 @@ public final class HousekeepingActor extends AbstractBehavior<HousekeepingActor.
         .onMessageEquals(Internal.LOOK, this::onLook)
         .onMessageEquals(Internal.TICK, this::onTick)
         .onMessageEquals(Internal.SWEEP, this::onSweep)
+        .onMessageEquals(Internal.SPACE, this::onSpace)
         .onMessageEquals(Internal.GATEWAY_RESUMED, this::onGatewayResumed)
         .onMessage(AskVersion.class, this::onAskVersion)
         .onMessage(Version.class, this::onVersion)
@@ -266,6 +277,7 @@ public final class HousekeepingActor extends AbstractBehavior<HousekeepingActor.
 
   private Behavior<Message> onEnd() {
     stopListening.run();
+    node.status().onReplicaChange((before, after) -> {});
     return this;
   }
 
@@ -366,6 +378,11 @@ public final class HousekeepingActor extends AbstractBehavior<HousekeepingActor.
   }
 
   // Disk space
+
+  private Behavior<Message> onSpace() {
+    space.check(node.status().replica()).ifPresent(peers::sendToOthers);
+    return onSweep();
+  }
 
   private Behavior<Message> onShortOfSpace(ShortOfSpace report) {
     if (report.fingerprint().equals(node.config().fingerprint())) {

@@ -11,7 +11,7 @@ import synod.paxos.Quorums;
 
 /**
  * Tracks which nodes are short of space, and decides whether puts must be refused. A shortage ends
- * when it is no longer reported. Times are in nanoseconds. Not thread-safe.
+ * when its node reports the end or no longer reports it. Times are in nanoseconds. Not thread-safe.
  */
 final class Shortages {
   /** How long a report stays valid; long enough to cover several lost reports. */

@@ -33,6 +33,8 @@ final class SpaceMaintenance {
   /** Whether this replica's data has exceeded the quota and not yet dropped to 10% below it. */
   private boolean overQuota;
 
+  private boolean nearlyFull;
+
   SpaceMaintenance(NodeContext node, RoleRef<LearnerMessage> learner, Supplier<Quorums> quorums) {
     this.node = node;
     this.learner = learner;
@@ -40,15 +42,31 @@ final class SpaceMaintenance {
     this.quorums = quorums;
   }
 
-  /** Checks this node's space. Returns the report for the other nodes if space is short. */
+  /**
+   * Whether a change of the replica must be handled before the next periodic check, because it
+   * crosses a threshold of the quota or leaves history to delete. Thread-safe.
+   */
+  boolean isUrgent(ReplicaView before, ReplicaView after) {
+    NodeConfig.Limits limits = node.config().limits();
+    long from = before.dataBytes();
+    long to = after.dataBytes();
+    return (!limits.isOverQuota(from, false) && limits.isOverQuota(to, false))
+        || (limits.isOverQuota(from, true) && !limits.isOverQuota(to, true))
+        || (!before.sweeping() && after.sweeping());
+  }
+
+  /**
+   * Checks this node's space. Returns the report for the other nodes if space is short, or if a
+   * shortage has just ended.
+   */
   Optional<ShortOfSpace> check(ReplicaView replica) {
-    long quota = node.config().limits().quotaBytes();
-    overQuota = quota > 0 && replica.dataBytes() > (overQuota ? quota - quota / 10 : quota);
-    boolean nearlyFull = node.status().diskUse().nearlyFull();
+    boolean wasShort = overQuota || nearlyFull;
+    overQuota = node.config().limits().isOverQuota(replica.dataBytes(), overQuota);
+    nearlyFull = node.status().diskUse().nearlyFull();
     ShortOfSpace report =
         new ShortOfSpace(node.config().fingerprint(), node.name(), overQuota, nearlyFull);
     reported(report);
-    return overQuota || nearlyFull ? Optional.of(report) : Optional.empty();
+    return overQuota || nearlyFull || wasShort ? Optional.of(report) : Optional.empty();
   }
 
   /** Records that a node is short of space. The gateway checks this before it accepts puts. */

@@ -155,7 +155,16 @@ public record NodeConfig(
       long lowSpaceBytes,
       long quotaBytes,
       long snapshotAfterBytes,
-      long snapshotFetchRate) {}
+      long snapshotFetchRate) {
+    /**
+     * Whether data of this size exceeds the quota.
+     *
+     * @param wasOver if true, the data must have dropped to 10% below the quota to fit again
+     */
+    public boolean isOverQuota(long dataBytes, boolean wasOver) {
+      return quotaBytes > 0 && dataBytes > (wasOver ? quotaBytes - quotaBytes / 10 : quotaBytes);
+    }
+  }
 
   /**
    * The limits that this node uses to admit requests. They never affect how an entry is applied.

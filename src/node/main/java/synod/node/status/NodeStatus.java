@@ -11,6 +11,7 @@ import java.util.Set;
 import java.util.SortedSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BiConsumer;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import synod.model.internal.AccessControl;
@@ -281,6 +282,7 @@ public final class NodeStatus {
       new ReplicaView(
           FormatVersion.LATEST, FormatVersion.INITIAL, 0, 0, 0, false, Set.of(), Map.of());
 
+  private BiConsumer<ReplicaView, ReplicaView> onReplicaChange = (before, after) -> {};
   private volatile DiskUse diskUse = DiskUse.UNKNOWN;
   private volatile @Nullable MemberStates memberStates;
   private volatile SortedSet<String> overQuota = Collections.emptySortedSet();
@@ -414,7 +416,17 @@ public final class NodeStatus {
   }
 
   public synchronized void updateReplica(UnaryOperator<ReplicaView> change) {
-    replica = change.apply(replica);
+    ReplicaView before = replica;
+    replica = change.apply(before);
+    onReplicaChange.accept(before, replica);
+  }
+
+  /**
+   * @param listener replaces the previous listener. It receives the view before and after each
+   *     change of the replica, and must not block
+   */
+  public synchronized void onReplicaChange(BiConsumer<ReplicaView, ReplicaView> listener) {
+    onReplicaChange = listener;
   }
 
   /** The callers that are woken when the {@link #view} or {@link #knowsAccess} changes. */

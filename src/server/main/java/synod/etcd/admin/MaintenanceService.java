@@ -14,6 +14,8 @@ import synod.etcd.messages.AlarmMember;
 import synod.etcd.messages.AlarmRequest;
 import synod.etcd.messages.AlarmResponse;
 import synod.etcd.messages.AlarmType;
+import synod.etcd.messages.CompactionRequest;
+import synod.etcd.messages.CompactionResponse;
 import synod.etcd.messages.DefragmentRequest;
 import synod.etcd.messages.DefragmentResponse;
 import synod.etcd.messages.HashKVRequest;
@@ -48,10 +50,13 @@ public final class MaintenanceService {
   private final Backups backups;
   private final NodeServices services;
 
+  private final KvService keys;
   private final ViewResponses views;
   private final MemberIds ids;
 
-  public MaintenanceService(SharedResources resources, ViewResponses views, MemberIds ids) {
+  public MaintenanceService(
+      SharedResources resources, KvService keys, ViewResponses views, MemberIds ids) {
+    this.keys = keys;
     this.services = resources.services();
     this.resources = resources;
     backups = new Backups(resources);
@@ -89,6 +94,9 @@ public final class MaintenanceService {
     for (String node : services.status().overQuota()) {
       errors.add("memberID:" + EtcdMembers.id(node) + " alarm:NOSPACE ");
     }
+    if (!view.leadership().isHeard()) {
+      errors.add(EtcdError.NO_LEADER.getMessage());
+    }
     if (!view.live()) {
       errors.add(Probes.failedRole(view));
     } else if (view.membership() == NodeStatus.Membership.DATA_LOST) {
@@ -100,25 +108,38 @@ public final class MaintenanceService {
     return errors;
   }
 
-  /** Lists alarms. An alarm clears itself once space is available, so disarming it does nothing. */
-  public AlarmResponse alarm(AlarmRequest request) {
+  /**
+   * Lists or disarms alarms. An alarm clears itself once space is available, so disarming only
+   * waits for that to happen.
+   */
+  public CompletionStage<AlarmResponse> alarm(AlarmRequest request, Answers<?> call) {
     if (request.getAction() == AlarmRequest.AlarmAction.ACTIVATE) {
       throw new EtcdError(EtcdError.Code.UNIMPLEMENTED, "alarms can't be activated manually");
     }
     AlarmResponse.Builder answer = AlarmResponse.newBuilder().setHeader(ids.header());
-    if (request.getAction() == AlarmRequest.AlarmAction.GET) {
-      for (String node : services.status().overQuota()) {
-        answer.addAlarms(
-            AlarmMember.newBuilder().setMemberID(EtcdMembers.id(node)).setAlarm(AlarmType.NOSPACE));
-      }
+    if (request.getAction() != AlarmRequest.AlarmAction.GET) {
+      return FreedSpace.await(resources, call).thenApply(freed -> answer.build());
     }
-    return answer.build();
+    for (String node : services.status().overQuota()) {
+      answer.addAlarms(
+          AlarmMember.newBuilder().setMemberID(EtcdMembers.id(node)).setAlarm(AlarmType.NOSPACE));
+    }
+    return completedFuture(answer.build());
   }
 
-  /** Defragmentation is a no-op, because the store reclaims space automatically. */
+  /** The store reclaims space automatically, so defragmenting only waits for that to happen. */
   public CompletionStage<DefragmentResponse> defragment(
       DefragmentRequest request, Answers<?> call) {
-    return completedFuture(DefragmentResponse.newBuilder().setHeader(ids.header(0)).build());
+    return FreedSpace.await(resources, call)
+        .thenApply(freed -> DefragmentResponse.newBuilder().setHeader(ids.header(0)).build());
+  }
+
+  /** Compacts the history. A physical compaction also waits until the history is deleted. */
+  public CompletionStage<CompactionResponse> compact(CompactionRequest request, Answers<?> call) {
+    CompletionStage<CompactionResponse> compacted = keys.compact(request, call);
+    return request.getPhysical()
+        ? compacted.thenCompose(done -> FreedSpace.await(resources, call).thenApply(freed -> done))
+        : compacted;
   }
 
   public Requests<SnapshotRequest> snapshot(Answers<SnapshotResponse> call) {

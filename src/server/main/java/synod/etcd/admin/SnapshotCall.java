@@ -1,5 +1,6 @@
 package synod.etcd.admin;
 
+import java.time.Duration;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 import synod.etcd.kv.Conversion;
@@ -10,12 +11,15 @@ import synod.etcd.messages.SnapshotRequest;
 import synod.etcd.messages.SnapshotResponse;
 import synod.etcd.rpc.Answers;
 import synod.etcd.rpc.Requests;
+import synod.log.Log;
+import synod.model.Reason;
 import synod.model.internal.AccessControl;
 import synod.model.internal.AccessControl.Verdict;
 import synod.model.internal.Principal;
 import synod.model.internal.Query;
 import synod.model.request.Operation;
 import synod.model.request.Outcome;
+import synod.node.status.NodeStatus;
 import synod.server.MemoryBudget;
 import synod.server.Receiver;
 import synod.server.SharedResources;
@@ -24,9 +28,12 @@ import synod.storage.backup.BackupWriter;
 
 /**
  * Streams a backup of the whole store: the same file as {@code GET /v1/snapshot}. It contains every
- * write that was acknowledged before the call. Confined to the event loop.
+ * write that was acknowledged before the call. As in etcd, a member without a leader sends the data
+ * that it has, which is the first step of a disaster recovery. Confined to the event loop.
  */
 final class SnapshotCall implements Requests<SnapshotRequest>, Receiver<SnapshotResponse> {
+  private static final Log LOG = Log.of(SnapshotCall.class);
+
   private final SharedResources resources;
   private final Backups backups;
   private final ResponseHeader header;
@@ -45,16 +52,36 @@ final class SnapshotCall implements Requests<SnapshotRequest>, Receiver<Snapshot
   public CompletionStage<Void> take(SnapshotRequest request) {
     Principal caller = call.principal();
     // A linearizable read ensures that this replica has applied all acknowledged writes.
+    // Without a leader the read times out, and the client must still be waiting then.
+    long millis =
+        Math.min(
+            call.timeout().toMillis() / 2 + 1,
+            resources.services().config().timing().requestTimeout().toMillis());
+    Duration timeout = Duration.ofMillis(millis);
     return resources
         .gateway()
-        .submit(caller, new Operation.LinearizableRead(new Query.Revisions()), null, call.timeout())
+        .submit(caller, new Operation.LinearizableRead(new Query.Revisions()), null, timeout)
         .thenComposeAsync(
-            outcome -> {
-              Outcomes.answer(outcome);
-              long slot = ((Outcome.Answered) outcome).appliedSlot();
-              return backups.send(slot, access -> judge(access, caller), this::response, this);
-            },
+            outcome ->
+                backups.send(slot(outcome), access -> judge(access, caller), this::response, this),
             resources.loop());
+  }
+
+  /** Returns the slot that the backup must contain. */
+  private long slot(Outcome read) {
+    NodeStatus.View view = resources.services().status().view();
+    if (read instanceof Outcome.Refused refused
+        && refused.reason() == Reason.UNAVAILABLE
+        && !view.leadership().isHeard()
+        && view.membership() != NodeStatus.Membership.REMOVED) {
+      LOG.warn(
+          "there is no leader, so the snapshot for {} may lack writes after revision {}",
+          call.client(),
+          view.revision());
+      return view.appliedSlot();
+    }
+    Outcomes.answer(read);
+    return ((Outcome.Answered) read).appliedSlot();
   }
 
   private static Verdict judge(AccessControl access, Principal caller) {

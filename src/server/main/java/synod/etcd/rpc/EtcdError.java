@@ -20,6 +20,7 @@ public final class EtcdError extends RuntimeException {
   public enum Code {
     UNKNOWN(2, 500),
     INVALID_ARGUMENT(3, 400),
+    DEADLINE_EXCEEDED(4, 504),
     NOT_FOUND(5, 404),
     PERMISSION_DENIED(7, 403),
     RESOURCE_EXHAUSTED(8, 429),

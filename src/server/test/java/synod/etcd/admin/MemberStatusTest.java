@@ -69,6 +69,12 @@ class MemberStatusTest {
   }
 
   @Test
+  void aMemberWithoutALeaderReportsAnError() throws Exception {
+    node.status.update(view -> view.withLearner(view.leader(), false, 0, 0, 0));
+    assertThat(status()).contains("\"errors\":[\"etcdserver: no leader\"]");
+  }
+
+  @Test
   void aMemberThatHasFailedSaysWhy() throws Exception {
     node.status.confirmCurrent(false);
     assertThat(statusCode()).isEqualTo(Status.Code.UNAVAILABLE);
