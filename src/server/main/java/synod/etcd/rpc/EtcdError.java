@@ -1,6 +1,7 @@
 package synod.etcd.rpc;
 
 import static java.util.Objects.requireNonNull;
+
 import synod.concurrent.Causes;
 import synod.log.Log;
 import synod.model.internal.AccessControl;
