@@ -33,12 +33,17 @@ final class EntryApplier {
    */
   private static final long HEAP_PER_RESULT_BYTE = 7;
 
-  /**
-   * Base number of compacted changes that each log entry deletes from the history. An entry deletes
-   * two more for each key that it may put (one for the put and one for a later delete), so that
-   * cleanup cannot fall behind.
-   */
+  /** Number of compacted changes that an entry without writes deletes from the history. */
   private static final int SWEEP_PER_ENTRY = 128;
+
+  /**
+   * Entries with small writes delete compacted changes only once in this many revisions. Deleting
+   * reads the store, so the entries in between can be applied without blocking.
+   */
+  private static final int REVISIONS_PER_SWEEP = 128;
+
+  /** The maximum number of steps in a transaction that counts as a small write. */
+  private static final int SMALL_TRANSACTION = 2;
 
   /**
    * Additional number of compacted changes that a {@link Command.Tick} deletes, so that cleanup
@@ -99,10 +104,11 @@ final class EntryApplier {
   void apply(long slot, byte[] entry, Results results) {
     EntryCodec.Contents contents = EntryCodec.decode(entry);
     logTime = advance(logTime, contents.timestampMillis());
-    if (keys.isSweeping()) {
+    long sweepLimit = sweepLimit(contents);
+    if (sweepLimit > 0) {
       // Delete compacted history before running the commands, so that the view published after a
       // compaction still contains the data that the commands read.
-      keys.sweep(sweepLimit(contents));
+      keys.sweep(sweepLimit);
     }
     sessions.beginEntry(logTime);
     long opening = restores.sessionNumber(slot);
@@ -135,14 +141,18 @@ final class EntryApplier {
     long bytes = 0;
     long operations = entries.size();
     long time = logTime;
+    long commands = 0;
     for (byte[] entry : entries) {
       bytes += entry.length;
-      if (bytes > QUICK_BYTES || operations > QUICK_OPERATIONS || keys.isSweeping()) {
+      if (bytes > QUICK_BYTES || operations > QUICK_OPERATIONS) {
         return false;
       } else if (EntryCodec.isNoOp(entry)) {
         continue;
       }
       EntryCodec.Contents contents = EntryCodec.decode(entry);
+      if (sweepLimit(contents) > 0) {
+        return false;
+      }
       time = advance(time, contents.timestampMillis());
       for (CommandCodec.Batch batch : contents.batches()) {
         for (SessionCommand sent : batch.commands()) {
@@ -152,10 +162,12 @@ final class EntryApplier {
             return false;
           }
           operations += operations(sent.command().bare());
+          commands++;
         }
       }
     }
     return operations <= QUICK_OPERATIONS
+        && !(keys.isSweeping() && sweepsDue(commands) > 0)
         && leases.nextEnd() >= time
         && sessions.needsNoReads(time);
   }
@@ -174,19 +186,40 @@ final class EntryApplier {
     return Math.max(logTime, Math.min(proposed, logTime + LogClock.MAX_STEP_MILLIS));
   }
 
-  private static long sweepLimit(EntryCodec.Contents entry) {
-    long limit = SWEEP_PER_ENTRY;
+  /**
+   * Returns the number of compacted changes that an entry deletes.
+   *
+   * <p>Cleanup must keep pace with the writes, so two changes are deleted for each key that may be
+   * put: one for the put, and one for a later delete.
+   */
+  private long sweepLimit(EntryCodec.Contents entry) {
+    if (!keys.isSweeping()) {
+      return 0;
+    }
+    long limit = 0;
+    long writes = 0;
     for (CommandCodec.Batch batch : entry.batches()) {
       for (SessionCommand sent : batch.commands()) {
         Command command = sent.command().bare();
         if (command instanceof Command.Transact transact) {
-          limit += 2L * transact.transaction().size();
-        } else {
-          limit += command instanceof Command.Tick ? SWEEP_PER_TICK : 2;
+          int steps = transact.transaction().size() - transact.transaction().comparisons().size();
+          limit += steps > SMALL_TRANSACTION ? 2L * steps : 0;
+          writes++;
+        } else if (command instanceof Command.Put || command instanceof Command.Delete) {
+          writes++;
+        } else if (command instanceof Command.Tick) {
+          limit += SWEEP_PER_TICK;
         }
       }
     }
-    return limit;
+    return limit
+        + (writes == 0 ? SWEEP_PER_ENTRY : 0)
+        + sweepsDue(writes) * REVISIONS_PER_SWEEP * 2 * SMALL_TRANSACTION;
+  }
+
+  /** The number of sweeps that are due if each of the next writes creates a revision. */
+  private long sweepsDue(long writes) {
+    return (keys.revision() % REVISIONS_PER_SWEEP + writes) / REVISIONS_PER_SWEEP;
   }
 
   /**

@@ -135,6 +135,33 @@ class QuickEntriesTest {
   }
 
   @Test
+  void putsStayQuickAfterACompactionAndDeleteHistoryFasterThanTheyAddToIt() {
+    Replica replica = replica();
+    SessionId session = replica.open(60_000);
+    int sequence = 0;
+    while (++sequence <= 2_000) {
+      replica.apply(sent(session, sequence, sequence - 1, put("k", "old")));
+    }
+    replica.apply(sent(session, sequence, sequence - 1, new Command.Compact(2_000)));
+
+    int slow = 0;
+    for (int i = 0; i < 1_000; i++) {
+      sequence++;
+      List<byte[]> next =
+          List.of(entry(replica.time, sent(session, sequence, sequence - 1, put("k", "new"))));
+      int before = reads;
+      boolean isQuick = replica.machine.isQuick(next);
+      replica.machine.apply(replica.machine.applied() + 1, next);
+      assertThat(isQuick).isEqualTo(reads == before);
+      slow += isQuick ? 0 : 1;
+    }
+
+    assertThat(slow).isBetween(1, 10);
+    assertThat(replica.machine.isSweeping()).isFalse();
+    assertThat(replica.isSound(1 << 20)).isTrue();
+  }
+
+  @Test
   void largeEntriesRetriesAndABackloggedStoreAreNotQuick() {
     Replica replica = replica();
     SessionId session = replica.open(60_000);

@@ -51,9 +51,9 @@ public final class LearnerActor extends RoleActor {
 
   /**
    * Number of bytes verified per scrub step. The learner applies no entries during a step, which
-   * takes about a millisecond if the records are small.
+   * takes a few milliseconds.
    */
-  private static final long SCRUB_BYTES = 128 << 10;
+  private static final long SCRUB_BYTES = 512 << 10;
 
   private final LocalRoles roles;
   private final Participation participation;

@@ -58,7 +58,7 @@ public final class HousekeepingActor extends AbstractBehavior<HousekeepingActor.
   static final Duration INTERVAL = Duration.ofSeconds(1);
 
   /** Number of scrub steps per interval; together they read about 1 MiB. */
-  private static final int SCRUB_STEPS = 8;
+  private static final int SCRUB_STEPS = 2;
 
   /**
    * After a step of deleting compacted history, the next step waits this many times as long as the

@@ -12,6 +12,9 @@ import java.util.Optional;
  * <p>A scrub is local to a replica and does not affect the replicated state.
  */
 public final class Scrub {
+  /** Reading a record takes about as long as reading this many more bytes. */
+  private static final int RECORD_COST_BYTES = 1 << 10;
+
   private final OrderedStore store;
 
   /**
@@ -34,8 +37,8 @@ public final class Scrub {
   }
 
   /**
-   * Scans approximately {@code maxBytes} more bytes, and at least one record. All changes must be
-   * committed.
+   * Scans approximately {@code maxBytes} more bytes, and at least one record. A record counts as 1
+   * KiB more than its size. All changes must be committed.
    *
    * @param sum the expected checksum of all records, as computed from the changes
    * @return empty while the scrub is in progress; otherwise whether the records are intact
@@ -55,7 +58,7 @@ public final class Scrub {
           position = cursor.key();
           byte[] value = cursor.value();
           counted += RecordHash.of(position, value);
-          bytes += position.length + value.length;
+          bytes += RECORD_COST_BYTES + position.length + value.length;
         }
       }
       position = end;

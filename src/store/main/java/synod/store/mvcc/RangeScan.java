@@ -64,9 +64,17 @@ public final class RangeScan implements Iterable<KeyVersion> {
   /** The number of keys in the range, regardless of the limit and the revision bounds. */
   public long count() {
     if (count < 0) {
-      count = index.count(from, to, moment.completed(), latest -> keys.existed(latest, moment));
+      count =
+          selection.range().isOneKey()
+              ? countOne()
+              : index.count(from, to, moment.completed(), latest -> keys.existed(latest, moment));
     }
     return count;
+  }
+
+  private long countOne() {
+    KeyVersion latest = index.get(from);
+    return latest != null && keys.existed(latest, moment) ? 1 : 0;
   }
 
   /** Whether the limit excludes any key; always false if only the count is selected. */
