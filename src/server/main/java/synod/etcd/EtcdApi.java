@@ -2,8 +2,10 @@ package synod.etcd;
 
 import io.netty.util.AsciiString;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import synod.etcd.admin.AutoPromotion;
@@ -33,7 +35,18 @@ import synod.server.net.Listener.Service;
 /** The etcd API: gRPC, JSON and the probes. Confined to the event loop. */
 public final class EtcdApi {
   private static final AsciiString GRPC_TIMEOUT = AsciiString.cached("grpc-timeout");
-  private static final Pattern TIMEOUT = Pattern.compile("([0-9]{1,8})([HMSmun])");
+
+  /** The letters that end a timeout of gRPC, and the units that they stand for. */
+  private static final String UNIT_LETTERS = "HMSmun";
+
+  private static final List<TimeUnit> UNITS =
+      List.of(
+          TimeUnit.HOURS,
+          TimeUnit.MINUTES,
+          TimeUnit.SECONDS,
+          TimeUnit.MILLISECONDS,
+          TimeUnit.MICROSECONDS,
+          TimeUnit.NANOSECONDS);
 
   /** Matches the version prefix of a JSON path. Patroni and other clients still use /v3beta. */
   private static final Pattern JSON_PATH = Pattern.compile("/v3(?:beta)?/(.*)");
@@ -157,20 +170,17 @@ public final class EtcdApi {
   private Duration timeout(Exchange exchange) {
     NodeConfig.Timing timing = services.config().timing();
     String wanted = exchange.header(GRPC_TIMEOUT);
-    Matcher matcher = wanted == null ? null : TIMEOUT.matcher(wanted);
-    if (matcher == null || !matcher.matches()) {
+    if (wanted == null || wanted.length() < 2) {
       return timing.requestTimeout();
     }
-    long number = Long.parseLong(matcher.group(1));
-    Duration timeout =
-        switch (matcher.group(2)) {
-          case "H" -> Duration.ofHours(number);
-          case "M" -> Duration.ofMinutes(number);
-          case "S" -> Duration.ofSeconds(number);
-          case "m" -> Duration.ofMillis(number);
-          case "u" -> Duration.ofNanos(1_000 * number);
-          default -> Duration.ofNanos(number);
-        };
+    int digits = wanted.length() - 1;
+    Duration timeout;
+    try {
+      TimeUnit unit = UNITS.get(UNIT_LETTERS.indexOf(wanted.charAt(digits)));
+      timeout = Duration.ofNanos(unit.toNanos(Long.parseUnsignedLong(wanted, 0, digits, 10)));
+    } catch (NumberFormatException | IndexOutOfBoundsException malformed) {
+      return timing.requestTimeout();
+    }
     Duration least = Duration.ofMillis(1);
     return timeout.compareTo(timing.requestTimeoutMax()) > 0
         ? timing.requestTimeoutMax()
