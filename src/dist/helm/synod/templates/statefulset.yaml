@@ -66,6 +66,7 @@ spec:
             - --cert-file=/etc/synod/server/tls.crt
             - --key-file=/etc/synod/server/tls.key
             - --peer-client-cert-auth
+            - --peer-skip-client-san-verification # All pods share one certificate, and a new pod's DNS records appear late.
             - --peer-trusted-ca-file=/etc/synod/peer/ca.crt
             - --peer-cert-file=/etc/synod/peer/tls.crt
             - --peer-key-file=/etc/synod/peer/tls.key

@@ -124,7 +124,7 @@ final class AkkaConnection extends ByteToMessageDecoder {
     port.identified(peer);
     target.open().add(peer);
     int maxQueuedBytes = target.maxFrameBytes() + target.maxFrameBytes() / 4;
-    ChannelFuture connected = port.connect(target.address(), maxQueuedBytes, new Discard());
+    ChannelFuture connected = port.connectLocally(target.address(), maxQueuedBytes, new Discard());
     Channel local = connected.channel();
     connected.addListener(done -> local.flush());
     local.closeFuture().addListener(closed -> peer.close());

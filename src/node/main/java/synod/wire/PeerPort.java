@@ -24,6 +24,8 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Function;
+import javax.net.ssl.SSLEngine;
 import org.jspecify.annotations.Nullable;
 import synod.log.Log;
 
@@ -88,7 +90,11 @@ public final class PeerPort {
                 new ChannelInitializer<>() {
                   @Override
                   protected void initChannel(Channel connection) {
-                    secure(connection, address, false);
+                    InetSocketAddress peer = (InetSocketAddress) connection.remoteAddress();
+                    secure(
+                        connection,
+                        tls ->
+                            tls.engine(peer.getAddress().getHostAddress(), peer.getPort(), false));
                     connection.pipeline().addLast(new Detector(channels));
                     awaitIdentification(connection);
                   }
@@ -137,6 +143,24 @@ public final class PeerPort {
    *     queue has shrunk by half
    */
   ChannelFuture connect(InetSocketAddress address, int maxQueuedBytes, ChannelHandler... handlers) {
+    return connect(
+        address,
+        tls -> tls.engine(address.getHostString(), address.getPort(), true),
+        maxQueuedBytes,
+        handlers);
+  }
+
+  /** Opens a connection to this node's own Akka listener. */
+  ChannelFuture connectLocally(
+      InetSocketAddress address, int maxQueuedBytes, ChannelHandler handler) {
+    return connect(address, tls -> tls.localEngine(true), maxQueuedBytes, handler);
+  }
+
+  private ChannelFuture connect(
+      InetSocketAddress address,
+      Function<Encryption, SSLEngine> engine,
+      int maxQueuedBytes,
+      ChannelHandler... handlers) {
     return new Bootstrap()
         .group(loop)
         .channel(NioSocketChannel.class)
@@ -149,7 +173,7 @@ public final class PeerPort {
             new ChannelInitializer<>() {
               @Override
               protected void initChannel(Channel connection) {
-                secure(connection, address, true);
+                secure(connection, engine);
                 connection.pipeline().addLast(handlers);
               }
             })
@@ -160,12 +184,12 @@ public final class PeerPort {
     return loop;
   }
 
-  private void secure(Channel connection, InetSocketAddress address, boolean isClient) {
+  private void secure(Channel connection, Function<Encryption, SSLEngine> engine) {
     encryption.ifPresent(
-        tls -> {
-          var engine = tls.engine(address.getHostString(), address.getPort(), isClient);
-          connection.pipeline().addLast(new SslHandler(engine, handshakes), new PeerCheck(tls));
-        });
+        tls ->
+            connection
+                .pipeline()
+                .addLast(new SslHandler(engine.apply(tls), handshakes), new PeerCheck(tls)));
   }
 
   /**

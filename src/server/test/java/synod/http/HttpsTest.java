@@ -11,6 +11,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.cert.Certificate;
+import java.util.Optional;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLHandshakeException;
 import javax.net.ssl.SSLSocket;
@@ -23,6 +24,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import synod.node.config.NodeConfig;
 import synod.node.security.TestCredentials;
 import synod.node.security.Tls;
+import synod.node.security.TlsSettings.Identity;
 import synod.testkit.Certificates;
 
 /** TLS on the client ports, including certificate files that change while the server runs. */
@@ -65,7 +67,8 @@ class HttpsTest {
   }
 
   private static SSLContext user(Certificates issuer, String name) throws IOException {
-    return Tls.read(issuer.certificate(name), issuer.key(name), issuer.ca()).client();
+    return Tls.trusting(
+        issuer.ca(), Optional.of(new Identity(issuer.certificate(name), issuer.key(name))));
   }
 
   private static void assertRefused(SSLContext client, int port) {
@@ -121,7 +124,8 @@ class HttpsTest {
         Files.writeString(
             directory.resolve("both.crt"),
             Files.readString(lab.ca()) + Files.readString(next.ca()));
-    SSLContext bob = Tls.read(next.certificate("bob"), next.key("bob"), both).client();
+    SSLContext bob =
+        Tls.trusting(both, Optional.of(new Identity(next.certificate("bob"), next.key("bob"))));
     NodeConfig.Security security =
         security(lab, "require-certificate = on, ca = \"" + clients + "\"");
     try (ServerFixture server = serve(security);

@@ -76,6 +76,8 @@ public final class TlsFlags {
     values.put(PEERS + "key", required("peer-key-file", reason));
     values.put(PEERS + "ca", required("peer-trusted-ca-file", reason));
     values.put(PEERS + "peers", "ca");
+    boolean skipsIncoming = flags.isOn("peer-skip-client-san-verification");
+    values.put(PEERS + "check-addresses", skipsIncoming ? "outgoing" : "both");
     if (anyOf("peer-client-cert-file", "peer-client-key-file")) {
       reason = "a separate client certificate for peers needs";
       values.put(PEERS + "client-certificate", required("peer-client-cert-file", reason));
@@ -146,11 +148,6 @@ public final class TlsFlags {
     }
     if (peersUseTls() && peersAreAnonymous()) {
       warnings.add("With --peer-auto-tls, anyone who can reach the peer URL can act as a member.");
-    } else if (peersUseTls()
-        && !anyOf("peer-cert-allowed-cn", "peer-cert-allowed-hostname")
-        && !flags.isOn("peer-skip-client-san-verification")) {
-      warnings.add(
-          "Unlike etcd, Synod does not compare a peer's certificate with its address, so any node certificate of --peer-trusted-ca-file can act as a member. Set --peer-cert-allowed-cn or --peer-cert-allowed-hostname, or accept this with --peer-skip-client-san-verification.");
     } else if (!peersUseTls() && (anyOf("peer-cert-file") || flags.isOn("peer-auto-tls"))) {
       warnings.add("Members communicate without TLS, because the peer URLs start with http.");
     }

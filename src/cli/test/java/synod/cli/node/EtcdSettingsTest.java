@@ -158,11 +158,19 @@ class EtcdSettingsTest {
   }
 
   @Test
-  void peersThatOnlyTheCaRestrictsGetAWarning() {
-    assertThat(new EtcdSettings(flags(Map.of(), "--listen-peer-urls=https://a:1")).warnings())
-        .singleElement()
-        .asString()
-        .contains("does not compare a peer's certificate with its address");
+  void addressesOfPeersAreCheckedAsInEtcd() {
+    for (boolean skips : List.of(false, true)) {
+      EtcdFlags flags =
+          flags(
+              Map.of(),
+              "--listen-peer-urls=https://a:1",
+              "--peer-cert-file=a.crt",
+              "--peer-key-file=a.key",
+              "--peer-trusted-ca-file=ca.crt",
+              "--peer-skip-client-san-verification=" + skips);
+      assertThat(new EtcdSettings(flags).config().getString("synod.security.tls.check-addresses"))
+          .isEqualTo(skips ? "outgoing" : "both");
+    }
   }
 
   @Test

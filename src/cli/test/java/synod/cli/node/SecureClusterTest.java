@@ -89,6 +89,7 @@ class SecureClusterTest {
             "n1=127.0.0.1",
             "n2=127.0.0.1",
             "old=127.0.0.1",
+            "far=10.0.0.9",
             "--user",
             "ann");
     strangers = Certificates.make(directory.resolve("strangers"), "n4=127.0.0.1");
@@ -97,7 +98,7 @@ class SecureClusterTest {
     writeToken = secret("write.token", "write-0123456789abcdef");
     secret("tokens", "read read-0123456789abcdef\nwrite write-0123456789abcdef\n");
     clusterFile = Files.writeString(directory.resolve("cluster.conf"), cluster());
-    first = start("n1", lab.settings());
+    first = start("n1", lab.settings() + "synod.security.tls.check-addresses = both\n");
     nodes = first.services().config().nodes();
     assertThat(first.awaitReady()).isTrue();
   }
@@ -209,6 +210,7 @@ class SecureClusterTest {
     assertThat(isLetIn(null, "", TIMEOUT)).isFalse();
     assertThat(isLetIn(strangers, "n4", TIMEOUT)).isFalse();
     assertThat(isLetIn(lab, "old", TIMEOUT)).isFalse();
+    assertThat(isLetIn(lab, "far", TIMEOUT)).as("a certificate for another address").isFalse();
     assertThat(isLetIn(lab, "ann", TIMEOUT)).as("a user's certificate").isFalse();
   }
 

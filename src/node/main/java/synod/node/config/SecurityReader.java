@@ -17,6 +17,7 @@ import synod.node.security.ClientTls;
 import synod.node.security.LocalAccess;
 import synod.node.security.Tls;
 import synod.node.security.TlsSettings;
+import synod.node.security.TlsSettings.AddressCheck;
 import synod.node.security.TlsSettings.Identity;
 import synod.node.security.TlsSettings.Peers;
 
@@ -36,6 +37,7 @@ final class SecurityReader {
   private static final String NODE = "{node}";
 
   private static final Pattern PEERS = Pattern.compile("shared-name|ca|anyone");
+  private static final Pattern ADDRESSES = Pattern.compile("both|outgoing|off");
   private static final Pattern ANY_OR_NOTHING = Pattern.compile(".*");
 
   /**
@@ -150,6 +152,14 @@ final class SecurityReader {
     };
   }
 
+  private AddressCheck addressCheck() {
+    return switch (settings.text(TLS + ".check-addresses", ADDRESSES, "both, outgoing or off")) {
+      case "both" -> AddressCheck.BOTH;
+      case "off" -> AddressCheck.OFF;
+      default -> AddressCheck.OUTGOING;
+    };
+  }
+
   /** Reads the two lists of names below the given path. */
   static AllowedNames allowedNames(Settings settings, String path) {
     return new AllowedNames(
@@ -161,6 +171,7 @@ final class SecurityReader {
     Optional<Path> clientKey = path(tlsFile("client-key"));
     Optional<Path> crl = path(tlsFile("crl"));
     AllowedNames names = allowedNames(settings, TLS);
+    AddressCheck addresses = addressCheck();
     if (clientCertificate.isPresent() != clientKey.isPresent()) {
       settings.problem(TLS, "needs both client-certificate and client-key");
       return Optional.empty();
@@ -181,6 +192,7 @@ final class SecurityReader {
                   Path.of(files.get(2)),
                   crl,
                   peers,
+                  addresses,
                   names,
                   keyMayBeOpen)));
     } catch (IOException e) {

@@ -7,6 +7,7 @@ import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
+import java.util.stream.Stream;
 import javax.naming.NamingException;
 import javax.naming.directory.Attribute;
 import javax.naming.ldap.LdapName;
@@ -33,8 +34,7 @@ public record AllowedNames(List<String> commonNames, List<String> hosts) {
       throw new CertificateException(
           "the common name of " + subject + " is not one of " + commonNames);
     }
-    Collection<List<?>> names = certificate.getSubjectAlternativeNames();
-    if (!hosts.isEmpty() && (names == null || names.stream().noneMatch(this::isAllowed))) {
+    if (!hosts.isEmpty() && !isValidForAny(certificate, hosts)) {
       throw new CertificateException(
           "the certificate of " + subject + " is not valid for any of " + hosts);
     }
@@ -59,12 +59,31 @@ public record AllowedNames(List<String> commonNames, List<String> hosts) {
     }
   }
 
-  private boolean isAllowed(List<?> alternativeName) {
+  /** The host names and IP addresses for which a certificate was issued. */
+  static List<String> hostsOf(X509Certificate certificate) throws CertificateException {
+    return alternativeNames(certificate)
+        .filter(name -> name.get(0).equals(DNS_NAME) || name.get(0).equals(IP_ADDRESS))
+        .map(name -> name.get(1).toString())
+        .toList();
+  }
+
+  static boolean isValidForAny(X509Certificate certificate, List<String> hosts)
+      throws CertificateException {
+    return alternativeNames(certificate).anyMatch(name -> matches(name, hosts));
+  }
+
+  private static Stream<List<?>> alternativeNames(X509Certificate certificate)
+      throws CertificateException {
+    Collection<List<?>> names = certificate.getSubjectAlternativeNames();
+    return names == null ? Stream.empty() : names.stream();
+  }
+
+  private static boolean matches(List<?> alternativeName, List<String> hosts) {
     String name = alternativeName.get(1).toString().toLowerCase(Locale.ROOT);
     return switch ((Integer) alternativeName.get(0)) {
       case DNS_NAME ->
           hosts.stream()
-              .map(host -> host.toLowerCase(Locale.ROOT))
+              .map(host -> host.toLowerCase(Locale.ROOT).replaceFirst("\\.$", ""))
               .anyMatch(host -> name.equals(host) || name.equals(host.replaceFirst("^[^.]+", "*")));
       case IP_ADDRESS ->
           hosts.stream()

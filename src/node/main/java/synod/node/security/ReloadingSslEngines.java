@@ -27,9 +27,10 @@ public final class ReloadingSslEngines implements SSLEngineProvider {
     tls = new Tls(TlsSettings.ofAkka(system.settings().config()));
   }
 
+  /** Akka listens only on loopback, behind the peer port, which has checked the peer's address. */
   @Override
   public SSLEngine createServerSSLEngine(String hostname, int port) {
-    return latest().engine(hostname, port, false);
+    return latest().localEngine(false);
   }
 
   @Override

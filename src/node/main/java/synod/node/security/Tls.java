@@ -13,6 +13,8 @@ import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
@@ -21,9 +23,10 @@ import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLSession;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
-import javax.net.ssl.X509TrustManager;
+import javax.net.ssl.X509ExtendedTrustManager;
 import org.jspecify.annotations.Nullable;
 import scala.Option;
+import synod.node.security.TlsSettings.AddressCheck;
 import synod.node.security.TlsSettings.Identity;
 import synod.node.security.TlsSettings.Peers;
 import synod.wire.Encryption;
@@ -56,6 +59,7 @@ public final class Tls implements Encryption {
   private record Contexts(SSLContext server, SSLContext client) {}
 
   private final TlsSettings settings;
+  private final Set<String> peerHosts = ConcurrentHashMap.newKeySet();
   private final Reloadable<Contents> contents;
 
   /** Replaced whenever the files change, so that earlier TLS sessions cannot be resumed. */
@@ -69,7 +73,7 @@ public final class Tls implements Encryption {
   public Tls(TlsSettings settings) throws IOException {
     this.settings = settings;
     contents = new Reloadable<>(settings.own().certificate(), () -> load(settings));
-    contexts = contexts(settings, contents.get());
+    contexts = contexts(contents.get());
   }
 
   /**
@@ -88,6 +92,7 @@ public final class Tls implements Encryption {
             ca,
             Optional.empty(),
             Peers.SHARED_NAME,
+            AddressCheck.OUTGOING,
             AllowedNames.ANY,
             false));
   }
@@ -101,7 +106,7 @@ public final class Tls implements Encryption {
   public synchronized boolean renew() throws IOException {
     boolean isNew = contents.renew();
     if (isNew) {
-      contexts = contexts(settings, contents.get());
+      contexts = contexts(contents.get());
     }
     return isNew;
   }
@@ -146,11 +151,17 @@ public final class Tls implements Encryption {
   }
 
   /**
-   * Returns a client context that trusts only the configured CAs and presents this node's
-   * certificate on request.
+   * Like {@link #trusting(Path)}, for a client that may have a certificate.
+   *
+   * @throws IOException if a file can't be used; the message names it and says why
    */
-  public SSLContext client() {
-    return contexts.client();
+  public static SSLContext trusting(Path ca, Optional<Identity> identity) throws IOException {
+    if (identity.isEmpty()) {
+      return trusting(ca);
+    }
+    // Like etcdctl, accept keys that others may read, such as the files of a Kubernetes Secret.
+    OwnCertificate own = PemFiles.own(identity.get().certificate(), identity.get().key(), true);
+    return context(new KeyManager[] {new ReloadingKeys(() -> own)}, PemFiles.cas(ca));
   }
 
   /**
@@ -164,8 +175,22 @@ public final class Tls implements Encryption {
   /** Creates an engine for one peer connection, on which both sides must present a certificate. */
   @Override
   public SSLEngine engine(String host, int port, boolean isClient) {
-    SSLEngine engine =
-        (isClient ? contexts.client() : contexts.server()).createSSLEngine(host, port);
+    if (isClient) {
+      peerHosts.add(host);
+    }
+    return configured(context(isClient).createSSLEngine(host, port), isClient);
+  }
+
+  @Override
+  public SSLEngine localEngine(boolean isClient) {
+    return configured(context(isClient).createSSLEngine(), isClient);
+  }
+
+  private SSLContext context(boolean isClient) {
+    return isClient ? contexts.client() : contexts.server();
+  }
+
+  private static SSLEngine configured(SSLEngine engine, boolean isClient) {
     engine.setUseClientMode(isClient);
     engine.setEnabledProtocols(new String[] {BETWEEN_NODES});
     engine.setEnabledCipherSuites(CIPHERS_BETWEEN_NODES.toArray(String[]::new));
@@ -239,7 +264,7 @@ public final class Tls implements Encryption {
     return settings.own().certificate().toAbsolutePath().toString();
   }
 
-  static X509TrustManager trust(List<X509Certificate> cas) {
+  static X509ExtendedTrustManager trust(List<X509Certificate> cas) {
     try {
       KeyStore trusted = KeyStore.getInstance("PKCS12");
       trusted.load(null, null);
@@ -249,17 +274,17 @@ public final class Tls implements Encryption {
       TrustManagerFactory trust =
           TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
       trust.init(trusted);
-      return (X509TrustManager) trust.getTrustManagers()[0];
+      return (X509ExtendedTrustManager) trust.getTrustManagers()[0];
     } catch (GeneralSecurityException | IOException e) {
       throw new IllegalStateException("this JVM does not support X.509 certificates", e);
     }
   }
 
-  private static Contexts contexts(TlsSettings settings, Contents contents) {
+  private Contexts contexts(Contents contents) {
     TrustManager trust =
         settings.peers() == Peers.ANYONE
             ? InsecureTrustManagerFactory.INSTANCE.getTrustManagers()[0]
-            : trust(contents.cas());
+            : new PeerAddresses(trust(contents.cas()), settings.addresses(), peerHosts);
     return new Contexts(
         context(new KeyManager[] {new ReloadingKeys(contents::own)}, trust),
         context(new KeyManager[] {new ReloadingKeys(contents::client)}, trust));

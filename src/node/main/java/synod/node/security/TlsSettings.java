@@ -22,6 +22,7 @@ public record TlsSettings(
     Path ca,
     Optional<Path> crl,
     Peers peers,
+    AddressCheck addresses,
     AllowedNames names,
     boolean keyMayBeOpen) {
   private static final String AKKA = "akka.remote.artery.ssl.synod.";
@@ -42,6 +43,15 @@ public record TlsSettings(
     ANYONE
   }
 
+  /** On which connections a peer's certificate must match the peer's address. */
+  public enum AddressCheck {
+    OFF,
+    /** The certificate must be valid for the host to which this node connects. */
+    OUTGOING,
+    /** The certificate must also be valid for the address from which a peer connects. */
+    BOTH
+  }
+
   /** Returns these settings in the form in which {@link ReloadingSslEngines} receives them. */
   Map<String, Object> forAkka() {
     Map<String, Object> settings = new HashMap<>();
@@ -52,6 +62,7 @@ public record TlsSettings(
     settings.put(AKKA + "ca", ca.toAbsolutePath().toString());
     crl.ifPresent(file -> settings.put(AKKA + "crl", file.toAbsolutePath().toString()));
     settings.put(AKKA + "peers", peers.name());
+    settings.put(AKKA + "addresses", addresses.name());
     settings.put(AKKA + "common-names", names.commonNames());
     settings.put(AKKA + "hosts", names.hosts());
     settings.put(AKKA + "allow-open-key-file", keyMayBeOpen);
@@ -68,6 +79,7 @@ public record TlsSettings(
         Path.of(config.getString(AKKA + "ca")),
         Optional.of(AKKA + "crl").filter(config::hasPath).map(config::getString).map(Path::of),
         config.getEnum(Peers.class, AKKA + "peers"),
+        config.getEnum(AddressCheck.class, AKKA + "addresses"),
         new AllowedNames(
             config.getStringList(AKKA + "common-names"), config.getStringList(AKKA + "hosts")),
         config.getBoolean(AKKA + "allow-open-key-file"));

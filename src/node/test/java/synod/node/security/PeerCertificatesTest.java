@@ -15,6 +15,7 @@ import javax.net.ssl.SSLException;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import synod.node.security.TlsSettings.AddressCheck;
 import synod.node.security.TlsSettings.Identity;
 import synod.node.security.TlsSettings.Peers;
 import synod.testkit.Certificates;
@@ -32,6 +33,8 @@ class PeerCertificatesTest {
     lab.issue(
         "a", "RSA", "subjectAltName=DNS:a,IP:10.0.0.1\nextendedKeyUsage=serverAuth,clientAuth");
     lab.issue("b", "ED25519", "subjectAltName=DNS:*.b.lab\nextendedKeyUsage=serverAuth,clientAuth");
+    lab.issue("local", "ED25519", "subjectAltName=DNS:localhost,IP:fd00::1");
+    lab.issue("nameless", "ED25519", "extendedKeyUsage=serverAuth,clientAuth");
     lab.issue("server", "ED25519", "extendedKeyUsage=serverAuth");
   }
 
@@ -41,6 +44,16 @@ class PeerCertificatesTest {
 
   private static Tls node(Certificates files, String name, Peers peers, AllowedNames names)
       throws IOException {
+    return node(files, name, peers, names, AddressCheck.OFF);
+  }
+
+  private static Tls node(String name, AddressCheck addresses) throws IOException {
+    return node(lab, name, Peers.CA, AllowedNames.ANY, addresses);
+  }
+
+  private static Tls node(
+      Certificates files, String name, Peers peers, AllowedNames names, AddressCheck addresses)
+      throws IOException {
     return new Tls(
         new TlsSettings(
             identity(files, name),
@@ -48,6 +61,7 @@ class PeerCertificatesTest {
             files.ca(),
             Optional.empty(),
             peers,
+            addresses,
             names,
             false));
   }
@@ -58,8 +72,12 @@ class PeerCertificatesTest {
 
   /** Completes a handshake in memory, and lets each side check the other. */
   private static void connect(Tls from, Tls to) throws SSLException {
-    SSLEngine client = from.engine("peer", 1, true);
-    SSLEngine server = to.engine("peer", 1, false);
+    connect(from, "10.0.0.9", to, "peer");
+  }
+
+  private static void connect(Tls from, String source, Tls to, String host) throws SSLException {
+    SSLEngine client = from.engine(host, 1, true);
+    SSLEngine server = to.engine(source, 1, false);
     ByteBuffer up = ByteBuffer.allocate(1 << 16);
     ByteBuffer down = ByteBuffer.allocate(1 << 16);
     client.beginHandshake();
@@ -109,6 +127,7 @@ class PeerCertificatesTest {
                 lab.ca(),
                 Optional.empty(),
                 Peers.CA,
+                AddressCheck.OFF,
                 AllowedNames.ANY,
                 false));
     connect(separate, separate);
@@ -153,10 +172,31 @@ class PeerCertificatesTest {
                 lab.ca(),
                 Optional.of(lab.revoke("b")),
                 Peers.CA,
+                AddressCheck.OFF,
                 AllowedNames.ANY,
                 false));
     connect(node("a", Peers.CA), checking);
     assertThatThrownBy(() -> connect(node("b", Peers.CA), checking))
         .hasMessageEndingWith("is revoked");
+  }
+
+  @Test
+  void aCertificateMustBeValidForTheHostThatIsDialed() throws IOException {
+    Tls dialer = node("a", AddressCheck.OUTGOING);
+    connect(dialer, "10.0.0.9", node("a", AddressCheck.OUTGOING), "10.0.0.1");
+    connect(dialer, "10.0.0.9", node("b", AddressCheck.OUTGOING), "x.b.lab");
+    connect(dialer, "10.0.0.9", node("local", AddressCheck.OUTGOING), "[fd00::1]");
+    assertThatThrownBy(() -> connect(dialer, "10.0.0.9", node("b", AddressCheck.OFF), "a"))
+        .hasMessageContaining("CN=b is valid for [*.b.lab], but not for a");
+  }
+
+  @Test
+  void aCertificateMustBeValidForTheAddressFromWhichItConnects() throws IOException {
+    Tls strict = node("a", AddressCheck.BOTH);
+    connect(node("a", AddressCheck.OFF), "10.0.0.1", strict, "a");
+    connect(node("local", AddressCheck.OFF), "127.0.0.1", strict, "a");
+    connect(node("nameless", AddressCheck.OFF), "10.0.0.9", strict, "a");
+    assertThatThrownBy(() -> connect(node("local", AddressCheck.OFF), "10.0.0.9", strict, "a"))
+        .hasMessageContainingAll("but not for 10.0.0.9", "--peer-skip-client-san-verification");
   }
 }

@@ -25,6 +25,7 @@ import javax.net.ssl.SSLSession;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import synod.node.security.TlsSettings.AddressCheck;
 import synod.node.security.TlsSettings.Identity;
 import synod.node.security.TlsSettings.Peers;
 import synod.testkit.Certificates;
@@ -74,6 +75,7 @@ class TlsTest {
                 lab.ca(),
                 Optional.of(lab.revoke()),
                 Peers.CA,
+                AddressCheck.BOTH,
                 new AllowedNames(List.of("n1"), List.of("a", "b")),
                 true));
 
