@@ -190,9 +190,18 @@ public final class Formation {
             .sorted()
             .toList();
     if (!others.isEmpty()) {
+      boolean hasFormed =
+          heard.values().stream()
+              .anyMatch(report -> report.standing().isFormed() && !isOfSameOrigin(report));
       return text(
-          "this node %s, but %s; restore all nodes from the same backup",
-          origin(self), String.join(", ", others));
+          "this node %s, but %s; %s",
+          origin(self),
+          String.join(", ", others),
+          hasFormed
+              ? "their cluster is running, and restoring them would discard its newer writes."
+                  + " A single node needs no backup: replace it as a member that has lost its data"
+                  + " (docs/operations.md)"
+              : "restore all nodes from the same backup");
     }
     if (!acceptors.contains(node)) {
       return text("waiting for one of %s to report the cluster", others(name -> true));

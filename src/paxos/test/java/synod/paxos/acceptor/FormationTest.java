@@ -105,6 +105,18 @@ class FormationTest {
   }
 
   @Test
+  void aRestoredNodeDoesNotAdviseRestoringARunningCluster() {
+    Formation restored = new Formation("c", THREE, new Report(Standing.UNFORMED, null, "backup"));
+    restored.heard("a", NEW);
+    assertThat(restored.waitingFor()).contains("restore all nodes");
+
+    restored.heard("a", new Report(Standing.MEMBER, "id"));
+    assertThat(restored.waitingFor())
+        .contains("would discard its newer writes")
+        .doesNotContain("restore all nodes");
+  }
+
+  @Test
   void nobodyJoinsAFounderWithAnotherState() {
     Formation other = new Formation("b", THREE, NEW);
     other.heard("a", new Report(Standing.FORMING, "drawn", "backup"));
