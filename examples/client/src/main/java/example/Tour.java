@@ -1,11 +1,11 @@
 package example;
 
+import java.nio.file.Path;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CountDownLatch;
-import javax.net.ssl.SSLContext;
 import synod.client.RangeQuery;
 import synod.client.ReadOptions;
 import synod.client.SynodClient;
@@ -175,7 +175,7 @@ public final class Tour {
         .thenApply(written -> client.get("copy").await().text().orElseThrow());
   }
 
-  static ClientSettings secured(SSLContext trust, String token) {
-    return ClientSettings.builder().address("10.0.0.1:8080").tls(trust).token(token).build();
+  static ClientSettings secured(Path ca, String token) {
+    return ClientSettings.builder().address("10.0.0.1:8080").tls(ca).token(token).build();
   }
 }

@@ -4,19 +4,10 @@ import akka.actor.AbstractExtensionId;
 import akka.actor.ExtendedActorSystem;
 import akka.actor.Extension;
 import com.typesafe.config.Config;
-import java.io.IOException;
-import java.io.InputStream;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.GeneralSecurityException;
-import java.security.KeyStore;
-import java.security.cert.Certificate;
-import java.security.cert.CertificateFactory;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import javax.net.ssl.SSLContext;
-import javax.net.ssl.TrustManagerFactory;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import synod.client.SynodClient;
@@ -35,7 +26,8 @@ final class LeaseClients implements Extension {
     }
   }
 
-  private record Store(List<String> nodes, String token, String ca) {}
+  private record Store(
+      List<String> nodes, String token, String ca, String certificate, String key) {}
 
   private final ExtendedActorSystem system;
   private final Map<Store, SynodClient> clients = new ConcurrentHashMap<>();
@@ -53,7 +45,12 @@ final class LeaseClients implements Extension {
    */
   SynodClient client(Config config, String key) {
     return clients.computeIfAbsent(
-        new Store(config.getStringList("nodes"), config.getString("token"), config.getString("ca")),
+        new Store(
+            config.getStringList("nodes"),
+            config.getString("token"),
+            config.getString("ca"),
+            config.getString("client-certificate"),
+            config.getString("client-key")),
         store -> connect(store, key));
   }
 
@@ -68,9 +65,7 @@ final class LeaseClients implements Extension {
     if (!store.token().isEmpty()) {
       settings.token(store.token());
     }
-    if (!store.ca().isEmpty()) {
-      settings.tls(trusting(Path.of(store.ca())));
-    }
+    addTls(settings, store);
     SynodClient client = SynodClient.connect(settings.build());
     system.registerOnTermination(client::closeAsync);
     // Send a test read, so that a misconfiguration is detected at startup rather than during a
@@ -86,23 +81,22 @@ final class LeaseClients implements Extension {
     return client;
   }
 
-  private static SSLContext trusting(Path ca) {
-    try (InputStream file = Files.newInputStream(ca)) {
-      KeyStore trusted = KeyStore.getInstance(KeyStore.getDefaultType());
-      trusted.load(null, null);
-      for (Certificate authority :
-          CertificateFactory.getInstance("X.509").generateCertificates(file)) {
-        trusted.setCertificateEntry("ca" + trusted.size(), authority);
-      }
-      TrustManagerFactory managers =
-          TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
-      managers.init(trusted);
-      SSLContext context = SSLContext.getInstance("TLS");
-      context.init(null, managers.getTrustManagers(), null);
-      return context;
-    } catch (IOException | GeneralSecurityException e) {
+  private static void addTls(ClientSettings.Builder settings, Store store) {
+    boolean hasIdentity = !store.certificate().isEmpty() || !store.key().isEmpty();
+    if (hasIdentity && List.of(store.ca(), store.certificate(), store.key()).contains("")) {
       throw new IllegalArgumentException(
-          "akka.coordination.lease.synod.ca, " + ca + ", can't be used: " + e, e);
+          "akka.coordination.lease.synod needs all of ca, client-certificate and client-key for a client certificate");
+    }
+    try {
+      if (hasIdentity) {
+        settings.tls(Path.of(store.ca()), Path.of(store.certificate()), Path.of(store.key()));
+      } else if (!store.ca().isEmpty()) {
+        settings.tls(Path.of(store.ca()));
+      }
+    } catch (IllegalArgumentException e) {
+      String names = hasIdentity ? "ca, client-certificate or client-key" : "ca";
+      throw new IllegalArgumentException(
+          "akka.coordination.lease.synod." + names + " can't be used: " + e.getMessage(), e);
     }
   }
 }

@@ -21,6 +21,7 @@ import synod.cli.local.LocalNode;
 import synod.cli.local.NodeLauncher;
 import synod.node.config.ConfigReader;
 import synod.node.config.Ports;
+import synod.node.security.LocalAccess;
 import synod.storage.file.DurableFiles;
 
 /**
@@ -179,9 +180,12 @@ public final class LocalMembers {
     arguments.addAll(words);
     arguments.addAll(List.of("--cluster", files.cluster().toString()));
     arguments.addAll(List.of("--wait", timeout.toSeconds() + "s"));
-    ConfigReader.localAccess(files.load())
-        .ca()
-        .ifPresent(ca -> arguments.addAll(List.of("--ca", ca.toString())));
+    LocalAccess access = ConfigReader.localAccess(files.load());
+    access.ca().ifPresent(ca -> arguments.addAll(List.of("--ca", ca.toString())));
+    access
+        .identity()
+        .ifPresent(
+            own -> arguments.addAll(List.of("--cert=" + own.certificate(), "--key=" + own.key())));
     ByteArrayOutputStream out = new ByteArrayOutputStream();
     StringWriter err = new StringWriter();
     int code =

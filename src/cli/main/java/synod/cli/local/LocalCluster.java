@@ -134,7 +134,9 @@ public final class LocalCluster {
     try {
       access =
           new LocalAccess(
-              configured.ca(), Optional.of(configured.tokensFile().orElse(files.createTokens())));
+              configured.ca(),
+              configured.identity(),
+              Optional.of(configured.tokensFile().orElse(files.createTokens())));
     } catch (IOException e) {
       throw new CommandFailedException("can't write " + files.tokens() + ": " + e, e);
     }

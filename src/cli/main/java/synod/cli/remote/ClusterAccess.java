@@ -26,6 +26,7 @@ import synod.node.config.ConfigReader;
 import synod.node.config.NodeConfig;
 import synod.node.security.SecretFile;
 import synod.node.security.Tls;
+import synod.node.security.TlsSettings.Identity;
 import synod.paxos.Role;
 
 /**
@@ -99,6 +100,22 @@ public final class ClusterAccess implements AutoCloseable {
       description = "Use TLS, and verify the nodes with this CA certificate (or set SYNOD_CA).")
   private @Nullable Path ca;
 
+  @Option(
+      names = "--cert",
+      order = 57,
+      paramLabel = "FILE",
+      defaultValue = "${env:SYNOD_CERT}",
+      description = "Present this client certificate; needs --key and --ca (or set SYNOD_CERT).")
+  private @Nullable Path certificate;
+
+  @Option(
+      names = "--key",
+      order = 58,
+      paramLabel = "FILE",
+      defaultValue = "${env:SYNOD_KEY}",
+      description = "The private key of the client certificate (or set SYNOD_KEY).")
+  private @Nullable Path key;
+
   private final KnownKeys knownKeys = new KnownKeys();
   private @Nullable HttpNodes nodes;
   private @Nullable SynodClient client;
@@ -163,13 +180,19 @@ public final class ClusterAccess implements AutoCloseable {
   }
 
   /**
-   * Returns a failure's message, and adds a hint if the likely cause is that the node requires TLS.
+   * Returns a failure's message, and adds a hint if the likely cause is that the node requires TLS
+   * or a client certificate.
    */
   String explain(RuntimeException failure) {
     String message = Causes.message(failure);
     boolean isBroken =
         message.contains("closed the connection") || message.contains("connection broke");
-    return isBroken && ca == null ? message + "; a node with TLS needs --ca" : message;
+    if (ca == null) {
+      return isBroken ? message + "; a node with TLS needs --ca" : message;
+    }
+    return (isBroken || message.contains("fatal alert")) && certificate == null
+        ? message + "; a node that requires a client certificate needs --cert and --key"
+        : message;
   }
 
   public KnownKeys knownKeys() {
@@ -275,11 +298,23 @@ public final class ClusterAccess implements AutoCloseable {
 
   /** The TLS context; empty for plain HTTP. */
   private Optional<SSLContext> trust() {
+    Optional<Identity> identity = identity();
     try {
-      return ca == null ? Optional.empty() : Optional.of(Tls.trusting(ca));
+      return ca == null ? Optional.empty() : Optional.of(Tls.trusting(ca, identity));
     } catch (IOException e) {
-      throw new UsageException("--ca: " + e.getMessage());
+      throw new UsageException(
+          (identity.isEmpty() ? "--ca: " : "--ca, --cert or --key: ") + e.getMessage());
     }
+  }
+
+  private Optional<Identity> identity() {
+    if (certificate == null && key == null) {
+      return Optional.empty();
+    }
+    if (certificate == null || key == null || ca == null) {
+      throw new UsageException("a client certificate needs all of --cert, --key and --ca");
+    }
+    return Optional.of(new Identity(certificate, key));
   }
 
   /**

@@ -134,7 +134,7 @@ public final class HttpNodes {
         } catch (SSLHandshakeException e) {
           // The request was never sent, so a retry is safe.
           unreachable++;
-          troubles.put(node, "is not trusted at " + node.url() + ": " + e.getMessage());
+          troubles.put(node, "failed the TLS handshake at " + node.url() + ": " + e.getMessage());
         } catch (IOException e) {
           troubles.put(
               node, e instanceof HttpTimeoutException ? "no answer" : "the connection broke");

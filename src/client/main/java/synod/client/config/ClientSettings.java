@@ -2,6 +2,7 @@ package synod.client.config;
 
 import java.net.URI;
 import java.net.URISyntaxException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -23,7 +24,8 @@ import javax.net.ssl.SSLContext;
  * @param findsNodes whether the client discovers the cluster's other nodes and follows membership
  *     changes. It must be able to reach each node at its {@code host} and {@code http-port} from
  *     {@code cluster.conf}
- * @param tls a context that trusts the CA of the nodes' certificates; empty for no TLS
+ * @param tls a context that trusts the CA of the nodes' certificates, and holds the client's
+ *     certificate if the nodes require one; empty for no TLS
  * @param token supplies the bearer token, if the nodes require one. Called when the client is
  *     created, and then once a second on a callback thread
  * @param user the user to log in as, instead of {@code token}. The client logs in again when the
@@ -205,6 +207,29 @@ public record ClientSettings(
     public Builder tls(SSLContext value) {
       tls = Optional.of(value);
       return this;
+    }
+
+    /**
+     * Enables TLS, without a client certificate. Reads the file now.
+     *
+     * @param ca a PEM file with the CA of the nodes' certificates
+     * @throws IllegalArgumentException if the file can't be used
+     */
+    public Builder tls(Path ca) {
+      return tls(PemContexts.trusting(ca));
+    }
+
+    /**
+     * Enables TLS with a client certificate. Reads the files now, and does not reload them.
+     *
+     * @param ca a PEM file with the CA of the nodes' certificates
+     * @param certificate a PEM file with the client's certificate and any intermediate CAs
+     * @param key a PEM file with an unencrypted RSA or EC key in PKCS #8 ({@code BEGIN PRIVATE
+     *     KEY})
+     * @throws IllegalArgumentException if a file can't be used
+     */
+    public Builder tls(Path ca, Path certificate, Path key) {
+      return tls(PemContexts.presenting(ca, certificate, key));
     }
 
     /** Sets a fixed bearer token. By default, the client sends no token. */

@@ -349,7 +349,11 @@ final class NodeConnection extends SimpleChannelInboundHandler<HttpObject> {
     } else if (cause instanceof ConnectException) {
       return "it can't be reached";
     } else if (cause instanceof SSLHandshakeException) {
-      return "its certificate is not trusted: " + cause.getMessage();
+      // The JDK reports an alert from the other side only in the message.
+      return String.valueOf(cause.getMessage()).contains("Received fatal alert")
+          ? "it refused the TLS handshake, and may require a valid client certificate: "
+              + cause.getMessage()
+          : "its certificate is not trusted: " + cause.getMessage();
     }
     return "the connection broke: " + cause.getMessage();
   }

@@ -31,6 +31,7 @@ final class SecurityReader {
   private static final String INSECURE = SECURITY + ".allow-insecure";
   private static final String TOKENS = SECURITY + ".tokens-file";
   private static final String OPERATOR_TOKENS = SECURITY + ".operator-tokens-file";
+  private static final String TOOLS = SECURITY + ".tools";
   static final String TLS = SECURITY + ".tls";
 
   /** Placeholder for the node's name in a path. */
@@ -70,6 +71,8 @@ final class SecurityReader {
     List<String> origins = settings.words(SECURITY + ".cors-origins");
     Duration userTokenTtl = settings.duration(SECURITY + ".user-token-ttl");
     boolean keyMayBeOpen = settings.flag(SECURITY + ".allow-open-key-files");
+    // Only tools use this certificate, but a node reports mistakes in all of its settings.
+    toolIdentity();
     Peers peers = peers();
     Optional<Tls> tls = tls(tlsFiles, peers, keyMayBeOpen);
     Optional<ClientTls> clientTls =
@@ -101,7 +104,18 @@ final class SecurityReader {
     boolean isSeparate = !text(ClientTlsReader.PATH + ".certificate").isEmpty();
     Optional<Path> ca = path(isSeparate ? file(ClientTlsReader.PATH + ".ca") : "");
     return new LocalAccess(
-        ca.or(() -> path(tlsFile("ca"))), path(text(TOKENS)).or(() -> path(text(OPERATOR_TOKENS))));
+        ca.or(() -> path(tlsFile("ca"))),
+        toolIdentity(),
+        path(text(TOKENS)).or(() -> path(text(OPERATOR_TOKENS))));
+  }
+
+  private Optional<Identity> toolIdentity() {
+    Optional<Path> certificate = path(text(TOOLS + ".certificate"));
+    Optional<Path> key = path(text(TOOLS + ".key"));
+    if (certificate.isPresent() != key.isPresent()) {
+      settings.problem(TOOLS, "needs both certificate and key");
+    }
+    return certificate.flatMap(file -> key.map(secret -> new Identity(file, secret)));
   }
 
   private static Optional<Path> path(String text) {

@@ -38,7 +38,8 @@ public record SynodProperties(
    * @param token Bearer token, if the nodes require one.
    * @param username User to log in as, instead of a token.
    * @param password Password of that user.
-   * @param sslBundle Name of the SSL bundle that trusts the nodes' CA. Turns TLS on.
+   * @param sslBundle Name of the SSL bundle that trusts the nodes' CA. Turns TLS on. The bundle's
+   *     keystore, if any, holds the client certificate.
    * @param requestTimeout Timeout of one operation, including its retries.
    */
   public record Client(

@@ -26,6 +26,7 @@ import org.springframework.boot.actuate.health.Health;
 import org.springframework.boot.actuate.health.HealthIndicator;
 import org.springframework.boot.actuate.health.Status;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.autoconfigure.ssl.SslAutoConfiguration;
 import org.springframework.boot.test.context.FilteredClassLoader;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.event.EventListener;
@@ -38,6 +39,7 @@ import synod.client.SynodClient;
 import synod.embedded.SynodReplica;
 import synod.node.config.Ports;
 import synod.spring.SynodLeadership;
+import synod.testkit.Certificates;
 
 /** Starts application contexts of Boot 3. SpringExampleTest covers Boot 4 and packaged jars. */
 @Timeout(120)
@@ -249,5 +251,42 @@ class SynodAutoConfigurationTest {
 
   private static String unreachable() {
     return "synod.client.endpoints=127.0.0.1:" + Ports.free(1).get(0).http();
+  }
+
+  @Test
+  void theClientPresentsTheCertificateOfItsSslBundle(@TempDir Path directory) {
+    Certificates lab = Certificates.make(directory.resolve("lab"), "a=127.0.0.1", "--user", "ann");
+    Ports ports = Ports.free(1).get(0);
+    String security = "synod.replica.settings.security.";
+    String bundle = "spring.ssl.bundle.pem.store.";
+    ApplicationContextRunner client =
+        application
+            .withConfiguration(AutoConfigurations.of(SslAutoConfiguration.class))
+            .withPropertyValues(
+                "synod.client.endpoints=127.0.0.1:" + ports.http(),
+                "synod.client.request-timeout=30s",
+                "synod.client.ssl-bundle=store",
+                bundle + "truststore.certificate=file:" + lab.ca(),
+                bundle + "keystore.certificate=file:" + lab.certificate("ann"),
+                bundle + "keystore.private-key=file:" + lab.key("ann"));
+    application
+        .withPropertyValues(
+            "synod.replica.name=a",
+            "synod.replica.members.a=127.0.0.1:" + ports.akka() + ":" + ports.http(),
+            "synod.replica.data-directory=" + directory,
+            "synod.replica.serve-clients=true",
+            security + "tls.certificate=" + lab.certificate("a"),
+            security + "tls.key=" + lab.key("a"),
+            security + "tls.ca=" + lab.ca(),
+            security + "client-tls.require-certificate=on")
+        .run(
+            node -> {
+              assertThat(node).hasNotFailed();
+              client.run(
+                  context ->
+                      assertThat(
+                              context.getBean(SynodClient.class).put("a", "b").await().isApplied())
+                          .isTrue());
+            });
   }
 }
