@@ -4,7 +4,6 @@ import com.typesafe.config.Config;
 import java.time.Duration;
 import java.util.stream.Stream;
 import org.jline.utils.Signals;
-import org.slf4j.LoggerFactory;
 import synod.cli.io.CommandFailedException;
 import synod.cli.io.Waiting;
 import synod.endpoint.ClientEndpoint;
@@ -73,7 +72,7 @@ final class NodeProcess {
   }
 
   private void stopAfterRemoval() {
-    LoggerFactory.getLogger(NodeProcess.class)
+    Log.of(NodeProcess.class)
         .warn(
             "This member has been removed from the cluster, and stops. To add it again, run"
                 + " \"etcdctl member add\", and start it with a new --data-dir.");

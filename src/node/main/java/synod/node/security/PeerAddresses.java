@@ -11,8 +11,7 @@ import java.util.Set;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.X509ExtendedTrustManager;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
+import synod.log.Log;
 import synod.node.security.TlsSettings.AddressCheck;
 
 /**
@@ -22,7 +21,7 @@ import synod.node.security.TlsSettings.AddressCheck;
  * exempt. Thread-safe.
  */
 final class PeerAddresses extends X509ExtendedTrustManager {
-  private static final Logger LOG = LoggerFactory.getLogger(PeerAddresses.class);
+  private static final Log LOG = Log.of(PeerAddresses.class);
 
   /** A refused peer reconnects many times per second, so warnings are limited. */
   private static final long WARN_EVERY_NANOS = Duration.ofSeconds(10).toNanos();
@@ -115,7 +114,7 @@ final class PeerAddresses extends X509ExtendedTrustManager {
     long now = System.nanoTime();
     if (now - warnedAt >= WARN_EVERY_NANOS) {
       warnedAt = now;
-      LOG.warn(message);
+      LOG.warn("{}", message);
     }
     return new CertificateException(message);
   }
