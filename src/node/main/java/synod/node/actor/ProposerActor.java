@@ -42,7 +42,7 @@ public final class ProposerActor extends RoleActor {
 
   private final Peers peers;
   private final Proposer proposer;
-  private final boolean isFirstProposer;
+  private final boolean campaignsEarly;
 
   /** Whether the node's status shows this proposer as the leader. */
   private boolean wasLeading;
@@ -75,12 +75,13 @@ public final class ProposerActor extends RoleActor {
     RoleEnvironment env = incarnation.env();
     this.peers = env.peers();
     Configuration configuration = env.participation().members().configuration();
-    this.isFirstProposer = configuration.proposers().headSet(node.name()).isEmpty();
+    long round = node.storage().round();
+    this.campaignsEarly = round > 0 || configuration.proposers().headSet(node.name()).isEmpty();
     this.proposer =
         new Proposer(
             node.name(),
             node.incarnation(),
-            node.storage().round(),
+            round,
             configuration,
             node.paxos(),
             () -> new LogClock(() -> logTime.get().millis(), this::progressTime)::entry,
@@ -123,7 +124,7 @@ public final class ProposerActor extends RoleActor {
    */
   @Override
   void resumed() {
-    if (node.storage().round() > 0 || isFirstProposer) {
+    if (campaignsEarly) {
       proposer.start(node.now());
     }
   }
