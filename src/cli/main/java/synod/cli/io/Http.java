@@ -9,8 +9,13 @@ import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandler;
 import java.net.http.HttpResponse.BodyHandlers;
+import java.net.http.HttpTimeoutException;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLParameters;
@@ -92,10 +97,19 @@ public final class Http {
   /** Sends a request and passes the response body to a handler, regardless of the status code. */
   public <T> HttpResponse<T> ask(HttpRequest.Builder request, BodyHandler<T> body)
       throws IOException {
+    Duration limit = request.build().timeout().orElse(timeout);
+    CompletableFuture<HttpResponse<T>> response =
+        client.sendAsync(authorized(request.timeout(limit)), body);
     try {
-      Duration limit = request.build().timeout().orElse(timeout);
-      return client.send(authorized(request.timeout(limit)), body);
+      // The request's own timeout ends with the headers, but a node can also stall in the body.
+      return response.get(limit.plusSeconds(1).toMillis(), TimeUnit.MILLISECONDS);
+    } catch (TimeoutException e) {
+      response.cancel(true);
+      throw new HttpTimeoutException("the response was not completed in time");
+    } catch (ExecutionException e) {
+      throw e.getCause() instanceof IOException cause ? cause : new IOException(e.getCause());
     } catch (InterruptedException e) {
+      response.cancel(true);
       Thread.currentThread().interrupt();
       throw new CancelledException(e);
     }
