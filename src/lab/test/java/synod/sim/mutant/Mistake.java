@@ -105,7 +105,12 @@ public record Mistake(int row, String name, int budget, Supplier<Mutant> mutant)
           new Mistake(64, "a step of an entry committed", 300, StateMutants.CommitsEachStep::new),
           new Mistake(
               62, "a view without a snapshot", 300, StateMutants.ViewsWithoutSnapshots::new),
-          new Mistake(60, "a node's own limit applied", 50, StateMutants.AppliesItsOwnLimit::new));
+          new Mistake(60, "a node's own limit applied", 50, StateMutants.AppliesItsOwnLimit::new),
+          new Mistake(
+              75,
+              "a barrier that began before the read",
+              3_000,
+              Mutants.SharesAnEarlierBarrier::new));
 
   /**
    * The number of schedules that ran until a bug was detected, and the rule that the bug violated.

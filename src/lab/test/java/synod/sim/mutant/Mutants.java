@@ -368,6 +368,38 @@ final class Mutants {
     }
   }
 
+  /**
+   * A gateway lets reads share the read index that it requested before they arrived. That index may
+   * omit writes that were acknowledged in the meantime.
+   */
+  static final class SharesAnEarlierBarrier implements Mutant {
+    private final Map<String, Message.ReadIndexRequest> latest = new HashMap<>();
+
+    @Override
+    public List<Effect> effects(SimNode node, Role role, List<Effect> effects) {
+      for (Effect effect : effects) {
+        if (effect instanceof Effect.Send send
+            && send.message() instanceof Message.ReadIndexRequest request) {
+          latest.put(node.name(), request);
+        }
+      }
+      return effects;
+    }
+
+    @Override
+    public void deliver(
+        SimNode node, Role role, String from, Message message, BiConsumer<String, Message> core) {
+      core.accept(from, message);
+      Message.ReadIndexRequest later = latest.get(node.name());
+      if (message instanceof Message.ReadIndex index
+          && later != null
+          && later.incarnation() == index.incarnation()
+          && later.id() > index.id()) {
+        core.accept(from, new Message.ReadIndex(later.incarnation(), later.id(), index.slot()));
+      }
+    }
+  }
+
   /** One node is configured with a different list of acceptors. */
   static final class OtherAcceptors implements Mutant {
     @Override
