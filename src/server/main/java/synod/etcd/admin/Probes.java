@@ -102,7 +102,8 @@ public final class Probes {
     StringBuilder lines = new StringBuilder();
     boolean isHealthy = true;
     for (Check check : checks) {
-      String problem = isLiveness ? failedRole(status.view()) : problem(check, isReadServed);
+      String problem =
+          isLiveness ? Readiness.failedRole(status.view()) : problem(check, isReadServed);
       isHealthy &= problem.isEmpty();
       lines.append(
           problem.isEmpty()
@@ -133,21 +134,12 @@ public final class Probes {
   private String whyNoLocalReads() {
     NodeStatus.View view = status.view();
     if (!view.live()) {
-      return failedRole(view);
+      return Readiness.failedRole(view);
     }
     if (view.stopping()) {
       return "the node is stopping";
     }
     return status.hasBeenCurrent() && view.hasCaughtUp() ? "" : "the replica has not caught up";
-  }
-
-  /** Names a role that has failed permanently, with the cause; empty if there is no such role. */
-  static String failedRole(NodeStatus.View view) {
-    return view.roles().entrySet().stream()
-        .filter(role -> role.getValue().state() == NodeStatus.RoleState.FAILED)
-        .map(role -> "the " + role.getKey().label() + " failed: " + role.getValue().detail())
-        .findFirst()
-        .orElse("");
   }
 
   /** Whether this node's learner has stopped because its replica differs from the others. */
@@ -164,7 +156,9 @@ public final class Probes {
     } else if (isCorrupt() && !excluded.contains("CORRUPT")) {
       health(exchange, "ALARM CORRUPT");
     } else if (isSerializable) {
-      health(exchange, status.view().live() ? "" : "RANGE ERROR:" + failedRole(status.view()));
+      health(
+          exchange,
+          status.view().live() ? "" : "RANGE ERROR:" + Readiness.failedRole(status.view()));
     } else {
       read(exchange, isServed -> health(exchange, isServed ? "" : "RAFT NO LEADER"));
     }

@@ -13,7 +13,6 @@ import synod.http.io.Json;
 import synod.http.io.Problem;
 import synod.http.io.RequestOptions;
 import synod.http.io.RequestTarget;
-import synod.http.live.StatusJson;
 import synod.node.service.NodeServices;
 import synod.server.MemoryBudget;
 import synod.server.Readiness;
@@ -46,8 +45,8 @@ public final class MonitoringHandler {
   }
 
   public CompletionStage<HttpResponse> live(HttpRequest request, RequestTarget target) {
-    String fault = StatusJson.notLive(services.status().view());
-    if (fault != null) {
+    String fault = Readiness.failedRole(services.status().view());
+    if (!fault.isEmpty()) {
       throw new Problem(Problem.Type.NOT_LIVE, fault);
     }
     return Json.response(200, Map.of("live", true)).now();

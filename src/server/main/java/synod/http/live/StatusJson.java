@@ -227,15 +227,6 @@ public record StatusJson(
         configuration(config, services.members().get()));
   }
 
-  /** Describes which role has failed permanently and why, or returns null if no role has. */
-  public static @Nullable String notLive(NodeStatus.View view) {
-    return view.roles().entrySet().stream()
-        .filter(role -> role.getValue().state() == NodeStatus.RoleState.FAILED)
-        .map(role -> "the " + role.getKey().label() + " failed: " + role.getValue().detail())
-        .findFirst()
-        .orElse(null);
-  }
-
   private static Config configuration(NodeConfig config, Members members) {
     Quorums quorums = members.quorums();
     return new Config(
