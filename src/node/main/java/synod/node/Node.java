@@ -30,6 +30,7 @@ import synod.node.cluster.CredentialRenewal;
 import synod.node.cluster.LeaderTransferActor;
 import synod.node.cluster.ReconfigurationActor;
 import synod.node.cluster.RelayActor;
+import synod.node.cluster.ScheduledBackups;
 import synod.node.config.ConfigReader;
 import synod.node.config.Members;
 import synod.node.config.NodeConfig;
@@ -94,7 +95,11 @@ public final class Node {
     addShutdownTasks();
     CredentialRenewal.begin(system, node.config().security());
     services = startServices(loop, started.chaos());
-    terminated = ended(started.rolesEnded()).whenComplete((done, error) -> close(loop, storage));
+    Runnable stopBackups = ScheduledBackups.begin(node.config(), node.status());
+    terminated =
+        ended(started.rolesEnded())
+            .whenComplete((done, error) -> stopBackups.run())
+            .whenComplete((done, error) -> close(loop, storage));
   }
 
   /**

@@ -268,7 +268,7 @@ final class ActorSimulation extends Schedule {
         isHealed() ? calm() : chaos,
         NodeConfig.Security.NONE,
         new NodeConfig.Housekeeping(
-            20, 4 << 10, NodeConfig.Retention.DEFAULT, Duration.ofSeconds(2)));
+            20, 4 << 10, NodeConfig.Retention.DEFAULT, Duration.ofSeconds(2), Optional.empty()));
   }
 
   private static NodeConfig.Node describe(Host host) {

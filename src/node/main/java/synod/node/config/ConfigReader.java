@@ -48,6 +48,8 @@ public final class ConfigReader {
   private static final String LISTEN_HTTP = "synod.listen.http-port";
   private static final String LISTEN_ETCD = "synod.listen.etcd-port";
   private static final String LIBRARY = "synod.storage.library-directory";
+  private static final String BACKUP_DIRECTORY = "synod.backup.directory";
+  private static final String BACKUP_INTERVAL = "synod.backup.interval";
   private static final String DOWN_MIN = "synod.chaos.downtime-min";
   private static final String DOWN_MAX = "synod.chaos.downtime-max";
 
@@ -152,7 +154,7 @@ public final class ConfigReader {
     NodeConfig.Node listening = listening(self);
     NodeConfig.Security security =
         new SecurityReader(settings, self).read(listening == null ? "" : listening.host());
-    NodeConfig.Housekeeping housekeeping = housekeeping();
+    NodeConfig.Housekeeping housekeeping = housekeeping(backups(self, data));
     refuseUnknown();
     failIfWrong();
     // A missing node or quorum has been reported as a problem.
@@ -288,14 +290,33 @@ public final class ConfigReader {
         heap, RequestLimits.of(maxBytes, maxOperations).within(largest));
   }
 
-  private NodeConfig.Housekeeping housekeeping() {
+  private NodeConfig.Housekeeping housekeeping(Optional<NodeConfig.Backups> backups) {
     String revisions = "synod.history.max-revisions";
     String bytes = "synod.history.max-bytes";
     return new NodeConfig.Housekeeping(
         settings.isOff(revisions) ? Long.MAX_VALUE : settings.number(revisions, 1, Long.MAX_VALUE),
         settings.isOff(bytes) ? Long.MAX_VALUE : settings.bytes(bytes, 1 << 10, Long.MAX_VALUE),
         retention(),
-        settings.duration("synod.compare-interval"));
+        settings.duration("synod.compare-interval"),
+        backups);
+  }
+
+  private Optional<NodeConfig.Backups> backups(NodeConfig.@Nullable Node self, String data) {
+    String directory = settings.text(BACKUP_DIRECTORY, ANYTHING_OR_NOTHING, "a path");
+    Duration interval = settings.longDuration(BACKUP_INTERVAL);
+    if (settings.valid(BACKUP_INTERVAL) && interval.toSeconds() < 1) {
+      settings.problem(BACKUP_INTERVAL, "must be at least 1 s, and needs a unit, as in 6 hours");
+    }
+    int keep = settings.integer("synod.backup.keep", 1, 100_000);
+    if (directory.isEmpty() || self == null || !self.roles().contains(Role.LEARNER)) {
+      return Optional.empty();
+    }
+    Path own = Path.of(directory).toAbsolutePath().normalize().resolve(self.name());
+    if (own.startsWith(Path.of(data).toAbsolutePath().normalize())) {
+      settings.problem(
+          BACKUP_DIRECTORY, "must be outside the data directory, preferably on another disk");
+    }
+    return Optional.of(new NodeConfig.Backups(own, interval, keep));
   }
 
   private NodeConfig.Retention retention() {

@@ -253,13 +253,27 @@ public record NodeConfig(
    * @param historyRevisions maximum number of revisions in the history
    * @param historyBytes maximum size of the history in bytes
    * @param compareInterval how often each replica reports its state to its peers
+   * @param backups the scheduled backups; empty if they are off or this node has no replica
    */
   public record Housekeeping(
-      long historyRevisions, long historyBytes, Retention retention, Duration compareInterval) {
+      long historyRevisions,
+      long historyBytes,
+      Retention retention,
+      Duration compareInterval,
+      Optional<Backups> backups) {
     /** The default configuration. */
     public static final Housekeeping DEFAULT =
-        new Housekeeping(100_000, 1L << 30, Retention.DEFAULT, Duration.ofSeconds(10));
+        new Housekeeping(
+            100_000, 1L << 30, Retention.DEFAULT, Duration.ofSeconds(10), Optional.empty());
   }
+
+  /**
+   * The schedule of this node's backups.
+   *
+   * @param directory this node's own subdirectory of the configured directory
+   * @param keep the number of backups to keep, at least 1
+   */
+  public record Backups(Path directory, Duration interval, int keep) {}
 
   /**
    * How much history the scheduled compactions keep. At most one of {@code time} and {@code

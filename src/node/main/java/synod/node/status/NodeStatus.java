@@ -2,6 +2,7 @@ package synod.node.status;
 
 import static java.util.Objects.requireNonNull;
 
+import java.time.Instant;
 import java.util.Collections;
 import java.util.EnumMap;
 import java.util.Locale;
@@ -292,6 +293,9 @@ public final class NodeStatus {
 
   private volatile boolean hasBeenCurrent;
 
+  private volatile @Nullable Instant lastBackup;
+  private volatile @Nullable String backupProblem;
+
   private final CompletableFuture<Void> released = new CompletableFuture<>();
 
   private final NodeLoad load = new NodeLoad();
@@ -399,6 +403,28 @@ public final class NodeStatus {
     if (!hasBeenCurrent) {
       waiters.wake();
     }
+  }
+
+  /**
+   * The time of this node's last successful scheduled backup, which may be from before a restart;
+   * empty if there is none.
+   */
+  public Optional<Instant> lastBackup() {
+    return Optional.ofNullable(lastBackup);
+  }
+
+  /** Why the latest scheduled backup failed; empty if it succeeded or none has been attempted. */
+  public Optional<String> backupProblem() {
+    return Optional.ofNullable(backupProblem);
+  }
+
+  public void backupSucceeded(Instant time) {
+    lastBackup = time;
+    backupProblem = null;
+  }
+
+  public void backupFailed(String reason) {
+    backupProblem = reason;
   }
 
   public NodeLoad load() {

@@ -1,0 +1,141 @@
+package synod.storage.backup;
+
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.io.OutputStream;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.time.format.DateTimeParseException;
+import java.time.temporal.ChronoUnit;
+import java.util.Locale;
+import java.util.NavigableSet;
+import java.util.Optional;
+import java.util.TreeSet;
+import synod.storage.file.DurableFiles;
+
+/**
+ * The scheduled backups of one cluster in one node's backup directory. A file is named after its
+ * time and its cluster, as in {@code 20260131T030000Z-CLUSTER.db}.
+ *
+ * <p>Invariants: a file gets such a name only after it has been verified and is durable. A backup
+ * is deleted only after a newer one has its name. Other files are never deleted, so an empty
+ * cluster that forms after the loss of all disks cannot displace its predecessor's backups.
+ *
+ * <p>Not thread-safe; all methods block on disk I/O.
+ */
+public final class BackupDirectory {
+  private static final DateTimeFormatter TIME =
+      DateTimeFormatter.ofPattern("uuuuMMdd'T'HHmmss'Z'", Locale.ROOT).withZone(ZoneOffset.UTC);
+
+  private static final int PART_BYTES = 256 << 10;
+
+  private final Path directory;
+  private final String suffix;
+
+  public BackupDirectory(Path directory, String clusterId) {
+    this.directory = directory;
+    suffix = "-" + clusterId + ".db";
+  }
+
+  /** Returns the time of the newest backup, ignoring any that are dated after {@code now}. */
+  public Optional<Instant> newest(Instant now) throws IOException {
+    return Optional.ofNullable(times().floor(now));
+  }
+
+  /**
+   * Writes and verifies a backup, and then deletes the oldest backups.
+   *
+   * @param keep the number of backups that remain, including the new one
+   * @param data the node's data directory
+   * @param reserveBytes the space that must remain free if the backup shares a disk with {@code
+   *     data}
+   * @return the new file
+   * @throws InterruptedIOException if the thread is interrupted
+   * @throws synod.storage.snapshot.SnapshotException if the file fails its verification
+   */
+  public Path add(BackupWriter writer, Instant time, int keep, Path data, long reserveBytes)
+      throws IOException {
+    // Nodes may create a shared parent at the same moment, which only this method tolerates.
+    Files.createDirectories(DurableFiles.parent(directory));
+    DurableFiles.createDirectories(directory);
+    Path part = directory.resolve("unverified.part");
+    Files.deleteIfExists(part);
+    while (!writer.measure()) {
+      requireNotInterrupted();
+    }
+    boolean sharesDisk = Files.getFileStore(directory).equals(Files.getFileStore(data));
+    requireRoom(writer.fileBytes(), sharesDisk ? reserveBytes : 0);
+    try {
+      write(writer, part);
+      BackupFile.verify(part);
+      DurableFiles.commit(part, file(time));
+    } finally {
+      Files.deleteIfExists(part);
+    }
+    NavigableSet<Instant> others = times();
+    others.remove(time.truncatedTo(ChronoUnit.SECONDS));
+    for (Instant old : others.descendingSet().stream().skip(keep - 1L).toList()) {
+      DurableFiles.delete(file(old));
+    }
+    return file(time);
+  }
+
+  private void requireRoom(long fileBytes, long reserveBytes) throws IOException {
+    long free = Files.getFileStore(directory).getUsableSpace();
+    if (free - fileBytes < reserveBytes) {
+      throw new IOException(
+          "the backup needs "
+              + fileBytes
+              + " bytes, but the disk has "
+              + free
+              + " bytes free"
+              + (reserveBytes == 0 ? "" : ", of which the node's data needs " + reserveBytes)
+              + "; free some space, or choose another synod.backup.directory");
+    }
+  }
+
+  private static void write(BackupWriter writer, Path file) throws IOException {
+    try (OutputStream out = DurableFiles.create(file)) {
+      do {
+        requireNotInterrupted();
+        writer.plan(PART_BYTES);
+        out.write(writer.read());
+      } while (!writer.isLast());
+    }
+  }
+
+  private static void requireNotInterrupted() throws InterruptedIOException {
+    if (Thread.currentThread().isInterrupted()) {
+      throw new InterruptedIOException("the backup was interrupted");
+    }
+  }
+
+  private Path file(Instant time) {
+    return directory.resolve(TIME.format(time) + suffix);
+  }
+
+  private NavigableSet<Instant> times() throws IOException {
+    NavigableSet<Instant> times = new TreeSet<>();
+    if (Files.isDirectory(directory)) {
+      try (DirectoryStream<Path> files = Files.newDirectoryStream(directory, "*" + suffix)) {
+        for (Path file : files) {
+          timeOf(String.valueOf(file.getFileName())).ifPresent(times::add);
+        }
+      }
+    }
+    return times;
+  }
+
+  private Optional<Instant> timeOf(String name) {
+    try {
+      return Optional.of(
+          TIME.parse(name.substring(0, name.length() - suffix.length()), Instant::from));
+    } catch (DateTimeParseException e) {
+      return Optional.empty(); // an operator has renamed the file in order to keep it
+    }
+  }
+}
