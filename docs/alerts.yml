@@ -97,6 +97,24 @@ groups:
           description: "Delete keys, or raise synod.storage.quota with a rolling restart. Reads and deletes still work."
           runbook_url: docs/operations.md#synodquotaexceeded
 
+      - alert: SynodBackupFails
+        expr: synod_backup_failing == 1
+        labels: { severity: warning }
+        annotations:
+          summary: "the latest scheduled backup of {{ $labels.instance }} failed"
+          description: "Read the reason in the node's log. The usual cause is a full or missing backup volume. Earlier backups are intact."
+          runbook_url: docs/operations.md#synodbackupfails
+
+      - alert: SynodBackupOverdue
+        # The interval is NaN without scheduled backups, so the comparison is false.
+        expr: time() - synod_backup_last_success_timestamp_seconds > 2 * synod_backup_interval_seconds
+        for: 15m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.instance }} has made no backup for two intervals"
+          description: "Check that the node is ready and that its backup volume responds."
+          runbook_url: docs/operations.md#synodbackupoverdue
+
       - alert: SynodCertificateExpires
         expr: synod_certificate_valid_seconds < 30 * 24 * 3600
         labels: { severity: warning }

@@ -4,10 +4,12 @@ import static java.util.Objects.requireNonNull;
 
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 import synod.client.SynodClient;
@@ -63,6 +65,16 @@ public final class SynodReplica implements AutoCloseable {
   public ReplicaStatus status() {
     NodeHandle.State state = node.state();
     return new ReplicaStatus(state.ready(), state.leader(), state.revision());
+  }
+
+  /**
+   * Returns the time of this replica's last successful scheduled backup, which may be from before a
+   * restart. The setting {@code synod.backup.directory} enables these backups. Does not block.
+   *
+   * @return empty if there is no backup, or the replica has not found its cluster yet
+   */
+  public Optional<Instant> lastBackup() {
+    return node.lastBackup();
   }
 
   /**

@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
+import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import synod.client.RangeQuery;
@@ -48,6 +49,23 @@ class SynodReplicaTest {
             .start()) {
       assertThat(replica.awaitReady(Duration.ofMillis(100))).isFalse();
       assertThat(replica.status().leader()).isEmpty();
+    }
+  }
+
+  @Test
+  void aReplicaThatServesNoClientsMakesScheduledBackups(@TempDir Path backups) throws Exception {
+    try (SynodReplica replica =
+        builder()
+            .setting("synod.limits.low-space-bytes", 0)
+            .setting("synod.backup.directory", backups.toString())
+            .setting("synod.backup.interval", Duration.ofHours(1))
+            .start()) {
+      long deadline = System.nanoTime() + TIMEOUT.toNanos();
+      while (replica.lastBackup().isEmpty()) {
+        assertThat(System.nanoTime() - deadline).as("waiting for the first backup").isNegative();
+        LockSupport.parkNanos(Duration.ofMillis(20).toNanos());
+      }
+      assertThat(backups.resolve("n1")).isDirectoryContaining("glob:**.db");
     }
   }
 

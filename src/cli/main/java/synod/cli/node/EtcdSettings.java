@@ -217,6 +217,10 @@ final class EtcdSettings {
     if (flags.number("max-request-bytes").orElse(0L) > RequestLimits.HIGHEST.maxBytes()) {
       warnings.add("--max-request-bytes is lowered to its maximum, 32 MiB.");
     }
+    if (flags.text("backup-dir").isEmpty()
+        && flags.text("backup-interval").or(() -> flags.text("backup-keep")).isPresent()) {
+      warnings.add("No backups are made, because --backup-dir is missing.");
+    }
     if (flags.number("auth-token-ttl").orElse(0L) > MAX_TOKEN_SECONDS) {
       warnings.add("--auth-token-ttl is lowered to its maximum, " + MAX_TOKEN_SECONDS + ".");
     }
@@ -254,6 +258,7 @@ final class EtcdSettings {
     settings.putAll(tls.settings(dataDirectory()));
     addBrowserRules(settings);
     addLimits(settings);
+    addBackups(settings);
     settings.putAll(RetentionFlags.settings(flags));
     if (!isForced()) {
       data().setForced(false);
@@ -266,6 +271,18 @@ final class EtcdSettings {
       data().setForced(true);
     }
     return cluster.config(settings);
+  }
+
+  private void addBackups(Map<String, String> settings) {
+    flags
+        .text("backup-dir")
+        .ifPresent(path -> settings.put("synod.backup.directory", quoteString(path)));
+    flags
+        .duration("backup-interval")
+        .ifPresent(time -> settings.put("synod.backup.interval", time.toMillis() + " ms"));
+    flags
+        .number("backup-keep")
+        .ifPresent(count -> settings.put("synod.backup.keep", count.toString()));
   }
 
   private void addLimits(Map<String, String> settings) {

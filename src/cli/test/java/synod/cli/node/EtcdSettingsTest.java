@@ -88,6 +88,21 @@ class EtcdSettingsTest {
     assertThat(node.housekeeping().historyRevisions()).isEqualTo(Long.MAX_VALUE);
   }
 
+  @Test
+  void backupsAreScheduledByFlagsOrVariables() {
+    NodeConfig node =
+        node(
+            flags(
+                Map.of("ETCD_BACKUP_INTERVAL", "1h30m"),
+                "--data-dir=" + directory.resolve("data"),
+                "--backup-dir=" + directory.resolve("backups"),
+                "--backup-keep=3"));
+    assertThat(node.housekeeping().backups())
+        .contains(
+            new NodeConfig.Backups(
+                directory.resolve("backups/default"), Duration.ofMinutes(90), 3));
+  }
+
   /** As in etcd, configuring a client CA is enough to make client certificates mandatory. */
   @Test
   void theTlsFlagsBecomeSettingsOfTheNode() throws Exception {

@@ -1,6 +1,7 @@
 package synod.embedded.hosted;
 
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiConsumer;
@@ -46,6 +47,11 @@ final class HostedNode implements NodeHandle {
     return node.services().members().get().epoch() > 0
         || !access.users().isEmpty()
         || !access.roles().isEmpty();
+  }
+
+  @Override
+  public Optional<Instant> lastBackup() {
+    return node.services().status().lastBackup();
   }
 
   @Override

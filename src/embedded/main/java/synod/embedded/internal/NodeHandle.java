@@ -1,6 +1,7 @@
 package synod.embedded.internal;
 
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiConsumer;
@@ -31,6 +32,9 @@ public interface NodeHandle {
 
   /** Returns whether the cluster has users or roles, or its members have ever changed. */
   boolean isReconfigured();
+
+  /** Returns the time of the last successful scheduled backup. */
+  Optional<Instant> lastBackup();
 
   /** Returns a new client that calls the node directly. */
   SynodClient client();

@@ -6,6 +6,7 @@ import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Function;
 import synod.node.config.NodeConfig;
 import synod.node.service.NodeServices;
@@ -43,6 +44,7 @@ final class StatusMetrics {
     metrics.progress();
     metrics.leadership();
     metrics.health(isReady);
+    metrics.backups();
     metrics.queues();
     metrics.data();
     metrics.space();
@@ -143,6 +145,22 @@ final class StatusMetrics {
             .certificateExpiry()
             .map(end -> (double) Duration.between(Instant.now(), end).toSeconds())
             .orElse(Double.NaN));
+  }
+
+  private void backups() {
+    Optional<NodeConfig.Backups> schedule = config.housekeeping().backups();
+    scrape.gauge(
+        "synod_backup_interval_seconds",
+        "Time between scheduled backups; NaN if they are off",
+        schedule.map(on -> (double) on.interval().toSeconds()).orElse(Double.NaN));
+    scrape.gauge(
+        "synod_backup_last_success_timestamp_seconds",
+        "Unix time of this node's last verified scheduled backup; 0 if there is none",
+        status.lastBackup().map(Instant::getEpochSecond).orElse(0L).doubleValue());
+    scrape.gauge(
+        "synod_backup_failing",
+        "1 if this node's latest scheduled backup failed",
+        status.backupProblem().isPresent());
   }
 
   private void queues() {

@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
@@ -153,6 +154,12 @@ class ReplicaConfiguration {
             .register(registry);
         Gauge.builder("synod.replica.revision", () -> replica.status().revision())
             .description("The revision that the embedded replica has applied")
+            .register(registry);
+        Gauge.builder(
+                "synod.replica.backup.last.success",
+                () -> replica.lastBackup().map(Instant::getEpochSecond).orElse(0L))
+            .description("The Unix time of the last scheduled backup; 0 if there is none")
+            .baseUnit("seconds")
             .register(registry);
       };
     }

@@ -105,6 +105,7 @@ class SynodAutoConfigurationTest {
               assertThat(granted.getContext().isLeader()).isTrue();
               assertThat(meters.get("synod.election.leader").gauge().value()).isOne();
               assertThat(meters.get("synod.replica.ready").gauge().value()).isOne();
+              assertThat(meters.get("synod.replica.backup.last.success").gauge().value()).isZero();
               assertThat(meters.get("synod.client.leases").gauge().value()).isPositive();
 
               granted.getContext().yield();
