@@ -122,7 +122,7 @@ public final class Node {
    */
   static Node start(
       NodeConfig config, Config akka, Consumer<NodeEvent> listener, int formatVersion) {
-    DiskStorage storage = DiskStorage.openWhenThereIsRoom(config);
+    DiskStorage storage = DiskRepair.open(config);
     NodeLoop loop = new NodeLoop("synod-" + config.self().name());
     try {
       NodeContext node =

@@ -20,8 +20,8 @@ import synod.storage.snapshot.Checkpoints;
 import synod.storage.snapshot.IncomingSnapshot;
 
 /**
- * A node's data directory, locked for this process until it is closed. It belongs to this node,
- * cluster and configuration. Only its owner has access to it.
+ * A node's data directory, locked for this process until it is closed. It belongs to this node and
+ * cluster. Only its owner has access to it.
  *
  * <pre>
  * LOCK         locked by the process that uses the directory; holds its process id
@@ -31,7 +31,8 @@ import synod.storage.snapshot.IncomingSnapshot;
  * checkpoints/ copies of the state for other nodes ({@link Checkpoints})
  * incoming/    the snapshot that is being fetched ({@link IncomingSnapshot})
  * native/      RocksDB's library, unpacked, except on Windows ({@link NativeLibrary})
- * RESTORING    exists while a backup is being restored ({@link Restore}): the rest is incomplete
+ * damaged-N/   damaged data that a repair has moved aside ({@link DamagedData})
+ * RESTORING     exists while a backup is being restored ({@link Restore}): the rest is incomplete
  * </pre>
  */
 public final class DataDirectory implements AutoCloseable {
@@ -80,17 +81,16 @@ public final class DataDirectory implements AutoCloseable {
    * Opens a data directory, or creates it in an existing parent directory. On return the identity
    * record is durable.
    *
-   * @param fingerprint the hash of the configuration that all nodes share; one line of text
    * @throws StorageRefusedException if the directory is in use, belongs to another node, is
    *     damaged, cannot be read and written, or has an unsupported format; in the last case it is
    *     not modified
    */
-  public static DataDirectory open(Path path, String cluster, String node, String fingerprint) {
+  public static DataDirectory open(Path path, String cluster, String node) {
     makeDirectory(path);
     DirectoryLock lock = DirectoryLock.acquire(path);
     try {
       Restore.requireNoneUnfinished(path);
-      return new DataDirectory(path, lock, identity(path, cluster, node, fingerprint));
+      return new DataDirectory(path, lock, identity(path, cluster, node));
     } catch (RuntimeException e) {
       lock.close();
       throw e;
@@ -130,13 +130,13 @@ public final class DataDirectory implements AutoCloseable {
     }
   }
 
-  private static Identity identity(Path path, String cluster, String node, String fingerprint) {
+  private static Identity identity(Path path, String cluster, String node) {
     if (Files.exists(path.resolve(Identity.FILE))) {
-      return Identity.read(path, cluster, node, fingerprint);
+      return Identity.read(path, cluster, node);
     }
     for (String database : new String[] {ACCEPTOR, StateStorage.DIRECTORY}) {
       if (Files.exists(path.resolve(database))) {
-        throw new StorageRefusedException(
+        throw StorageRefusedException.damage(
             "data directory "
                 + path
                 + " holds "
@@ -144,7 +144,7 @@ public final class DataDirectory implements AutoCloseable {
                 + "/ but no identity file; expected both or none");
       }
     }
-    return Identity.create(path, cluster, node, fingerprint);
+    return Identity.create(path, cluster, node);
   }
 
   public Path path() {
@@ -166,7 +166,7 @@ public final class DataDirectory implements AutoCloseable {
     Path log = path.resolve(ACCEPTOR);
     finishSwap(log);
     if (!Files.exists(log) && !MAY_LACK_LOG.contains(identity.standing())) {
-      throw new StorageRefusedException(
+      throw StorageRefusedException.damage(
           "data directory "
               + path
               + " has lost its acceptor's log: there is no "

@@ -2,9 +2,13 @@ package synod.storage;
 
 import static java.util.Objects.requireNonNull;
 
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -18,8 +22,8 @@ import synod.paxos.acceptor.AcceptorLog;
 import synod.paxos.acceptor.Formation;
 import synod.storage.file.DiskSpace;
 import synod.storage.file.DiskUse;
+import synod.storage.file.DurableFiles;
 import synod.storage.file.FailedStart;
-import synod.storage.file.Identity;
 import synod.storage.file.StorageFailure;
 import synod.storage.file.StorageRefusedException;
 import synod.storage.file.TransientStorageFailure;
@@ -30,6 +34,7 @@ import synod.storage.rocksdb.NativeLibrary;
 import synod.storage.rocksdb.PinnedFiles;
 import synod.storage.rocksdb.StateStorage;
 import synod.storage.snapshot.SnapshotStore;
+import synod.store.DamageMark;
 import synod.store.StoredPosition;
 import synod.store.backend.OrderedStore;
 
@@ -66,11 +71,7 @@ public final class DiskStorage implements NodeStorage {
    */
   public DiskStorage(NodeConfig config) {
     directory =
-        DataDirectory.open(
-            config.dataDirectory(),
-            config.clusterName(),
-            config.self().name(),
-            config.fingerprint());
+        DataDirectory.open(config.dataDirectory(), config.clusterName(), config.self().name());
     AcceptorStorage opened = null;
     try {
       config.libraryDirectory().ifPresent(NativeLibrary::loadFrom);
@@ -154,14 +155,12 @@ public final class DiskStorage implements NodeStorage {
 
   @Override
   public Formation.Report standing() {
-    Identity identity = directory.identity();
-    return new Formation.Report(
-        identity.standing(), identity.clusterId().orElse(null), identity.restoredFrom());
+    return directory.identity().status();
   }
 
   @Override
   public void advance(Formation.Report standing) {
-    directory.identity().advance(standing.standing(), standing.clusterId());
+    directory.identity().advance(standing.standing(), standing.clusterId(), standing.founders());
   }
 
   @Override
@@ -214,6 +213,30 @@ public final class DiskStorage implements NodeStorage {
       return state;
     } catch (StorageRefusedException e) {
       throw TransientStorageFailure.or(Causes.message(e), e);
+    }
+  }
+
+  @Override
+  public void markCorrupt(String reason) {
+    try {
+      DurableFiles.replace(corruptionMark(), reason);
+    } catch (IOException e) {
+      LOG.warn("{} can't be written: {}", corruptionMark(), e.toString());
+    }
+  }
+
+  private Path corruptionMark() {
+    return directory.path().resolve(StateStorage.DIRECTORY).resolve("CORRUPT");
+  }
+
+  /** Returns why the learner's state must not be served, if an earlier run found a reason. */
+  public Optional<String> damage() {
+    try {
+      return Files.exists(corruptionMark())
+          ? Optional.of(Files.readString(corruptionMark()))
+          : DamageMark.read(state());
+    } catch (IOException | StorageFailure e) {
+      return Optional.of(Causes.message(e));
     }
   }
 

@@ -10,6 +10,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import synod.node.config.NodeConfig;
 import synod.paxos.DurableRecord;
+import synod.paxos.acceptor.Formation;
 import synod.storage.backup.BackupFile;
 import synod.storage.file.DirectoryLock;
 import synod.storage.file.DurableFiles;
@@ -110,7 +111,11 @@ public final class Restore {
   }
 
   private static void identify(Path data, NodeConfig config, String origin) {
-    Identity.create(data, config.clusterName(), config.self().name(), config.fingerprint(), origin);
+    Identity.create(
+        data,
+        config.clusterName(),
+        config.self().name(),
+        new Formation.Report(Formation.Standing.UNFORMED, null, origin));
   }
 
   /**

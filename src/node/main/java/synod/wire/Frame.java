@@ -6,7 +6,10 @@ import synod.bytes.ByteWriter;
 final class Frame {
   static final int HELLO = 1;
 
-  /** Accepts a {@link #HELLO}, with the receiver's incarnation; messages may follow. */
+  /**
+   * Accepts a {@link #HELLO}, with the receiver's incarnation and the address at which it reaches
+   * the sender; messages may follow.
+   */
   static final int WELCOME = 2;
 
   /** Rejects a {@link #HELLO}, with the reason as text; the connection is then closed. */
@@ -29,6 +32,12 @@ final class Frame {
 
   /** Returns the content of a {@link #PING}, which is a reading of its sender's clock. */
   static final int ECHO = 9;
+
+  /** Takes the place of a {@link #HELLO} in an {@link Inquiry}, with the sender's fingerprint. */
+  static final int INQUIRY = 10;
+
+  /** Answers an {@link #INQUIRY}; the connection is then closed. */
+  static final int INTRODUCTION = 11;
 
   private Frame() {}
 

@@ -1,5 +1,6 @@
 package synod.wire;
 
+import org.jspecify.annotations.Nullable;
 import synod.bytes.ByteReader;
 import synod.bytes.ByteWriter;
 
@@ -11,10 +12,16 @@ import synod.bytes.ByteWriter;
  * @param from the sender's name
  * @param to the intended receiver's name, since another process may have taken over the address
  * @param incarnation identifies the sender's process; positive
+ * @param applicant the sender's address if it asks to become a member; null otherwise
  */
-record Hello(String fingerprint, String from, String to, long incarnation) {
+record Hello(
+    String fingerprint,
+    String from,
+    String to,
+    long incarnation,
+    PeerChannels.@Nullable Peer applicant) {
   /** Incremented for incompatible changes to the wire format. */
-  static final int VERSION = 5;
+  static final int VERSION = 6;
 
   byte[] toBytes() {
     return new ByteWriter()
@@ -24,11 +31,17 @@ record Hello(String fingerprint, String from, String to, long incarnation) {
         .string(from)
         .string(to)
         .varint(incarnation)
+        .optional(applicant, (out, peer) -> out.string(peer.host()).varint(peer.port()))
         .toBytes();
   }
 
   /** Reads a hello whose frame kind and version have already been consumed. */
   static Hello read(ByteReader from) {
-    return new Hello(from.string(), from.string(), from.string(), from.varint());
+    return new Hello(
+        from.string(),
+        from.string(),
+        from.string(),
+        from.varint(),
+        from.optional(in -> new PeerChannels.Peer(in.string(), in.intVarint(), false)));
   }
 }

@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import synod.bytes.ByteReader;
+import synod.bytes.ByteWriter;
 import synod.bytes.CodecException;
 import synod.log.Log;
 import synod.paxos.Message;
@@ -78,7 +79,8 @@ final class InboundConnection extends SimpleChannelInboundHandler<byte[]> {
     } else if (kind == Frame.CLUSTER) {
       cluster = reader.string();
     } else if (kind == Frame.ACTOR_MESSAGE
-        && frame.length <= PeerChannels.MAX_ACTOR_MESSAGE_BYTES) {
+        && frame.length <= PeerChannels.MAX_ACTOR_MESSAGE_BYTES
+        && !isOfAnotherCluster(from)) {
       traffic.received.addAndGet(frame.length);
       channels
           .local()
@@ -117,7 +119,10 @@ final class InboundConnection extends SimpleChannelInboundHandler<byte[]> {
   }
 
   private void onHello(ChannelHandlerContext context, int kind, ByteReader reader) {
-    if (kind != Frame.HELLO) {
+    if (kind == Frame.INQUIRY) {
+      introduce(context, reader.string());
+      return;
+    } else if (kind != Frame.HELLO) {
       throw reader.malformed("a connection begins with a hello, not with a frame of kind " + kind);
     }
     int version = reader.oneByte();
@@ -138,10 +143,39 @@ final class InboundConnection extends SimpleChannelInboundHandler<byte[]> {
       return;
     }
     from = hello.from();
+    channels.known(hello, context.channel());
     traffic = channels.traffic(from);
     frames.maxBytes(PeerChannels.MAX_FRAME_BYTES);
-    channels.loop().write(context.channel(), Frame.of(Frame.WELCOME, channels.incarnation()));
-    channels.known(hello, context.channel());
+    ByteWriter welcome = new ByteWriter().oneByte(Frame.WELCOME).varint(channels.incarnation());
+    channels.loop().write(context.channel(), welcome.string(channels.addressOf(from)).toBytes());
+  }
+
+  private void introduce(ChannelHandlerContext context, String fingerprint) {
+    Optional<byte[]> answer =
+        channels.hasFingerprint(fingerprint) ? channels.local().introduction() : Optional.empty();
+    isRefused = true;
+    context
+        .writeAndFlush(
+            answer
+                .map(bytes -> new ByteWriter().oneByte(Frame.INTRODUCTION).raw(bytes).toBytes())
+                .orElse(Frame.of(Frame.REFUSED, "this node belongs to no such cluster")))
+        .addListener(sent -> context.close());
+  }
+
+  /** Whether both sides belong to clusters, and these differ. Reports the sender if so. */
+  private boolean isOfAnotherCluster(String sender) {
+    String own = channels.local().clusterId();
+    boolean differs = !own.isEmpty() && !cluster.isEmpty() && !cluster.equals(own);
+    if (differs) {
+      channels
+          .local()
+          .refused(
+              sender,
+              "it belongs to the cluster "
+                  + cluster
+                  + ". Check the data directories and the addresses of both nodes");
+    }
+    return differs;
   }
 
   private void refuse(ChannelHandlerContext context, String reason) {
@@ -154,11 +188,10 @@ final class InboundConnection extends SimpleChannelInboundHandler<byte[]> {
    * newer version may send.
    */
   private void onMessage(String from, PeerTraffic traffic, ByteReader reader) {
-    String own = channels.local().clusterId();
-    if (own.isEmpty() || cluster.isEmpty()) {
-      return;
-    } else if (!cluster.equals(own)) {
-      channels.local().refused(from, "it belongs to the cluster " + cluster);
+    if (channels.local().clusterId().isEmpty()
+        || cluster.isEmpty()
+        || isOfAnotherCluster(from)
+        || channels.isApplicant(from)) {
       return;
     }
     try {

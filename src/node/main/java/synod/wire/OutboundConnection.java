@@ -82,6 +82,7 @@ final class OutboundConnection {
   private long silentIncarnation;
 
   private String lastRefusal = "";
+  private String lastWrongAddress = "";
 
   OutboundConnection(PeerChannels channels, String name, PeerChannels.Peer peer) {
     this.channels = channels;
@@ -172,6 +173,20 @@ final class OutboundConnection {
       isRequested = false;
       attempt = new Attempt();
       channels.resolve(peer, attempt::dial);
+    }
+  }
+
+  /** A node at another address than its peers expect can send to them, but receives nothing. */
+  private void checkOwnAddress(String expected) {
+    String own = channels.local().address().address();
+    if (!expected.equals(own) && !expected.equals(lastWrongAddress)) {
+      lastWrongAddress = expected;
+      LOG.warn(
+          "{} sends this member's messages to {}, but this process is at {}. If the member has"
+              + " moved, update its address; otherwise two processes have the same name",
+          name,
+          expected,
+          own);
     }
   }
 
@@ -285,6 +300,7 @@ final class OutboundConnection {
       if (kind == Frame.WELCOME) {
         LOG.debug("the channel to {} is up", name);
         peerIncarnation = reader.varint();
+        checkOwnAddress(reader.string());
         if (silentIncarnation != 0 && silentIncarnation != peerIncarnation) {
           channels.local().vanished(name);
         }

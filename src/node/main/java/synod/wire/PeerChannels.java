@@ -46,17 +46,24 @@ public final class PeerChannels {
    */
   private static final int MAX_INBOUND_PER_PEER = 2;
 
+  /** Maximum number of unknown nodes that may ask to become members at the same time. */
+  private static final int MAX_APPLICANTS = 8;
+
   /**
    * Where a peer listens.
    *
    * @param isMember whether to stay connected. Other nodes are dialed only when there is a message
    *     for them, or when they connect to this node
    */
-  public record Peer(String host, int port, boolean isMember) {}
+  public record Peer(String host, int port, boolean isMember) {
+    String address() {
+      return host + ":" + port;
+    }
+  }
 
   /**
    * A serialized message for an actor other than a role. Unlike a Paxos message, it is delivered
-   * regardless of the sender's cluster id, so that nodes can form a cluster.
+   * while the sender or the receiver has no cluster id, so that nodes can form a cluster.
    */
   public record ActorMessage(String actor, String type, byte[] content) {}
 
@@ -64,6 +71,15 @@ public final class PeerChannels {
   public interface Local {
     /** Returns this node's cluster id, or an empty string while it is unknown. */
     String clusterId();
+
+    /** This node's address, as its own configuration has it. */
+    Peer address();
+
+    /** Whether this node asks to become a member if its peers do not know it. */
+    boolean applies();
+
+    /** Describes this node's cluster for an {@link Inquiry}; empty if it belongs to none. */
+    Optional<byte[]> introduction();
 
     /** Delivers a message from a node of the same cluster to a local role. */
     void receive(String from, Role role, Message message);
@@ -89,6 +105,14 @@ public final class PeerChannels {
   private final Map<String, OutboundConnection> links = new ConcurrentHashMap<>();
 
   private final Map<String, PeerTraffic> traffic = new ConcurrentHashMap<>();
+
+  /**
+   * The unknown nodes that are connected and ask to become members. They exchange only actor
+   * messages. Confined to the loop's thread.
+   */
+  private final Map<String, Peer> applicants = new HashMap<>();
+
+  private Map<String, Peer> known = Map.of();
 
   /** Inbound connections by peer name. Confined to the loop's thread. */
   private final Map<String, ConnectionLimit> inbound = new HashMap<>();
@@ -116,14 +140,36 @@ public final class PeerChannels {
   public void connectTo(Map<String, Peer> peers) {
     loop.execute(
         () -> {
-          links.values().removeIf(link -> !link.update(peers.get(link.name())));
-          traffic.keySet().retainAll(peers.keySet());
-          peers.forEach(
-              (name, peer) ->
-                  links
-                      .computeIfAbsent(name, same -> new OutboundConnection(this, same, peer))
-                      .connect());
+          known = peers;
+          applicants.keySet().removeAll(peers.keySet());
+          updateLinks();
         });
+  }
+
+  private void updateLinks() {
+    Map<String, Peer> peers = new HashMap<>(applicants);
+    peers.putAll(known);
+    links.values().removeIf(link -> !link.update(peers.get(link.name())));
+    traffic.keySet().retainAll(peers.keySet());
+    inbound.keySet().retainAll(peers.keySet());
+    peers.forEach(
+        (name, peer) ->
+            links
+                .computeIfAbsent(name, same -> new OutboundConnection(this, same, peer))
+                .connect());
+  }
+
+  /** The address at which this node reaches a connected peer. */
+  String addressOf(String peer) {
+    return requireNonNull(known.getOrDefault(peer, applicants.get(peer))).address();
+  }
+
+  boolean isApplicant(String peer) {
+    return !known.containsKey(peer);
+  }
+
+  boolean hasFingerprint(String other) {
+    return fingerprint.equals(other);
   }
 
   /** A read-only, thread-safe view of the traffic with each known peer. */
@@ -235,7 +281,7 @@ public final class PeerChannels {
   }
 
   Hello hello(String to) {
-    return new Hello(fingerprint, self, to, incarnation);
+    return new Hello(fingerprint, self, to, incarnation, local.applies() ? local.address() : null);
   }
 
   /**
@@ -244,7 +290,13 @@ public final class PeerChannels {
   Optional<String> refusal(Hello hello) {
     if (!hello.to().equals(self)) {
       return Optional.of("this is " + self + ", not " + hello.to());
-    } else if (!links.containsKey(hello.from())) {
+    } else if (applicants.containsKey(hello.from())) {
+      return Optional.of("another process has connected under the name " + hello.from());
+    } else if (!known.containsKey(hello.from())
+        && (hello.applicant() == null
+            || hello.from().equals(self)
+            || local.clusterId().isEmpty()
+            || applicants.size() >= MAX_APPLICANTS)) {
       return Optional.of("no node named " + hello.from() + " is known to " + self);
     } else if (!hello.fingerprint().equals(fingerprint)) {
       return Optional.of(
@@ -255,7 +307,7 @@ public final class PeerChannels {
               + self
               + " ("
               + fingerprint
-              + "): all nodes need the same cluster name, acceptors, quorums and message format");
+              + "): all nodes need the same cluster name and message format");
     }
     return Optional.empty();
   }
@@ -263,6 +315,19 @@ public final class PeerChannels {
   /** Registers a peer's connection after its {@link Hello} has been accepted. */
   void known(Hello hello, Channel connection) {
     port.identified(connection);
+    if (!known.containsKey(hello.from())) {
+      // With TLS, dialing this address checks that the applicant has a certificate for it.
+      applicants.put(hello.from(), requireNonNull(hello.applicant()));
+      updateLinks();
+      connection
+          .closeFuture()
+          .addListener(
+              closed -> {
+                if (applicants.remove(hello.from()) != null) {
+                  updateLinks();
+                }
+              });
+    }
     inbound
         .computeIfAbsent(hello.from(), peer -> new ConnectionLimit(MAX_INBOUND_PER_PEER))
         .add(connection);

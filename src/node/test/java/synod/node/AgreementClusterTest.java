@@ -26,9 +26,8 @@ class AgreementClusterTest {
     try (TestCluster cluster =
         new TestCluster(directory, 3, "synod.compare-interval = 100 ms").startAll()) {
       putEverywhere(cluster);
-      String fingerprint = cluster.node("n3").services().config().fingerprint();
       cluster.stop("n3");
-      tamper(cluster.dataDirectory("n3"), fingerprint);
+      tamper(cluster.dataDirectory("n3"));
       cluster.start("n3");
       TestCluster.await(() -> cluster.status("n3").appliedSlot() > 0, "n3 has its state back");
       assertThat(cluster.put("n1", "a", "2")).isInstanceOf(Outcome.Written.class);
@@ -46,11 +45,20 @@ class AgreementClusterTest {
       assertThat(cluster.status("n1").live()).isTrue();
       assertThat(cluster.status("n2").live()).isTrue();
 
+      // Without n2, the cluster needs the vote of n3, so n3 must keep its data.
+      cluster.stop("n2");
       cluster.stop("n3");
       cluster.start("n3");
       TestCluster.await(() -> !cluster.status("n3").live(), "n3 remembers it");
       assertThat(cluster.status("n3").roles().get(Role.LEARNER).detail())
           .contains("found before the last start");
+
+      cluster.start("n2");
+      TestCluster.await(() -> cluster.status("n2").ready(), "n2 votes");
+      cluster.stop("n3");
+      cluster.start("n3");
+      TestCluster.await(() -> cluster.status("n3").ready(), "n3 is repaired");
+      assertThat(cluster.get("n3", "a")).isEqualTo("2");
     }
   }
 
@@ -59,9 +67,8 @@ class AgreementClusterTest {
   void damageToARecordThatIsNeverRewrittenIsDetected() throws Exception {
     try (TestCluster cluster = new TestCluster(directory, 3, "").startAll()) {
       putEverywhere(cluster);
-      String fingerprint = cluster.node("n3").services().config().fingerprint();
       cluster.stop("n3");
-      tamper(cluster.dataDirectory("n3"), fingerprint);
+      tamper(cluster.dataDirectory("n3"));
       cluster.start("n3");
       TestCluster.await(() -> !cluster.status("n3").live(), "n3 stops its learner");
       assertThat(cluster.status("n3").roles().get(Role.LEARNER).detail())
@@ -77,8 +84,8 @@ class AgreementClusterTest {
   }
 
   /** Changes the last byte of the value of the key "a". */
-  private static void tamper(Path directory, String fingerprint) {
-    try (DataDirectory opened = DataDirectory.open(directory, "synod", "n3", fingerprint);
+  private static void tamper(Path directory) {
+    try (DataDirectory opened = DataDirectory.open(directory, "synod", "n3");
         StateStorage state = opened.openState()) {
       byte[] key = {'k', 'a'};
       byte[] value = state.get(key);

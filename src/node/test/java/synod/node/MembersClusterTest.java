@@ -89,9 +89,8 @@ class MembersClusterTest {
   }
 
   @Test
-  void aNodeThatLostItsDiskGetsItsVoteBack() throws Exception {
-    try (TestCluster cluster =
-        new TestCluster(directory, 3, "synod.storage.after-disk-loss = learn").startAll()) {
+  void anOperatorReturnsTheVoteToANodeThatLostItsDisk() throws Exception {
+    try (TestCluster cluster = new TestCluster(directory, 3, "synod.auto-join = off").startAll()) {
       put(cluster, "n1", "before");
       cluster.stop("n3");
       TestCluster.delete(cluster.dataDirectory("n3"));
@@ -99,7 +98,11 @@ class MembersClusterTest {
       TestCluster.await(
           () -> cluster.status("n3").membership() == NodeStatus.Membership.DATA_LOST,
           "n3 has no vote");
-      TestCluster.await(() -> cluster.status("n3").ready(), "n3 has caught up");
+      TestCluster.await(
+          () -> cluster.status("n3").cluster().waitingFor().contains("member replace n3"),
+          "n3 names the command");
+      assertThat(cluster.get("n3", "a")).isEqualTo("before");
+      assertThat(cluster.status("n3").ready()).isFalse();
       NodeStatus other = cluster.node("n1").services().status();
       TestCluster.await(
           () ->

@@ -173,23 +173,17 @@ class NodeClusterTest {
   }
 
   @Test
-  void anAcceptorThatLostItsDiskStaysOutUnlessConfiguredToLearn() throws Exception {
-    try (TestCluster cluster = new TestCluster(directory, 3, "").startAll()) {
+  void withoutAutoJoinAnAcceptorReturnsWithItsOldDirectory() throws Exception {
+    try (TestCluster cluster = new TestCluster(directory, 3, "synod.auto-join = off").startAll()) {
       assertApplied(cluster.put("n1", "a", "1"));
       cluster.stop("n3");
       Path aside = directory.resolve("aside");
       Files.move(cluster.dataDirectory("n3"), aside);
       cluster.start("n3");
-
       TestCluster.await(
-          () ->
-              cluster.status("n3").roles().get(Role.ACCEPTOR).state()
-                  == NodeStatus.RoleState.FAILED,
-          "n3 refuses");
+          () -> cluster.status("n3").membership() == NodeStatus.Membership.DATA_LOST,
+          "n3 knows that it has lost its data");
       assertThat(cluster.status("n3").ready()).isFalse();
-      assertThat(cluster.status("n3").roles().get(Role.ACCEPTOR).detail())
-          .contains("is empty, but the cluster has formed")
-          .contains("synod.storage.after-disk-loss = learn");
       assertApplied(cluster.put("n1", "a", "2"));
 
       cluster.stop("n3");
@@ -204,9 +198,8 @@ class NodeClusterTest {
   }
 
   @Test
-  void anAcceptorThatLostItsDiskLearnsButNeverVotesAgain() throws Exception {
-    try (TestCluster cluster =
-        new TestCluster(directory, 3, "synod.storage.after-disk-loss = learn").startAll()) {
+  void anAcceptorThatLostItsDiskLearnsButDoesNotVoteWithoutAutoJoin() throws Exception {
+    try (TestCluster cluster = new TestCluster(directory, 3, "synod.auto-join = off").startAll()) {
       assertApplied(cluster.put("n1", "a", "1"));
       cluster.stop("n3");
       TestCluster.delete(cluster.dataDirectory("n3"));
@@ -215,7 +208,8 @@ class NodeClusterTest {
       TestCluster.await(
           () -> cluster.status("n3").membership() == NodeStatus.Membership.DATA_LOST,
           "n3 knows that it has forgotten");
-      TestCluster.await(() -> cluster.status("n3").ready(), "n3 serves clients all the same");
+      TestCluster.await(
+          () -> cluster.status("n3").leadership().isHeard(), "n3 serves clients all the same");
       assertThat(cluster.get("n3", "a")).isEqualTo("1");
 
       cluster.stop("n2");
@@ -233,51 +227,32 @@ class NodeClusterTest {
               refused -> assertThat(refused.reason()).isEqualTo(Reason.UNAVAILABLE));
       cluster.start("n2");
       TestCluster.await(() -> cluster.status("n2").ready(), "n2 is back");
-      TestCluster.await(() -> cluster.status("n3").ready(), "n3 serves again");
+      TestCluster.await(() -> cluster.status("n3").leadership().isHeard(), "n3 serves again");
       assertApplied(cluster.put("n3", "a", "2"));
     }
   }
 
   @Test
-  void anAcceptorWithAnOlderCopyOfItsDiskStaysOutUnlessConfiguredToLearn() throws Exception {
+  void anAcceptorWithAnOlderCopyOfItsDiskRejoinsWithANewDiskId() throws Exception {
     try (TestCluster cluster = new TestCluster(directory, 3, "").startAll()) {
-      Path latest = directory.resolve("latest");
-      putBackAnOlderCopy(cluster, latest);
-
-      TestCluster.await(
-          () ->
-              cluster.status("n3").roles().values().stream()
-                  .allMatch(role -> role.state() == NodeStatus.RoleState.FAILED),
-          "all roles of n3 refuse");
-      assertThat(cluster.status("n3").roles().values())
-          .allSatisfy(
-              role ->
-                  assertThat(role.detail())
-                      .contains("is an older copy of itself")
-                      .contains("synod.storage.after-disk-loss = learn"));
-      assertThat(cluster.status("n3").ready()).isFalse();
-      assertApplied(cluster.put("n1", "a", "3"));
-
-      cluster.stop("n3");
-      TestCluster.delete(cluster.dataDirectory("n3"));
-      Files.move(latest, cluster.dataDirectory("n3"));
-      cluster.start("n3");
-      TestCluster.await(() -> cluster.status("n3").ready(), "n3 is back with its latest directory");
+      putBackAnOlderCopy(cluster, directory.resolve("latest"));
+      TestCluster.await(() -> cluster.status("n3").ready(), "n3 votes again");
+      assertThat(cluster.members("n3").epoch()).isEqualTo(1);
       cluster.stop("n2");
       assertApplied(cluster.put("n3", "a", "4"));
     }
   }
 
   @Test
-  void anAcceptorWithAnOlderCopyOfItsDiskLearnsButNeverVotesAgain() throws Exception {
-    try (TestCluster cluster =
-        new TestCluster(directory, 3, "synod.storage.after-disk-loss = learn").startAll()) {
+  void anAcceptorWithAnOlderCopyOfItsDiskLearnsButDoesNotVoteWithoutAutoJoin() throws Exception {
+    try (TestCluster cluster = new TestCluster(directory, 3, "synod.auto-join = off").startAll()) {
       putBackAnOlderCopy(cluster, directory.resolve("latest"));
 
       TestCluster.await(
           () -> cluster.status("n3").membership() == NodeStatus.Membership.DATA_LOST,
           "n3 knows that it has forgotten");
-      TestCluster.await(() -> cluster.status("n3").ready(), "n3 serves clients all the same");
+      TestCluster.await(
+          () -> cluster.status("n3").leadership().isHeard(), "n3 serves clients all the same");
       assertThat(cluster.get("n3", "a")).isEqualTo("2");
       assertThat(cluster.status("n3").isUp(Role.ACCEPTOR)).isFalse();
       assertThat(cluster.status("n3").live()).isTrue();
@@ -296,7 +271,7 @@ class NodeClusterTest {
       cluster.start("n2");
       TestCluster.await(() -> cluster.status("n3").isUp(Role.ACCEPTOR), "n2 doesn't know better");
       cluster.start("n1");
-      TestCluster.await(() -> !cluster.status("n3").live(), "n3 refuses");
+      TestCluster.await(() -> cluster.members("n3").epoch() == 1, "n3 replaces its disk ID");
       TestCluster.await(() -> cluster.status("n1").ready(), "the others go on");
       assertApplied(cluster.put("n1", "a", "3"));
     }

@@ -140,6 +140,15 @@ public final class TestCluster implements AutoCloseable {
     configs.put(name, ConfigFactory.parseString(overrides).withFallback(config));
   }
 
+  /** Makes a node's configuration list only the first nodes, from the node's next start on. */
+  void listOnly(String name, int count) {
+    Map<String, Object> cluster = new HashMap<>();
+    for (String list : List.of("synod.cluster.nodes", "synod.cluster.acceptors")) {
+      cluster.put(list, config.getAnyRefList(list).subList(0, count));
+    }
+    configs.put(name, ConfigFactory.parseMap(cluster).withFallback(config));
+  }
+
   /** Starts a node that behaves like a release with this format version. */
   Node start(String name, int formatVersion) {
     Config own = configs.getOrDefault(name, config);
@@ -186,8 +195,7 @@ public final class TestCluster implements AutoCloseable {
                 Stream.concat(present.quorums().acceptors().stream(), Stream.of(newcomer.name()))
                     .distinct()
                     .toList(),
-            "synod.cluster.seed-nodes", List.of(present.nodes().get(0).name()),
-            "synod.cluster.joins", ConfigReader.read(config, "n1").fingerprint());
+            "synod.cluster.seed-nodes", List.of(present.nodes().get(0).name()));
     configs.put(newcomer.name(), ConfigFactory.parseMap(cluster).withFallback(config));
     return start(newcomer.name());
   }

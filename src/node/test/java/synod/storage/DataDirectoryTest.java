@@ -23,7 +23,6 @@ import synod.testkit.Programs;
 class DataDirectoryTest {
   private static final String CLUSTER = "synod";
   private static final String NODE = "n1";
-  private static final String FINGERPRINT = "acceptors=n1,n2,n3 q1=2 q2=2";
 
   @TempDir Path temporary;
   private Path path;
@@ -64,27 +63,27 @@ class DataDirectoryTest {
   }
 
   @Test
-  void theInitialMembersMayChangeUntilFormationBegins() {
-    open().close();
-    try (DataDirectory directory = DataDirectory.open(path, CLUSTER, NODE, "acceptors=n1")) {
-      directory.identity().advance(Standing.JOINED, "c1");
+  void theFoundersAreKeptAndNeverChange() {
+    try (DataDirectory directory = open()) {
+      directory.identity().advance(Standing.JOINED, "c1", "n1,n2/2/2");
     }
-    assertRefused(this::open).hasMessageContaining("other acceptors");
+    try (DataDirectory directory = open()) {
+      assertThat(directory.identity().status().founders()).isEqualTo("n1,n2/2/2");
+      assertThatThrownBy(() -> directory.identity().advance(Standing.MEMBER, "c1", "n1/1/1"))
+          .hasMessageContaining("the founders are n1,n2/2/2");
+    }
   }
 
   @Test
-  void ofAnotherClusterNodeOrConfigurationIsRefused() {
+  void ofAnotherClusterOrNodeIsRefused() {
     try (DataDirectory directory = open()) {
       directory.identity().advance(Standing.FORMING, "c1");
     }
-    assertRefused(() -> DataDirectory.open(path, "other", NODE, FINGERPRINT))
+    assertRefused(() -> DataDirectory.open(path, "other", NODE))
         .hasMessageContainingAll(
             path.toString(), "another cluster", "found synod", "expected other");
-    assertRefused(() -> DataDirectory.open(path, CLUSTER, "n2", FINGERPRINT))
+    assertRefused(() -> DataDirectory.open(path, CLUSTER, "n2"))
         .hasMessageContainingAll(path.toString(), "another node", "found n1", "expected n2");
-    assertRefused(() -> DataDirectory.open(path, CLUSTER, NODE, "acceptors=n1"))
-        .hasMessageContainingAll(
-            path.toString(), "other acceptors", "put joins = \"" + FINGERPRINT + "\"");
     open().close();
   }
 
@@ -171,10 +170,10 @@ class DataDirectoryTest {
   @Test
   void thatCantBeADirectoryIsRefused() throws IOException {
     Path file = Files.createFile(temporary.resolve("file"));
-    assertRefused(() -> DataDirectory.open(file, CLUSTER, NODE, FINGERPRINT))
+    assertRefused(() -> DataDirectory.open(file, CLUSTER, NODE))
         .hasMessageContainingAll(file.toString(), "is not a directory");
     Path orphan = temporary.resolve("missing").resolve("n1");
-    assertRefused(() -> DataDirectory.open(orphan, CLUSTER, NODE, FINGERPRINT))
+    assertRefused(() -> DataDirectory.open(orphan, CLUSTER, NODE))
         .hasMessageContainingAll(orphan.toString(), "there is no directory");
     assertThat(orphan.getParent()).doesNotExist();
   }
@@ -223,15 +222,14 @@ class DataDirectoryTest {
 
   @Test
   void anIdentityOfSeveralLinesIsABug() {
-    assertThatThrownBy(() -> DataDirectory.open(path, CLUSTER, "n1\nnode=n2", FINGERPRINT))
+    assertThatThrownBy(() -> DataDirectory.open(path, CLUSTER, "n1\nnode=n2"))
         .isInstanceOf(IllegalArgumentException.class);
   }
 
   /** A program that opens a data directory and keeps it locked until standard input is closed. */
   static final class Holder {
     public static void main(String[] arguments) throws IOException {
-      try (DataDirectory directory =
-          DataDirectory.open(Path.of(arguments[0]), CLUSTER, NODE, FINGERPRINT)) {
+      try (DataDirectory directory = DataDirectory.open(Path.of(arguments[0]), CLUSTER, NODE)) {
         System.out.println("opened");
         while (System.in.read() >= 0) {
           continue;
@@ -260,7 +258,7 @@ class DataDirectoryTest {
   }
 
   private DataDirectory open() {
-    return DataDirectory.open(path, CLUSTER, NODE, FINGERPRINT);
+    return DataDirectory.open(path, CLUSTER, NODE);
   }
 
   private static AbstractThrowableAssert<?, ? extends Throwable> assertRefused(

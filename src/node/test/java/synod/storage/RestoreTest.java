@@ -11,6 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import synod.model.KeyValue;
 import synod.model.internal.Query;
+import synod.paxos.acceptor.Formation;
 import synod.paxos.acceptor.Formation.Standing;
 import synod.storage.backup.BackupFile;
 import synod.storage.backup.TestBackups;
@@ -116,11 +117,16 @@ class RestoreTest {
         data,
         BackupFile.verify(backup),
         Restore.Revisions.RAISE,
-        origin -> Identity.create(data, "synod", "n1", "f", origin),
+        origin ->
+            Identity.create(
+                data,
+                "synod",
+                "n1",
+                new Formation.Report(Formation.Standing.UNFORMED, null, origin)),
         step);
   }
 
   private DataDirectory open() {
-    return DataDirectory.open(data, "synod", "n1", "f");
+    return DataDirectory.open(data, "synod", "n1");
   }
 }

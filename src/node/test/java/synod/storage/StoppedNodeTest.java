@@ -42,7 +42,7 @@ class StoppedNodeTest {
     records.add(accepted(cluster));
     Path data = temporary.resolve("n1");
     Path scratch = Files.createDirectory(temporary.resolve("scratch"));
-    try (DataDirectory directory = DataDirectory.open(data, "synod", "n1", "f");
+    try (DataDirectory directory = DataDirectory.open(data, "synod", "n1");
         AcceptorStorage log = directory.openAcceptor()) {
       directory.openState().close();
       log.write(records);

@@ -139,15 +139,36 @@ class PeerChannelsTest {
   }
 
   @Test
-  void anotherClusterReachesActorsButNoRole() throws IOException {
+  void aNodeThatAsksToJoinReachesActorsButNoRoleUntilItIsKnown() throws IOException {
+    TestPeer b = peer("b");
+    TestPeer unknown = peer("c");
+    unknown.connectTo("b", b.port);
+    await(() -> b.refusals.contains("no node named c is known to b"));
+
+    TestPeer applicant = peer("d");
+    applicant.applies = true;
+    applicant.connectTo("b", b.port);
+    await(() -> b.reaches(applicant));
+    await(() -> applicant.reaches(b));
+    applicant.channels.send("b", Role.ACCEPTOR, accept(1, 1));
+    applicant.channels.send("b", new PeerChannels.ActorMessage("after", "", new byte[0]));
+    await(() -> b.probes.contains("after"));
+    assertThat(b.slots()).isEmpty();
+  }
+
+  @Test
+  void anotherClusterReachesNeitherActorsNorRoles() throws IOException {
     TestPeer a = peer("a");
     TestPeer b = peer("b");
-    a.cluster = "another";
     a.connectTo("b", b.port);
-
     await(() -> a.reaches(b));
+    a.cluster = "another";
+
+    a.channels.send("b", new PeerChannels.ActorMessage("foreign", "", new byte[0]));
     a.channels.send("b", Role.ACCEPTOR, accept(1, 1));
-    await(() -> b.refusals.contains("it belongs to the cluster another"));
+    await(() -> b.refusals.size() == 2);
+    assertThat(b.refusals).allMatch(why -> why.startsWith("it belongs to the cluster another"));
+    assertThat(b.probes).doesNotContain("foreign");
     a.cluster = b.cluster;
     a.channels.send("b", Role.ACCEPTOR, accept(2, 1));
 
@@ -243,7 +264,7 @@ class PeerChannelsTest {
     var bytes = new java.io.ByteArrayOutputStream();
     var out = new java.io.DataOutputStream(bytes);
     List<byte[]> frames = new ArrayList<>();
-    frames.add(new Hello("fingerprint", "a", "b", 1).toBytes());
+    frames.add(new Hello("fingerprint", "a", "b", 1, null).toBytes());
     frames.add(Frame.of(Frame.CLUSTER, "cluster"));
     for (int slot = 1; slot <= 2; slot++) {
       var to = new synod.bytes.ByteWriter().oneByte(Frame.MESSAGE);

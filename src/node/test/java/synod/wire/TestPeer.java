@@ -32,6 +32,7 @@ final class TestPeer implements PeerChannels.Local {
   final Set<String> probes = ConcurrentHashMap.newKeySet();
 
   volatile String cluster = "cluster";
+  volatile boolean applies;
 
   private final String name;
   private final long incarnation = INCARNATIONS.incrementAndGet();
@@ -72,6 +73,21 @@ final class TestPeer implements PeerChannels.Local {
   @Override
   public String clusterId() {
     return cluster;
+  }
+
+  @Override
+  public PeerChannels.Peer address() {
+    return new PeerChannels.Peer(HOST, port, false);
+  }
+
+  @Override
+  public boolean applies() {
+    return applies;
+  }
+
+  @Override
+  public Optional<byte[]> introduction() {
+    return Optional.empty();
   }
 
   @Override

@@ -4,6 +4,7 @@ import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.SortedSet;
@@ -63,6 +64,25 @@ public class Quorums {
   public static Quorums majority(Collection<String> acceptors) {
     int majority = acceptors.size() / 2 + 1;
     return new Quorums(acceptors, majority, majority);
+  }
+
+  /** Returns one line of text that is equal for equal quorums, such as {@code a,b,c/2/2}. */
+  public String encode() {
+    return String.join(",", acceptors) + "/" + phase1 + "/" + phase2;
+  }
+
+  /**
+   * Reads the result of {@link #encode}.
+   *
+   * @throws IllegalArgumentException if the text is malformed
+   */
+  public static Quorums decode(String text) {
+    String[] parts = text.split("/", -1);
+    if (parts.length != 3) {
+      throw new IllegalArgumentException("malformed quorums: " + text);
+    }
+    return new Quorums(
+        List.of(parts[0].split(",", -1)), Integer.parseInt(parts[1]), Integer.parseInt(parts[2]));
   }
 
   /** The names of all configured acceptors, sorted. */

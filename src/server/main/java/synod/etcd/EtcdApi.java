@@ -8,7 +8,6 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import synod.etcd.admin.AutoPromotion;
 import synod.etcd.admin.EtcdOptions;
 import synod.etcd.admin.MaintenanceService;
 import synod.etcd.admin.Probes;
@@ -88,7 +87,7 @@ public final class EtcdApi {
 
   /** Does what a member that was started with etcd's flags does once it listens. Thread-safe. */
   public void publishMember() {
-    new AutoPromotion(services);
+
     options
         .attributes()
         .ifPresent(own -> resources.loop().execute(() -> PublishedMembers.publish(resources, own)));

@@ -145,7 +145,6 @@ public final class ServerFixture implements AutoCloseable {
         self,
         List.of(self, other),
         Quorums.majority(List.of("n1")),
-        Optional.empty(),
         List.of("n1"),
         Path.of("unused"),
         Optional.empty(),

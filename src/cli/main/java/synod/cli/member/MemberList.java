@@ -68,7 +68,7 @@ public record MemberList(ObjectNode json) {
       # For %s, which joins a running cluster.
       synod.cluster {
         name = %s
-        joins = "%s"
+
         nodes = [
       %s  ]
         acceptors = [%s]
@@ -79,9 +79,8 @@ public record MemberList(ObjectNode json) {
         .formatted(
             name,
             json.path("cluster").asText(),
-            json.path("joins").asText(),
             all().stream().map(MemberEntry::confLine).collect(Collectors.joining()),
-            String.join(", ", acceptors),
+            String.join(", ", all().stream().map(MemberEntry::name).toList()),
             String.join(", ", acceptors.subList(0, Math.min(2, acceptors.size()))));
   }
 }

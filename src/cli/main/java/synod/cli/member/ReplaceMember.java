@@ -11,8 +11,8 @@ import synod.cli.io.UsageException;
     name = "replace",
     description = {
       "Replace a running or failed node once the new node has caught up.",
-      "Without NEW, readmit OLD after it has lost its disk. In that case, OLD must run with"
-          + " synod.storage.after-disk-loss = learn."
+      "Without NEW, readmit OLD after it has lost its disk. This is needed only with"
+          + " synod.auto-join = off."
     })
 final class ReplaceMember extends MemberChange {
   @Parameters(index = "0", paramLabel = "OLD", description = "The node to replace.")

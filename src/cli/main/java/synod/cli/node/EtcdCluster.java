@@ -17,14 +17,17 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import synod.cli.io.CommandFailedException;
 import synod.node.cluster.RunningCluster;
-import synod.node.cluster.RunningCluster.Member;
 import synod.node.config.ConfigFiles;
 import synod.node.config.ConfigReader;
 import synod.node.config.Hosts;
 import synod.node.config.NodeConfig;
+import synod.node.runtime.Introduction;
+import synod.node.runtime.Introduction.Member;
 import synod.storage.file.DurableFiles;
 
 /**
@@ -35,6 +38,9 @@ import synod.storage.file.DurableFiles;
  */
 final class EtcdCluster {
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
+
+  /** The maximum time that any member takes to learn of a membership change. */
+  private static final Duration NEWS_WITHIN = Duration.ofSeconds(2);
 
   private static final String NODES = "synod.cluster.nodes";
 
@@ -95,8 +101,7 @@ final class EtcdCluster {
     if (!isRunning || Files.exists(data.resolve(name)) || new EtcdData(data).isRestored()) {
       return formed;
     }
-    RunningCluster running = find(formed);
-    return config(settings, Optional.of(running.joins()), running.members());
+    return config(settings, true, find(formed).members());
   }
 
   /** Returns the configuration of a new cluster of the members that the flags name. */
@@ -105,7 +110,7 @@ final class EtcdCluster {
     members.forEach(
         (founder, url) ->
             founders.add(new Member(founder, Hosts.bare(url.getHost()), url.getPort(), true)));
-    return config(settings, Optional.empty(), founders);
+    return config(settings, false, founders);
   }
 
   /**
@@ -159,11 +164,15 @@ final class EtcdCluster {
     return ConfigFactory.parseMap(now).withFallback(self);
   }
 
-  private Config config(Map<String, String> others, Optional<String> joins, List<Member> members) {
-    List<String> voters = members.stream().filter(Member::hasVote).map(Member::name).toList();
+  private Config config(Map<String, String> others, boolean joins, List<Member> members) {
+    List<String> voters =
+        members.stream()
+            .filter(member -> member.hasVote() || member.name().equals(node))
+            .map(Member::name)
+            .toList();
     Map<String, String> settings = new HashMap<>(others);
     settings.put("synod.cluster.name", quoteString(clusterName));
-    joins.ifPresent(cluster -> settings.put("synod.cluster.joins", quoteString(cluster)));
+
     settings.put(
         NODES, members.stream().map(this::node).collect(Collectors.joining(",", "[", "]")));
     settings.put("synod.cluster.acceptors", list(voters));
@@ -171,7 +180,7 @@ final class EtcdCluster {
         "synod.cluster.seed-nodes",
         // A joining node must not list itself as a seed node. As the first seed node, it would form
         // a new cluster whenever its peers were slow to respond.
-        list(voters.stream().filter(seed -> joins.isEmpty() || !seed.equals(node)).toList()));
+        list(voters.stream().filter(seed -> !joins || !seed.equals(node)).toList()));
     return new ConfigFiles(null, null, settings).load();
   }
 
@@ -199,21 +208,21 @@ final class EtcdCluster {
    *
    * @param formed a configuration with the addresses of the members that the flags name
    */
-  private RunningCluster find(Config formed) {
+  private Introduction find(Config formed) {
     NodeConfig config = ConfigReader.read(formed, name);
     String own = Hosts.withPort(config.self().host(), config.self().akkaPort());
-    List<String> others =
-        config.nodes().stream()
-            .map(EtcdCluster::address)
-            .filter(address -> !address.equals(own))
-            .toList();
-    RunningCluster running =
-        RunningCluster.find(
-                config,
-                ConfigReader.akkaConfig(formed, config),
-                others,
-                found -> memberAt(own, found).isPresent(),
-                TIMEOUT)
+    List<NodeConfig.Node> peers =
+        config.nodes().stream().filter(peer -> !address(peer).equals(own)).toList();
+    List<String> others = peers.stream().map(EtcdCluster::address).toList();
+    Predicate<Introduction> listsSelf = answer -> memberAt(own, answer).isPresent();
+    List<Introduction> answers = RunningCluster.ask(config, peers, all -> !all.isEmpty(), TIMEOUT);
+    if (!answers.isEmpty() && answers.stream().noneMatch(listsSelf)) {
+      answers =
+          RunningCluster.ask(config, peers, all -> all.stream().anyMatch(listsSelf), NEWS_WITHIN);
+    }
+    Introduction running =
+        Stream.concat(answers.stream().filter(listsSelf), answers.stream())
+            .findFirst()
             .orElseThrow(
                 () ->
                     new CommandFailedException(
@@ -233,15 +242,6 @@ final class EtcdCluster {
                             + name
                             + " --peer-urls="
                             + members.get(name)));
-    if (self.hasVote() && !Files.exists(data.resolve(self.name()))) {
-      throw new CommandFailedException(
-          "the member at "
-              + own
-              + " has started before, but its data is not in "
-              + data
-              + ". Check --data-dir. If the data is lost, remove the member with etcdctl member"
-              + " remove, and add it again");
-    }
     node = self.name();
     return running;
   }
@@ -250,7 +250,7 @@ final class EtcdCluster {
     return Hosts.withPort(node.host(), node.akkaPort());
   }
 
-  private static Optional<Member> memberAt(String address, RunningCluster cluster) {
+  private static Optional<Member> memberAt(String address, Introduction cluster) {
     return cluster.members().stream()
         .filter(member -> Hosts.withPort(member.host(), member.akkaPort()).equals(address))
         .findFirst();

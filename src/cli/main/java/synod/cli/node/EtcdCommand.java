@@ -105,7 +105,7 @@ public final class EtcdCommand implements Runnable {
     NodeProcess.run(
         node,
         ConfigReader.akkaConfig(config, node),
-        new ClientEndpoint(options),
+        () -> new ClientEndpoint(options),
         () -> {
           settings.cluster().keep(config);
           log.info(

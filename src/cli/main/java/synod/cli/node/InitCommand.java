@@ -55,8 +55,7 @@ public final class InitCommand implements Runnable {
             ? ClusterId.draw(System.currentTimeMillis(), new SecureRandom())
             : clusterId.toString();
     try (DataDirectory directory =
-        DataDirectory.open(
-            config.dataDirectory(), config.clusterName(), node.name(), config.fingerprint())) {
+        DataDirectory.open(config.dataDirectory(), config.clusterName(), node.name())) {
       Identity identity = directory.identity();
       if (identity.standing() != Standing.UNFORMED) {
         throw new CommandFailedException(
@@ -68,7 +67,7 @@ public final class InitCommand implements Runnable {
       }
       // Create the log. A member without a log is assumed to have lost it and refuses to start.
       directory.openAcceptor().close();
-      identity.advance(Standing.MEMBER, id);
+      identity.advance(Standing.MEMBER, id, config.quorums().encode());
     }
     spec.commandLine().getOut().println(id);
   }

@@ -58,7 +58,7 @@ public final class NodeCommand implements Runnable {
     NodeProcess.run(
         node,
         ConfigReader.akkaConfig(config, node),
-        new ClientEndpoint(),
+        ClientEndpoint::new,
         () -> {
           PrintWriter out = spec.commandLine().getOut();
           out.println(

@@ -2,6 +2,7 @@ package synod.cli.node;
 
 import com.typesafe.config.Config;
 import java.time.Duration;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jline.utils.Signals;
 import synod.cli.io.CommandFailedException;
@@ -9,13 +10,16 @@ import synod.cli.io.Waiting;
 import synod.endpoint.ClientEndpoint;
 import synod.log.Log;
 import synod.log.LogQueue;
+import synod.node.DiskRepair;
 import synod.node.Synod;
 import synod.node.config.NodeConfig;
 import synod.node.service.Endpoint;
+import synod.node.status.NodeStatus;
 
 /**
- * Runs a node as this process's only task, until Ctrl-C or SIGTERM. Like etcd, a node with etcd's
- * flags also stops after it has been removed from its cluster.
+ * Runs a node as this process's only task, until Ctrl-C or SIGTERM. Like etcd, a node also stops
+ * after it has been removed from its cluster. A node whose replica is damaged restarts within the
+ * process, because the start repairs it.
  */
 final class NodeProcess {
   /**
@@ -24,9 +28,12 @@ final class NodeProcess {
    */
   private static final Duration STOP_TIMEOUT = Duration.ofSeconds(18);
 
+  private static final Duration REPAIR_INTERVAL = Duration.ofSeconds(5);
+
   private final Synod node;
   private final Duration timeout;
   private volatile boolean stopRequested;
+  private volatile boolean restarts;
 
   private NodeProcess(Synod node, Duration timeout) {
     this.node = node;
@@ -44,47 +51,70 @@ final class NodeProcess {
   static void run(
       NodeConfig config,
       Config akka,
-      ClientEndpoint endpoint,
+      Supplier<ClientEndpoint> endpoint,
       Runnable whenReady,
       Endpoint... others) {
     String name = config.self().name();
     // The log pattern uses this property to include the node name in each line.
     System.setProperty("synod.node", name);
-    Endpoint[] endpoints =
-        Stream.concat(Stream.of(endpoint), Stream.of(others)).toArray(Endpoint[]::new);
-    NodeProcess process =
-        new NodeProcess(
-            Synod.start(config, akka, endpoints), STOP_TIMEOUT.plus(config.timing().drainTime()));
-    Signals.register("TERM", process::stop);
-    Signals.register("INT", process::stop);
-    if (config.usesEtcdFlags()) {
-      process.node.services().status().whenReleased().thenRun(process::stopAfterRemoval);
-    }
-    if (process.node.awaitReady()) {
-      whenReady.run();
-      Systemd.notifyReady(config.libraryDirectory().orElse(config.dataDirectory()));
-    }
-    process.node.awaitEnd();
+    NodeProcess process;
+    do {
+      Endpoint[] endpoints =
+          Stream.concat(Stream.of(endpoint.get()), Stream.of(others)).toArray(Endpoint[]::new);
+      process =
+          new NodeProcess(
+              Synod.start(config, akka, endpoints), STOP_TIMEOUT.plus(config.timing().drainTime()));
+      process.serve(config, whenReady);
+    } while (process.restarts && !process.stopRequested);
     LogQueue.SHARED.flush();
     if (!process.stopRequested) {
       throw new CommandFailedException(name + " stopped unexpectedly; its log says why");
     }
   }
 
-  private void stopAfterRemoval() {
+  private void serve(NodeConfig config, Runnable whenReady) {
+    Signals.register("TERM", this::stop);
+    Signals.register("INT", this::stop);
+    NodeStatus status = node.services().status();
+    status.whenReleased().thenRun(() -> stopAfterRemoval(config));
+    status.whenDamaged().thenRun(() -> runAsDaemon("repair", () -> restartForRepair(config)));
+    if (node.awaitReady()) {
+      whenReady.run();
+      Systemd.notifyReady(config.libraryDirectory().orElse(config.dataDirectory()));
+    }
+    node.awaitEnd();
+  }
+
+  /** The node keeps voting until the other members can do without it. */
+  private void restartForRepair(NodeConfig config) {
+    while (!DiskRepair.isPossible(config)) {
+      Waiting.pause(REPAIR_INTERVAL);
+    }
+    Log.of(NodeProcess.class).warn("The node restarts to repair its damaged replica.");
+    restarts = true;
+    node.stop();
+  }
+
+  private void stopAfterRemoval(NodeConfig config) {
     Log.of(NodeProcess.class)
         .warn(
-            "This member has been removed from the cluster, and stops. To add it again, run"
-                + " \"etcdctl member add\", and start it with a new --data-dir.");
+            "This member has been removed from the cluster, and stops. To add it again, run {}",
+            config.usesEtcdFlags()
+                ? "\"etcdctl member add\", and start it with a new --data-dir."
+                : "\"scripts/client member add\", and start it with an empty data directory.");
     stop();
+  }
+
+  private static void runAsDaemon(String name, Runnable task) {
+    Thread thread = new Thread(task, name);
+    thread.setDaemon(true);
+    thread.start();
   }
 
   private void stop() {
     stopRequested = true;
     node.stop();
-    Thread last = new Thread(this::haltAfterTimeout, "stop-deadline");
-    last.setDaemon(true);
-    last.start();
+    runAsDaemon("stop-deadline", this::haltAfterTimeout);
   }
 
   /**

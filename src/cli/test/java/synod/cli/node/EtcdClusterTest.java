@@ -198,10 +198,11 @@ class EtcdClusterTest {
     EtcdSettings later = settings("a", a, flags);
     NodeConfig again = ConfigReader.read(later.config(), later.cluster().node());
     assertThat(again.quorums().acceptors()).containsExactly("a");
-    assertThat(again.joins()).isEmpty();
+
     EtcdSettings joined = settings("b", b);
-    assertThat(ConfigReader.read(joined.config(), joined.cluster().node()).joins())
-        .contains(again.fingerprint());
+    assertThat(ConfigReader.read(joined.config(), joined.cluster().node()).quorums().acceptors())
+        .hasSize(2)
+        .contains("a", joined.cluster().node());
   }
 
   /** Creates the directories that etcd creates when it starts. */

@@ -17,7 +17,7 @@ import synod.node.config.NodeConfig;
 class JoiningTest {
   private static final String MEMBERS =
       """
-      {"cluster":"lab","joins":"0123456789abcdef","epoch":%s,"members":[
+      {"cluster":"lab","epoch":%s,"members":[
         {"name":"a","host":"127.0.0.1","akkaPort":1,"httpPort":2,"etcdPort":3,"roles":["acceptor"]},
         {"name":"b","host":"127.0.0.2","akkaPort":4,"httpPort":5,"etcdPort":6,"roles":["learner"]}]}
       """;
@@ -31,7 +31,7 @@ class JoiningTest {
 
       NodeConfig node = ConfigReader.read(new ConfigFiles(null, file, Map.of()).load(), "b");
       assertThat(node.self().url(false)).isEqualTo("http://127.0.0.2:5");
-      assertThat(node.joins()).contains("0123456789abcdef");
+      assertThat(node.quorums().acceptors()).containsExactly("a", "b");
 
       Files.createDirectory(data.resolve("b"));
       member.received.clear();

@@ -297,7 +297,7 @@ class DeployScriptTest {
     assertThat(replaced.said()).contains("n4 has taken the place of n3");
     assertThat(line(replaced, "n3")).contains("uninstalled, its data is kept in ");
     assertThat(Files.readString(hosts))
-        .contains("n4 " + at + " dir=", "joins=", "# made by a test")
+        .contains("n4 " + at + " dir=", "# made by a test")
         .doesNotContain("n3 ");
     assertThat(client(SPARE, "get", "deployed")).isEqualTo("yes");
     assertThat(deploy(hosts, replace).said()).contains("nothing to do");
@@ -331,7 +331,7 @@ class DeployScriptTest {
     assertThat(deploy(left, "stop").exitCode()).isZero();
     assertThat(deploy(left, "restore", path("last.backup")).said())
         .contains("restored, its old data is kept in ", "EVEN IF THEY WERE ACKNOWLEDGED");
-    assertThat(Files.readString(left)).doesNotContain("joins=");
+
     assertThat(deploy(left, "start").exitCode()).isZero();
     assertThat(client(SPARE, "get", "last")).isEqualTo("applied");
     assertThat(client(SPARE, "put", "next", "one")).startsWith("revision ");

@@ -240,7 +240,6 @@ final class ActorSimulation extends Schedule {
         nodes.get(host.index()),
         nodes,
         swarm().quorums(),
-        Optional.empty(),
         List.of("n1"),
         Path.of("unused"),
         Optional.empty(),

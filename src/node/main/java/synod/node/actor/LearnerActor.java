@@ -348,6 +348,7 @@ public final class LearnerActor extends RoleActor {
   private void stopServing(String reason) {
     node.views().close();
     DamageMark.write(node.storage().state(), reason);
+    node.status().reportDamage();
     throw new InvariantViolation(
         "this replica must not serve: " + reason + " (slot " + machine.applied() + ")");
   }

@@ -24,6 +24,7 @@ final class StateLoader {
     DamageMark.read(node.storage().state())
         .ifPresent(
             reason -> {
+              node.status().reportDamage();
               throw new InvariantViolation(
                   "this replica must not serve: " + reason + " (found before the last start)");
             });

@@ -13,8 +13,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.SortedSet;
-import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import synod.log.Log;
 import synod.node.config.ClusterId;
@@ -30,6 +28,7 @@ import synod.node.status.NodeEvent;
 import synod.node.status.NodeStatus;
 import synod.paxos.DiskHistory;
 import synod.paxos.DurableRecord;
+import synod.paxos.Quorums;
 import synod.paxos.acceptor.DiskMarks;
 import synod.paxos.acceptor.Formation;
 import synod.paxos.acceptor.Formation.Standing;
@@ -84,14 +83,17 @@ public final class FormationActor extends AbstractBehavior<FormationActor.Comman
       String standing,
       @Nullable String clusterId,
       String restoredFrom,
+      String founders,
       Map<String, DiskHistory> disks)
       implements Command, CborSerializable {
     public Answer {
-      Standing.ofCode(standing); // rejects a malformed message while it is decoded
+      // These calls reject a malformed message while it is decoded.
+      Standing.ofCode(standing);
+      Quorums.decode(founders);
     }
 
     private Formation.Report report() {
-      return new Formation.Report(Standing.ofCode(standing), clusterId, restoredFrom);
+      return new Formation.Report(Standing.ofCode(standing), clusterId, restoredFrom, founders);
     }
   }
 
@@ -145,7 +147,8 @@ public final class FormationActor extends AbstractBehavior<FormationActor.Comman
                   }
                 });
     loadMembers();
-    this.formation = new Formation(node.name(), founders(), participation.standing());
+    this.formation =
+        new Formation(node.name(), participation.founders().acceptors(), participation.standing());
     this.nonce = node.randomPositive();
     participation.waitingFor(formation.waitingFor());
     participation.standing(formation.self());
@@ -178,18 +181,6 @@ public final class FormationActor extends AbstractBehavior<FormationActor.Comman
   }
 
   /**
-   * Returns the founding acceptors. A node that joins a running cluster has lost no data, even if
-   * its cluster file lists it as an acceptor.
-   */
-  private SortedSet<String> founders() {
-    SortedSet<String> founders = new TreeSet<>(members.quorums().acceptors());
-    if (node.config().joins().isPresent() && founders.size() > 1) {
-      founders.remove(node.name());
-    }
-    return founders;
-  }
-
-  /**
    * Each disk has its own marks, even if the disk replaces another one under the same node name.
    */
   private void loadMembers() {
@@ -213,8 +204,7 @@ public final class FormationActor extends AbstractBehavior<FormationActor.Comman
   }
 
   private Behavior<Command> onAsk(Ask question) {
-    if (question.fingerprint().equals(node.config().fingerprint())
-        && participation.members().known(question.from()).isPresent()) {
+    if (question.fingerprint().equals(node.config().fingerprint())) {
       List<DurableRecord> news =
           isOfThisCluster(question.clusterId()) ? marks.heard(question.disks()) : List.of();
       if (news.isEmpty()) {
@@ -223,18 +213,13 @@ public final class FormationActor extends AbstractBehavior<FormationActor.Comman
         record(news, question);
       }
       proceed();
-    } else {
-      LOG.warn(
-          "{} asks for the cluster, but has a different configuration (fingerprint {}): it cannot join until it has the same cluster name, acceptors, quorums and message format",
-          question.from(),
-          question.fingerprint());
     }
     return this;
   }
 
   private void answer(Ask question) {
     Formation.Report self = formation.self();
-    peers.send(
+    peers.reply(
         question.from(),
         new Answer(
             question.fingerprint(),
@@ -243,6 +228,7 @@ public final class FormationActor extends AbstractBehavior<FormationActor.Comman
             (marks.isSetBack() ? Standing.DATA_LOST : self.standing()).code(),
             self.clusterId(),
             self.restoredFrom(),
+            self.founders(),
             marks.histories()));
   }
 
@@ -294,9 +280,8 @@ public final class FormationActor extends AbstractBehavior<FormationActor.Comman
 
   /** Whether this node's membership status has been determined. */
   private boolean isDecided() {
-    return participation.isDiskLost()
-        || (formation.self().standing().isFormed()
-            && (participation.isDiskConfirmed() || !participation.isVoter()));
+    return formation.self().standing().isFormed()
+        && (participation.isDiskConfirmed() || !participation.isVoter());
   }
 
   private void ask() {
@@ -319,22 +304,22 @@ public final class FormationActor extends AbstractBehavior<FormationActor.Comman
     if (members != participation.members()) {
       loadMembers();
     }
-    for (var step = next(); step.isPresent() && !participation.isDiskLost(); step = next()) {
+    for (var step = next(); step.isPresent(); step = next()) {
       if (step.get().standing() == Standing.DATA_LOST) {
-        DiskLoss loss = new DiskLoss(node.config(), step.get().clusterId(), marks.isSetBack());
-        if (!node.config().learnsAfterDiskLoss()) {
-          // Takes the node out of service without changing its stored membership status.
-          participation.diskLost(loss.withAdvice());
-          roles.broadcast(new RoleMessage.MembershipChanged());
-          return;
-        }
         LOG.warn(
-            "{}. It continues as a learner, without a vote until its disk is admitted",
-            loss.description());
+            "this acceptor has lost its data: the data directory {} {}. It fetches the data from the"
+                + " other members, and must not vote before they have admitted its new disk",
+            node.config().dataDirectory(),
+            marks.isSetBack()
+                ? "is an older copy, which lacks promises and votes that other acceptors have seen"
+                : "is empty, but the cluster " + step.get().clusterId() + " is running");
       }
       node.storage().advance(step.get());
       formation.advanced(step.get());
       participation.standing(step.get());
+      if (members != participation.members()) {
+        loadMembers();
+      }
       if (step.get().standing().isFormed()) {
         roles.broadcast(new RoleMessage.MembershipChanged());
       }
@@ -351,16 +336,12 @@ public final class FormationActor extends AbstractBehavior<FormationActor.Comman
   private Optional<Formation.Report> next() {
     Standing standing = formation.self().standing();
     if (standing == Standing.MEMBER && marks.isSetBack()) {
-      return Optional.of(as(Standing.DATA_LOST));
+      return Optional.of(formation.self().as(Standing.DATA_LOST));
     } else if (standing != Standing.MEMBER && standing.isFormed() && participation.isVoter()) {
-      return Optional.of(as(Standing.MEMBER)); // the node was admitted with its current disk
+      return Optional.of(
+          formation.self().as(Standing.MEMBER)); // the node was admitted with its current disk
     }
     return formation.next(() -> ClusterId.draw(node.wallMillis(), node.random()));
-  }
-
-  private Formation.Report as(Standing standing) {
-    Formation.Report self = formation.self();
-    return new Formation.Report(standing, self.clusterId(), self.restoredFrom());
   }
 
   // Marks on this acceptor's disk

@@ -31,7 +31,6 @@ import synod.node.runtime.PeerActors;
 import synod.node.runtime.RoleEnvironment;
 import synod.node.status.LogTime;
 import synod.node.status.NodeEvent;
-import synod.node.status.NodeStatus;
 import synod.node.status.ReplicaView;
 import synod.paxos.Role;
 
@@ -221,7 +220,7 @@ public final class HousekeepingActor extends AbstractBehavior<HousekeepingActor.
     roles.learner().send(new LearnerMessage.Scrub(SCRUB_STEPS));
     ReplicaView replica = node.status().replica();
     boolean isBusy = node.now() < busyUntil;
-    boolean isCoordinator = isCoordinator();
+    boolean isCoordinator = participation.isCoordinator();
     space.followRetention(replica);
     space.check(replica).ifPresent(peers::sendToOthers);
     if (isCoordinator && !isBusy) {
@@ -255,14 +254,14 @@ public final class HousekeepingActor extends AbstractBehavior<HousekeepingActor.
 
   private Behavior<Message> onTick() {
     long now = node.now();
-    if (isCoordinator() && now >= busyUntil && logTime.get().untilDue(now) <= 0) {
+    if (participation.isCoordinator() && now >= busyUntil && logTime.get().untilDue(now) <= 0) {
       send(new Command.Tick());
     }
     return this;
   }
 
   private Behavior<Message> onSweep() {
-    if (isCoordinator() && node.now() >= busyUntil) {
+    if (participation.isCoordinator() && node.now() >= busyUntil) {
       space.sweep(node.status().replica()).ifPresent(this::send);
     }
     return this;
@@ -279,20 +278,6 @@ public final class HousekeepingActor extends AbstractBehavior<HousekeepingActor.
     stopListening.run();
     node.status().onReplicaChange((before, after) -> {});
     return this;
-  }
-
-  /**
-   * Whether this node runs the cluster-wide tasks. They run on the leader's node or, if that node
-   * has no gateway, on the first node that has a gateway.
-   */
-  private boolean isCoordinator() {
-    NodeStatus.View view = node.status().view();
-    if (view.leading()) {
-      return node.config().has(Role.GATEWAY);
-    }
-    String leader = view.leader().proposer();
-    List<String> gateways = participation.members().nodesWith(Role.GATEWAY);
-    return !leader.isEmpty() && !gateways.contains(leader) && gateways.indexOf(node.name()) == 0;
   }
 
   // The format version
@@ -315,7 +300,7 @@ public final class HousekeepingActor extends AbstractBehavior<HousekeepingActor.
   private void heardVersion(String from, int version) {
     versions
         .heard(from, version, participation.members().nodes())
-        .filter(raise -> isCoordinator() && node.now() >= busyUntil)
+        .filter(raise -> participation.isCoordinator() && node.now() >= busyUntil)
         .ifPresent(this::send);
   }
 

@@ -64,7 +64,8 @@ final class MemberPolls {
         nodes.stream()
             .map(NodeConfig.Node::name)
             .distinct()
-            .filter(name -> members.known(name).isPresent())
+            .filter(
+                name -> name.equals(node.name()) || node.status().load().peers().containsKey(name))
             .toList();
     Poll poll =
         new Poll(
@@ -80,7 +81,7 @@ final class MemberPolls {
       if (name.equals(node.name())) {
         poll.reports.put(name, report());
       } else {
-        peers.send(
+        peers.reply(
             name, new MembersMessage.Ask(node.config().fingerprint(), node.name(), poll.nonce));
       }
     }

@@ -26,12 +26,6 @@ import synod.paxos.Role;
  * Computes the members that would result from a change, and checks that they can form a cluster.
  */
 public final class MembersCheck {
-  /**
-   * Maximum number of former members that are remembered so that they can be notified of their
-   * removal.
-   */
-  private static final int MAX_FORMER = 8;
-
   private MembersCheck() {}
 
   /** Validates the node list on its own, ignoring the cluster's state, and returns the problems. */
@@ -110,7 +104,6 @@ public final class MembersCheck {
     List<NodeConfig.Node> former =
         Stream.concat(seen.members().nodes().stream(), seen.members().former().stream())
             .filter(old -> change.nodes().stream().noneMatch(one -> one.name().equals(old.name())))
-            .limit(MAX_FORMER)
             .toList();
     return new Members(
         change.from() + 1,

@@ -8,7 +8,6 @@ import static synod.node.message.MembersMessage.Result.REFUSED;
 import static synod.node.message.MembersMessage.Result.UNKNOWN;
 
 import akka.actor.typed.ActorRef;
-import akka.actor.typed.ActorRefResolver;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.javadsl.AbstractBehavior;
 import akka.actor.typed.javadsl.ActorContext;
@@ -17,9 +16,12 @@ import akka.actor.typed.javadsl.Receive;
 import akka.actor.typed.javadsl.TimerScheduler;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import synod.bytes.CodecException;
 import synod.concurrent.Causes;
 import synod.log.Log;
@@ -30,7 +32,6 @@ import synod.model.request.Outcome;
 import synod.model.request.Reply;
 import synod.model.request.Request;
 import synod.node.config.Members;
-import synod.node.message.CborSerializable;
 import synod.node.message.GatewayMessage;
 import synod.node.message.MembersMessage;
 import synod.node.message.MembersMessage.Changed;
@@ -38,6 +39,7 @@ import synod.node.message.MembersMessage.Report;
 import synod.node.message.MembersMessage.Seen;
 import synod.node.runtime.NodeContext;
 import synod.node.runtime.Participation;
+import synod.node.runtime.PeerActors;
 import synod.node.runtime.Peers;
 import synod.node.runtime.RoleRef;
 import synod.node.status.MemberStates;
@@ -47,7 +49,8 @@ import synod.store.Epoch;
 /**
  * Changes the cluster's membership; may run on any node. The actor polls the members for their
  * progress, and submits a {@link Command.Configure} if the new members can form a working quorum.
- * It also polls the members periodically for logging and metrics.
+ * It gives nodes their missing votes ({@link Applications}), and polls the members periodically for
+ * logging and metrics.
  */
 public final class ReconfigurationActor extends AbstractBehavior<MembersMessage> {
   public static final String NAME = "members";
@@ -57,15 +60,20 @@ public final class ReconfigurationActor extends AbstractBehavior<MembersMessage>
   private static final Duration LOOK_INTERVAL = Duration.ofMillis(10);
   private static final Duration SURVEY_INTERVAL = Duration.ofSeconds(5);
 
+  private static final Duration REPAIR_TIMEOUT = Duration.ofSeconds(5);
   private static final String KEEP_RUNNING =
       ". Leave all machines running until the members are known again";
 
   private enum Timer implements MembersMessage.Internal {
     LOOK,
-    SURVEY
+    SURVEY,
+    APPLY
   }
 
   private record Answered(List<Reply> replies) implements MembersMessage.Internal {}
+
+  /** A change for an applicant has ended, with any result. */
+  private record RepairEnded() implements MembersMessage.Internal {}
 
   private final NodeContext node;
   private final Participation participation;
@@ -73,6 +81,14 @@ public final class ReconfigurationActor extends AbstractBehavior<MembersMessage>
   private final TimerScheduler<MembersMessage> timers;
   private final ActorRef<GatewayMessage.Replies> answers;
   private final MemberPolls polls;
+  private final Applications applications;
+  private final ActorRef<Changed> repairs;
+
+  /** The applicants for which a poll is running. */
+  private final Set<String> deciding = new HashSet<>();
+
+  /** Whether a change for an applicant is in flight. Only one runs at a time. */
+  private boolean isRepairing;
 
   /** Committed membership changes whose epoch has no known leader yet. */
   private final List<Committed> awaitingLeader = new ArrayList<>();
@@ -105,7 +121,11 @@ public final class ReconfigurationActor extends AbstractBehavior<MembersMessage>
     this.participation = participation;
     this.gateway = gateway;
     this.timers = timers;
-    this.polls = new MemberPolls(node, participation, peers.connect(NAME, context.getSelf()));
+    PeerActors others = peers.connect(NAME, context.getSelf());
+    this.polls = new MemberPolls(node, participation, others);
+    this.applications = new Applications(node, participation, others);
+    this.repairs = context.messageAdapter(Changed.class, changed -> new RepairEnded());
+    timers.startSingleTimer(Timer.APPLY, Applications.INTERVAL);
     this.answers =
         context.messageAdapter(
             GatewayMessage.Replies.class, answered -> new Answered(answered.replies()));
@@ -129,7 +149,10 @@ public final class ReconfigurationActor extends AbstractBehavior<MembersMessage>
         .onMessage(MembersMessage.Change.class, this::onChange)
         .onMessage(MembersMessage.Ask.class, this::onAsk)
         .onMessage(MembersMessage.Answer.class, this::onAnswer)
-        .onMessage(MembersMessage.Introduce.class, this::onIntroduce)
+        .onMessage(MembersMessage.Apply.class, this::onApplication)
+        .onMessage(MembersMessage.Decided.class, this::onDecided)
+        .onMessage(RepairEnded.class, this::onRepairEnded)
+        .onMessageEquals(Timer.APPLY, this::apply)
         .onMessage(Answered.class, this::onAnswered)
         .onMessageEquals(Timer.LOOK, this::advance)
         .onMessageEquals(Timer.SURVEY, this::onSurvey)
@@ -160,6 +183,9 @@ public final class ReconfigurationActor extends AbstractBehavior<MembersMessage>
     if (node.status().view().membership() != NodeStatus.Membership.FORMING) {
       polls.start(participation.members().nodes(), this::show);
     }
+    if (!timers.isTimerActive(Timer.APPLY)) {
+      apply(); // A running node loses its vote if a peer reports a later state of its disk.
+    }
     return advance();
   }
 
@@ -168,6 +194,9 @@ public final class ReconfigurationActor extends AbstractBehavior<MembersMessage>
       return; // a node that is catching up would warn about outdated members
     }
     MemberStates states = MemberStates.of(seen);
+    if (states.hasLostQuorum() && participation.hasLostDisk()) {
+      applications.refused(states.summary());
+    }
     if (++surveys == 1 && states.count(MemberStates.State.SILENT) > 0) {
       return; // the first poll competes with the startup of the nodes, which delays the answers
     }
@@ -191,22 +220,68 @@ public final class ReconfigurationActor extends AbstractBehavior<MembersMessage>
     return advance();
   }
 
-  private Behavior<MembersMessage> onIntroduce(MembersMessage.Introduce question) {
-    ActorRefResolver.get(getContext().getSystem())
-        .<CborSerializable>resolveActorRef(question.replyTo())
-        .tell(RunningCluster.of(node.config(), participation.members()));
+  // Nodes that lack their vote
+
+  private Behavior<MembersMessage> apply() {
+    if (applications.apply()) {
+      timers.startSingleTimer(Timer.APPLY, Applications.INTERVAL);
+    }
+    return this;
+  }
+
+  private Behavior<MembersMessage> onDecided(MembersMessage.Decided decided) {
+    applications.decided(decided);
+    return this;
+  }
+
+  private Behavior<MembersMessage> onApplication(MembersMessage.Apply apply) {
+    String name = apply.node().name();
+    if (isRepairing || !participation.isCoordinator() || !deciding.add(name)) {
+      return this;
+    }
+    long chosen = node.status().view().progress().chosenSlot();
+    polls.start(
+        Stream.concat(participation.members().nodes().stream(), Stream.of(apply.node())).toList(),
+        seen -> {
+          deciding.remove(name);
+          if (!isRepairing) {
+            applications.decide(apply, seen, chosen).ifPresent(repair -> submit(repair, chosen));
+          }
+        });
+    return advance();
+  }
+
+  private void submit(Applications.Repair repair, long chosen) {
+    isRepairing = true;
+    long epoch = repair.seen().members().epoch();
+    MembersMessage.Change change =
+        new MembersMessage.Change(
+            epoch, repair.nodes(), 0, 0, repair.disks(), REPAIR_TIMEOUT, repairs);
+    if (isValid(change)) {
+      propose(change, repair.seen(), chosen, node.now() + REPAIR_TIMEOUT.toNanos());
+    }
+  }
+
+  private Behavior<MembersMessage> onRepairEnded(RepairEnded unused) {
+    isRepairing = false;
     return this;
   }
 
   // Changes
 
-  private Behavior<MembersMessage> onChange(MembersMessage.Change change) {
+  /** Answers a change whose nodes cannot form a cluster, and returns false in that case. */
+  private boolean isValid(MembersMessage.Change change) {
     List<String> problems = MembersCheck.problems(change.nodes());
     if (!problems.isEmpty()) {
       answer(change, INVALID, String.join("; ", problems));
+    }
+    return problems.isEmpty();
+  }
+
+  private Behavior<MembersMessage> onChange(MembersMessage.Change change) {
+    if (!isValid(change)) {
       return this;
     }
-
     long deadline = node.now() + change.timeout().toNanos();
 
     // Read the chosen slot before polling. The poll may wait for a dead node, and a slot read
@@ -235,7 +310,11 @@ public final class ReconfigurationActor extends AbstractBehavior<MembersMessage>
       next = MembersCheck.after(change, seen);
       bytes = next.encode(participation.clusterId());
       // Check that the entry can be decoded: an unreadable entry would stop every node permanently.
-      Members.of(new Epoch(change.from() + 1, 1, bytes), node.config(), participation.clusterId());
+      Members.of(
+          new Epoch(change.from() + 1, 1, bytes),
+          node.config(),
+          participation.founders(),
+          participation.clusterId());
     } catch (IllegalArgumentException | CodecException e) {
       answer(change, INVALID, Causes.message(e));
       return;

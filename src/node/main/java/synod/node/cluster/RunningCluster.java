@@ -1,131 +1,56 @@
 package synod.node.cluster;
 
-import akka.actor.typed.ActorRef;
-import akka.actor.typed.ActorRefResolver;
-import akka.actor.typed.ActorSystem;
-import akka.actor.typed.javadsl.AskPattern;
-import akka.actor.typed.javadsl.Behaviors;
-import com.typesafe.config.Config;
-import com.typesafe.config.ConfigValueFactory;
-import io.netty.channel.Channel;
+import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Predicate;
-import synod.node.config.Addresses;
-import synod.node.config.ConfigReader;
-import synod.node.config.Members;
 import synod.node.config.NodeConfig;
-import synod.node.config.StartException;
-import synod.node.message.CborSerializable;
-import synod.node.message.MembersMessage;
-import synod.node.runtime.AkkaRemoting;
+import synod.node.runtime.Introduction;
+import synod.wire.Inquiry;
 import synod.wire.NodeLoop;
 import synod.wire.PeerPort;
 
-/**
- * The description of a running cluster that its members give to a newly added node at its first
- * start.
- *
- * @param joins the value of {@code synod.cluster.joins} for a new node
- */
-public record RunningCluster(String joins, List<Member> members) implements CborSerializable {
-  private static final Duration ANSWER_WITHIN = Duration.ofSeconds(1);
-
-  /** The maximum time that any member takes to learn of a membership change. */
-  private static final Duration NEWS_WITHIN = Duration.ofSeconds(2);
-
+/** Asks the members of a running cluster about that cluster, for a node that has not started. */
+public final class RunningCluster {
   private static final Duration PAUSE = Duration.ofMillis(100);
 
-  /**
-   * @param akkaPort the member's peer port
-   */
-  public record Member(String name, String host, int akkaPort, boolean hasVote) {}
-
-  static RunningCluster of(NodeConfig config, Members members) {
-    return new RunningCluster(
-        config.fingerprint(),
-        members.nodes().stream()
-            .map(
-                node ->
-                    new Member(
-                        node.name(),
-                        node.host(),
-                        node.akkaPort(),
-                        members.quorums().acceptors().contains(node.name())))
-            .toList());
-  }
+  private RunningCluster() {}
 
   /**
-   * Queries the members in turn until one gives an acceptable answer. Blocks, and keeps the new
-   * node's peer port bound during the call.
+   * Queries the peer ports of the given nodes until their answers suffice. Blocks.
    *
-   * @param config the new node's configuration
-   * @param akka the complete configuration of the node's actor system, from {@link ConfigReader}
-   * @param addresses the members' addresses, each as {@code HOST:PORT}
-   * @return the acceptable answer, or the last answer on timeout; empty if no member answered
-   * @throws StartException if the port can't be bound
+   * @param config the configuration of the node that asks
+   * @param suffices tests the answers of one round
+   * @param timeout the time after which no further round begins
+   * @return the answers of the last round, in the order of the nodes
    */
-  public static Optional<RunningCluster> find(
+  public static List<Introduction> ask(
       NodeConfig config,
-      Config akka,
-      List<String> addresses,
-      Predicate<RunningCluster> isWanted,
+      List<NodeConfig.Node> nodes,
+      Predicate<List<Introduction>> suffices,
       Duration timeout) {
-    Addresses.check(config, false);
-    NodeLoop loop = new NodeLoop("synod-join");
+    NodeLoop loop = new NodeLoop("synod-inquiry");
     PeerPort port = new PeerPort(loop, config.security().tls().map(tls -> tls));
-    ActorSystem<Void> system =
-        ActorSystem.create(
-            Behaviors.empty(),
-            config.clusterName(),
-            akka.withValue("akka.cluster.seed-nodes", ConfigValueFactory.fromIterable(List.of())));
+    long deadline = System.nanoTime() + timeout.toNanos();
     try {
-      AkkaRemoting.share(port, system);
-      AkkaRemoting.listen(port, config, Channel::close);
-      long deadline = System.nanoTime() + timeout.toNanos();
-      Optional<RunningCluster> last = Optional.empty();
-      while (System.nanoTime() - deadline < 0) {
-        for (String address : addresses) {
-          Optional<RunningCluster> answer = ask(system, config.clusterName(), address);
-          if (answer.filter(isWanted).isPresent()) {
-            return answer;
-          }
-          if (answer.isPresent() && last.isEmpty()) {
-            deadline = Math.min(deadline, System.nanoTime() + NEWS_WITHIN.toNanos());
-          }
-          last = answer.isPresent() ? answer : last;
+      while (true) {
+        List<Introduction> answers = new ArrayList<>();
+        nodes.stream()
+            .map(node -> new InetSocketAddress(node.host(), node.akkaPort()))
+            .filter(address -> !address.isUnresolved())
+            .map(address -> Inquiry.send(port, address, config.fingerprint()))
+            .toList()
+            .forEach(answer -> answer.join().map(Introduction::decode).ifPresent(answers::add));
+        if (suffices.test(answers) || System.nanoTime() - deadline >= 0) {
+          return answers;
         }
         LockSupport.parkNanos(PAUSE.toNanos());
       }
-      return last;
     } finally {
-      system.terminate();
-      system.getWhenTerminated().toCompletableFuture().join();
       loop.stop();
       loop.terminationFuture().awaitUninterruptibly();
-    }
-  }
-
-  private static Optional<RunningCluster> ask(
-      ActorSystem<?> system, String clusterName, String address) {
-    ActorRefResolver resolver = ActorRefResolver.get(system);
-    ActorRef<CborSerializable> there =
-        resolver.resolveActorRef(
-            "akka://" + clusterName + "@" + address + "/system/" + ReconfigurationActor.NAME);
-    try {
-      return Optional.of(
-          AskPattern.<CborSerializable, RunningCluster>ask(
-                  there,
-                  replyTo -> new MembersMessage.Introduce(resolver.toSerializationFormat(replyTo)),
-                  ANSWER_WITHIN,
-                  system.scheduler())
-              .toCompletableFuture()
-              .join());
-    } catch (CompletionException e) {
-      return Optional.empty();
     }
   }
 }

@@ -4,7 +4,6 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -21,7 +20,7 @@ public final class ClusterReader {
   private static final String NODES = "synod.cluster.nodes";
   private static final String ACCEPTORS = "synod.cluster.acceptors";
   private static final String SEEDS = "synod.cluster.seed-nodes";
-  private static final String JOINS = "synod.cluster.joins";
+
   private static final String PHASE1 = "synod.cluster.quorum.phase1";
   private static final String PHASE2 = "synod.cluster.quorum.phase2";
 
@@ -31,7 +30,7 @@ public final class ClusterReader {
   private static final Pattern CLUSTER_NAME = Pattern.compile("[a-zA-Z0-9][a-zA-Z0-9_-]{0,63}");
 
   public static final Pattern NODE_NAME = Pattern.compile("[a-zA-Z0-9][a-zA-Z0-9_.-]{0,63}");
-  private static final Pattern FINGERPRINT = Pattern.compile("[0-9a-f]{16}");
+
   private static final Pattern MAJORITY_OR_NUMBER = Pattern.compile("majority|[0-9]{1,4}");
 
   private final Settings settings;
@@ -40,7 +39,7 @@ public final class ClusterReader {
   private final Map<String, Integer> nodesByHost = new HashMap<>();
   private final String name;
   private final List<NodeConfig.Node> nodes;
-  private final Optional<String> joins;
+
   private final List<String> seedNodes;
   private final @Nullable Quorums quorums;
 
@@ -49,10 +48,6 @@ public final class ClusterReader {
     name =
         settings.text(
             "synod.cluster.name", CLUSTER_NAME, "1 to 64 letters, digits, \"-\" or \"_\"");
-    joins =
-        settings.has(JOINS)
-            ? Optional.of(settings.text(JOINS, FINGERPRINT, "16 hexadecimal digits"))
-            : Optional.empty();
     nodes = settings.objects(NODES).stream().map(this::node).toList();
     List<String> acceptors = settings.words(ACCEPTORS);
     seedNodes = settings.words(SEEDS);
@@ -68,10 +63,6 @@ public final class ClusterReader {
 
   List<NodeConfig.Node> nodes() {
     return nodes;
-  }
-
-  Optional<String> joins() {
-    return joins;
   }
 
   List<String> seedNodes() {
@@ -168,9 +159,7 @@ public final class ClusterReader {
       }
     }
     for (NodeConfig.Node node : nodes) {
-      if (joins.isEmpty()
-          && node.roles().contains(Role.ACCEPTOR)
-          && !acceptors.contains(node.name())) {
+      if (node.roles().contains(Role.ACCEPTOR) && !acceptors.contains(node.name())) {
         settings.problem(ACCEPTORS, "lacks " + node.name() + ", which has the role acceptor");
       }
     }

@@ -65,7 +65,6 @@ public final class ConfigReader {
   private static final Pattern ANYTHING = Pattern.compile(".+");
   private static final Pattern ANYTHING_OR_NOTHING = Pattern.compile(".*");
   private static final Pattern THREE_NUMBERS = Pattern.compile("[0-9]+\\.[0-9]+\\.[0-9]+");
-  private static final Pattern AFTER_DISK_LOSS = Pattern.compile("refuse|learn");
 
   private final Settings settings;
 
@@ -142,8 +141,7 @@ public final class ConfigReader {
     ClusterReader cluster = new ClusterReader(settings);
     String data = settings.text(DATA, ANYTHING, "a path");
     String library = settings.text(LIBRARY, ANYTHING_OR_NOTHING, "a path");
-    String afterDiskLoss =
-        settings.text("synod.storage.after-disk-loss", AFTER_DISK_LOSS, "refuse or learn");
+    boolean autoJoin = settings.flag("synod.auto-join");
     boolean usesEtcdFlags = settings.flag("synod.etcd-flags");
     String etcdVersion = settings.text(ETCD_VERSION, THREE_NUMBERS, "a version such as 3.5.30");
     NodeConfig.Timing timing = timing();
@@ -164,13 +162,12 @@ public final class ConfigReader {
         requireNonNull(listening),
         cluster.nodes(),
         requireNonNull(cluster.quorums()),
-        cluster.joins(),
         cluster.seedNodes(),
         Path.of(data).toAbsolutePath().normalize().resolve(nodeName),
         library.isEmpty()
             ? Optional.empty()
             : Optional.of(Path.of(library).toAbsolutePath().normalize()),
-        afterDiskLoss.equals("learn"),
+        autoJoin,
         usesEtcdFlags,
         etcdVersion,
         timing,

@@ -10,10 +10,9 @@ import scala.collection.immutable.Seq;
 import scala.jdk.javaapi.CollectionConverters;
 
 /**
- * Prevents a node with a different cluster name, acceptors, quorums or format from joining the Akka
- * cluster. It is registered in {@code actor-system.conf}, and Akka calls it on both sides of a
- * join. A node that never tries to join bypasses this check, so protocol messages also carry the
- * fingerprint.
+ * Prevents a node with a different cluster name or format from joining the Akka cluster. It is
+ * registered in {@code actor-system.conf}, and Akka calls it on both sides of a join. A node that
+ * never tries to join bypasses this check, so protocol messages also carry the fingerprint.
  */
 public final class FingerprintChecker extends JoinConfigCompatChecker {
   @Override
@@ -30,7 +29,7 @@ public final class FingerprintChecker extends JoinConfigCompatChecker {
     }
     return new Invalid(
         seq(
-            "synod.cluster differs in name, acceptors, quorum or format (fingerprint "
+            "synod.cluster differs in name or format (fingerprint "
                 + theirs
                 + ", here "
                 + ours

@@ -22,14 +22,15 @@ import synod.store.Epoch;
 /**
  * The members of the cluster in one epoch, with their roles and addresses.
  *
- * <p>In epoch 0 the members come from {@code cluster.conf}. In later epochs the log defines them,
- * and a node uses its cluster file only to find peers while its own state is outdated.
+ * <p>In epoch 0 the acceptors are the founders, and all else comes from {@code cluster.conf}. In
+ * later epochs the log defines them, and a node uses its cluster file only to find peers while its
+ * own state is outdated.
  *
  * @param epoch the epoch's number
  * @param from the first slot that these members decide
  * @param nodes the current members
- * @param former the most recently removed members. They still get replies, so that they learn of
- *     their removal
+ * @param former all removed members. They still get replies, so that they learn of their removal,
+ *     and they never add themselves again
  * @param strangers nodes that appear only in this node's cluster file. After a long outage, they
  *     may be the only nodes from which this node can learn the current members
  * @param disks the ids of the acceptors' disks. A different disk under the same node name cannot
@@ -54,44 +55,37 @@ public record Members(
     disks = Collections.unmodifiableSortedMap(new TreeMap<>(disks));
   }
 
-  /**
-   * Returns the founding members. A node that joins later does not know the real founders. On such
-   * a node, the result contains no proposers, so that the node cannot become leader.
-   */
+  /** Returns the members of a cluster that is formed with this configuration. */
   public static Members of(NodeConfig config) {
-    Members first = of(config, 0, 1);
-    return config.joins().isEmpty()
-        ? first
-        : new Members(
-            0,
-            1,
-            first.nodes.stream().map(node -> node.without(Role.PROPOSER)).toList(),
-            List.of(),
-            List.of(),
-            first.quorums,
-            first.disks);
+    return founding(config, config.quorums(), 0, 1);
   }
 
-  private static Members of(NodeConfig config, long epoch, long from) {
+  /** An acceptor that was added to the cluster file later is not a member until it is admitted. */
+  private static Members founding(NodeConfig config, Quorums founders, long epoch, long from) {
+    List<NodeConfig.Node> nodes = new ArrayList<>();
+    List<NodeConfig.Node> strangers = new ArrayList<>();
+    for (NodeConfig.Node node : config.nodes()) {
+      if (founders.acceptors().contains(node.name())) {
+        nodes.add(node.with(Role.ACCEPTOR));
+      } else {
+        (node.roles().contains(Role.ACCEPTOR) ? strangers : nodes).add(node);
+      }
+    }
     return new Members(
-        epoch,
-        from,
-        config.nodes(),
-        List.of(),
-        List.of(),
-        config.quorums(),
-        Collections.emptySortedMap());
+        epoch, from, nodes, List.of(), strangers, founders, Collections.emptySortedMap());
   }
 
   /**
    * Returns the members of an epoch.
    *
+   * @param founders the acceptors that formed this node's cluster
    * @param clusterId this node's cluster id, or null if unknown. If the state was restored from
-   *     another cluster, that cluster's members are ignored and the configured members are used
+   *     another cluster, that cluster's members are ignored and the founders are used
    */
-  public static Members of(Epoch epoch, NodeConfig config, @Nullable String clusterId) {
+  public static Members of(
+      Epoch epoch, NodeConfig config, Quorums founders, @Nullable String clusterId) {
     if (epoch.members().length == 0) {
-      return epoch.number() == 0 ? of(config) : of(config, epoch.number(), epoch.from());
+      return founding(config, founders, epoch.number(), epoch.number() == 0 ? 1 : epoch.from());
     }
     ByteReader from = new ByteReader(epoch.members());
     from.version(VERSION, "the members");
@@ -103,7 +97,7 @@ public record Members(
     List<NodeConfig.Node> former = from.list(each -> readNode(each, disks));
     from.end();
     if (!cluster.equals(clusterId)) {
-      return of(config, epoch.number(), epoch.from());
+      return founding(config, founders, epoch.number(), epoch.from());
     }
     List<NodeConfig.Node> strangers =
         config.nodes().stream()
@@ -196,6 +190,11 @@ public record Members(
   /** Returns the current member with this name. */
   public Optional<NodeConfig.Node> node(String name) {
     return find(nodes, name);
+  }
+
+  /** Whether an operator has removed the node with this name, and has not added it again. */
+  public boolean hasRemoved(String name) {
+    return find(former, name).isPresent();
   }
 
   /** Returns the node with this name, whether or not it is a current member. */

@@ -28,12 +28,9 @@ import synod.paxos.Role;
  * @param self this node with its advertised address
  * @param listening this node with its bind address
  * @param nodes all nodes, including this one
- * @param joins the fingerprint of the running cluster that the node joins; empty if the cluster is
- *     formed with these acceptors
  * @param seedNodes names of the nodes through which a node joins the Akka cluster
  * @param libraryDirectory where RocksDB's native library is unpacked; empty for the data directory
- * @param learnsAfterDiskLoss whether an acceptor that has lost its data continues as a learner
- *     instead of refusing to start
+ * @param autoJoin whether members repair themselves and new nodes join without an operator
  * @param usesEtcdFlags whether the operator configures the node with etcd's flags
  * @param etcdVersion the version that etcd's API reports, as MAJOR.MINOR.PATCH
  */
@@ -43,11 +40,10 @@ public record NodeConfig(
     Node listening,
     List<Node> nodes,
     Quorums quorums,
-    Optional<String> joins,
     List<String> seedNodes,
     Path dataDirectory,
     Optional<Path> libraryDirectory,
-    boolean learnsAfterDiskLoss,
+    boolean autoJoin,
     boolean usesEtcdFlags,
     String etcdVersion,
     Timing timing,
@@ -76,11 +72,16 @@ public record NodeConfig(
     }
 
     /** Returns a copy of this node without the given role. */
-    Node without(Role role) {
-      Set<Role> left = EnumSet.noneOf(Role.class);
-      left.addAll(roles);
-      left.remove(role);
-      return new Node(name, host, akkaPort, httpPort, etcdPort, Set.copyOf(left));
+    /** Returns this node with other roles. */
+    public Node withRoles(Set<Role> other) {
+      return new Node(name, host, akkaPort, httpPort, etcdPort, Set.copyOf(other));
+    }
+
+    /** Returns this node with an additional role. */
+    public Node with(Role role) {
+      Set<Role> more = EnumSet.of(role);
+      more.addAll(roles);
+      return withRoles(more);
     }
 
     /** Returns the address of the node's actor system in the named cluster. */
@@ -289,23 +290,10 @@ public record NodeConfig(
 
   /**
    * Returns the hash, in 16 hexadecimal digits, by which the nodes of a cluster recognize each
-   * other. The hash covers the cluster's initial settings: the name, the acceptors (in any order),
-   * the quorum sizes, and the message and storage format. The hash does not change when members are
-   * replaced.
+   * other. The hash covers the cluster's name and the format of messages and files.
    */
   public String fingerprint() {
-    return joins.orElseGet(this::ownFingerprint);
-  }
-
-  private String ownFingerprint() {
-    String agreed =
-        String.join(
-            "\n",
-            clusterName,
-            String.join(",", quorums.acceptors()),
-            Integer.toString(quorums.phase1()),
-            Integer.toString(quorums.phase2()),
-            Integer.toString(FORMAT));
+    String agreed = clusterName + "\n" + FORMAT;
     try {
       byte[] digest =
           MessageDigest.getInstance("SHA-256").digest(agreed.getBytes(StandardCharsets.UTF_8));

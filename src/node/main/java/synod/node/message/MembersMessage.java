@@ -4,9 +4,11 @@ import akka.actor.typed.ActorRef;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import synod.node.config.Members;
 import synod.node.config.NodeConfig;
+import synod.paxos.acceptor.AutoJoin;
 
 /** The protocol of the actors that change the cluster's members. */
 public sealed interface MembersMessage {
@@ -24,8 +26,8 @@ public sealed interface MembersMessage {
      */
     public boolean isOutdated(NodeConfig looker) {
       return reports.values().stream().anyMatch(report -> report.epoch() > members.epoch())
-          || members.strangers().stream().anyMatch(node -> node.name().equals(looker.self().name()))
-          || (members.epoch() == 0 && looker.joins().isPresent());
+          || members.strangers().stream()
+              .anyMatch(node -> node.name().equals(looker.self().name()));
     }
   }
 
@@ -97,10 +99,19 @@ public sealed interface MembersMessage {
       implements MembersMessage, CborSerializable {}
 
   /**
-   * A request for the member list from a process that is not yet a member. The reply is a {@link
-   * synod.node.cluster.RunningCluster}.
+   * A node's request for the vote that it lacks. It is repeated until the node has its vote.
    *
-   * @param replyTo an actor reference as text
+   * @param node the sender, as its own configuration describes it
+   * @param acceptors the acceptors in the sender's configuration
    */
-  record Introduce(String replyTo) implements MembersMessage, CborSerializable {}
+  record Apply(NodeConfig.Node node, String disk, Set<String> acceptors)
+      implements MembersMessage, CborSerializable {}
+
+  /**
+   * The coordinator's answer to an {@link Apply}.
+   *
+   * @param acceptors the cluster's current acceptors
+   */
+  record Decided(String from, AutoJoin.Decision decision, List<String> acceptors)
+      implements MembersMessage, CborSerializable {}
 }

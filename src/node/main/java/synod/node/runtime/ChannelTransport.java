@@ -8,6 +8,7 @@ import akka.serialization.SerializerWithStringManifest;
 import java.io.NotSerializableException;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ArrayBlockingQueue;
@@ -135,6 +136,26 @@ public final class ChannelTransport implements PeerTransport, PeerChannels.Local
   @Override
   public String clusterId() {
     return participation.standing().standing().isFormed() ? participation.clusterId() : "";
+  }
+
+  @Override
+  public PeerChannels.Peer address() {
+    NodeConfig.Node self = node.config().self();
+    return new PeerChannels.Peer(self.host(), self.akkaPort(), false);
+  }
+
+  @Override
+  public boolean applies() {
+    return node.config().autoJoin()
+        && participation.shouldVote()
+        && (clusterId().isEmpty() || !participation.isVoter());
+  }
+
+  @Override
+  public Optional<byte[]> introduction() {
+    return clusterId().isEmpty()
+        ? Optional.empty()
+        : Optional.of(Introduction.of(node, participation).encode());
   }
 
   @Override

@@ -2,11 +2,15 @@ package synod.node.runtime;
 
 import static java.util.Objects.requireNonNull;
 
+import java.util.Collections;
+import java.util.List;
+import java.util.Set;
 import synod.node.config.Members;
 import synod.node.message.RoleMessage;
 import synod.node.status.InCluster;
 import synod.node.status.NodeEvent;
 import synod.node.status.NodeStatus;
+import synod.paxos.Quorums;
 import synod.paxos.Role;
 import synod.paxos.acceptor.Formation;
 import synod.paxos.acceptor.Formation.Standing;
@@ -26,18 +30,29 @@ public final class Participation {
    */
   private volatile Members members;
 
+  /** The epoch from which {@link #members} were derived. */
+  private volatile Epoch epoch;
+
   private volatile Runnable onMembersChanged = () -> {};
   private volatile String waitingFor = "";
-  private volatile boolean diskLost;
+  private volatile String obstacle = "";
   private volatile boolean diskConfirmed;
 
   /** Reads this node's membership status and the cluster's members from storage. Blocks. */
   public Participation(NodeContext node, LocalRoles roles) {
     this.node = node;
     this.roles = roles;
-    this.standing = node.storage().standing();
-    this.members =
-        Members.of(Epoch.load(node.storage().state()), node.config(), standing.clusterId());
+    Formation.Report stored = node.storage().standing();
+    String founders =
+        stored.founders().isEmpty() ? node.config().quorums().encode() : stored.founders();
+    standing =
+        new Formation.Report(
+            stored.standing(), stored.clusterId(), stored.restoredFrom(), founders);
+    if (stored.clusterId() != null && !stored.equals(standing)) {
+      node.storage().advance(standing); // Version 0.9 did not store the founders.
+    }
+    epoch = Epoch.load(node.storage().state());
+    members = Members.of(epoch, node.config(), Quorums.decode(founders), standing.clusterId());
     if (members.epoch() > 0) {
       node.storage().state().flush();
     }
@@ -54,8 +69,9 @@ public final class Participation {
   }
 
   /** Enters a new epoch. All earlier slots must be applied and durable. Blocks. */
-  public void enter(Epoch epoch) {
-    Members next = Members.of(epoch, node.config(), standing.clusterId());
+  public void enter(Epoch entered) {
+    epoch = entered;
+    Members next = Members.of(epoch, node.config(), founders(), standing.clusterId());
     members = next;
     showMembership();
     onMembersChanged.run();
@@ -83,6 +99,44 @@ public final class Participation {
         node.name(), node.storage().disk(), standing.standing() == Standing.MEMBER);
   }
 
+  /** The acceptors that formed the cluster, or that are configured to form it. */
+  public Quorums founders() {
+    return Quorums.decode(standing.founders());
+  }
+
+  /**
+   * Whether this node is meant to be a voter: it is an acceptor, a member that was added to become
+   * one, or a new node that is configured as one.
+   */
+  public boolean shouldVote() {
+    Members present = members;
+    return node.config().has(Role.ACCEPTOR)
+        && !present.hasRemoved(node.name())
+        && present
+            .node(node.name())
+            .map(self -> !Collections.disjoint(self.roles(), Set.of(Role.ACCEPTOR, Role.PROPOSER)))
+            .orElse(true);
+  }
+
+  /** Whether this node is an acceptor whose vote belongs to another disk. */
+  public boolean hasLostDisk() {
+    return members.quorums().acceptors().contains(node.name()) && !isVoter();
+  }
+
+  /**
+   * Whether this node runs the cluster-wide tasks. They run on the leader's node or, if that node
+   * has no gateway, on the first node that has a gateway.
+   */
+  public boolean isCoordinator() {
+    NodeStatus.View view = node.status().view();
+    if (view.leading()) {
+      return node.config().has(Role.GATEWAY);
+    }
+    String leader = view.leader().proposer();
+    List<String> gateways = members.nodesWith(Role.GATEWAY);
+    return !leader.isEmpty() && !gateways.contains(leader) && gateways.indexOf(node.name()) == 0;
+  }
+
   /** Whether a role writes to the acceptor's log, on which votes and ballots depend. */
   public static boolean writesLog(Role role) {
     return role == Role.ACCEPTOR || role == Role.PROPOSER;
@@ -90,7 +144,7 @@ public final class Participation {
 
   /** Whether a role must not participate because the node has lost its data. */
   public boolean isExcluded(Role role) {
-    return diskLost || (writesLog(role) && standing.standing() == Standing.DATA_LOST);
+    return writesLog(role) && standing.standing() == Standing.DATA_LOST;
   }
 
   /** Whether enough is known about the cluster and this node's disk for a role to start. */
@@ -107,7 +161,14 @@ public final class Participation {
     return requireNonNull(standing.clusterId(), "the cluster has not formed");
   }
 
+  /** Sets this node's status. The founders change only before the learner has started. */
   public void standing(Formation.Report report) {
+    if (!report.founders().equals(standing.founders())) {
+      // Another thread must not see a formed cluster with the quorums of the configuration.
+      members =
+          Members.of(epoch, node.config(), Quorums.decode(report.founders()), report.clusterId());
+      onMembersChanged.run();
+    }
     standing = report;
     NodeStatus.Membership membership = showMembership();
     if (report.standing().isFormed()) {
@@ -117,20 +178,44 @@ public final class Participation {
     }
   }
 
-  private NodeStatus.Membership showMembership() {
-    NodeStatus.Membership membership =
-        switch (standing.standing()) {
-          case UNFORMED, FORMING, JOINED -> NodeStatus.Membership.FORMING;
-          case MEMBER, LEARNER ->
-              members.node(node.name()).isPresent()
-                  ? NodeStatus.Membership.MEMBER
-                  : NodeStatus.Membership.REMOVED;
-          case DATA_LOST -> NodeStatus.Membership.DATA_LOST;
-        };
-    String reason = membership == NodeStatus.Membership.FORMING ? waitingFor : "";
+  private synchronized NodeStatus.Membership showMembership() {
+    NodeStatus.Membership membership = membership();
+    String reason = standing.standing().isFormed() ? whyNoVote() : waitingFor;
     node.status()
         .update(view -> view.withCluster(new InCluster(membership, standing.clusterId(), reason)));
     return membership;
+  }
+
+  private NodeStatus.Membership membership() {
+    if (!standing.standing().isFormed()) {
+      return NodeStatus.Membership.FORMING;
+    } else if (members.hasRemoved(node.name())) {
+      return NodeStatus.Membership.REMOVED;
+    } else if (members.node(node.name()).isEmpty()) {
+      return NodeStatus.Membership.FORMING;
+    }
+    return hasLostDisk() ? NodeStatus.Membership.DATA_LOST : NodeStatus.Membership.MEMBER;
+  }
+
+  /** Returns why this node does not vote although it should; empty if there is no such reason. */
+  private String whyNoVote() {
+    if (isVoter()) {
+      return diskConfirmed
+          ? ""
+          : "this acceptor waits to hear from more of the others whether its disk is up to date";
+    } else if (members.node(node.name()).isEmpty() && !members.hasRemoved(node.name())) {
+      return "this node is not a member yet" + (obstacle.isEmpty() ? "" : ": " + obstacle);
+    } else if (!shouldVote()) {
+      return "";
+    }
+    return (hasLostDisk() ? "this acceptor has lost its data" : "this member has no vote yet")
+        + (obstacle.isEmpty() ? ", and gets its vote when it has caught up" : ": " + obstacle);
+  }
+
+  /** Shows in the status why this node does not get its vote; empty if nothing prevents it. */
+  public void obstacle(String reason) {
+    obstacle = reason;
+    showMembership();
   }
 
   /** Shows in the status what this node needs to form or find its cluster. */
@@ -153,18 +238,6 @@ public final class Participation {
 
   public void diskConfirmed() {
     diskConfirmed = true;
-  }
-
-  /** Whether this node refuses to participate because it has lost its disk. */
-  public boolean isDiskLost() {
-    return diskLost;
-  }
-
-  /** Takes all roles out of service, across restarts, because this node has lost its disk. */
-  public void diskLost(String reason) {
-    if (!diskLost) {
-      diskLost = true;
-      node.config().self().roles().forEach(role -> roles.lifecycle(role).exclude(reason));
-    }
+    showMembership();
   }
 }

@@ -3,7 +3,6 @@ package synod.node.runtime;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 import synod.node.config.Members;
-import synod.node.config.NodeConfig;
 import synod.node.message.CborSerializable;
 
 /**
@@ -14,15 +13,13 @@ import synod.node.message.CborSerializable;
 public final class PeerActors {
   private final String self;
   private final Supplier<Members> members;
-  private final BiConsumer<NodeConfig.Node, CborSerializable> sender;
+  private final BiConsumer<String, CborSerializable> sender;
 
   /**
    * @param sender transmits a message to the actor on the given node
    */
   public PeerActors(
-      String self,
-      Supplier<Members> members,
-      BiConsumer<NodeConfig.Node, CborSerializable> sender) {
+      String self, Supplier<Members> members, BiConsumer<String, CborSerializable> sender) {
     this.self = self;
     this.members = members;
     this.sender = sender;
@@ -30,13 +27,18 @@ public final class PeerActors {
 
   /** Sends a message, which may be lost. A message to an unknown node is dropped. */
   public void send(String to, CborSerializable message) {
-    members.get().known(to).ifPresent(node -> sender.accept(node, message));
+    members.get().known(to).ifPresent(node -> sender.accept(to, message));
+  }
+
+  /** Like {@link #send}, but also reaches a node that only asks to become a member. */
+  public void reply(String to, CborSerializable message) {
+    sender.accept(to, message);
   }
 
   /** Sends a message to all current members except this node. */
   public void sendToOthers(CborSerializable message) {
     members.get().nodes().stream()
         .filter(node -> !node.name().equals(self))
-        .forEach(node -> sender.accept(node, message));
+        .forEach(node -> sender.accept(node.name(), message));
   }
 }

@@ -35,9 +35,7 @@ public final class Peers {
   public PeerActors connect(String name, ActorRef<?> actor) {
     transport.register(name, actor.unsafeUpcast());
     return new PeerActors(
-        node.name(),
-        participation::members,
-        (to, message) -> transport.send(to.name(), name, message));
+        node.name(), participation::members, (to, message) -> transport.send(to, name, message));
   }
 
   /**

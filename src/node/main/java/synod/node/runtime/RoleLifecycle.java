@@ -30,9 +30,6 @@ public final class RoleLifecycle {
   /** Why the storage that this role writes to has failed; null if it hasn't. */
   private volatile @Nullable RuntimeException storageFailure;
 
-  /** Whether the role stays out of service, even if it restarts. */
-  private volatile boolean excluded;
-
   RoleLifecycle(NodeContext node, Role role, RoleRef<? super RoleMessage> address) {
     this.address = address;
     this.node = node;
@@ -131,12 +128,6 @@ public final class RoleLifecycle {
     node.events().publish(new NodeEvent.RoleFailedForGood(node.name(), role, reason));
   }
 
-  /** Keeps the role out of service, even across restarts, because the node has lost its disk. */
-  void exclude(String reason) {
-    excluded = true;
-    failedPermanently(reason);
-  }
-
   /** Reports that the role's actor has ended, unless the actor has already reported a failure. */
   public void ended(String reason) {
     if (node.status().view().role(role).state() != NodeStatus.RoleState.FAILED) {
@@ -155,16 +146,11 @@ public final class RoleLifecycle {
 
   public void recovering() {
     node.status()
-        .update(
-            view ->
-                view.withRole(
-                    role, old -> excluded ? old : old.in(NodeStatus.RoleState.RECOVERING)));
+        .update(view -> view.withRole(role, old -> old.in(NodeStatus.RoleState.RECOVERING)));
   }
 
   public void resumed(long incarnation) {
-    node.status()
-        .update(
-            view -> view.withRole(role, old -> excluded ? old : old.in(NodeStatus.RoleState.UP)));
+    node.status().update(view -> view.withRole(role, old -> old.in(NodeStatus.RoleState.UP)));
     node.events().publish(new NodeEvent.RoleResumed(node.name(), role, incarnation));
   }
 }

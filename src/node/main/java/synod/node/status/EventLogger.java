@@ -17,6 +17,12 @@ public final class EventLogger {
     } else if (event instanceof NodeEvent.Formed formed) {
       LOG.info(
           "{} belongs to cluster {} as {}", formed.node(), formed.clusterId(), formed.membership());
+    } else if (event instanceof NodeEvent.Repaired repaired) {
+      LOG.info(
+          repaired.kind() == NodeEvent.Repair.DISK_REPLACED
+              ? "{} is repaired: its new disk has replaced the lost one, and it votes again"
+              : "{} has joined the cluster, and votes",
+          repaired.node());
     } else if (event instanceof NodeEvent.MembershipChanged changed) {
       LOG.info(
           "{} sees members {}, unreachable {}",

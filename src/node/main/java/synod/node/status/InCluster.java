@@ -6,7 +6,8 @@ import org.jspecify.annotations.Nullable;
  * This node's membership state, as determined by the formation actor and the learner.
  *
  * @param id the cluster's id; null while the cluster has not formed
- * @param waitingFor what the node needs to form or find its cluster; empty once it has done so
+ * @param waitingFor what the node needs to form or find its cluster, or to get the vote that it
+ *     should have; empty if it needs nothing
  */
 public record InCluster(NodeStatus.Membership membership, @Nullable String id, String waitingFor) {
   static final InCluster STARTING =

@@ -77,6 +77,12 @@ public record MemberStates(SortedMap<String, State> byName, Quorums quorums) {
     return Collections.frequency(byName.values(), state);
   }
 
+  /** Whether so many acceptors have lost their disks that the rest can never form a quorum. */
+  public boolean hasLostQuorum() {
+    return quorums.size() - count(State.WITHOUT_DISK)
+        < Math.max(quorums.phase1(), quorums.phase2());
+  }
+
   public boolean lacksVotes() {
     return count(State.VOTING) < quorums.size();
   }
@@ -91,7 +97,12 @@ public record MemberStates(SortedMap<String, State> byName, Quorums quorums) {
         + byName.entrySet().stream()
             .filter(member -> !member.getValue().trouble.isEmpty())
             .map(member -> "; " + member.getKey() + " " + member.getValue().trouble)
-            .collect(Collectors.joining());
+            .collect(Collectors.joining())
+        + (hasLostQuorum()
+            ? ". Too many disks are lost for an automatic repair. Bring a disk back, or recover from"
+                + " a surviving member with \"synod backup --stale\" and \"synod restore\", or with"
+                + " --force-new-cluster: see \"A lost majority\" in docs/operations.md"
+            : "");
   }
 
   /**

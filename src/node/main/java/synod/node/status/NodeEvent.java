@@ -70,6 +70,15 @@ public sealed interface NodeEvent {
   record Formed(String node, String clusterId, NodeStatus.Membership membership)
       implements NodeEvent {}
 
+  /** The ways in which a node gets a vote after its cluster has formed. */
+  enum Repair {
+    DISK_REPLACED,
+    MEMBER_ADDED
+  }
+
+  /** This node has got the vote that it lacked. */
+  record Repaired(String node, Repair kind) implements NodeEvent {}
+
   /** The Akka cluster's set of members or of unreachable members has changed. */
   record MembershipChanged(String node, Set<String> members, Set<String> unreachable)
       implements NodeEvent {}

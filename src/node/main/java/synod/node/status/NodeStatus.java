@@ -46,8 +46,8 @@ public final class NodeStatus {
     /** A full member of the cluster. */
     MEMBER,
     /**
-     * The acceptor has lost its data. The node still applies chosen values, but neither votes nor
-     * campaigns for leadership.
+     * The acceptor has lost its data. The node applies chosen values, but neither votes nor
+     * campaigns for leadership until its new disk has been admitted.
      */
     DATA_LOST,
     /** The node was removed from the cluster and can be shut down. */
@@ -192,11 +192,15 @@ public final class NodeStatus {
     /**
      * Whether this node expects to be able to serve linearizable requests now. The result is only
      * an estimate, since the link to the leader may work in one direction only. A node whose
-     * replica lags far behind is not ready, because it cannot take over leadership yet.
+     * replica lags far behind is not ready, because it cannot take over leadership yet. Neither is
+     * a node that should vote and does not, because a rolling restart would then stop the next
+     * voter.
      */
     public boolean ready() {
       return membership() != Membership.FORMING
           && membership() != Membership.REMOVED
+          && cluster.waitingFor().isEmpty()
+          && live()
           && leadership.isHeard
           && hasCaughtUp()
           && !stopping
@@ -298,6 +302,7 @@ public final class NodeStatus {
 
   private final CompletableFuture<Void> released = new CompletableFuture<>();
 
+  private final CompletableFuture<Void> damaged = new CompletableFuture<>();
   private final NodeLoad load = new NodeLoad();
   private final ReadViews views = new ReadViews();
   private final RequestQueue requests = new RequestQueue(() -> view().isUp(Role.GATEWAY));
@@ -333,6 +338,19 @@ public final class NodeStatus {
   /** Completes {@link #whenReleased}. */
   public void release() {
     released.complete(null);
+  }
+
+  /**
+   * Completes when this node's replica has been found to be damaged. The node's next start can
+   * repair it. Callbacks must not block.
+   */
+  public CompletionStage<Void> whenDamaged() {
+    return damaged;
+  }
+
+  /** Completes {@link #whenDamaged}. */
+  public void reportDamage() {
+    damaged.complete(null);
   }
 
   public synchronized ReplicaView replica() {

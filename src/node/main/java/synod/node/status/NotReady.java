@@ -39,6 +39,15 @@ public final class NotReady {
         return "the " + role.label() + verb + down.state().name().toLowerCase(Locale.ROOT) + why;
       }
     }
+    for (Role role : List.of(Role.ACCEPTOR, Role.PROPOSER)) {
+      NodeStatus.RoleView state = view.roles().get(role);
+      if (state != null && state.state() == NodeStatus.RoleState.FAILED) {
+        return "the " + role.label() + " has failed: " + state.detail();
+      }
+    }
+    if (!view.cluster().waitingFor().isEmpty()) {
+      return view.cluster().waitingFor();
+    }
     if (view.stopping()) {
       return "the node is stopping";
     }

@@ -59,7 +59,7 @@ public final class AcknowledgedMark implements AutoCloseable {
     }
     try (Stream<Path> files = Files.list(database)) {
       if (files.anyMatch(file -> !file.getFileName().toString().endsWith(".tmp"))) {
-        throw new StorageRefusedException(
+        throw StorageRefusedException.damage(
             "database " + database + " is not empty but has no file " + FILE);
       }
     }
@@ -80,7 +80,7 @@ public final class AcknowledgedMark implements AutoCloseable {
     AcknowledgedMark mark = new AcknowledgedMark(database, file);
     if (!mark.read()) {
       file.close();
-      throw new StorageRefusedException(
+      throw StorageRefusedException.damage(
           "database " + database + ": the file " + FILE + " is damaged; expected it as written");
     }
     return mark;

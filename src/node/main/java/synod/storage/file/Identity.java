@@ -12,12 +12,14 @@ import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 import synod.paxos.Invariant;
+import synod.paxos.acceptor.Formation;
 import synod.paxos.acceptor.Formation.Standing;
 
 /**
@@ -38,7 +40,10 @@ public final class Identity {
   private final Path file;
   private final String cluster;
   private final String node;
-  private final String fingerprint;
+
+  /** See {@link Formation.Report#founders}. */
+  private String founders;
+
   private Standing standing;
 
   /** The cluster's id; empty until the node knows it. Invariant: once set, it never changes. */
@@ -49,22 +54,14 @@ public final class Identity {
 
   private String disk;
 
-  private Identity(
-      Path file,
-      String cluster,
-      String node,
-      String fingerprint,
-      Standing standing,
-      String clusterId,
-      String restoredFrom,
-      String disk) {
+  private Identity(Path file, String cluster, String node, Formation.Report status, String disk) {
     this.file = file;
     this.cluster = cluster;
     this.node = node;
-    this.fingerprint = fingerprint;
-    this.standing = standing;
-    this.clusterId = clusterId;
-    this.restoredFrom = restoredFrom;
+    this.standing = status.standing();
+    this.clusterId = Objects.requireNonNullElse(status.clusterId(), "");
+    this.restoredFrom = status.restoredFrom();
+    this.founders = status.founders();
     this.disk = disk;
   }
 
@@ -73,31 +70,16 @@ public final class Identity {
   }
 
   /** Writes the identity file of a new data directory. */
-  public static Identity create(Path directory, String cluster, String node, String fingerprint) {
-    return create(directory, cluster, node, fingerprint, "");
+  public static Identity create(Path directory, String cluster, String node) {
+    return create(directory, cluster, node, new Formation.Report(Standing.UNFORMED, null));
   }
 
-  /**
-   * Writes the identity file of a data directory that isn't part of a cluster yet.
-   *
-   * @param restoredFrom the name of the snapshot that the directory was restored from; empty if it
-   *     has no data
-   */
+  /** Writes an identity file with a new disk ID, replacing any existing file. */
   public static Identity create(
-      Path directory, String cluster, String node, String fingerprint, String restoredFrom) {
-    for (String value : new String[] {cluster, node, fingerprint}) {
-      requireOneLine(value);
-    }
-    Identity identity =
-        new Identity(
-            directory.resolve(FILE),
-            cluster,
-            node,
-            fingerprint,
-            Standing.UNFORMED,
-            "",
-            restoredFrom,
-            newDisk());
+      Path directory, String cluster, String node, Formation.Report status) {
+    requireOneLine(cluster);
+    requireOneLine(node);
+    Identity identity = new Identity(directory.resolve(FILE), cluster, node, status, newDisk());
     try {
       identity.save();
     } catch (IOException e) {
@@ -113,33 +95,20 @@ public final class Identity {
    * @throws StorageRefusedException if the file is corrupt, has another format, or belongs to
    *     another node or cluster
    */
-  public static Identity read(Path directory, String cluster, String node, String fingerprint) {
+  public static Identity read(Path directory, String cluster, String node) {
     Path file = directory.resolve(FILE);
     Map<String, String> fields = fields(directory, file);
     expect(directory, "cluster", fields.getOrDefault("cluster", "(none)"), cluster);
     expect(directory, "node", fields.getOrDefault("node", "(none)"), node);
-    String formed = fields.get("fingerprint");
-    // The initial members may still be changed if the node has not begun to form a cluster.
-    if (!fingerprint.equals(formed) && !Standing.UNFORMED.code().equals(fields.get("standing"))) {
-      throw new StorageRefusedException(
-          "data directory "
-              + directory
-              + " belongs to a cluster that was formed with other acceptors or quorums. If members were"
-              + " replaced since, put joins = \""
-              + formed
-              + "\" into synod.cluster");
-    }
     try {
       Standing standing = Standing.ofCode(fields.getOrDefault("standing", "(none)"));
-      return new Identity(
-          file,
-          cluster,
-          node,
-          fingerprint,
-          standing,
-          fields.getOrDefault("cluster-id", ""),
-          fields.getOrDefault("restored-from", ""),
-          requireNonNull(fields.get("disk")));
+      Formation.Report status =
+          new Formation.Report(
+              standing,
+              fields.get("cluster-id"),
+              fields.getOrDefault("restored-from", ""),
+              fields.getOrDefault("founders", ""));
+      return new Identity(file, cluster, node, status, requireNonNull(fields.get("disk")));
     } catch (IllegalArgumentException e) {
       throw damaged(directory, "its standing is unknown: " + fields.get("standing"));
     }
@@ -234,7 +203,7 @@ public final class Identity {
   }
 
   private static StorageRefusedException damaged(Path directory, String how) {
-    return new StorageRefusedException(
+    return StorageRefusedException.damage(
         "data directory "
             + directory
             + ": the identity file is damaged ("
@@ -286,6 +255,11 @@ public final class Identity {
     return disk;
   }
 
+  /** The node's status in its cluster. */
+  public synchronized Formation.Report status() {
+    return new Formation.Report(standing, clusterId().orElse(null), restoredFrom, founders);
+  }
+
   private boolean mayFollow(Standing next) {
     return switch (standing) {
       case UNFORMED -> true;
@@ -305,6 +279,11 @@ public final class Identity {
    * @throws TransientStorageFailure if the write failed but may be retried
    */
   public synchronized void advance(Standing next, @Nullable String id) {
+    advance(next, id, founders);
+  }
+
+  /** Like {@link #advance(Standing, String)}, but also records the cluster's founders. */
+  public synchronized void advance(Standing next, @Nullable String id, String nextFounders) {
     if (id != null) {
       requireOneLine(id);
     }
@@ -323,23 +302,25 @@ public final class Identity {
         nextId);
     Invariant.check(
         next != Standing.MEMBER || !nextId.isEmpty(), "%s: a member without a cluster id", file);
-    if (next == standing && nextId.equals(clusterId)) {
+    Invariant.check(
+        founders.isEmpty() || founders.equals(nextFounders),
+        "%s: the founders are %s and can't become %s",
+        file,
+        founders,
+        nextFounders);
+    if (next == standing && nextId.equals(clusterId) && nextFounders.equals(founders)) {
       return;
     }
-    String nextDisk = next == Standing.DATA_LOST ? newDisk() : disk;
-    replace(next, nextId, nextDisk);
-  }
-
-  private void replace(Standing nextStanding, String nextId, String nextDisk) {
-    Identity changed =
-        new Identity(
-            file, cluster, node, fingerprint, nextStanding, nextId, restoredFrom, nextDisk);
+    String nextDisk = next == Standing.DATA_LOST && standing != next ? newDisk() : disk;
+    Formation.Report status = new Formation.Report(next, nextId, restoredFrom, nextFounders);
+    Identity changed = new Identity(file, cluster, node, status, nextDisk);
     try {
       changed.save();
     } catch (IOException e) {
       throw TransientStorageFailure.or("can't write " + file, e);
     }
-    standing = nextStanding;
+    standing = next;
+    founders = nextFounders;
     clusterId = nextId;
     disk = nextDisk;
   }
@@ -353,12 +334,11 @@ public final class Identity {
             + cluster
             + "\nnode="
             + node
-            + "\nfingerprint="
-            + fingerprint
             + "\nstanding="
             + standing.code()
             + "\n"
             + (clusterId.isEmpty() ? "" : "cluster-id=" + clusterId + "\n")
+            + (founders.isEmpty() ? "" : "founders=" + founders + "\n")
             + (restoredFrom.isEmpty() ? "" : "restored-from=" + restoredFrom + "\n")
             + "disk="
             + disk

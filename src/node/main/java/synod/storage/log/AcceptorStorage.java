@@ -2,8 +2,10 @@ package synod.storage.log;
 
 import static java.util.Objects.requireNonNull;
 
+import java.io.EOFException;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -99,7 +101,10 @@ public final class AcceptorStorage implements AcceptorLog, ChosenLog, DurableLog
   static AcceptorStorage open(Path directory, int segmentBytes) {
     try {
       return new AcceptorStorage(directory, segmentBytes);
-    } catch (IOException | CodecException | InvariantViolation | StorageFailure e) {
+    } catch (NoSuchFileException | EOFException | CodecException | InvariantViolation e) {
+      throw StorageRefusedException.damage(
+          "the acceptor's log " + directory + " can't be read: " + e.getMessage(), e);
+    } catch (IOException | StorageFailure e) {
       throw new StorageRefusedException(
           "the acceptor's log " + directory + " can't be opened: " + e.getMessage(), e);
     }
@@ -131,7 +136,7 @@ public final class AcceptorStorage implements AcceptorLog, ChosenLog, DurableLog
 
   private void requireFile(boolean isThere, long number) {
     if (!isThere) {
-      throw new StorageRefusedException(
+      throw StorageRefusedException.damage(
           "the acceptor's log has lost the file " + LogSegment.file(directory, number));
     }
   }
@@ -146,7 +151,7 @@ public final class AcceptorStorage implements AcceptorLog, ChosenLog, DurableLog
     }
     requireIntact(found.rest() != LogSegment.Rest.LATER_FRAME, last, found);
     if (found.nextFrame() <= mark.sequence()) {
-      throw new StorageRefusedException(
+      throw StorageRefusedException.damage(
           "the acceptor's log "
               + directory
               + " has lost acknowledged writes: it ends after write "
@@ -167,7 +172,7 @@ public final class AcceptorStorage implements AcceptorLog, ChosenLog, DurableLog
   private static void requireIntact(
       boolean isIntact, LogSegment segment, LogSegment.Contents found) {
     if (!isIntact) {
-      throw new StorageRefusedException(
+      throw StorageRefusedException.damage(
           "the acceptor's log "
               + segment.file()
               + " is damaged at byte "

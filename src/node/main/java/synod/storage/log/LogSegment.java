@@ -95,7 +95,7 @@ final class LogSegment {
     ByteBuffer fields = ByteBuffer.wrap(header);
     LogSegment segment = new LogSegment(file, fields.getLong(8), fields.getLong(16));
     if (!fields.equals(segment.header())) {
-      throw new StorageRefusedException("the log " + file + " is damaged at byte 0");
+      throw StorageRefusedException.damage("the log " + file + " is damaged at byte 0");
     }
     return segment;
   }

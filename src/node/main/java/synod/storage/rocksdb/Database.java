@@ -3,6 +3,7 @@ package synod.storage.rocksdb;
 import static java.util.Objects.requireNonNull;
 
 import java.io.IOException;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -92,8 +93,10 @@ final class Database implements AutoCloseable {
     if (e instanceof StorageRefusedException refused) {
       return refused;
     }
-    return new StorageRefusedException(
-        "database " + directory + " can't be opened: " + e.getMessage(), e);
+    String message = "database " + directory + " can't be opened: " + e.getMessage();
+    return StorageFailure.isCorruption(e) || e instanceof NoSuchFileException
+        ? StorageRefusedException.damage(message, e)
+        : new StorageRefusedException(message, e);
   }
 
   byte @Nullable [] get(byte[] key) {

@@ -39,7 +39,7 @@ final class Flushes {
     this.mark = mark;
     started = handle.rocks.getLatestSequenceNumber();
     if (started < mark.sequence()) {
-      throw new StorageRefusedException(
+      throw StorageRefusedException.damage(
           "database "
               + handle.directory
               + " has lost acknowledged writes: it holds "
@@ -59,7 +59,7 @@ final class Flushes {
     try {
       for (Path file : LiveFiles.of(handle).data()) {
         if (!Files.exists(file)) {
-          throw new StorageRefusedException(
+          throw StorageRefusedException.damage(
               "database " + handle.directory + " has lost the file " + file.getFileName());
         }
       }

@@ -25,12 +25,12 @@ record Manifest(Path file) {
     Path current = database.resolve("CURRENT");
     String name = Files.exists(current) ? Files.readString(current).strip() : "";
     if (!isName(name)) {
-      throw new StorageRefusedException(
+      throw StorageRefusedException.damage(
           "database " + database + ": the file CURRENT is missing or names no manifest");
     }
     Path file = database.resolve(name);
     if (!Files.exists(file)) {
-      throw new StorageRefusedException("database " + database + " has lost the file " + name);
+      throw StorageRefusedException.damage("database " + database + " has lost the file " + name);
     }
     return new Manifest(file);
   }
@@ -47,7 +47,7 @@ record Manifest(Path file) {
   void check(Path database, long knownNumber, long knownLength) throws IOException {
     long number = number();
     if (number < knownNumber) {
-      throw new StorageRefusedException(
+      throw StorageRefusedException.damage(
           "database "
               + database
               + " uses manifest "
@@ -58,7 +58,7 @@ record Manifest(Path file) {
     }
     long intact = new RocksDbLogFile(file).intactBytes();
     if (number == knownNumber && intact < knownLength) {
-      throw new StorageRefusedException(
+      throw StorageRefusedException.damage(
           "database "
               + database
               + ": the file "

@@ -121,7 +121,6 @@ public class RoleActorTest {
         self,
         List.of(self),
         Quorums.majority(List.of("n1")),
-        Optional.empty(),
         List.of("n1"),
         Path.of("unused"),
         Optional.empty(),

@@ -59,7 +59,9 @@ class MembersTest {
           .isEqualTo(epoch == 5);
     }
     byte[] beforeItJoined = members(Map.of(), node("n2")).encode(CLUSTER);
-    Members past = Members.of(new Epoch(4, 17, beforeItJoined), RoleActorTest.config(), CLUSTER);
+    Members past =
+        Members.of(
+            new Epoch(4, 17, beforeItJoined), RoleActorTest.config(), members.quorums(), CLUSTER);
     assertThat(new MembersMessage.Seen(past, new TreeMap<>()).isOutdated(RoleActorTest.config()))
         .isTrue();
   }
@@ -89,7 +91,8 @@ class MembersTest {
             new Quorums(List.of("n1", "n2"), 2, 1),
             new TreeMap<>(Map.of("n1", "d1")));
 
-    Members read = Members.of(new Epoch(4, 17, some.encode(CLUSTER)), config, CLUSTER);
+    Members read =
+        Members.of(new Epoch(4, 17, some.encode(CLUSTER)), config, config.quorums(), CLUSTER);
 
     assertThat(read.nodes()).isEqualTo(some.nodes());
     assertThat(read.former()).isEqualTo(some.former());
@@ -102,7 +105,8 @@ class MembersTest {
   @Test
   void theMembersOfARestoredBackupAreIgnored() {
     NodeConfig config = RoleActorTest.config();
-    Members read = Members.of(new Epoch(4, 17, members.encode("another")), config, CLUSTER);
+    Members read =
+        Members.of(new Epoch(4, 17, members.encode("another")), config, config.quorums(), CLUSTER);
 
     assertThat(read.nodes()).isEqualTo(config.nodes());
     assertThat(read.disks()).isEmpty();

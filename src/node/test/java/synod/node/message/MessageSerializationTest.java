@@ -44,8 +44,10 @@ class MessageSerializationTest {
     List.of(
             new FormationActor.Ask("f", "n1", Long.MAX_VALUE, null, Map.of()),
             new FormationActor.Ask("f", "n1", 1, "cluster", disks),
-            new FormationActor.Answer("f", "n2", 1, Standing.UNFORMED.code(), null, "", Map.of()),
-            new FormationActor.Answer("f", "n2", 1, Standing.MEMBER.code(), "cluster", "ab", disks),
+            new FormationActor.Answer(
+                "f", "n2", 1, Standing.UNFORMED.code(), null, "", "n1/1/1", Map.of()),
+            new FormationActor.Answer(
+                "f", "n2", 1, Standing.MEMBER.code(), "cluster", "ab", "n1/1/1", disks),
             new HousekeepingActor.AskUsersState("f", "n1"),
             new HousekeepingActor.UsersState("f", 3, true),
             new HousekeepingActor.ShortOfSpace("f", "n1", true, false))

@@ -105,10 +105,10 @@ class IdentityTest {
   }
 
   private Identity create() {
-    return Identity.create(directory, "synod", "n1", "f");
+    return Identity.create(directory, "synod", "n1");
   }
 
   private Identity read() {
-    return Identity.read(directory, "synod", "n1", "f");
+    return Identity.read(directory, "synod", "n1");
   }
 }

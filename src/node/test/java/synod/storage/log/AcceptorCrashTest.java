@@ -52,7 +52,7 @@ class AcceptorCrashTest {
   }
 
   private static DataDirectory open(Path path) {
-    return DataDirectory.open(path, "synod", "n1", "f");
+    return DataDirectory.open(path, "synod", "n1");
   }
 
   /**

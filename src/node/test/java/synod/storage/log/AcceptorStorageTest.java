@@ -42,7 +42,7 @@ class AcceptorStorageTest {
 
   @BeforeEach
   void open() {
-    directory = DataDirectory.open(temporary.resolve("n1"), "synod", "n1", "f");
+    directory = DataDirectory.open(temporary.resolve("n1"), "synod", "n1");
     storage = directory.openAcceptor();
   }
 

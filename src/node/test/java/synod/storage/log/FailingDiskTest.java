@@ -139,7 +139,7 @@ class FailingDiskTest {
   }
 
   private static DataDirectory open(Path path) {
-    return DataDirectory.open(path, "synod", "n1", "f");
+    return DataDirectory.open(path, "synod", "n1");
   }
 
   private static byte[] key(int i) {

@@ -44,7 +44,7 @@ public final class StateNode implements AutoCloseable {
 
   public StateNode(Path path, String clusterId) {
     this.path = path;
-    try (DataDirectory created = DataDirectory.open(path, "synod", "n1", "f")) {
+    try (DataDirectory created = DataDirectory.open(path, "synod", "n1")) {
       if (created.identity().clusterId().isEmpty()) {
         created.identity().advance(Standing.MEMBER, clusterId);
       }
@@ -53,7 +53,7 @@ public final class StateNode implements AutoCloseable {
   }
 
   public void open() {
-    directory = DataDirectory.open(path, "synod", "n1", "f");
+    directory = DataDirectory.open(path, "synod", "n1");
     state = directory.openState();
     Identity identity = directory.identity();
     checkpoints = new Checkpoints(path.resolve("checkpoints"), identity, HOLD, nanos::get);

@@ -39,7 +39,7 @@ class StateStorageTest {
 
   @BeforeEach
   void open() {
-    directory = DataDirectory.open(path(), "synod", "n1", "f");
+    directory = DataDirectory.open(path(), "synod", "n1");
     storage = directory.openState();
   }
 

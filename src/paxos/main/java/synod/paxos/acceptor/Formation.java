@@ -12,6 +12,7 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import synod.paxos.Configuration;
+import synod.paxos.Quorums;
 
 /**
  * Forms a cluster from the configured acceptors, exactly once, and determines which of them may
@@ -27,6 +28,10 @@ import synod.paxos.Configuration;
  * data that hears of a member must have been a member itself and has lost its data. It may not vote
  * until a later {@link Configuration} names its current disk. A majority would not be enough: an
  * acceptor that has lost its data and an acceptor that has never run would form a second cluster.
+ *
+ * <p>The founders must list the same acceptors and quorums. Every node stores that list, and a node
+ * that finds a running cluster adopts it. Later edits of a node's configuration therefore cannot
+ * change a quorum.
  *
  * <p>A node that was restored from a backup is also new, but has a state. All replicas must apply
  * the log to the same state, so only acceptors with the same state form a cluster, and a node with
@@ -86,15 +91,29 @@ public final class Formation {
    * @param clusterId null while the node is {@link Standing#UNFORMED}
    * @param restoredFrom the name of the snapshot that the node was restored from; empty if it
    *     started without data
+   * @param founders the acceptors that form or have formed the cluster, by {@link Quorums#encode};
+   *     empty if they are not known
    */
-  public record Report(Standing standing, @Nullable String clusterId, String restoredFrom) {
+  public record Report(
+      Standing standing, @Nullable String clusterId, String restoredFrom, String founders) {
     public Report {
       Objects.requireNonNull(restoredFrom, "restoredFrom");
+      Objects.requireNonNull(founders, "founders");
+    }
+
+    /** Creates a report that names no founders. */
+    public Report(Standing standing, @Nullable String clusterId, String restoredFrom) {
+      this(standing, clusterId, restoredFrom, "");
     }
 
     /** Creates the report of a node that started without data. */
     public Report(Standing standing, @Nullable String clusterId) {
       this(standing, clusterId, "");
+    }
+
+    /** Returns this report with another status. */
+    public Report as(Standing next) {
+      return new Report(next, clusterId, restoredFrom, founders);
     }
   }
 
@@ -153,19 +172,23 @@ public final class Formation {
       if (!self.restoredFrom().isEmpty() && !isOfSameOrigin(member.get())) {
         return Optional.empty();
       }
-      Standing standing = acceptors.contains(node) ? Standing.DATA_LOST : Standing.LEARNER;
-      return step(true, standing, member.get().clusterId());
+      String founders = member.get().founders();
+      boolean isFounder =
+          (founders.isEmpty() ? acceptors : Quorums.decode(founders).acceptors()).contains(node);
+      Standing standing = isFounder ? Standing.DATA_LOST : Standing.LEARNER;
+      return Optional.of(
+          new Report(standing, member.get().clusterId(), self.restoredFrom(), founders));
     }
     if (node.equals(acceptors.first())) {
       boolean allNew =
-          everyOther(report -> report.standing() == Standing.UNFORMED && isOfSameOrigin(report));
+          everyOther(report -> report.standing() == Standing.UNFORMED && mayFormWith(report));
       return allNew ? step(true, Standing.FORMING, newClusterId.get()) : Optional.empty();
     }
     Report founder = heard.get(acceptors.first());
     return acceptors.contains(node)
             && founder != null
             && founder.standing() == Standing.FORMING
-            && isOfSameOrigin(founder)
+            && mayFormWith(founder)
         ? step(true, Standing.JOINED, founder.clusterId())
         : Optional.empty();
   }
@@ -199,12 +222,18 @@ public final class Formation {
           String.join(", ", others),
           hasFormed
               ? "their cluster is running, and restoring them would discard its newer writes."
-                  + " A single node needs no backup: replace it as a member that has lost its data"
-                  + " (docs/operations.md)"
+                  + " A single node needs no backup: start it with an empty data directory"
               : "restore all nodes from the same backup");
     }
     if (!acceptors.contains(node)) {
       return text("waiting for one of %s to report the cluster", others(name -> true));
+    }
+    String differing = others(name -> hasReported(name, report -> !mayFormWith(report)));
+    if (!differing.isEmpty()) {
+      return text(
+          "the acceptors or quorums in the configuration of %s differ from those of this node. All"
+              + " nodes of a new cluster need the same list",
+          differing);
     }
     String unheard = others(name -> !heard.containsKey(name));
     if (!unheard.isEmpty()) {
@@ -247,6 +276,10 @@ public final class Formation {
     return self.restoredFrom().equals(report.restoredFrom());
   }
 
+  private boolean mayFormWith(Report report) {
+    return isOfSameOrigin(report) && self.founders().equals(report.founders());
+  }
+
   private boolean everyOther(Predicate<Report> condition) {
     return acceptors.stream().allMatch(name -> name.equals(node) || hasReported(name, condition));
   }
@@ -262,7 +295,7 @@ public final class Formation {
 
   private Optional<Report> step(boolean taken, Standing standing, @Nullable String clusterId) {
     return taken
-        ? Optional.of(new Report(standing, clusterId, self.restoredFrom()))
+        ? Optional.of(new Report(standing, clusterId, self.restoredFrom(), self.founders()))
         : Optional.empty();
   }
 }

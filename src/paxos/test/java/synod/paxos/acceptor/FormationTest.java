@@ -146,6 +146,30 @@ class FormationTest {
   }
 
   @Test
+  void aClusterFormsOnlyOfNodesWithTheSameAcceptorsAndQuorums() {
+    Report same = new Report(Standing.UNFORMED, null, "", "a,b,c/2/2");
+    Formation founder = new Formation("a", THREE, same);
+    founder.heard("b", same);
+    founder.heard("c", new Report(Standing.UNFORMED, null, "", "a,b,c/3/1"));
+    assertThat(founder.next(() -> "id")).isEmpty();
+    assertThat(founder.waitingFor()).contains("in the configuration of c differ");
+
+    Formation other = new Formation("b", THREE, same);
+    other.heard("a", new Report(Standing.FORMING, "id", "", "a,b/2/2"));
+    assertThat(other.next(() -> "id")).isEmpty();
+  }
+
+  @Test
+  void aNodeThatFindsARunningClusterAdoptsItsFounders() {
+    Report member = new Report(Standing.MEMBER, "id", "", "a,b/2/2");
+    Formation added =
+        new Formation("c", THREE, new Report(Standing.UNFORMED, null, "", "a,b,c/2/2"));
+    added.heard("a", member);
+
+    assertThat(added.next(() -> "x")).contains(member.as(Standing.LEARNER));
+  }
+
+  @Test
   void onlyTheFounderDrawsTheId() {
     Formation other = new Formation("b", THREE, NEW);
     other.heard("a", NEW);

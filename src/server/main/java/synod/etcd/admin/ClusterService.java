@@ -99,8 +99,8 @@ public final class ClusterService {
   /**
    * Adds a member. The new node is identified by its peer URL when it starts. It joins as a
    * non-voting member, so that a node that never starts does not affect the quorum. Unless it is
-   * added as a learner, the node may become leader immediately, and {@link AutoPromotion} later
-   * makes it a voting member.
+   * added as a learner, the node may become leader immediately, and it becomes a voting member when
+   * it has caught up.
    */
   public CompletionStage<MemberAddResponse> add(MemberAddRequest request, Answers<?> call) {
     Members present = services.members().get();
@@ -177,14 +177,8 @@ public final class ClusterService {
   }
 
   /** Returns a copy of the node as a voting member. */
-  static NodeConfig.Node voter(NodeConfig.Node node) {
-    return new NodeConfig.Node(
-        node.name(),
-        node.host(),
-        node.akkaPort(),
-        node.httpPort(),
-        node.etcdPort(),
-        Set.of(Role.values()));
+  private static NodeConfig.Node voter(NodeConfig.Node node) {
+    return node.withRoles(Set.of(Role.values()));
   }
 
   public CompletionStage<MemberUpdateResponse> update(

@@ -48,17 +48,14 @@ public final class MembersHandler {
   }
 
   /**
-   * The membership in requests and responses. The cluster, joins and epoch fields are ignored in
-   * requests.
+   * The membership in requests and responses. The cluster and epoch fields are ignored in requests.
    *
    * @param cluster the cluster's name
-   * @param joins the value of {@code synod.cluster.joins} for a new node
    * @param epoch the number of membership changes so far
    * @param quorums null for majority quorums
    */
   public record MembersJson(
       String cluster,
-      String joins,
       Long epoch,
       StatusJson.@Nullable QuorumsJson quorums,
       List<MemberJson> members) {}
@@ -168,12 +165,8 @@ public final class MembersHandler {
         new StatusJson.QuorumsJson(members.quorums().phase1(), members.quorums().phase2());
     NodeConfig config = services.config();
     MembersJson all =
-        new MembersJson(
-            config.clusterName(),
-            config.fingerprint(),
-            members.epoch(),
-            quorums,
-            shown(members, reports));
+        new MembersJson(config.clusterName(), members.epoch(), quorums, shown(members, reports));
+
     return Json.response(200, all).addHeader("ETag", Conditions.tag(members.epoch()));
   }
 
