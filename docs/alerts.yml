@@ -45,20 +45,21 @@ groups:
           runbook_url: docs/operations.md#synodsnapshotsfail
 
       - alert: SynodDataLost
-        expr: synod_forgotten == 1
+        expr: synod_data_lost == 1
+        for: 5m
         labels: { severity: critical }
         annotations:
           summary: "{{ $labels.instance }} has lost its data and doesn't vote"
-          description: "Admit its new disk: synod member replace NAME."
+          description: "The node repairs itself while the other members have a quorum, unless synod.auto-join is off. Its /health/ready says what prevents the repair and what to do."
           runbook_url: docs/operations.md#synoddatalost
 
       - alert: SynodDiskMissing
         expr: max by (job) (synod_members{state="without_disk"}) > 0
-        for: 1m
+        for: 5m
         labels: { severity: critical }
         annotations:
           summary: "an acceptor is running without its original disk, which reduces fault tolerance"
-          description: "Find the node with synod member list. Restore its data directory, or admit the new disk: synod member replace NAME."
+          description: "The automatic repair has not finished, or synod.auto-join is off. Run synod health, which names the node and says what to do."
           runbook_url: docs/operations.md#synoddiskmissing
 
       - alert: SynodAcceptorSilent

@@ -12,6 +12,7 @@ import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import synod.cli.admin.BackupCommand;
 import synod.cli.admin.ChaosCommand;
+import synod.cli.admin.HealthCommand;
 import synod.cli.admin.LogLevelCommand;
 import synod.cli.admin.MoveLeaderCommand;
 import synod.cli.admin.SessionsCommand;
@@ -42,6 +43,7 @@ final class StoreCommands {
           LogLevelCommand.class,
           MoveLeaderCommand.class,
           BackupCommand.class,
+          HealthCommand.class,
           StatusCommand.class,
           ChaosCommand.class,
           MemberCommand.class);

@@ -175,6 +175,7 @@ final class Routes {
     at("/v1/members")
         .onRead(DISCOVER, members::get, TIMEOUT)
         .on("PUT", MEMBERS, members::put, TIMEOUT);
+    at("/v1/health").onRead(METRICS, members::health, TIMEOUT);
     SnapshotHandler snapshot = new SnapshotHandler(shared, options);
     at("/v1/snapshot").on("GET", BACKUP, snapshot::handle, Set.of("consistency", "timeout"));
     at("/v1/log-level")

@@ -56,15 +56,6 @@ public final class Readiness {
         : CompletableFuture.completedFuture(Optional.of(known));
   }
 
-  /** Names a role that has failed permanently, with the cause; empty if there is no such role. */
-  public static String failedRole(NodeStatus.View view) {
-    return view.roles().entrySet().stream()
-        .filter(role -> role.getValue().state() == NodeStatus.RoleState.FAILED)
-        .map(role -> "the " + role.getKey().label() + " failed: " + role.getValue().detail())
-        .findFirst()
-        .orElse("");
-  }
-
   /** Returns whether the read in flight is served. Starts a read if none is in flight. */
   public CompletionStage<Boolean> servesRead() {
     return whyNotServed(Duration.ZERO).handle((why, failure) -> failure == null && why.isEmpty());

@@ -1,21 +1,12 @@
 // The table of members with their roles and progress, and the alerts about them.
 
-import { byId, bytes, el, list, number, setAttribute, setHidden, setText } from './dom.js';
+import { byId, bytes, el, number, setAttribute, setHidden, setText } from './dom.js';
 import { ROLES } from './model.js';
 
-/** Describes the problems that need attention and that the summary doesn't mention. */
+/** Lists the verdict and the findings of synod health; nothing while the cluster is healthy. */
 function alerts(model) {
-  const known = model.config.nodes.map(({ name }) => model.node(name).status).filter(Boolean);
-  const newest = Math.max(...known.map((status) => status.version.program));
-  return known.flatMap(({ node, lowSpace, overQuota, differing, certificate, version, roles, cluster }) => [
-    lowSpace && `The disk of ${node} is nearly full, so its acceptor refuses new values. Free some disk space.`,
-    overQuota.includes(node) && `${node} is over its quota or out of disk space, so puts are refused. Delete keys, free disk space, or raise synod.storage.quota.`,
-    differing.length > 0 && `The replica of ${node} differs from that of ${list(differing)}. Find the replica that stopped, and let it fetch the state again.`,
-    certificate?.expiresSoon && `The certificate of ${node} expires on ${certificate.expires.slice(0, 10)}. Renew it, or the other nodes will refuse ${node}.`,
-    version.program < newest && `${node} runs an older version than other nodes. Upgrade it to enable new features.`,
-    ...ROLES.map((role) => roles[role]?.state === 'failed' && `The ${role} of ${node} failed permanently: ${roles[role].detail}`),
-    cluster.membership === 'forgotten' && `${node} has lost its data and cannot vote. Readmit it with: synod member replace ${node}`,
-  ]).filter(Boolean);
+  const health = model.health();
+  return health?.findings.length ? [health.summary, ...health.findings.map(({ problem, action }) => `${problem} ${action}`)] : [];
 }
 
 /** The columns from Promised to Version. */

@@ -176,7 +176,7 @@ export class Model {
     return this.role(name, 'proposer').state === 'up' && !status.leading ? timer : null;
   }
 
-  /** Returns { state, backIn } with state: up, down, recovering, failed, forgotten, unknown, none. */
+  /** Returns { state, backIn } with state: up, down, recovering, failed, data_lost, unknown, none. */
   role(name, role) {
     const node = this.node(name);
     if (this.config && !this.config.nodes.find((each) => each.name === name)?.roles.includes(role)) {
@@ -187,8 +187,8 @@ export class Model {
       return { state: contact === 'down' ? 'down' : 'unknown' };
     }
     const reported = node.status.roles[role];
-    if (role === 'acceptor' && reported.state === 'up' && node.status.cluster.membership === 'forgotten') {
-      return { state: 'forgotten' };
+    if (role === 'acceptor' && reported.state === 'up' && node.status.cluster.membership === 'data_lost') {
+      return { state: 'data_lost' };
     }
     const backIn = reported.backInMillis === null ? null : Math.max(0, reported.backInMillis - (this.now() - node.at));
     return { state: reported.state, backIn };
@@ -206,6 +206,11 @@ export class Model {
     return best;
   }
 
+  /** The verdict of synod health at the last poll of the leader or, without a leader, of the node that serves the page; null if unknown. */
+  health() {
+    return (this.leader() ?? this.nodes.get(this.servedBy)?.status)?.health ?? null;
+  }
+
   /** Describes a node in a few words: { text, tone } with tone: leader, good, degraded, away, unknown. */
   standing(name) {
     const contact = this.contact(name);
@@ -218,7 +223,7 @@ export class Model {
       return { text: leads ? 'Leader' : this.node(name).isCandidate ? 'Candidate' : this.config.acceptors.includes(name) ? 'Voter' : 'Non-voter', tone: leads ? 'leader' : 'good' };
     }
     const { state, backIn } = this.role(name, away[0]);
-    const fault = away.length > 1 ? `${away.length} roles down` : `${away[0]} ${state === 'forgotten' ? 'lost its data' : state}`;
+    const fault = away.length > 1 ? `${away.length} roles down` : `${away[0]} ${state === 'data_lost' ? 'lost its data' : state}`;
     const text = leads ? `leader, ${away.join() === 'acceptor' ? 'not voting' : fault}` : fault;
     return { text: text[0].toUpperCase() + text.slice(1) + (backIn && away.length === 1 ? ` (${Math.ceil(backIn / 1000)}\u00a0s)` : ''), tone: 'degraded' };
   }

@@ -39,5 +39,6 @@ export function summarize(model) {
   const more = down.length > 0 ? ' more' : '';
   const tolerance = unknown.length > 0 ? missing
     : spare <= 0 ? `One${more} failure will block writes.` : `The cluster can tolerate ${spare}${more} failure${spare > 1 ? 's' : ''}.`;
-  return [down.length + unknown.length === 0 ? 'good' : 'degraded', 'The cluster is available.', `${leader.node} leads, and ${state}. ${tolerance}`];
+  const isHealthy = down.length + unknown.length === 0 && (model.health()?.verdict ?? 'healthy') === 'healthy';
+  return [isHealthy ? 'good' : 'degraded', 'The cluster is available.', `${leader.node} leads, and ${state}. ${tolerance}`];
 }

@@ -73,6 +73,7 @@ class AuthorizationHttpTest {
         "GET    /health/ready          | 200  | 200  | 200   | 200",
         "HEAD   /health/ready          | 200  | 200  | 200   | 200",
         "GET    /v1/status             | 401  | 200  | 200   | 200",
+        "GET    /v1/health?x=1         | 401  | 400  | 400   | 400",
         "GET    /metrics               | 401  | 200  | 200   | 200",
         "HEAD   /metrics               | 401  | 200  | 200   | 200",
         "GET    /v1/kv/a?timeout=0     | 401  | 400  | 400   | 400",

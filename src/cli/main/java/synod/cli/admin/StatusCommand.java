@@ -70,7 +70,7 @@ public final class StatusCommand extends StoreCommand {
             .valueStream()
             .anyMatch(answer.json().path("node")::equals)
         && answer.json().at("/roles/acceptor/state").asText().equals("up")
-        && !answer.json().at("/cluster/membership").asText().equals("forgotten");
+        && !answer.json().at("/cluster/membership").asText().equals("data_lost");
   }
 
   private static ObjectNode json(List<NodeAnswer> answers) {

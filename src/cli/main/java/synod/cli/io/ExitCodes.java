@@ -5,6 +5,8 @@ public final class ExitCodes {
   public static final int NOT_FOUND = 3;
   public static final int CONDITION_FAILED = 4;
   public static final int UNKNOWN_OUTCOME = 5;
+  public static final int DEGRADED = 6;
+  public static final int UNAVAILABLE = 7;
 
   /** The code that shells report for a command interrupted by Ctrl-C. */
   public static final int CANCELLED = 130;

@@ -230,6 +230,11 @@ public final class LocalCluster {
     await(awaited, timeout, progress, node -> node.whyNotServing().or(node::whyRecovering));
   }
 
+  /** Waits until a node can be stopped without an outage. */
+  void awaitStoppable(LocalNode node, Duration timeout, Consumer<String> progress) {
+    await(List.of(node), timeout, progress, LocalNode::whyNotStoppable);
+  }
+
   /**
    * Returns the node that reports itself as leader, or empty if there is none. If several nodes
    * claim leadership, returns the node with the highest ballot.

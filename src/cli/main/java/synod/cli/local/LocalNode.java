@@ -199,8 +199,34 @@ public final class LocalNode implements HttpNode {
 
   /** The status that the node reports; empty if it doesn't answer within two seconds. */
   public Optional<JsonNode> status() {
+    return get("/v1/status");
+  }
+
+  /**
+   * Returns why stopping this node now would risk an outage, like {@code health --can-stop}. A
+   * cluster that is too small to tolerate any failure has no better moment, so it gets no
+   * objection.
+   */
+  Optional<String> whyNotStoppable() {
+    Optional<JsonNode> health = get("/v1/health");
+    if (health.isEmpty()) {
+      return Optional.of("doesn't report the cluster's health");
+    } else if (health.get().path("acceptors").asInt() <= health.get().path("quorum").asInt()) {
+      return Optional.empty();
+    }
+    return health
+        .get()
+        .path("members")
+        .valueStream()
+        .filter(member -> member.path("name").asText().equals(name()))
+        .filter(member -> member.hasNonNull("cannotStop"))
+        .map(member -> "cannot be stopped: " + member.path("cannotStop").asText())
+        .findFirst();
+  }
+
+  private Optional<JsonNode> get(String path) {
     try {
-      return Optional.of(http().get(url() + "/v1/status").requireOk().json());
+      return Optional.of(http().get(url() + path).requireOk().json());
     } catch (IOException e) {
       return Optional.empty();
     }

@@ -10,8 +10,8 @@ import synod.cli.io.CommandFailedException;
 
 /**
  * Restarts the nodes of a local cluster one at a time, without downtime. A node is restarted only
- * while all other nodes are healthy. The leader is restarted last, so that leadership moves only
- * once.
+ * while the cluster's health allows it to stop. The leader is restarted last, so that leadership
+ * moves only once.
  */
 public final class RollingRestart {
   private RollingRestart() {}
@@ -42,6 +42,7 @@ public final class RollingRestart {
     cluster.awaitHealthy(cluster.nodes(), startTimeout, progress);
     List<String> killed = new ArrayList<>();
     for (LocalNode node : leaderLast(cluster)) {
+      cluster.awaitStoppable(node, startTimeout, progress);
       long begin = System.nanoTime();
       boolean ended = node.stop(stopTimeout);
       long stopped = System.nanoTime();

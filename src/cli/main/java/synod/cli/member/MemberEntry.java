@@ -37,7 +37,7 @@ public record MemberEntry(ObjectNode json) {
       return "no answer";
     } else if (hasVote() && !state.path("votes").asBoolean()) {
       return hasOtherDisk()
-          ? "without its vote: its disk isn't the one that has it, see member replace"
+          ? "has lost its data; it repairs itself unless synod.auto-join is off, see synod health"
           : "up, but hasn't learned of its vote yet";
     } else if (state.path("failed").asBoolean()) {
       return "a role has stopped permanently; its /health/live says why";

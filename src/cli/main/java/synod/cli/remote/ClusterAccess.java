@@ -183,7 +183,7 @@ public final class ClusterAccess implements AutoCloseable {
    * Returns a failure's message, and adds a hint if the likely cause is that the node requires TLS
    * or a client certificate.
    */
-  String explain(RuntimeException failure) {
+  public String explain(RuntimeException failure) {
     String message = Causes.message(failure);
     boolean isBroken =
         message.contains("closed the connection") || message.contains("connection broke");

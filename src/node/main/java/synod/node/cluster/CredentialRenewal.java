@@ -10,6 +10,7 @@ import java.util.Map;
 import synod.concurrent.Causes;
 import synod.log.Log;
 import synod.node.config.NodeConfig;
+import synod.node.message.NodeCondition;
 import synod.node.security.OwnCertificate;
 
 /**
@@ -19,7 +20,7 @@ import synod.node.security.OwnCertificate;
  */
 public final class CredentialRenewal {
   /** A certificate that expires within this time is due for renewal. */
-  public static final Duration SOON = Duration.ofDays(30);
+  public static final Duration SOON = NodeCondition.CERTIFICATE_WARNING;
 
   private static final Log LOG = Log.of(CredentialRenewal.class);
   private static final Duration EVERY = Duration.ofSeconds(10);

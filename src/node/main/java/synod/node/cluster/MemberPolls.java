@@ -2,6 +2,7 @@ package synod.node.cluster;
 
 import akka.actor.typed.ActorRef;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -19,6 +20,7 @@ import synod.node.message.MembersMessage.Seen;
 import synod.node.runtime.NodeContext;
 import synod.node.runtime.Participation;
 import synod.node.runtime.PeerActors;
+import synod.node.status.NodeConditions;
 import synod.node.status.NodeStatus;
 import synod.paxos.Role;
 import synod.wire.PeerTraffic;
@@ -184,6 +186,7 @@ final class MemberPolls {
         Math.max(view.appliedSlot(), members.from() - 1),
         isSound,
         participation.isVoter(),
-        view.leader().epoch());
+        view.leader().epoch(),
+        NodeConditions.of(node.config(), node.status(), Instant.now()));
   }
 }

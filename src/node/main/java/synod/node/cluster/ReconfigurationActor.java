@@ -42,6 +42,7 @@ import synod.node.runtime.Participation;
 import synod.node.runtime.PeerActors;
 import synod.node.runtime.Peers;
 import synod.node.runtime.RoleRef;
+import synod.node.status.ClusterHealth;
 import synod.node.status.MemberStates;
 import synod.node.status.NodeStatus;
 import synod.store.Epoch;
@@ -200,6 +201,7 @@ public final class ReconfigurationActor extends AbstractBehavior<MembersMessage>
     if (++surveys == 1 && states.count(MemberStates.State.SILENT) > 0) {
       return; // the first poll competes with the startup of the nodes, which delays the answers
     }
+    node.status().health(ClusterHealth.of(seen));
     if (node.status().memberStates().filter(states::equals).isEmpty()) {
       node.status().memberStates(states);
       if (states.lacksVotes()) {

@@ -40,9 +40,16 @@ public sealed interface MembersMessage {
    * @param isSound whether the node runs an acceptor and a learner, and neither has failed
    * @param hasVote whether the acceptor is a voter in that epoch
    * @param leaderEpoch the epoch of the latest leader that the node knows
+   * @param condition the details that only the cluster's health needs
    */
   record Report(
-      String disk, long epoch, long applied, boolean isSound, boolean hasVote, long leaderEpoch) {}
+      String disk,
+      long epoch,
+      long applied,
+      boolean isSound,
+      boolean hasVote,
+      long leaderEpoch,
+      NodeCondition condition) {}
 
   /**
    * Replaces the whole membership.

@@ -55,7 +55,7 @@ public final class NodeStatus {
 
     /** The name of this status in the HTTP API, on which clients depend. */
     public String label() {
-      return this == DATA_LOST ? "forgotten" : name().toLowerCase(Locale.ROOT);
+      return name().toLowerCase(Locale.ROOT);
     }
   }
 
@@ -290,6 +290,7 @@ public final class NodeStatus {
   private BiConsumer<ReplicaView, ReplicaView> onReplicaChange = (before, after) -> {};
   private volatile DiskUse diskUse = DiskUse.UNKNOWN;
   private volatile @Nullable MemberStates memberStates;
+  private volatile @Nullable ClusterHealth health;
   private volatile SortedSet<String> overQuota = Collections.emptySortedSet();
 
   /** The users and roles; null until a replica on this node has opened its state. */
@@ -376,6 +377,15 @@ public final class NodeStatus {
 
   public void memberStates(MemberStates found) {
     memberStates = found;
+  }
+
+  /** The cluster's health, a few seconds old; empty until this node's first poll. */
+  public Optional<ClusterHealth> health() {
+    return Optional.ofNullable(health);
+  }
+
+  public void health(ClusterHealth found) {
+    health = found;
   }
 
   /** The nodes that exceed their disk quota. Puts are refused while there are any. */

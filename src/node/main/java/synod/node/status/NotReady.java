@@ -11,6 +11,15 @@ import synod.paxos.Role;
 public final class NotReady {
   private NotReady() {}
 
+  /** Names a role that has failed permanently, with the cause; empty if there is no such role. */
+  public static String failedRole(NodeStatus.View view) {
+    return view.roles().entrySet().stream()
+        .filter(role -> role.getValue().state() == NodeStatus.RoleState.FAILED)
+        .map(role -> "the " + role.getKey().label() + " failed: " + role.getValue().detail())
+        .findFirst()
+        .orElse("");
+  }
+
   /** Returns the error for clients while {@link NodeStatus#knowsAccess} is false. */
   public static String refusal(NodeStatus.View view) {
     return "this node cannot serve requests: "

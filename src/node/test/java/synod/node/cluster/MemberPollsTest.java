@@ -11,7 +11,7 @@ import synod.node.config.ConfigReader;
 import synod.node.config.Members;
 import synod.node.config.NodeConfig;
 import synod.node.message.MembersMessage.Answer;
-import synod.node.message.MembersMessage.Report;
+import synod.node.status.Reports;
 import synod.paxos.Quorums;
 
 /** When a removed node may stop. */
@@ -32,7 +32,7 @@ class MemberPollsTest {
 
   private static Answer answer(long epoch, long leaderEpoch, boolean listsAsker) {
     return new Answer(
-        "f", "n1", 1, new Report("d", epoch, 20, true, true, leaderEpoch), listsAsker);
+        "f", "n1", 1, Reports.of("d", epoch, 20, true, true, leaderEpoch), listsAsker);
   }
 
   private static boolean isReleased(String name, Answer... answers) {

@@ -13,6 +13,7 @@ import synod.node.cluster.MembersCheck;
 import synod.node.message.MembersMessage;
 import synod.node.message.MembersMessage.Report;
 import synod.node.message.MembersMessage.Seen;
+import synod.node.status.Reports;
 import synod.paxos.Quorums;
 import synod.paxos.Role;
 import synod.store.Epoch;
@@ -52,7 +53,7 @@ class MembersTest {
   @Test
   void aNodeThatCatchesUpKnowsThatItsMembersAreOutdated() {
     for (long epoch : List.of(4L, 5L)) {
-      MembersMessage.Report other = new MembersMessage.Report("d2", epoch, 20, true, true, epoch);
+      MembersMessage.Report other = Reports.of("d2", epoch, 20, true, true, epoch);
       assertThat(
               new MembersMessage.Seen(members, new TreeMap<>(Map.of("n2", other)))
                   .isOutdated(RoleActorTest.config()))
@@ -178,15 +179,15 @@ class MembersTest {
   void aNodeThatCannotVoteIsNotPromoted() {
     Members next =
         members(Map.of("n1", "d1", "n2", "d2", "n4", "d4"), node("n1"), node("n2"), node("n4"));
-    Report n1 = new Report("d1", 4, 5_000, true, true, 4);
-    Report n4 = new Report("d4", 4, 5_000, true, false, 4);
+    Report n1 = Reports.of("d1", 4, 5_000, true, true, 4);
+    Report n4 = Reports.of("d4", 4, 5_000, true, false, 4);
     assertThat(objection(next, Map.of("n1", n1, "n4", n4))).isEmpty();
 
     String why = ": it gets a vote only once it runs and has caught up";
     assertThat(objection(next, Map.of("n1", n1))).isEqualTo("n4 doesn't answer" + why);
-    assertThat(objection(next, Map.of("n1", n1, "n4", new Report("d4", 4, 100, true, false, 4))))
+    assertThat(objection(next, Map.of("n1", n1, "n4", Reports.of("d4", 4, 100, true, false, 4))))
         .isEqualTo("n4 is 4900 slots behind" + why);
-    assertThat(objection(next, Map.of("n1", n1, "n4", new Report("x", 4, 5_000, true, false, 4))))
+    assertThat(objection(next, Map.of("n1", n1, "n4", Reports.of("x", 4, 5_000, true, false, 4))))
         .isEqualTo("n4 has the disk x" + why);
   }
 
@@ -194,8 +195,8 @@ class MembersTest {
   @Test
   void theNewMembersMustHaveAHealthyQuorum() {
     Members next = members(Map.of("n1", "d1", "n2", "d2"), node("n1"), node("n2"));
-    Report n1 = new Report("d1", 4, 5_000, true, true, 4);
-    assertThat(objection(next, Map.of("n1", n1, "n2", new Report("d2", 4, 5_000, false, true, 4))))
+    Report n1 = Reports.of("d1", 4, 5_000, true, true, 4);
+    assertThat(objection(next, Map.of("n1", n1, "n2", Reports.of("d2", 4, 5_000, false, true, 4))))
         .isEqualTo(
             "2 acceptors must be healthy to continue, but only n1 is (n2 has a role that doesn't run, its log"
                 + " says why)");
@@ -209,9 +210,9 @@ class MembersTest {
     NodeConfig.Node moved =
         new NodeConfig.Node("n1", "new.lab", 25520, 8080, new NodeConfig.EtcdPort(2379, true), ALL);
     Members next = members(members.disks(), moved, node("n2"), node("n3"));
-    Report n1 = new Report("d1", 4, 5_000, true, true, 4);
-    Report n2 = new Report("d2", 4, 5_000, true, true, 4);
-    Report n3 = new Report("d3", 4, 5_000, true, true, 4);
+    Report n1 = Reports.of("d1", 4, 5_000, true, true, 4);
+    Report n2 = Reports.of("d2", 4, 5_000, true, true, 4);
+    Report n3 = Reports.of("d3", 4, 5_000, true, true, 4);
 
     assertThat(objection(next, Map.of("n1", n1, "n2", n2, "n3", n3))).isEmpty();
     assertThat(objection(next, Map.of("n1", n1, "n2", n2)))

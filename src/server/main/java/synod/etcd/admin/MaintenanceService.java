@@ -40,7 +40,7 @@ import synod.node.config.NodeConfig;
 import synod.node.message.LeaderMessage;
 import synod.node.service.NodeServices;
 import synod.node.status.NodeStatus;
-import synod.server.Readiness;
+import synod.node.status.NotReady;
 import synod.server.SharedResources;
 import synod.server.backup.Backups;
 import synod.server.members.EtcdMembers;
@@ -99,7 +99,7 @@ public final class MaintenanceService {
       errors.add(EtcdError.NO_LEADER.getMessage());
     }
     if (!view.live()) {
-      errors.add(Readiness.failedRole(view));
+      errors.add(NotReady.failedRole(view));
     } else if (view.membership() == NodeStatus.Membership.DATA_LOST) {
       errors.add(
           "this member lost its data and has no vote; run \"scripts/client member replace "

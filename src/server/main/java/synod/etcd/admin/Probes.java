@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.function.Consumer;
 import synod.etcd.rpc.JsonFormat;
 import synod.node.status.NodeStatus;
+import synod.node.status.NotReady;
 import synod.paxos.Role;
 import synod.server.Readiness;
 import synod.server.SharedResources;
@@ -103,7 +104,7 @@ public final class Probes {
     boolean isHealthy = true;
     for (Check check : checks) {
       String problem =
-          isLiveness ? Readiness.failedRole(status.view()) : problem(check, isReadServed);
+          isLiveness ? NotReady.failedRole(status.view()) : problem(check, isReadServed);
       isHealthy &= problem.isEmpty();
       lines.append(
           problem.isEmpty()
@@ -134,7 +135,7 @@ public final class Probes {
   private String whyNoLocalReads() {
     NodeStatus.View view = status.view();
     if (!view.live()) {
-      return Readiness.failedRole(view);
+      return NotReady.failedRole(view);
     }
     if (view.stopping()) {
       return "the node is stopping";
@@ -158,7 +159,7 @@ public final class Probes {
     } else if (isSerializable) {
       health(
           exchange,
-          status.view().live() ? "" : "RANGE ERROR:" + Readiness.failedRole(status.view()));
+          status.view().live() ? "" : "RANGE ERROR:" + NotReady.failedRole(status.view()));
     } else {
       read(exchange, isServed -> health(exchange, isServed ? "" : "RAFT NO LEADER"));
     }

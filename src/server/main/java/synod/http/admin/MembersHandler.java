@@ -18,15 +18,17 @@ import synod.http.io.Parameters;
 import synod.http.io.Problem;
 import synod.http.io.RequestOptions;
 import synod.http.io.RequestTarget;
+import synod.http.live.HealthJson;
 import synod.http.live.StatusJson;
 import synod.node.config.Members;
 import synod.node.config.NodeConfig;
 import synod.node.message.MembersMessage;
 import synod.node.service.NodeServices;
+import synod.node.status.ClusterHealth;
 import synod.node.status.MemberStates;
 import synod.paxos.Role;
 
-/** Handles cluster membership requests: {@code /v1/members}. The ETag is the membership epoch. */
+/** Handles {@code /v1/members}, whose ETag is the membership epoch, and {@code /v1/health}. */
 public final class MembersHandler {
 
   private static final String WHO = "membership";
@@ -85,22 +87,33 @@ public final class MembersHandler {
   record StateJson(String disk, boolean votes, boolean failed, long epoch, long slotsBehind) {}
 
   public CompletionStage<HttpResponse> get(HttpRequest request, RequestTarget target) {
+    return poll().thenApply(seen -> response(seen.members(), seen.reports()));
+  }
+
+  /** Answers with status 200 for every verdict, so that the caller always gets the findings. */
+  public CompletionStage<HttpResponse> health(HttpRequest request, RequestTarget target) {
+    String name = services.config().self().name();
+    return poll()
+        .thenApply(seen -> Json.response(200, HealthJson.of(name, ClusterHealth.of(seen))));
+  }
+
+  private CompletionStage<MembersMessage.Seen> poll() {
     return Actors.<MembersMessage, MembersMessage.Seen>ask(
             services, WHO, services.membership(), TIMEOUT, MembersMessage.Look::new)
-        .thenApply(this::present);
+        .thenApply(this::requireCurrent);
   }
 
   /**
-   * Returns the members, or fails if this node's member list is outdated. A client would mistake an
-   * outdated list for the current one and skip necessary steps.
+   * Fails if this node's member list is outdated. A client would mistake an outdated list for the
+   * current one and skip necessary steps.
    */
-  private HttpResponse present(MembersMessage.Seen seen) {
+  private MembersMessage.Seen requireCurrent(MembersMessage.Seen seen) {
     if (seen.isOutdated(services.config())) {
       throw new Problem(
           Problem.Type.UNAVAILABLE,
           "this node hasn't caught up with the latest change of members; ask another one");
     }
-    return response(seen.members(), seen.reports());
+    return seen;
   }
 
   public CompletionStage<HttpResponse> put(HttpRequest request, RequestTarget target) {

@@ -14,6 +14,7 @@ import synod.http.io.Problem;
 import synod.http.io.RequestOptions;
 import synod.http.io.RequestTarget;
 import synod.node.service.NodeServices;
+import synod.node.status.NotReady;
 import synod.server.MemoryBudget;
 import synod.server.Readiness;
 import synod.server.SharedResources;
@@ -45,7 +46,7 @@ public final class MonitoringHandler {
   }
 
   public CompletionStage<HttpResponse> live(HttpRequest request, RequestTarget target) {
-    String fault = Readiness.failedRole(services.status().view());
+    String fault = NotReady.failedRole(services.status().view());
     if (!fault.isEmpty()) {
       throw new Problem(Problem.Type.NOT_LIVE, fault);
     }

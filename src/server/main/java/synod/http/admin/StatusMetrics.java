@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.function.Function;
 import synod.node.config.NodeConfig;
 import synod.node.service.NodeServices;
+import synod.node.status.ClusterHealth;
 import synod.node.status.MemberStates;
 import synod.node.status.NodeLoad;
 import synod.node.status.NodeStatus;
@@ -45,6 +46,7 @@ final class StatusMetrics {
     metrics.leadership();
     metrics.health(isReady);
     metrics.backups();
+    metrics.cluster();
     metrics.queues();
     metrics.data();
     metrics.space();
@@ -117,7 +119,7 @@ final class StatusMetrics {
         "1 if this node has been removed from the cluster and can be shut down",
         view.membership() == Membership.REMOVED);
     scrape.gauge(
-        "synod_forgotten",
+        "synod_data_lost",
         "1 for an acceptor that lost its data and has no vote",
         view.membership() == Membership.DATA_LOST);
     scrape.gauge(
@@ -161,6 +163,22 @@ final class StatusMetrics {
         "synod_backup_failing",
         "1 if this node's latest scheduled backup failed",
         status.backupProblem().isPresent());
+  }
+
+  private void cluster() {
+    Optional<ClusterHealth> health = status.health();
+    scrape.gauge(
+        "synod_health",
+        "1 for the verdict of synod health (healthy, degraded or unavailable) as seen from this node; polled every 5 s, and NaN before the first poll",
+        by(
+            "verdict",
+            List.of(ClusterHealth.Verdict.values()),
+            ClusterHealth.Verdict::label,
+            verdict -> health.map(now -> now.verdict() == verdict ? 1.0 : 0.0).orElse(Double.NaN)));
+    scrape.gauge(
+        "synod_failures_tolerated",
+        "Acceptors that may still fail without an outage; NaN before the first poll",
+        health.map(now -> (double) now.failuresTolerated()).orElse(Double.NaN));
   }
 
   private void queues() {

@@ -8,6 +8,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -20,6 +21,7 @@ import synod.log.Log;
 import synod.node.message.LiveView;
 import synod.node.message.RelayMessage;
 import synod.node.service.NodeServices;
+import synod.node.status.ClusterHealth;
 import synod.node.status.NodeStatus;
 import synod.paxos.proposer.Proposer;
 import synod.wire.PeerTraffic;
@@ -72,6 +74,7 @@ public final class ClusterView implements LiveView, AutoCloseable {
   private final Set<String> unreadable = new HashSet<>();
   private final List<StreamEvent> progress = new ArrayList<>();
   private NodeStatus.@Nullable View lastStatus;
+  private Optional<ClusterHealth> lastHealth = Optional.empty();
   private long lastStatusAt;
   private long ratesAt;
   private boolean watchedHere;
@@ -171,10 +174,13 @@ public final class ClusterView implements LiveView, AutoCloseable {
     List<StreamEvent> news = collector.drain();
     long now = System.nanoTime();
     NodeStatus.View view = services.status().view();
+    Optional<ClusterHealth> health = services.status().health();
     if (lastStatus == null
         || !view.isLikeButForProgress(lastStatus)
+        || !health.equals(lastHealth)
         || now - lastStatusAt >= STATUS_NANOS) {
       lastStatus = view;
+      lastHealth = health;
       lastStatusAt = now;
       news.add(status());
     }

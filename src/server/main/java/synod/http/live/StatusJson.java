@@ -33,6 +33,7 @@ import synod.storage.file.DiskUse;
  * @param overQuota nodes that have exceeded their disk quota, so that puts are refused
  * @param elections how many times this node became leader
  * @param certificate null without TLS
+ * @param health the cluster's health at this node's last poll; null before the first poll
  * @param recentSlots the last slots that this node's proposer saw chosen, oldest first
  */
 public record StatusJson(
@@ -54,6 +55,7 @@ public record StatusJson(
     SortedSet<String> overQuota,
     Disk disk,
     @Nullable Certificate certificate,
+    @Nullable HealthJson health,
     List<RecentSlots.SlotJson> recentSlots,
     Map<String, RoleJson> roles,
     SortedSet<String> members,
@@ -220,6 +222,7 @@ public record StatusJson(
             .certificateExpiry()
             .map(end -> Certificate.of(end, nowMillis))
             .orElse(null),
+        status.health().map(health -> HealthJson.of(view.node(), health)).orElse(null),
         recentSlots,
         roles,
         new TreeSet<>(view.members()),

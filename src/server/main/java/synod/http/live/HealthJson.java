@@ -1,0 +1,37 @@
+package synod.http.live;
+
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import synod.node.status.ClusterHealth;
+
+/**
+ * A {@link ClusterHealth} in JSON.
+ *
+ * @param node the node that polled the members
+ */
+public record HealthJson(
+    String verdict,
+    String summary,
+    String node,
+    @Nullable String leader,
+    int acceptors,
+    int voting,
+    int quorum,
+    int failuresTolerated,
+    List<ClusterHealth.Member> members,
+    List<ClusterHealth.Finding> findings) {
+
+  public static HealthJson of(String node, ClusterHealth health) {
+    return new HealthJson(
+        health.verdict().label(),
+        health.summary(),
+        node,
+        health.leader(),
+        health.acceptors(),
+        health.voting(),
+        health.quorum(),
+        health.failuresTolerated(),
+        health.members(),
+        health.findings());
+  }
+}
