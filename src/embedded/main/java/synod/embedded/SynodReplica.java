@@ -64,7 +64,8 @@ public final class SynodReplica implements AutoCloseable {
   /** Returns the current state without blocking. */
   public ReplicaStatus status() {
     NodeHandle.State state = node.state();
-    return new ReplicaStatus(state.ready(), state.leader(), state.revision());
+    return new ReplicaStatus(
+        state.ready(), state.leader(), state.revision(), state.notReady(), state.failure());
   }
 
   /**

@@ -35,6 +35,8 @@ class SynodReplicaTest {
         assertThatThrownBy(builder()::start).isInstanceOf(ReplicaStartException.class);
       }
       assertThat(replica.whenStopped()).isCompleted();
+      assertThat(replica.status().notReady()).contains("the replica has stopped");
+      assertThat(replica.status().failure()).as("closing is no failure").isEmpty();
       assertThat(replica.awaitReady(Duration.ofDays(1))).isFalse();
     }
   }
@@ -49,6 +51,8 @@ class SynodReplicaTest {
             .start()) {
       assertThat(replica.awaitReady(Duration.ofMillis(100))).isFalse();
       assertThat(replica.status().leader()).isEmpty();
+      assertThat(replica.status().notReady().orElseThrow()).contains("has not formed");
+      assertThat(replica.status().failure()).isEmpty();
     }
   }
 

@@ -147,7 +147,8 @@ public final class Synod implements AutoCloseable {
     awaitEnd();
   }
 
-  private boolean hasEnded() {
+  /** Returns whether the replica has stopped. */
+  public boolean hasEnded() {
     return node.whenTerminated().toCompletableFuture().isDone();
   }
 }

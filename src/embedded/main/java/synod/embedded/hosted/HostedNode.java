@@ -1,5 +1,7 @@
 package synod.embedded.hosted;
 
+import static java.util.Objects.requireNonNullElse;
+
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
@@ -13,11 +15,13 @@ import synod.model.internal.AccessControl;
 import synod.node.Synod;
 import synod.node.service.LocalWorker;
 import synod.node.status.NodeStatus;
+import synod.node.status.NotReady;
 import synod.paxos.Ballot;
 
 /** Exposes a node to the classes outside the private class loader. */
 final class HostedNode implements NodeHandle {
   private final Synod node;
+  private volatile boolean isStopRequested;
 
   HostedNode(Synod node) {
     this.node = node;
@@ -28,12 +32,37 @@ final class HostedNode implements NodeHandle {
     NodeStatus.View view = node.services().status().view();
     Ballot ballot = view.leader();
     return new State(
-        node.isReady() && node.services().loop().isTurning(),
+        notReady(view),
+        failure(view),
         view.revision(),
         Optional.of(ballot.proposer()).filter(name -> !name.isEmpty()),
         ballot.epoch(),
         ballot.round(),
         view.leading());
+  }
+
+  private Optional<String> notReady(NodeStatus.View view) {
+    if (node.hasEnded()) {
+      return Optional.of("the replica has stopped");
+    } else if (!node.isReady()) {
+      return Optional.of(
+          requireNonNullElse(NotReady.reason(view), "the replica has not caught up"));
+    }
+    return node.services().loop().isTurning()
+        ? Optional.empty()
+        : Optional.of("the replica's thread is stuck");
+  }
+
+  private Optional<String> failure(NodeStatus.View view) {
+    if (isStopRequested) {
+      return Optional.empty();
+    }
+    return Optional.of(NotReady.failedRole(view))
+        .filter(reason -> !reason.isEmpty())
+        .or(
+            () ->
+                Optional.of("it ended after a fatal error; see the log")
+                    .filter(reason -> node.hasEnded()));
   }
 
   @Override
@@ -66,6 +95,7 @@ final class HostedNode implements NodeHandle {
 
   @Override
   public void stop() {
+    isStopRequested = true;
     node.stop();
   }
 

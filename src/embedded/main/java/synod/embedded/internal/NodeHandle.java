@@ -16,14 +16,21 @@ public interface NodeHandle {
    * @param epoch the epoch of that ballot
    * @param round the round of that ballot
    * @param leading whether this node leads with that ballot
+   * @param notReady why the node is not ready; empty if it is ready
+   * @param failure why the node has stopped permanently, unless it was asked to stop
    */
   record State(
-      boolean ready,
+      Optional<String> notReady,
+      Optional<String> failure,
       long revision,
       Optional<String> leader,
       long epoch,
       long round,
-      boolean leading) {}
+      boolean leading) {
+    public boolean ready() {
+      return notReady.isEmpty();
+    }
+  }
 
   State state();
 

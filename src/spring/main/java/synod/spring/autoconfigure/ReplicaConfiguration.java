@@ -9,19 +9,24 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.boot.availability.ApplicationAvailability;
 import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Condition;
 import org.springframework.context.annotation.ConditionContext;
 import org.springframework.context.annotation.Conditional;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Lazy;
 import org.springframework.core.type.AnnotatedTypeMetadata;
 import org.springframework.util.FileSystemUtils;
 import synod.client.SynodClient;
@@ -94,8 +99,26 @@ class ReplicaConfiguration {
   StoreHealth.Details synodReplicaHealth(SynodReplica replica) {
     return () -> {
       ReplicaStatus status = replica.status();
-      return Map.of("replicaReady", status.ready(), "clusterLeader", status.leader().orElse(""));
+      Map<String, Object> details = new TreeMap<>();
+      details.put("replicaReady", status.ready());
+      details.put("clusterLeader", status.leader().orElse(""));
+      // A replica without its vote serves reads, but the next instance must not be restarted yet.
+      status.failure().or(status::notReady).ifPresent(why -> details.put(StoreHealth.ERROR, why));
+      return details;
     };
+  }
+
+  /** This bean is eager, because no other bean depends on it. */
+  @Bean
+  @Lazy(false)
+  ReplicaLiveness synodReplicaLiveness(
+      SynodReplica replica,
+      ObjectProvider<ApplicationAvailability> availability,
+      ApplicationEventPublisher events) {
+    return new ReplicaLiveness(
+        () -> replica.status().failure(),
+        () -> Optional.ofNullable(availability.getIfAvailable()),
+        events);
   }
 
   private static SynodReplica.Builder builder(SynodProperties.Replica settings) {

@@ -9,13 +9,17 @@ import synod.client.exception.RefusedException;
 
 /**
  * The health check that the indicators of Boot 3 and Boot 4 share. The store is healthy if a
- * linearizable read succeeds, which requires a leader with a quorum. Thread-safe.
+ * linearizable read succeeds, which requires a leader with a quorum, and if no contributor reports
+ * an error. Thread-safe.
  */
 final class StoreHealth {
   /** Shorter than the default timeout of a Kubernetes probe, which is one second. */
   private static final Duration TIMEOUT = Duration.ofMillis(900);
 
-  /** Contributes details to the health report. */
+  /** The detail that explains why the store is down. */
+  static final String ERROR = "error";
+
+  /** Contributes details to the health report. An {@link #ERROR} detail fails the check. */
   interface Details {
     Map<String, Object> get();
   }
@@ -39,12 +43,15 @@ final class StoreHealth {
   Report check() {
     Map<String, Object> details = new LinkedHashMap<>();
     contributors.forEach(contributor -> details.putAll(contributor.get()));
+    if (details.containsKey(ERROR)) {
+      return new Report("DOWN", details);
+    }
     try {
       ReadOptions options = ReadOptions.LINEARIZABLE.withTimeout(TIMEOUT);
       details.put("revision", client.get(key, options).await().revision());
       return new Report("UP", details);
     } catch (RefusedException e) {
-      details.put("error", String.valueOf(e.getMessage()));
+      details.put(ERROR, String.valueOf(e.getMessage()));
       return new Report("DOWN", details);
     }
   }

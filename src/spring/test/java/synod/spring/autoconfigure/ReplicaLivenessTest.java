@@ -1,0 +1,38 @@
+package synod.spring.autoconfigure;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.Optional;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.springframework.boot.availability.ApplicationAvailabilityBean;
+import org.springframework.boot.availability.AvailabilityChangeEvent;
+import org.springframework.boot.availability.LivenessState;
+import org.springframework.context.ApplicationEventPublisher;
+
+@Timeout(30)
+class ReplicaLivenessTest {
+  @Test
+  void aFailureBreaksTheLivenessStateAgainAfterSpringHasResetIt() throws InterruptedException {
+    ApplicationAvailabilityBean availability = new ApplicationAvailabilityBean();
+    BlockingQueue<AvailabilityChangeEvent<?>> published = new LinkedBlockingQueue<>();
+    ApplicationEventPublisher events =
+        event -> {
+          availability.onApplicationEvent((AvailabilityChangeEvent<?>) event);
+          published.add((AvailabilityChangeEvent<?>) event);
+        };
+    ReplicaLiveness liveness =
+        new ReplicaLiveness(
+            () -> Optional.of("the acceptor failed: EIO"), () -> Optional.of(availability), events);
+    try (liveness) {
+      for (int i = 0; i < 2; i++) {
+        availability.onApplicationEvent(new AvailabilityChangeEvent<>(this, LivenessState.CORRECT));
+
+        assertThat(published.take().getSource()).asString().contains("the acceptor failed: EIO");
+        assertThat(availability.getLivenessState()).isEqualTo(LivenessState.BROKEN);
+      }
+    }
+  }
+}
