@@ -132,6 +132,16 @@ final class Sandbox {
         narrate(step.who() + verb + known(acceptor));
         acceptor.restart();
       }
+      case WIPED -> {
+        SandboxAcceptor acceptor = acceptor(step.who());
+        narrate(step.who() + " has lost its disk, and with it: " + known(acceptor));
+        acceptor.wipe();
+        narrate(
+            step.who()
+                + (acceptor.hasVote()
+                    ? " votes again as if nothing had happened"
+                    : " doesn't vote until a quorum of the others has admitted its new disk"));
+      }
     }
   }
 
@@ -184,7 +194,7 @@ final class Sandbox {
       sent.stream().map(send -> asks + question(send.message())).distinct().forEach(this::narrate);
       Map<String, List<Message>> answers = new TreeMap<>();
       for (Effect.Send send : sent) {
-        if (reached.contains(send.node())) {
+        if (reached.contains(send.node()) && acceptor(send.node()).hasVote()) {
           answers
               .computeIfAbsent(send.node(), any -> new ArrayList<>())
               .addAll(acceptor(send.node()).receive(proposer.name(), send.message()));
@@ -263,6 +273,7 @@ final class Sandbox {
         new SandboxProposer(READER, configuration(new Quorums(Step.ACCEPTORS, all, 1)));
     List<String> story = List.copyOf(lines);
     List<Disk> disks = Step.ACCEPTORS.stream().map(this::disk).toList();
+    acceptors.values().forEach(SandboxAcceptor::admit);
     lead(reader, Step.ACCEPTORS);
     List<String> lost = new ArrayList<>(acknowledged);
     lost.removeAll(reader.log());

@@ -17,6 +17,7 @@ final class SandboxAcceptor {
   private final @Nullable Rule broken;
   private MemoryLog disk = new MemoryLog();
   private Acceptor core;
+  private boolean hasVote = true;
 
   /**
    * Creates an acceptor that breaks the given rule, or obeys all rules if {@code broken} is null.
@@ -30,7 +31,7 @@ final class SandboxAcceptor {
 
   private void begin() {
     core = new Acceptor(name, false, Sandbox.SETTINGS, disk, 0);
-    core.enter(configuration, true);
+    core.enter(configuration, hasVote);
   }
 
   void restart() {
@@ -38,6 +39,25 @@ final class SandboxAcceptor {
       disk = new MemoryLog();
     }
     begin();
+  }
+
+  /** Restarts with an empty disk, which has no vote unless the rule of memory is broken. */
+  void wipe() {
+    disk = new MemoryLog();
+    hasVote = broken == Rule.MEMORY;
+    begin();
+  }
+
+  /** Lets a wiped acceptor answer. This is safe only for a proposer that asks all acceptors. */
+  void admit() {
+    if (!hasVote) {
+      hasVote = true;
+      begin();
+    }
+  }
+
+  boolean hasVote() {
+    return hasVote;
   }
 
   Ballot promised() {

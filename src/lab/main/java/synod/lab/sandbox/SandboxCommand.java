@@ -55,7 +55,7 @@ public final class SandboxCommand implements AddedCommand {
         paramLabel = "STEPS",
         description =
             "Play your own schedule, such as \"p leads A B, p writes A B, B restarts\": the proposers p and q"
-                + " reach only the acceptors listed in the step, out of A, B and C.")
+                + " reach only the acceptors listed in the step, out of A, B and C. \"B wiped\" restarts B with an empty disk.")
     private String steps;
 
     @Option(

@@ -12,7 +12,7 @@ import java.util.stream.Collectors;
  * A step of a schedule. A step specifies which participant acts and which acceptors it can reach,
  * but not the outcome. The same schedule can therefore be run with a rule obeyed or broken.
  *
- * @param who a proposer, or an acceptor for {@link Kind#RESTARTS}
+ * @param who a proposer, or an acceptor for {@link Kind#RESTARTS} and {@link Kind#WIPED}
  * @param reached the acceptors that the proposer can communicate with; messages to all other
  *     acceptors are lost
  */
@@ -29,7 +29,9 @@ record Step(String who, Kind kind, List<String> reached) {
     LEADS,
     /** Runs phase 2 for a client's write. */
     WRITES,
-    RESTARTS;
+    RESTARTS,
+    /** Restarts an acceptor with an empty disk. */
+    WIPED;
 
     private String word() {
       return name().toLowerCase(Locale.ROOT);
@@ -48,7 +50,7 @@ record Step(String who, Kind kind, List<String> reached) {
   private static Step parseOne(String text) {
     List<String> words = List.of(text.split("\\s+"));
     for (Kind kind : Kind.values()) {
-      boolean isRestart = kind == Kind.RESTARTS;
+      boolean isRestart = kind == Kind.RESTARTS || kind == Kind.WIPED;
       if (words.size() >= 2
           && words.get(1).equals(kind.word())
           && (isRestart ? ACCEPTORS : PROPOSERS).contains(words.get(0))
@@ -60,7 +62,7 @@ record Step(String who, Kind kind, List<String> reached) {
     throw new IllegalArgumentException(
         "\""
             + text
-            + "\" is not a step; steps look like \"p leads A B\", \"q writes B C\", \"C restarts\"");
+            + "\" is not a step; steps look like \"p leads A B\", \"q writes B C\", \"C restarts\", \"C wiped\"");
   }
 
   /**

@@ -34,6 +34,7 @@ class SandboxTest {
   @ParameterizedTest
   @CsvSource({
     "MEMORY, 'p leads A B, p writes A B, B restarts, q leads B C, q writes B C'",
+    "MEMORY, 'p leads A B, p writes A B, B wiped, q leads B C, q writes B C'",
     "PROMISE, 'p leads A B, q leads B C, p writes A B, q writes B C'",
     "VALUE, 'p leads A B, p writes A B, q leads B C, q writes B C'",
     "MAJORITY, 'p leads A B, p writes A, q leads C, q writes C, q writes A'"
@@ -74,6 +75,17 @@ class SandboxTest {
             "  B: promised; accepted so far: w1 in slot 1 at 1.p",
             "  q asks B, C: accept w1 in slot 1 at 2.q",
             "  q asks B, C: accept w2 in slot 2 at 2.q");
+  }
+
+  @Test
+  void aWipedAcceptorDoesNotHelpToElectALeader() {
+    List<Step> steps =
+        Step.parse("p leads A B, p writes A B, B wiped, q leads B C, q leads A C, q writes A C");
+
+    Sandbox.Outcome outcome = Sandbox.play(steps, null);
+
+    assertThat(outcome.story()).containsOnlyOnce("  q doesn't lead: no quorum has promised");
+    assertThat(outcome.log()).containsExactly("w1", "w2");
   }
 
   @ParameterizedTest
