@@ -21,10 +21,18 @@ import synod.paxos.Ballot;
 /** Exposes a node to the classes outside the private class loader. */
 final class HostedNode implements NodeHandle {
   private final Synod node;
+  private final CompletionStage<Void> stopped;
   private volatile boolean isStopRequested;
 
   HostedNode(Synod node) {
     this.node = node;
+    // The application may stop its logging next. A flush may block, so it gets its own thread.
+    stopped =
+        node.whenEnded()
+            .thenRunAsync(
+                LogQueue.SHARED::flush, flush -> new Thread(flush, "synod-log-flush").start())
+            .toCompletableFuture()
+            .minimalCompletionStage();
   }
 
   @Override
@@ -101,9 +109,6 @@ final class HostedNode implements NodeHandle {
 
   @Override
   public CompletionStage<Void> whenStopped() {
-    // The application may stop its logging next. A flush may block, so it gets its own thread.
-    return node.whenEnded()
-        .thenRunAsync(
-            LogQueue.SHARED::flush, flush -> new Thread(flush, "synod-log-flush").start());
+    return stopped;
   }
 }
