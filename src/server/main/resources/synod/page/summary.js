@@ -20,7 +20,8 @@ export function summarize(model) {
     : unknown.length > 0 ? `${share(up)} known to be up`
       : all.length === 1 ? 'the only acceptor is up' : `all ${all.length} acceptors are up`;
   if (up.length + unknown.length < needed) {
-    return ['stalled', 'Writes are blocked.', `There is no quorum of ${needed}, because ${state}. No data is lost.`];
+    const isIntact = all.every((name) => model.role(name, 'acceptor').state !== 'data_lost');
+    return ['stalled', 'Writes are blocked.', `There is no quorum of ${needed}, because ${state}. ${isIntact ? 'No data is lost.' : 'A member has lost its data; see the alerts.'}`];
   }
   const unreported = model.config.nodes.map(({ name }) => name).filter((name) => model.standing(name).tone === 'unknown');
   const missing = `There is no current report from ${list(unreported)}.`;

@@ -52,7 +52,11 @@ public final class StatusCommand extends StoreCommand {
     int needed = Math.max(quorums.path("phase1").asInt(), quorums.path("phase2").asInt());
     String present = "%d of %d acceptors are up, and %d are a quorum: ".formatted(up, all, needed);
     if (up < needed) {
-      return Optional.of(present + "writes are blocked until a quorum is up, and no data is lost");
+      String outlook =
+          answers.stream().anyMatch(StatusCommand::hasLostData)
+              ? ". A member has lost its data: synod health says what to do"
+              : ", and no data is lost";
+      return Optional.of(present + "writes are blocked until a quorum is up" + outlook);
     }
     return Optional.of(
         present
@@ -70,7 +74,11 @@ public final class StatusCommand extends StoreCommand {
             .valueStream()
             .anyMatch(answer.json().path("node")::equals)
         && answer.json().at("/roles/acceptor/state").asText().equals("up")
-        && !answer.json().at("/cluster/membership").asText().equals("data_lost");
+        && !hasLostData(answer);
+  }
+
+  private static boolean hasLostData(NodeAnswer answer) {
+    return answer.json().at("/cluster/membership").asText().equals("data_lost");
   }
 
   private static ObjectNode json(List<NodeAnswer> answers) {
