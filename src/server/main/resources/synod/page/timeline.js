@@ -35,6 +35,7 @@ export function words(event) {
     case 'space': return event.low ? `the disk of ${event.node} is nearly full` : `the disk of ${event.node} has free space again`;
     case 'quota': return event.at.length ? `${event.node} refuses puts: the quota of ${event.at.join(', ')} is exceeded` : `${event.node} accepts puts again`;
     case 'formed': return `${event.node} joined the cluster`;
+    case 'repaired': return event.repair === 'disk_replaced' ? `${event.node} was repaired, and votes again with its new disk` : `${event.node} was added, and votes`;
     default: return event.detail ?? event.kind;
   }
 }

@@ -2,6 +2,7 @@ package synod.node.status;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import synod.model.Reason;
@@ -73,7 +74,12 @@ public sealed interface NodeEvent {
   /** The ways in which a node gets a vote after its cluster has formed. */
   enum Repair {
     DISK_REPLACED,
-    MEMBER_ADDED
+    MEMBER_ADDED;
+
+    /** The name in events and metrics. */
+    public String label() {
+      return name().toLowerCase(Locale.ROOT);
+    }
   }
 
   /** This node has got the vote that it lacked. */

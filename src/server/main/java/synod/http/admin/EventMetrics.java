@@ -32,6 +32,7 @@ final class EventMetrics {
   private final Map<Role, Counter> resumes;
   private final Map<Role, Counter> repeated;
   private final Map<Reason, Counter> refused;
+  private final Map<NodeEvent.Repair, Counter> repairs;
   private final Counter unknown;
   private final DistributionSummary writes;
   private final DistributionSummary reads;
@@ -69,6 +70,13 @@ final class EventMetrics {
             "reason",
             List.of(Reason.values()),
             reason -> reason.name().toLowerCase(Locale.ROOT));
+    repairs =
+        counters(
+            "synod.repairs",
+            "Times that this node got its vote: disk_replaced after it lost its data, member_added as a new member",
+            "kind",
+            List.of(NodeEvent.Repair.values()),
+            NodeEvent.Repair::label);
     unknown =
         counter("etcd.server.proposals.failed", "Writes that timed out with an unknown outcome");
     writes = batches("write");
@@ -164,6 +172,8 @@ final class EventMetrics {
           .refused()
           .forEach((reason, number) -> requireNonNull(refused.get(reason)).increment(number));
       unknown.increment(unserved.unknown());
+    } else if (event instanceof NodeEvent.Repaired repaired) {
+      requireNonNull(repairs.get(repaired.kind())).increment();
     } else if (event instanceof NodeEvent.RoleStopped stopped) {
       requireNonNull(stops.get(stopped.role())).increment();
     } else if (event instanceof NodeEvent.RoleFailed failed) {

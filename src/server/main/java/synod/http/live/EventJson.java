@@ -165,6 +165,9 @@ final class EventJson {
     } else if (event instanceof NodeEvent.Formed formed) {
       json.put("clusterId", formed.clusterId());
       return "formed";
+    } else if (event instanceof NodeEvent.Repaired repaired) {
+      json.put("repair", repaired.kind().label());
+      return "repaired";
     } else if (event instanceof NodeEvent.MembershipChanged changed) {
       names(json.putArray("members"), changed.members());
       names(json.putArray("unreachable"), changed.unreachable());
