@@ -96,7 +96,7 @@ public final class DiskRepair {
         quorum(RunningCluster.ask(config, others, all -> quorum(all, id).isPresent(), timeout), id)
             .orElse(null),
         "The node repairs itself when it starts while the other members have a quorum. If they"
-            + " have lost their data too, see \"A lost majority\" in docs/operations.md");
+            + " have lost their data too, see \"Recover from the loss of a majority\" in docs/operations.md");
   }
 
   /** Returns an answer of a cluster that has a quorum, and the given ID if there is one. */

@@ -4,13 +4,15 @@ import java.util.List;
 import synod.bytes.ByteReader;
 import synod.bytes.ByteWriter;
 import synod.node.config.Members;
+import synod.node.status.NodeStatus;
 import synod.paxos.Quorums;
+import synod.paxos.Role;
 
 /**
  * A node's description of its cluster, for a process that has not started its own node.
  *
  * @param from the node that has answered
- * @param votes whether that node's acceptor votes
+ * @param votes whether that node's acceptor votes, and its replica is intact
  * @param quorum the number of acceptors that the larger quorum needs
  * @param founders the acceptors that formed the cluster: see {@link Quorums#encode}
  */
@@ -31,11 +33,15 @@ public record Introduction(
   static Introduction of(NodeContext node, Participation participation) {
     Members members = participation.members();
     Quorums quorums = members.quorums();
+    NodeStatus.View view = node.status().view();
     return new Introduction(
         node.name(),
         participation.clusterId(),
         participation.founders().encode(),
-        participation.isVoter() && participation.isDiskConfirmed() && node.status().view().live(),
+        participation.isVoter()
+            && view.live()
+            && view.isUp(Role.ACCEPTOR)
+            && (view.isUp(Role.LEARNER) || !node.config().has(Role.LEARNER)),
         Math.max(quorums.phase1(), quorums.phase2()),
         members.nodes().stream()
             .map(

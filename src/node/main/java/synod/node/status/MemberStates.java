@@ -101,7 +101,7 @@ public record MemberStates(SortedMap<String, State> byName, Quorums quorums) {
         + (hasLostQuorum()
             ? ". Too many disks are lost for an automatic repair. Bring a disk back, or recover from"
                 + " a surviving member with \"synod backup --stale\" and \"synod restore\", or with"
-                + " --force-new-cluster: see \"A lost majority\" in docs/operations.md"
+                + " --force-new-cluster: see \"Recover from the loss of a majority\" in docs/operations.md"
             : "");
   }
 

@@ -127,9 +127,16 @@ public final class Probes {
           isReadServed
               ? ""
               : "no read was confirmed within " + Readiness.DEADLINE.toMillis() + " ms";
-      case NON_LEARNER ->
-          EtcdMembers.isLearner(resources.services()) ? "not supported for learner" : "";
+      case NON_LEARNER -> whyNoVoter();
     };
+  }
+
+  /** A rolling restart waits for the probes, so they fail until this node has its vote. */
+  private String whyNoVoter() {
+    String missing = status.view().cluster().waitingFor();
+    return missing.isEmpty() && EtcdMembers.isLearner(resources.services())
+        ? "not supported for learner"
+        : missing;
   }
 
   private String whyNoLocalReads() {
@@ -161,7 +168,10 @@ public final class Probes {
           exchange,
           status.view().live() ? "" : "RANGE ERROR:" + NotReady.failedRole(status.view()));
     } else {
-      read(exchange, isServed -> health(exchange, isServed ? "" : "RAFT NO LEADER"));
+      read(
+          exchange,
+          isServed ->
+              health(exchange, isServed ? status.view().cluster().waitingFor() : "RAFT NO LEADER"));
     }
   }
 
