@@ -4,6 +4,7 @@ import static synod.lab.machine.FaultKind.BANDWIDTH;
 import static synod.lab.machine.FaultKind.CLOCK;
 import static synod.lab.machine.FaultKind.CPU;
 import static synod.lab.machine.FaultKind.DISK_FULL;
+import static synod.lab.machine.FaultKind.DISK_LOSS;
 import static synod.lab.machine.FaultKind.FILE_TABLE;
 import static synod.lab.machine.FaultKind.HOSTILE;
 import static synod.lab.machine.FaultKind.KILL;
@@ -18,6 +19,7 @@ import static synod.lab.machine.FaultKind.SLOW_READERS;
 import static synod.lab.machine.FaultKind.TURNOVER;
 import static synod.lab.machine.FaultKind.TURNOVER_KILL;
 import static synod.lab.machine.FaultKind.VANISH;
+import static synod.lab.machine.FaultKind.WIPE_ALL;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -34,6 +36,10 @@ import synod.lab.machine.Lab;
 import synod.lab.machine.Machines;
 import synod.lab.machine.Network;
 import synod.lab.machine.Shell;
+import synod.storage.DataDirectory;
+import synod.storage.file.AcknowledgedMark;
+import synod.storage.file.Identity;
+import synod.storage.rocksdb.StateStorage;
 
 /** The catalog of faults that the test cluster supports. */
 public final class Faults {
@@ -57,6 +63,7 @@ public final class Faults {
     machines.network().ifPresent(network -> faults.addNetwork(lab, network, wanted, missing));
     machines.cpuLimits().ifPresent(faults::addCpu);
     machines.disks().ifPresent(disks -> faults.addDisks(new DiskFaults(lab, disks), lab.size()));
+    faults.addRepairs();
     faults.add(FILE_TABLE, "", ProcessFaults::exhaustFileTable);
     if (wanted.contains(FILE_TABLE) && Shell.find(ProcessFaults.PRLIMIT).isEmpty()) {
       missing.put(FILE_TABLE, ProcessFaults.PRLIMIT + " is not installed");
@@ -130,6 +137,19 @@ public final class Faults {
     add(DISK_FULL, "three nearly", fault -> disks.fill(fault, 3, Depth.NEARLY));
     add(DISK_FULL, "one to the last byte", fault -> disks.fill(fault, 1, Depth.FULL));
     add(DISK_FULL, "one started on it", fault -> disks.fill(fault, 1, Depth.STARTED_ON));
+  }
+
+  private void addRepairs() {
+    add(DISK_LOSS, "wiped", fault -> new RepairFaults(fault).wipe());
+    add(DISK_LOSS, "rolled back", fault -> new RepairFaults(fault).rollBack());
+    addDamage("identity", Identity.FILE);
+    addDamage("log", DataDirectory.ACCEPTOR + "/" + AcknowledgedMark.FILE);
+    addDamage("state", StateStorage.DIRECTORY + "/CURRENT");
+    add(WIPE_ALL, "", fault -> new RepairFaults(fault).wipeAll());
+  }
+
+  private void addDamage(String part, String file) {
+    add(DISK_LOSS, "damaged " + part, fault -> new RepairFaults(fault).damage(file));
   }
 
   private void addMembers(String variant, Function<MemberFaults, Effect> change) {

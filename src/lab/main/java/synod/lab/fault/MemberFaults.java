@@ -17,13 +17,15 @@ import synod.lab.workload.NodeStatuses;
 
 /**
  * Changes the membership under load. Each fault lasts until the new members are available.
- * Afterwards the cluster has its original size, and removed nodes must reject all requests.
+ * Afterwards the cluster has its original size, and removed nodes must stop by themselves.
  */
 final class MemberFaults {
   /** The number of nodes by which the cluster grows or shrinks. */
   private static final int STEP = 2;
 
   private static final Duration TIMEOUT = Duration.ofSeconds(1);
+  private static final String FAREWELL = "has been removed from the cluster";
+  private static final int TAIL_LINES = 100;
   private static final int LATEST_KILL_MILLIS = 150;
   private static final int SHORTEST_ABSENCE_MILLIS = 300;
   private static final int LONGEST_ABSENCE_MILLIS = 1_500;
@@ -62,9 +64,9 @@ final class MemberFaults {
     }
     replace(old);
     lab.start(former);
-    requireRefusals(former);
+    requireExit(former);
     lab.scrap(former);
-    return effect(List.of(old), "; " + old.name() + " came back and rejected all requests");
+    return effect(List.of(old), "; " + old.name() + " came back and stopped");
   }
 
   /** Adds members and then removes members, or vice versa. */
@@ -75,7 +77,7 @@ final class MemberFaults {
     String names = Injection.names(leaving);
     fault.hold("%d, %d, %d nodes, without %s".formatted(lab.size(), between, lab.size(), names), 0);
     resize(leaving, growsFirst);
-    return effect(leaving, "; " + names + " rejected all requests afterwards");
+    return effect(leaving, "; " + names + " stopped afterwards");
   }
 
   /**
@@ -128,7 +130,7 @@ final class MemberFaults {
   private void shrink(List<LocalNode> leaving) {
     List<String> names = leaving.stream().map(LocalNode::name).toList();
     change(members -> members.dismiss(names), names);
-    leaving.forEach(this::requireRefusals);
+    leaving.forEach(this::requireExit);
     leaving.forEach(lab::scrap);
   }
 
@@ -176,30 +178,38 @@ final class MemberFaults {
     killed += killedAt.join() - done < 0 ? 1 : 0;
   }
 
-  /** Waits until a running node knows that it was removed, and checks that it rejects requests. */
-  private void requireRefusals(LocalNode former) {
+  /**
+   * Waits until a former member has stopped by itself. From the moment at which it knows that it
+   * was removed, it must reject all requests.
+   */
+  private void requireExit(LocalNode former) {
     Injection.ask(
-        former.name() + " knows that it is no longer a member",
+        former.name() + " stops because it is no longer a member",
         List.of(former),
         node -> {
+          if (!node.isAlive()) {
+            return node;
+          }
           JsonNode membership = NodeStatuses.status(node, lab.http()).at("/cluster/membership");
-          return membership.asText().equals("removed") ? node : null;
+          if (membership.asText().equals("removed")) {
+            requireRefusal(node, "PUT", "/v1/kv/former");
+            requireRefusal(node, "GET", "/v1/kv/former");
+            requireRefusal(node, "GET", "/v1/kv/former?consistency=stale");
+          }
+          return null;
         });
-    requireRefusal(former, "PUT", "/v1/kv/former");
-    requireRefusal(former, "GET", "/v1/kv/former");
-    requireRefusal(former, "GET", "/v1/kv/former?consistency=stale");
+    if (former.logTail(TAIL_LINES).stream().noneMatch(line -> line.contains(FAREWELL))) {
+      throw new CommandFailedException(
+          former.name() + " exited without saying that it was removed; see " + former.log());
+    }
   }
 
-  private void requireRefusal(LocalNode former, String method, String path) {
-    try {
-      int status = fault.send(former, method, path, TIMEOUT).status();
-      if (status < 500) {
-        throw new CommandFailedException(
-            "%s is no longer a member and answered %s %s with %d"
-                .formatted(former.name(), method, path, status));
-      }
-    } catch (IOException e) {
-      throw new CommandFailedException(former.name() + " doesn't answer: " + e, e);
+  private void requireRefusal(LocalNode former, String method, String path) throws IOException {
+    int status = fault.send(former, method, path, TIMEOUT).status();
+    if (status < 500) {
+      throw new CommandFailedException(
+          "%s is no longer a member and answered %s %s with %d"
+              .formatted(former.name(), method, path, status));
     }
   }
 

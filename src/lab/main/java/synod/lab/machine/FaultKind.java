@@ -18,6 +18,8 @@ public enum FaultKind {
   LOSS,
   BANDWIDTH,
   DISK_FULL,
+  DISK_LOSS,
+  WIPE_ALL,
   FILE_TABLE,
   SLOW_READERS,
   HOSTILE,

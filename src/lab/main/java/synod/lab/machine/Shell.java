@@ -16,7 +16,7 @@ public final class Shell {
   private static final List<String> PLACES = List.of("/usr/sbin", "/usr/bin", "/sbin", "/bin");
 
   /** An operation on files. */
-  interface FileOperation {
+  public interface FileOperation {
     void run() throws IOException;
   }
 
@@ -27,7 +27,7 @@ public final class Shell {
    *
    * @throws CommandFailedException with the given text and the cause, if the operation fails
    */
-  static void files(String failure, FileOperation operation) {
+  public static void files(String failure, FileOperation operation) {
     try {
       operation.run();
     } catch (IOException e) {

@@ -42,6 +42,8 @@ import synod.storage.file.DurableFiles;
       "  bandwidth        limits all nodes to 250 to 1500 kbit/s, so that packets queue (tc tbf)",
       "  latency          a round trip of 50 to 500 ms between all nodes, or 500 ms and kill -9 of the leader (a TUN device and perl)",
       "  disk-full        the disk of one node or of three becomes nearly full, or one disk becomes completely full",
+      "  disk-loss        a node's data directory is wiped, replaced by an older copy, or damaged; the node must repair itself",
+      "  wipe-all         all nodes are wiped one after the other, three times over, waiting only for readiness",
       "  file-table       a node runs out of file descriptors (prlimit), and is then killed and restarted",
       "  slow-readers     48 clients request changes, lists and large values of a node and never read the answers",
       "  hostile          a client sends etcd's port 2 MB of unknown nested fields, or thousands of HTTP/2 streams that it never ends",

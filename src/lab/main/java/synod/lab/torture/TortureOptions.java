@@ -25,7 +25,8 @@ final class TortureOptions extends WorkloadOptions {
   @Option(
       names = "--faults",
       paramLabel = "KIND,...",
-      description = "Kinds of faults (all but the turnovers, which take minutes each).")
+      description =
+          "Kinds of faults (all but wipe-all and the turnovers, which take minutes each).")
   private String faults;
 
   @Option(
@@ -74,7 +75,8 @@ final class TortureOptions extends WorkloadOptions {
   /** The selected kinds of faults. */
   Set<FaultKind> wanted() {
     return faults == null
-        ? EnumSet.complementOf(EnumSet.of(FaultKind.TURNOVER, FaultKind.TURNOVER_KILL))
+        ? EnumSet.complementOf(
+            EnumSet.of(FaultKind.WIPE_ALL, FaultKind.TURNOVER, FaultKind.TURNOVER_KILL))
         : FaultKind.parse(faults);
   }
 
