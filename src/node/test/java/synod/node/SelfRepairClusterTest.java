@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.EnumSet;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -13,6 +14,7 @@ import synod.model.request.Outcome;
 import synod.node.message.MembersMessage;
 import synod.node.status.NodeStatus;
 import synod.node.status.NotReady;
+import synod.paxos.Role;
 import synod.storage.file.AcknowledgedMark;
 import synod.storage.file.Identity;
 
@@ -93,6 +95,27 @@ class SelfRepairClusterTest {
       var released = cluster.start("n5").services().status().whenReleased().toCompletableFuture();
       TestCluster.await(released::isDone, "n5 learns that it was removed");
       assertThat(cluster.members("n3").epoch()).isEqualTo(epoch);
+    }
+  }
+
+  @Tag("slow")
+  @Test
+  void aNewMemberIsPromotedEvenIfItLeads() throws Exception {
+    try (TestCluster cluster = new TestCluster(directory, 3, "").startAll()) {
+      THREE.forEach(name -> awaitReady(cluster, name));
+      // Only n3 may lead, and it has the roles of a member that waits for its promotion.
+      var nodes =
+          cluster.members("n3").nodes().stream()
+              .map(
+                  node -> {
+                    Role lacking = node.name().equals("n3") ? Role.ACCEPTOR : Role.PROPOSER;
+                    return node.withRoles(EnumSet.complementOf(EnumSet.of(lacking)));
+                  })
+              .toList();
+      assertThat(cluster.change("n3", nodes).result()).isEqualTo(MembersMessage.Result.DONE);
+
+      TestCluster.await(() -> cluster.members("n3").epoch() == 2, "n3 is promoted");
+      assertThat(cluster.members("n3").quorums().acceptors()).containsExactlyElementsOf(THREE);
     }
   }
 

@@ -9,6 +9,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import synod.log.Log;
@@ -64,9 +65,11 @@ final class Applications {
   /**
    * Applies for a vote if this node lacks it.
    *
+   * @param self receives the application on this node. A new member may be elected before it is
+   *     promoted, and is then the only node that decides
    * @return whether this method must be called again after {@link #INTERVAL}
    */
-  boolean apply() {
+  boolean apply(Consumer<MembersMessage.Apply> self) {
     NodeConfig config = node.config();
     Members members = participation.members();
     if (!participation.standing().standing().isFormed()) {
@@ -95,6 +98,7 @@ final class Applications {
           .map(NodeConfig.Node::name)
           .filter(name -> !name.equals(node.name()))
           .forEach(name -> peers.send(name, apply));
+      self.accept(apply);
     } else {
       refused("synod.auto-join is off on this node. " + manualRepair());
     }
@@ -184,10 +188,14 @@ final class Applications {
             reports,
             chosen,
             node.now());
-    peers.reply(
-        name,
+    MembersMessage.Decided answer =
         new MembersMessage.Decided(
-            node.name(), decision, List.copyOf(members.quorums().acceptors())));
+            node.name(), decision, List.copyOf(members.quorums().acceptors()));
+    if (name.equals(node.name())) {
+      decided(answer);
+    } else {
+      peers.reply(name, answer);
+    }
     List<NodeConfig.Node> nodes = members.nodes();
     switch (decision) {
       case ADD -> {

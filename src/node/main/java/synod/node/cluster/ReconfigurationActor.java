@@ -225,7 +225,7 @@ public final class ReconfigurationActor extends AbstractBehavior<MembersMessage>
   // Nodes that lack their vote
 
   private Behavior<MembersMessage> apply() {
-    if (applications.apply()) {
+    if (applications.apply(getContext().getSelf()::tell)) {
       timers.startSingleTimer(Timer.APPLY, Applications.INTERVAL);
     }
     return this;
