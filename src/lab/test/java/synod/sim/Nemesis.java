@@ -84,7 +84,8 @@ public final class Nemesis {
       }
       case CLOCK_JUMP -> victim.setWallSkew(skew());
       case HANDOVER -> victim.handOver();
-      case CHANGE, DISK_LOSS, MACHINE_LOSS -> sim.strikeMembers(fault, victim);
+      case CHANGE, DISK_LOSS, MACHINE_LOSS, ROLLBACK, LATE_MOUNT, TWIN, JOIN ->
+          sim.strikeMembers(fault, victim);
     }
   }
 

@@ -192,17 +192,25 @@ public abstract class Schedule {
   }
 
   private boolean isFinished() {
-    if (!clients.values().stream().allMatch(Client::isFinished)) {
+    if (!clients.values().stream().allMatch(Client::isFinished) || !isRepaired()) {
       return false;
     }
     long applied = present().get(0).servesUpTo();
     return applied >= 0 && present().stream().allMatch(node -> node.servesUpTo() == applied);
   }
 
+  /** Whether no acceptor is waiting for a repair. */
+  boolean isRepaired() {
+    return true;
+  }
+
   private String pending() {
     List<String> all = new ArrayList<>();
     clients.values().stream().filter(c -> !c.isFinished()).forEach(c -> all.add(c.pending()));
     present().forEach(node -> all.add(node + " serves up to slot " + node.servesUpTo()));
+    if (!isRepaired()) {
+      all.add("an acceptor has not got its vote back");
+    }
     return String.join("; ", all);
   }
 

@@ -11,6 +11,7 @@ import synod.paxos.ProtocolEvent;
 import synod.paxos.Role;
 import synod.sim.client.Client;
 import synod.sim.client.Operator;
+import synod.sim.client.Repairs;
 import synod.sim.mutant.Mutant;
 import synod.sim.node.Computer;
 import synod.sim.node.SimNode;
@@ -23,8 +24,12 @@ public final class Simulation extends Schedule {
   /** One out of every {@code SEEDS_PER_CHANGING} seeds enables membership changes. */
   static final int SEEDS_PER_CHANGING = 3;
 
+  /** In half of those schedules, nodes also repair themselves and join. */
+  private static final int SEEDS_PER_REPAIRING = 2 * SEEDS_PER_CHANGING;
+
   private final Mutant mutant;
   private final Operator operator;
+  private final Repairs repairs;
 
   Simulation(SplittableRandom random, Swarm swarm, Mutant mutant, boolean readable) {
     super(random, swarm, true, readable);
@@ -34,6 +39,7 @@ public final class Simulation extends Schedule {
     swarm.learners().forEach(name -> add(name, EnumSet.of(Role.LEARNER, Role.GATEWAY)));
     swarm.spares().forEach(name -> add(name, EnumSet.allOf(Role.class)));
     operator = new Operator(this);
+    repairs = new Repairs(this, operator);
   }
 
   private void add(String name, EnumSet<Role> roles) {
@@ -80,7 +86,9 @@ public final class Simulation extends Schedule {
 
   private static Swarm draw(long seed, SplittableRandom random) {
     Swarm drawn = Swarm.draw(random);
-    return seed % SEEDS_PER_CHANGING == 0 ? drawn.withChanges(random) : drawn;
+    return seed % SEEDS_PER_CHANGING == 0
+        ? drawn.withChanges(random, seed % SEEDS_PER_REPAIRING == 0)
+        : drawn;
   }
 
   @Override
@@ -90,7 +98,16 @@ public final class Simulation extends Schedule {
 
   @Override
   void strikeMembers(Swarm.Fault fault, Computer victim) {
-    operator.strike(fault, victim);
+    switch (fault) {
+      case JOIN -> repairs.join(anyNode());
+      case TWIN -> repairs.applyAsTwin(victim);
+      default -> operator.strike(fault, victim);
+    }
+  }
+
+  @Override
+  boolean isRepaired() {
+    return repairs.areComplete();
   }
 
   @Override

@@ -73,12 +73,19 @@ public record Swarm(
     /** A node loses its disk and restarts with an empty one. */
     DISK_LOSS,
     /** A machine is lost permanently. */
-    MACHINE_LOSS
+    MACHINE_LOSS,
+    /** A node's disk is copied, or is replaced with its earlier copy. */
+    ROLLBACK,
+    /** A node starts with an empty disk instead of its own, or gets its own disk back. */
+    LATE_MOUNT,
+    /** A second process, with a cloned or an empty disk, applies for a node's vote. */
+    TWIN,
+    /** A node begins to apply for a vote. Only with this fault do nodes repair themselves. */
+    JOIN
   }
 
   /** The faults that occur only in runs with membership changes. */
-  private static final Set<Fault> OF_MEMBERS =
-      EnumSet.of(Fault.CHANGE, Fault.DISK_LOSS, Fault.MACHINE_LOSS);
+  private static final Set<Fault> OF_MEMBERS = EnumSet.range(Fault.CHANGE, Fault.JOIN);
 
   /** The faults that have an effect only if they persist for some time. */
   private static final Set<Fault> LASTING =
@@ -147,8 +154,12 @@ public record Swarm(
         new Snapshots(pick(random, 1, 7, 25, 100_000), random.nextInt(8) == 0 ? 20 : 0));
   }
 
-  /** Returns a copy of these parameters with membership changes and spare machines. */
-  Swarm withChanges(SplittableRandom random) {
+  /**
+   * Returns a copy of these parameters with membership changes and spare machines.
+   *
+   * @param repairs whether nodes apply for their votes
+   */
+  Swarm withChanges(SplittableRandom random, boolean repairs) {
     Map<Fault, Long> more = new EnumMap<>(Fault.class);
     more.putAll(faults);
     more.put(Fault.CHANGE, pick(random, 100, 300, 1_000) * MILLI);
@@ -169,6 +180,12 @@ public record Swarm(
             settings.pipelineDepth(),
             settings.maxBatchBytes(),
             Math.max(settings.partBytes(), 200));
+    if (repairs) {
+      more.put(Fault.CHANGE, pick(random, 300, 1_000, 3_000) * MILLI);
+      for (Fault fault : EnumSet.range(Fault.ROLLBACK, Fault.JOIN)) {
+        more.put(fault, pick(random, 200, 500, 2_000) * MILLI);
+      }
+    }
     List<String> others = names("s", 1 + random.nextInt(4));
     return new Swarm(
         acceptors,
@@ -217,6 +234,11 @@ public record Swarm(
         500 * MILLI * fewClients / fewOperations,
         commitBytes,
         snapshots);
+  }
+
+  /** Whether nodes that lack their votes apply for them. */
+  public boolean repairs() {
+    return faults.containsKey(Fault.JOIN);
   }
 
   /** The names of all nodes. */

@@ -1,7 +1,9 @@
 package synod.sim.client;
 
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.TreeSet;
 import synod.model.internal.Command;
@@ -14,6 +16,7 @@ import synod.sim.Simulation;
 import synod.sim.Swarm;
 import synod.sim.mutant.Mutant;
 import synod.sim.node.Computer;
+import synod.sim.node.SimDisk;
 import synod.sim.node.SimNode;
 import synod.sim.rule.Epochs;
 import synod.store.Epoch;
@@ -36,6 +39,12 @@ public final class Operator {
   private final SplittableRandom random;
   private final Epochs epochs;
   private final List<Asked> asked = new ArrayList<>();
+
+  /** For each node, the intact disk that is mounted late. */
+  private final Map<Computer, SimDisk.Image> unmounted = new HashMap<>();
+
+  /** For each node, an earlier copy of its disk. */
+  private final Map<Computer, SimDisk.Image> copies = new HashMap<>();
 
   /** The highest epoch in which a leader has been elected. */
   private long led;
@@ -62,9 +71,28 @@ public final class Operator {
     } else if (canDoWithout(victim) && fault == Swarm.Fault.MACHINE_LOSS) {
       victim.lose();
     } else if (canDoWithout(victim) && disksLost < MOST_DISKS) {
-      disksLost++;
       victim.crash();
-      victim.disk().replace();
+      changeDisk(fault, victim);
+    }
+  }
+
+  private void changeDisk(Swarm.Fault fault, Computer victim) {
+    SimDisk disk = victim.disk();
+    if (fault == Swarm.Fault.ROLLBACK && !copies.containsKey(victim)) {
+      copies.put(victim, disk.image());
+      return;
+    }
+    disksLost++;
+    if (fault == Swarm.Fault.ROLLBACK) {
+      // The node's disk marks, which only the simulation of actors runs, reveal the rollback.
+      disk.mount(copies.remove(victim), !sim.mutant().noticesRollbacks());
+    } else if (fault == Swarm.Fault.DISK_LOSS) {
+      disk.replace();
+    } else if (unmounted.containsKey(victim)) {
+      disk.mount(unmounted.remove(victim), true);
+    } else {
+      unmounted.put(victim, disk.image());
+      disk.replace();
     }
   }
 
@@ -85,13 +113,19 @@ public final class Operator {
     // Simulate two operators who change the membership concurrently, or an operator who acts on an
     // outdated epoch.
     long from = random.nextInt(6) > 0 ? present : Math.max(0, present - 1 + random.nextInt(3));
-    asked.add(new Asked(from, epochs.decode(new Epoch(from + 1, 1, members))));
-    SimNode gateway = (SimNode) sim.anyNode();
-    ask(gateway, new Command.Configure(from, members));
+    submit((SimNode) sim.anyNode(), from, members);
   }
 
-  private void ask(SimNode gateway, Command command) {
+  /** Requests a change of the members of epoch {@code from}. */
+  void submit(SimNode gateway, long from, byte[] members) {
+    asked.add(new Asked(from, epochs.decode(new Epoch(from + 1, 1, members))));
+    Command command = new Command.Configure(from, members);
     gateway.request(new Request(0, new Operation.Write(command), null, 800), outcome -> {});
+  }
+
+  /** Whether enough of these members have their machines and disks. */
+  boolean isViable(Configuration members) {
+    return hasQuorums(members, null);
   }
 
   private boolean canDoWithout(Computer victim) {

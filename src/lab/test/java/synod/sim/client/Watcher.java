@@ -4,6 +4,7 @@ import java.util.List;
 import synod.model.internal.Command;
 import synod.model.internal.Result;
 import synod.paxos.Ballot;
+import synod.paxos.Configuration;
 import synod.paxos.DurableRecord;
 import synod.paxos.Effect;
 import synod.paxos.Message;
@@ -50,6 +51,13 @@ public interface Watcher {
    * Submits a replica's state for comparison with the states of other replicas at the same slot.
    */
   default void compared(Computer node, KvStateMachine machine) {}
+
+  /**
+   * Called when a node has decided on an application for a vote.
+   *
+   * @param next the members that it requests; {@code poll.members()} if it requests no change
+   */
+  default void decided(Repairs.Poll poll, Configuration next) {}
 
   /** Called when a client receives the result of a write. */
   default void acknowledged(Command command, Result result) {}

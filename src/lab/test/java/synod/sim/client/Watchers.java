@@ -6,6 +6,7 @@ import java.util.function.Consumer;
 import synod.model.internal.Command;
 import synod.model.internal.Result;
 import synod.paxos.Ballot;
+import synod.paxos.Configuration;
 import synod.paxos.DurableRecord;
 import synod.paxos.Effect;
 import synod.paxos.Message;
@@ -33,6 +34,7 @@ import synod.sim.rule.PromisesHaveCome;
 import synod.sim.rule.ReadIndexesAreCurrent;
 import synod.sim.rule.ReadsAreConfirmed;
 import synod.sim.rule.ReferenceReplica;
+import synod.sim.rule.RepairsAreJustified;
 import synod.sim.rule.ReplicasAgree;
 import synod.sim.rule.StallsAreNotCounted;
 import synod.sim.rule.TrimmedIsHeld;
@@ -81,6 +83,7 @@ public final class Watchers implements Watcher {
             new ReadIndexesAreCurrent(),
             new ReadsAreConfirmed(epochs),
             new LearnersAreNotified(),
+            new RepairsAreJustified(epochs),
             new LogTimeIsMeasured(),
             new StallsAreNotCounted(),
             new LaggardsCatchUpFirst(settings)));
@@ -168,6 +171,11 @@ public final class Watchers implements Watcher {
   @Override
   public void compared(Computer node, KvStateMachine machine) {
     dispatch(watcher -> watcher.compared(node, machine));
+  }
+
+  @Override
+  public void decided(Repairs.Poll poll, Configuration next) {
+    dispatch(watcher -> watcher.decided(poll, next));
   }
 
   @Override

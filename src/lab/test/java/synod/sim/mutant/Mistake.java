@@ -110,7 +110,19 @@ public record Mistake(int row, String name, int budget, Supplier<Mutant> mutant)
               75,
               "a barrier that began before the read",
               3_000,
-              Mutants.SharesAnEarlierBarrier::new));
+              Mutants.SharesAnEarlierBarrier::new),
+          new Mistake(76, "a removal forgotten", 150, RepairMutants.ForgetsRemovals::new),
+          new Mistake(
+              77, "an application believed", 150, RepairMutants.BelievesTheApplication::new),
+          new Mistake(78, "silent members removed", 150, RepairMutants.RemovesTheSilent::new),
+          new Mistake(79, "a quorum assumed", 150, RepairMutants.AssumesAQuorum::new),
+          new Mistake(80, "a laggard admitted", 150, RepairMutants.AdmitsALaggard::new),
+          new Mistake(81, "a replaced disk that votes", 150, RepairMutants.AReplacedDiskVotes::new),
+          new Mistake(
+              54,
+              "a rollback that keeps the disk's ID",
+              150,
+              RepairMutants.ARolledBackDiskVotes::new));
 
   /**
    * The number of schedules that ran until a bug was detected, and the rule that the bug violated.

@@ -11,6 +11,7 @@ import synod.paxos.Quorums;
 import synod.paxos.Role;
 import synod.paxos.ValueInspector;
 import synod.paxos.learner.ChosenLog;
+import synod.sim.client.Repairs;
 import synod.sim.node.SimDisk;
 import synod.sim.node.SimNode;
 import synod.store.backend.MemoryStore;
@@ -76,6 +77,21 @@ public interface Mutant {
     SimDisk disk = node.disk();
     return members.admits(node.name(), disk.id())
         && (disk.isFirst() || members.disks().containsKey(node.name()));
+  }
+
+  /** Transforms what the coordinator knows when it decides on an application. */
+  default Repairs.Poll polled(Repairs.Poll poll) {
+    return poll;
+  }
+
+  /** Transforms the members that result from the decision on an application. */
+  default Configuration repaired(Repairs.Poll poll, Configuration next) {
+    return next;
+  }
+
+  /** Whether a disk that was rolled back gets a new ID. */
+  default boolean noticesRollbacks() {
+    return true;
   }
 
   /** Whether a node makes its state durable before it enters an epoch. */

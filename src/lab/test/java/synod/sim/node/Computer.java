@@ -172,7 +172,7 @@ public abstract class Computer {
   }
 
   /** An id of the current process, unique on this computer. */
-  protected final int process() {
+  public final int process() {
     return processesEnded;
   }
 

@@ -49,8 +49,13 @@ public final class SimDisk implements NodeStorage {
   /** Counts crashes, so that completions scheduled before the last crash are ignored. */
   private int epoch;
 
-  /** The number of disks that this computer had before the current disk. */
+  /** The number of disks that this computer had before it first used the current disk. */
   private int number;
+
+  private int highestNumber;
+
+  /** The IDs under which this disk's log was written before the disk was rolled back. */
+  private List<String> formerIds = List.of();
 
   private boolean setBack;
   private boolean spaceLow;
@@ -206,6 +211,10 @@ public final class SimDisk implements NodeStorage {
     return computer + "." + number;
   }
 
+  public List<String> formerIds() {
+    return formerIds;
+  }
+
   /** Whether this is the computer's original disk. */
   public boolean isFirst() {
     return number == 0;
@@ -217,10 +226,38 @@ public final class SimDisk implements NodeStorage {
 
   /** Replaces this disk with an empty one. No process may be running. */
   public void replace() {
-    number++;
+    number = ++highestNumber;
+    formerIds = List.of();
     wipe();
     state.become(new MemoryStore());
-    snapshots.wipe();
+    snapshots.wipe(0);
+  }
+
+  /** The log and the state of a disk at one time. */
+  public record Image(
+      int number, List<String> formerIds, MemoryAcceptorLog log, MemoryStore state, long held) {}
+
+  /** Returns a copy of this disk. No process may be running. */
+  public Image image() {
+    return new Image(number, formerIds, log.copy(), state.copy(), snapshots.held());
+  }
+
+  /**
+   * Replaces this disk with an image, which must not be used again. No process may be running.
+   *
+   * @param keepsId whether the disk has the ID of the image instead of a new ID
+   */
+  public void mount(Image image, boolean keepsId) {
+    number = image.number();
+    formerIds = new ArrayList<>(image.formerIds());
+    if (!keepsId) {
+      formerIds.add(id());
+      number = ++highestNumber;
+    }
+    log = image.log();
+    learnerLog = openLearnerLog();
+    state.become(image.state());
+    snapshots.wipe(image.held());
   }
 
   /** Returns a copy of the acceptor's current log. */

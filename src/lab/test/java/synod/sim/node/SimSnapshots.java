@@ -114,10 +114,14 @@ public final class SimSnapshots extends MemorySnapshotStore {
     computer.disk().become(disk.takeIncoming(snapshot));
   }
 
-  /** Deletes all of this node's snapshots. */
-  void wipe() {
+  /**
+   * Deletes all of this node's snapshots, because it has another disk.
+   *
+   * @param slot the slot up to which that disk's state is durable
+   */
+  void wipe(long slot) {
     disk.removeOwnIf(any -> true);
-    held = 0;
+    held = slot;
   }
 
   /** Abandons the snapshot in progress when the process crashes. */

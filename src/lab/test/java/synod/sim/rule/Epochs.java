@@ -4,6 +4,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -52,6 +53,26 @@ public final class Epochs implements Watcher {
     return all.get(all.size() - 1);
   }
 
+  /**
+   * Returns an epoch's configuration with only the members as learners. In {@link #of}, all nodes
+   * learn, so that clients can use any node.
+   */
+  public Configuration roster(long epoch) {
+    Configuration members = of(epoch);
+    TreeSet<String> learners = new TreeSet<>(members.proposers());
+    learners.addAll(swarm.learners());
+    return new Configuration(
+        epoch, members.from(), members.quorums(), members.disks(), members.proposers(), learners);
+  }
+
+  /** The nodes that were members before an epoch, but are not members in it. */
+  public Set<String> removed(long epoch) {
+    Set<String> removed = new TreeSet<>();
+    all.subList(0, (int) epoch).forEach(earlier -> removed.addAll(earlier.proposers()));
+    removed.removeAll(of(epoch).proposers());
+    return removed;
+  }
+
   /** The slot of the value that ended an epoch. */
   long endOf(long epoch) {
     return ends.getOrDefault(epoch, Long.MAX_VALUE);
@@ -68,7 +89,9 @@ public final class Epochs implements Watcher {
   /** Records that a replica has entered an epoch, and returns that epoch's configuration. */
   public Configuration reached(Epoch epoch) {
     Configuration members =
-        epoch.members().length == 0 ? with(epoch, of(0).quorums(), new TreeMap<>()) : decode(epoch);
+        epoch.members().length == 0
+            ? with(epoch, of(0).quorums(), new TreeMap<>(), Set.of())
+            : decode(epoch);
     if (epoch.number() == all.size()) {
       all.add(members);
     }
@@ -79,29 +102,42 @@ public final class Epochs implements Watcher {
     return known;
   }
 
-  private Configuration with(Epoch epoch, Quorums quorums, SortedMap<String, String> disks) {
+  private Configuration with(
+      Epoch epoch, Quorums quorums, SortedMap<String, String> disks, Set<String> joining) {
+    TreeSet<String> proposers = new TreeSet<>(quorums.acceptors());
+    proposers.addAll(joining);
     return new Configuration(
-        epoch.number(),
-        epoch.from(),
-        quorums,
-        disks,
-        new TreeSet<>(quorums.acceptors()),
-        new TreeSet<>(swarm.nodes()));
+        epoch.number(), epoch.from(), quorums, disks, proposers, new TreeSet<>(swarm.nodes()));
   }
 
-  /** Encodes a configuration as the quorum sizes followed by the disk ids. */
+  /**
+   * Encodes a configuration as the quorum sizes followed by the acceptors' disk ids and the names
+   * of the members that do not vote yet.
+   */
   public static byte[] encode(int phase1, int phase2, List<String> disks) {
     return (phase1 + " " + phase2 + " " + String.join(" ", disks)).getBytes(StandardCharsets.UTF_8);
+  }
+
+  public static byte[] encode(Configuration members) {
+    List<String> parts = new ArrayList<>();
+    members.proposers().forEach(name -> parts.add(members.disks().getOrDefault(name, name)));
+    return encode(members.quorums().phase1(), members.quorums().phase2(), parts);
   }
 
   public Configuration decode(Epoch epoch) {
     String[] parts = new String(epoch.members(), StandardCharsets.UTF_8).split(" ");
     SortedMap<String, String> disks = new TreeMap<>();
-    for (String disk : Arrays.asList(parts).subList(2, parts.length)) {
-      disks.put(disk.substring(0, disk.indexOf('.')), disk);
+    Set<String> joining = new TreeSet<>();
+    for (String part : Arrays.asList(parts).subList(2, parts.length)) {
+      if (part.contains(".")) {
+        disks.put(part.substring(0, part.indexOf('.')), part);
+      } else {
+        joining.add(part);
+      }
     }
     int phase1 = Integer.parseInt(parts[0]);
-    return with(epoch, new Quorums(disks.keySet(), phase1, Integer.parseInt(parts[1])), disks);
+    return with(
+        epoch, new Quorums(disks.keySet(), phase1, Integer.parseInt(parts[1])), disks, joining);
   }
 
   @Override

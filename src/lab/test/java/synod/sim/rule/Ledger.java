@@ -88,7 +88,8 @@ public final class Ledger implements Watcher {
   /** Whether the node's disk has ever held an acceptance of this ballot at this slot. */
   boolean hasAccepted(Computer node, long slot, Ballot ballot) {
     Vote vote = slot < slots.size() ? vote(slots.get((int) slot), ballot) : null;
-    return vote != null && (vote.disks & bit(node)) != 0;
+    long own = node.disk().formerIds().stream().mapToLong(this::bit).sum() | bit(node);
+    return vote != null && (vote.disks & own) != 0;
   }
 
   /** Returns the number of voting disks that have held a promise of exactly the given ballot. */
