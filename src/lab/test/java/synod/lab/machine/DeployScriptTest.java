@@ -314,6 +314,45 @@ class DeployScriptTest {
     goOnAfterTheLossOfAMajority();
   }
 
+  @Test
+  @Tag("nightly")
+  void aClusterGrowsToFiveShrinksToThreeAndGrowsAgain() throws IOException {
+    String[] install = secured();
+    assertThat(deploy(hosts, install).exitCode()).isZero();
+    assertThat(deploy(hosts, "start").exitCode()).isZero();
+    client("n1", "put", "deployed", "yes");
+    startSshd(SPARE);
+    String at = network.address(SPARE);
+    Certificates.make(directory.resolve("certs"), "n4=" + at, "n5=" + at);
+    String n4 = "n4 %s dir=%s\n".formatted(at, path("m-n4"));
+    String n5 = "n5 %s dir=%s akka-port=25521 http-port=8081\n".formatted(at, path("m-n5"));
+    skipArchive("n4");
+    skipArchive("n5");
+
+    hosts("hosts.txt", n4 + n5);
+    assertThat(deploy(hosts, install).exitCode()).isZero();
+    assertThat(deploy(hosts, "start").exitCode()).isZero();
+    assertThat(client("n1", "member", "list")).contains("5 of 5 acceptors vote");
+
+    assertThat(deploy(hosts, "remove", "n4", "n5").exitCode()).isZero();
+    Ended repeated = deploy(hosts, "remove", "n4", "n5");
+    assertThat(repeated.exitCode()).isZero();
+    assertThat(repeated.said()).contains("no member is named n4, n5");
+    assertThat(client("n1", "member", "list")).contains("3 of 3 acceptors vote");
+
+    // The nodes return with the data that they had when they were removed.
+    hosts("hosts.txt", n4 + n5);
+    skipArchive("n4");
+    skipArchive("n5");
+    assertThat(deploy(hosts, install).exitCode()).isZero();
+    assertThat(line(deploy(hosts, "start"), "n4")).contains("it was removed from the cluster");
+    for (String node : List.of("n4", "n5")) {
+      assertThat(deploy(hosts, "add", node, at, "--certs", path("certs")).exitCode()).isZero();
+    }
+    assertThat(client("n1", "member", "list")).contains("5 of 5 acceptors vote");
+    assertThat(client(SPARE, "get", "deployed")).isEqualTo("yes");
+  }
+
   /**
    * Recovers from the loss of a majority as described in docs/operations.md. The surviving node was
    * not a founding member of the old cluster.
