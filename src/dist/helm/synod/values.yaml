@@ -6,7 +6,7 @@ image:
   pullPolicy: IfNotPresent
   pullSecrets: []
 
-# The number of members. It cannot be changed after the installation.
+# The number of members. Change it with helm upgrade, which adds and removes members, and not with kubectl scale.
 replicas: 3
 
 clusterDomain: cluster.local
@@ -38,16 +38,33 @@ tls:
   existingSecrets: {}
   #   peer: for *.NAME-headless.NAMESPACE.svc.CLUSTER_DOMAIN, as server and as client. Its CA should sign nothing else.
   #   server: for the same name, NAME.NAMESPACE.svc and localhost. Clients need a certificate from its CA.
-  #   client: for the backup job and for etcdctl in the pods. Its common name is the user, if authentication is enabled.
+  #   client: for the scaling jobs and for etcdctl in the pods. Its common name is the user, if authentication is enabled.
 
+# Each member writes, verifies and rotates its own backups, in a directory with its name.
 backup:
   enabled: false
-  schedule: "0 3 * * *"
-  # The number of snapshots to keep.
-  keep: 7
-  # The volume for the snapshots, which is kept when the release is uninstalled.
+  interval: 6h
+  # The number of backups that each member keeps. The volume needs room for one more.
+  keep: 8
+  # Each member has its own backup volume, which is kept when the release is uninstalled.
   size: 8Gi
   className: ""
+  # A ReadWriteMany claim that all members use instead of their own volumes.
+  existingClaim: ""
+
+# Makes a new installation start with the data of a backup. docs/deployment.md has the steps.
+restore:
+  # The backup's path on its volume, such as synod-0/20260131T030000Z-CLUSTER.db.
+  file: ""
+  # The claim with the file, if it is not the backup volume. Every member must be able to mount it.
+  claim: ""
+
+# Needs the Prometheus Operator.
+podMonitor:
+  enabled: false
+  interval: 30s
+  # The labels by which your Prometheus selects its PodMonitors.
+  labels: {}
 
 podAnnotations: {}
 priorityClassName: ""

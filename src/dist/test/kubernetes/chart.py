@@ -1,10 +1,11 @@
-"""Installs the Helm chart on a real API server, whose controllers create the pods, and runs these pods through restarts and a backup.
+"""Installs the Helm chart on a real API server, whose controllers create the pods, and runs these pods through restarts, scaling and a restore.
 
 The class Node stands in for the scheduler, the kubelet, the volume provisioner and the cluster's DNS.
 """
 import base64
 import json
 import os
+import shutil
 import subprocess
 import threading
 import time
@@ -15,6 +16,7 @@ from pods import ROOT, SCRATCH, Loop, Network, Pod, check, publish, run, step, w
 CHART = ROOT / "src/dist/helm/synod"
 CORE = "/api/v1/namespaces/store"
 MEMBERS = ["synod-0", "synod-1", "synod-2"]
+ADDED = ["synod-3", "synod-4"]
 
 
 class Node:
@@ -37,7 +39,8 @@ class Node:
                 elif name not in self.held:
                     self.api.call("POST", f"{CORE}/pods/{name}/binding", {"metadata": {"name": name}, "target": {"name": "node"}})
                     volumes = {each["name"]: self.volume(manifest, each) for each in manifest["spec"]["volumes"]}
-                    self.pods[name] = Pod(manifest, Network(), volumes, f"chart-{name}")
+                    config_maps = {each["metadata"]["name"]: each.get("data") for each in self.api.list(f"{CORE}/configmaps")}
+                    self.pods[name] = Pod(manifest, Network(), volumes, f"chart-{name}", config_maps)
             publish(self.names())
 
     def remove(self, name, uid):
@@ -124,20 +127,49 @@ class Release:
         step("validating variants of the chart")
         run("helm", "lint", "--strict", CHART)
         for values in (
-            "replicas=1,tls.enabled=false,backup.enabled=true",
+            "replicas=1,tls.enabled=false,backup.enabled=true,backup.existingClaim=shared,restore.file=a.db,restore.claim=old",
             "replicas=5,storage.className=fast,backup.enabled=true,backup.className=slow,priorityClassName=high,nodeSelector.disk=ssd",
             "tls.existingSecrets.peer=a,tls.existingSecrets.server=b,tls.existingSecrets.client=c,extraArgs={--auto-compaction-retention=1h}",
         ):
             rendered = run("helm", *self.target, "template", "variant", CHART, f"--set={values}")
             self.kubectl("create", "--dry-run=server", "--validate=strict", "--warnings-as-errors", "--filename=-", stdin=rendered)
+        monitor = run("helm", "template", "synod", CHART, "--set=podMonitor.enabled=true,podMonitor.labels.release=prometheus", "--show-only=templates/pod-monitor.yaml")
+        check('release: "prometheus"' in monitor and "port: metrics" in monitor, f"unexpected PodMonitor: {monitor}")
 
     def install(self):
         step("installing the chart")
-        run(*self.upgrade("backup.enabled=true", "backup.keep=1"))
+        run(*self.upgrade("backup.enabled=true", "backup.keep=2", "backup.interval=10s"))
         self.check_data(MEMBERS)
         self.node.pods["synod-0"].exec("etcdctl", "--command-timeout=30s", "endpoint", "health", "--cluster")
-        refused = subprocess.run(self.upgrade("replicas=5"), capture_output=True, text=True, check=False)
-        check("cannot be changed" in refused.stderr, f"a change of replicas was not refused: {refused.stderr}")
+        self.check_refused("tls.enabled=false", "cannot be changed")
+        self.check_refused("backup.enabled=false", "--cascade=orphan")
+        self.check_refused("restore.file=a.db", "only to a new installation")
+
+    def check_refused(self, value, reason):
+        refused = subprocess.run(self.upgrade(value), capture_output=True, text=True, check=False)
+        check(reason in refused.stderr, f"{value} was not refused: {refused.stderr}")
+
+    def resize(self, names, *values):
+        step(f"scaling to {len(names)} members")
+        run(*self.upgrade(f"replicas={len(names)}", *values))
+        members = json.loads(self.node.pods["synod-0"].exec("etcdctl", "--command-timeout=30s", "member", "list", "--write-out=json"))["members"]
+        check(len(members) == len(names) and not any(each.get("isLearner") for each in members), f"expected the voters {names}, but found {members}")
+        wait_for("the end of the other pods", lambda: not any(name in self.node.pods for name in ADDED if name not in names))
+        self.check_data(names)
+
+    def scale(self):
+        """Grows, shrinks, and grows again with the volumes of the removed members, while a client writes."""
+        before = dict(self.node.pods)
+        writer = Loop(lambda: before["synod-0"].exec("etcdctl", "--command-timeout=10s", "put", "scaling", "yes"))
+        try:
+            self.resize(MEMBERS + ADDED)
+            self.resize(MEMBERS)
+            # A removed member exits before its pod is deleted.
+            Pod.incidents[:] = [each for each in Pod.incidents if each not in [f"chart-{name} exited with 0" for name in ADDED]]
+            self.resize(MEMBERS + ADDED)
+        finally:
+            writer.stop()
+        check(all(self.node.pods[name] is before[name] for name in MEMBERS), "scaling has restarted a member")
 
     def lose_one(self):
         step("losing a machine")
@@ -172,16 +204,25 @@ class Release:
         check(secrets == self.kubectl("get", "secret", "synod-peer", "--output=jsonpath={.data}"), "the upgrade has changed the certificates")
         self.check_data(MEMBERS)
 
-    def back_up(self):
-        step("running the backup job")
-        volume = SCRATCH / "volumes/synod-backup"
-        volume.mkdir(exist_ok=True)
-        (volume / "snapshot-20000101T000000Z.db").touch()
-        self.kubectl("create", "job", "now", "--from=cronjob/synod-backup")
-        self.kubectl("wait", "job/now", "--for=condition=Complete", "--timeout=120s")
-        files = list(volume.iterdir())
-        check(len(files) == 1 and b"key-%d" % self.written in files[0].read_bytes(), f"expected only the new snapshot, but found {files}")
-        run("etcdutl", "snapshot", "status", files[0])
+    def restore(self):
+        step("restoring a scheduled backup into a new installation")
+        volume = SCRATCH / "volumes/backup-synod-0"
+        since = time.strftime("%Y%m%dT%H%M%SZ", time.gmtime(time.time() + 1))
+        wait_for("a new backup", lambda: any(file.name > since for file in volume.glob("synod-0/*.db")))
+        run("helm", *self.target, "uninstall", "synod")
+        self.kubectl("delete", "pods", "--all")
+        files = sorted(volume.glob("synod-0/*.db"))
+        check(len(files) == 2, f"expected two backups, but found {files}")
+        run("etcdutl", "snapshot", "status", files[-1])
+        values = f"replicas=1,backup.enabled=true,restore.file={files[-1].relative_to(volume)}"
+        self.check_refused(values, "a restore needs empty volumes")
+        for claim in (SCRATCH / "volumes").glob("data-*"):
+            self.kubectl("delete", "persistentvolumeclaim", claim.name)
+            shutil.rmtree(claim)
+        run(*self.upgrade(values))
+        self.check_data(["synod-0"])
+        self.resize(MEMBERS, "restore.file=")
+        check(all(file.exists() for file in files), "the new cluster has deleted a backup of the old one")
 
 
 def test():
@@ -196,6 +237,7 @@ def test():
             release.lose_one()
             release.lose_all()
             release.roll()
-            release.back_up()
+            release.scale()
+            release.restore()
         finally:
             node.stop()

@@ -118,33 +118,40 @@ class Network:
 
 
 class Pod:
-    """Runs the only container of a pod, and restarts it when it exits or fails a probe. Such events are collected in `incidents`."""
+    """Runs the init containers and the only main container of a pod, and restarts the latter when it exits or fails a probe. Such events are collected in `incidents`."""
 
     incidents = []
 
-    def __init__(self, manifest, network, volumes, log):
-        """`volumes` maps the name of each volume to a directory."""
+    def __init__(self, manifest, network, volumes, log, config_maps=None):
+        """`volumes` maps the name of each volume to a directory, and `config_maps` the name of each ConfigMap to its data."""
         self.manifest, self.network, self.volumes, self.log = manifest, network, volumes, LOGS / f"{log}.log"
         self.spec = manifest["spec"]
         (self.container,) = self.spec["containers"]
-        self.variables = {each["name"]: self.value(each) for each in self.container.get("env", [])}
+        self.config_maps = config_maps
+        self.variables = self.environment(self.container)
         self.is_ready, self.exit_code, self.process = False, None, None
         self.stopping, self.is_killed = threading.Event(), False
         self.thread = threading.Thread(target=self.supervise, daemon=True)
         self.thread.start()
 
+    def environment(self, container):
+        return {each["name"]: self.value(each) for each in container.get("env", [])}
+
     def value(self, variable):
         if "valueFrom" not in variable:
             return variable["value"]
+        if reference := variable["valueFrom"].get("configMapKeyRef"):
+            return self.config_maps[reference["name"]][reference["key"]]
         section, field = variable["valueFrom"]["fieldRef"]["fieldPath"].split(".")
         return self.manifest[section][field]
 
-    def command_line(self, command):
-        security = {**self.spec.get("securityContext", {}), **self.container.get("securityContext", {})}
-        synod = "synod" in self.container["image"]
-        mounts = [(self.volumes[each["name"]], each["mountPath"], each.get("readOnly", False)) for each in self.container.get("volumeMounts", [])]
-        variables = dict(self.variables)
-        if limit := self.container.get("resources", {}).get("limits", {}).get("memory"):
+    def command_line(self, command, container=None):
+        container = container or self.container
+        security = {**self.spec.get("securityContext", {}), **container.get("securityContext", {})}
+        synod = "synod" in container["image"]
+        mounts = [(self.volumes[each["name"]], each["mountPath"], each.get("readOnly", False)) for each in container.get("volumeMounts", [])]
+        variables = self.environment(container)
+        if limit := container.get("resources", {}).get("limits", {}).get("memory"):
             # The JVM would read this from its control group.
             variables["SYNOD_JAVA_OPTS"] = f"{os.environ['SYNOD_JAVA_OPTS']} -XX:MaxRAM={limit.removesuffix('i')}"
         user = security.get("runAsUser", SYNOD_USER if synod else 0)
@@ -156,6 +163,11 @@ class Pod:
 
     def supervise(self):
         self.network.enter()
+        for container in self.spec.get("initContainers", []):
+            with open(self.log, "ab") as log:
+                if subprocess.run(self.command_line(container["command"], container), stdout=log, stderr=log, check=False).returncode:
+                    self.incidents.append(f"{self.log.stem} failed in its init container")
+                    return
         command = [re.sub(r"\$\((\w+)\)", lambda match: self.variables.get(match[1], match[0]), word) for word in self.container["command"]]
         while True:
             with open(self.log, "ab") as log:

@@ -36,7 +36,7 @@ app.kubernetes.io/name: synod
 app.kubernetes.io/instance: {{ .Release.Name | quote }}
 {{- end }}
 
-{{/* Selects the members, but not the pods of the backup job. */}}
+{{/* Selects the members, but not the pods of the scaling jobs. */}}
 {{- define "synod.members" -}}
 {{ include "synod.labels" . }}
 app.kubernetes.io/component: member
@@ -71,12 +71,16 @@ securityContext:
     drop: [ALL]
 {{- end }}
 
-{{/* Takes the root context and the endpoint for etcdctl. */}}
-{{- define "synod.etcdctl" -}}
-- { name: ETCDCTL_ENDPOINTS, value: {{ last . | quote }} }
-{{- if (first .).Values.tls.enabled }}
-- { name: ETCDCTL_CACERT, value: /etc/synod/client/ca.crt }
-- { name: ETCDCTL_CERT, value: /etc/synod/client/tls.crt }
-- { name: ETCDCTL_KEY, value: /etc/synod/client/tls.key }
-{{- end }}
+{{/* Takes a volume's name, and the values with its size and className. */}}
+{{- define "synod.claim" -}}
+- metadata:
+    name: {{ first . }}
+  spec:
+    accessModes: [ReadWriteOnce]
+    {{- with (last .).className }}
+    storageClassName: {{ . }}
+    {{- end }}
+    resources:
+      requests:
+        storage: {{ (last .).size }}
 {{- end }}

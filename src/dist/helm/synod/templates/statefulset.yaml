@@ -1,10 +1,26 @@
 {{- $name := include "synod.name" . }}
 {{- $scheme := include "synod.scheme" . }}
 {{- $secrets := ternary (list "peer" "server" "client") list .Values.tls.enabled }}
+{{- $hasBackupVolumes := and .Values.backup.enabled (not .Values.backup.existingClaim) }}
 {{- with lookup "apps/v1" "StatefulSet" .Release.Namespace $name }}
-{{- $members := get .metadata.annotations "synod/members" }}
-{{- if ne $members (include "synod.initialCluster" $) }}
-{{- fail (printf "replicas, tls.enabled and clusterDomain cannot be changed, because the cluster was formed with the members %s. Keep the earlier values, or install another release" $members) }}
+{{- $member := get .metadata.annotations "synod/members" | splitList "," | first }}
+{{- if ne $member (include "synod.initialCluster" $ | splitList "," | first) }}
+{{- fail (printf "tls.enabled and clusterDomain cannot be changed, because the cluster knows its members by addresses such as %s. Keep the earlier values, or install another release" $member) }}
+{{- end }}
+{{- if ne (len .spec.volumeClaimTemplates) (ternary 2 1 $hasBackupVolumes) }}
+{{- fail (printf "Kubernetes cannot add the backup volumes to a StatefulSet or remove them. Run \"kubectl --namespace %s delete statefulset %s --cascade=orphan\", which leaves the pods running, and repeat this upgrade without changing replicas" $.Release.Namespace $name) }}
+{{- end }}
+{{- end }}
+{{- if .Values.restore.file }}
+{{- if .Release.IsUpgrade }}
+{{- fail "restore.file applies only to a new installation. If the restore is complete, add --set restore.file= to this upgrade" }}
+{{- else if not (or .Values.restore.claim .Values.backup.enabled) }}
+{{- fail "restore.file needs a volume: set restore.claim, or backup.enabled to read it from the backup volume" }}
+{{- end }}
+{{- range until (int .Values.replicas) }}
+{{- with lookup "v1" "PersistentVolumeClaim" $.Release.Namespace (printf "data-%s-%d" $name .) }}
+{{- fail (printf "a restore needs empty volumes, but the claim %s exists. Delete the data claims of all members, or choose another release name" .metadata.name) }}
+{{- end }}
 {{- end }}
 {{- end }}
 apiVersion: apps/v1
@@ -46,6 +62,27 @@ spec:
                   matchLabels:
                     {{- include "synod.members" . | nindent 20 }}
         {{- end }}
+      {{- with .Values.restore.file }}
+      initContainers:
+        - name: restore
+          {{- include "synod.container" $ | nindent 10 }}
+          # A member that has started has a subdirectory with its name. Until then, the restore may be repeated.
+          command:
+            - bash
+            - -c
+            - '[ -d "/data/$POD_NAME/$POD_NAME" ] || exec synod restore "/restore/$FILE" --data-dir "/data/$POD_NAME"'
+          env:
+            - { name: FILE, value: {{ quote . }} }
+            - name: POD_NAME
+              valueFrom:
+                fieldRef:
+                  fieldPath: metadata.name
+          resources: {{ toJson $.Values.resources }}
+          volumeMounts:
+            - { name: data, mountPath: /data }
+            - { name: tmp, mountPath: /tmp }
+            - { name: {{ empty $.Values.restore.claim | ternary "backup" "restore" }}, mountPath: /restore, readOnly: true }
+      {{- end }}
       containers:
         - name: synod
           {{- include "synod.container" . | nindent 10 }}
@@ -58,8 +95,13 @@ spec:
             - --listen-metrics-urls=http://0.0.0.0:2381
             - --advertise-client-urls={{ $scheme }}://$(POD_NAME).{{ include "synod.domain" . }}:2379
             - --initial-advertise-peer-urls={{ $scheme }}://$(POD_NAME).{{ include "synod.domain" . }}:2380
-            - --initial-cluster={{ include "synod.initialCluster" . }}
             - --initial-cluster-token={{ $name }}
+            - --host-whitelist={{ $name }}.{{ .Release.Namespace }}.svc
+            {{- if .Values.backup.enabled }}
+            - --backup-dir=/backup
+            - --backup-interval={{ .Values.backup.interval }}
+            - --backup-keep={{ .Values.backup.keep }}
+            {{- end }}
             {{- if .Values.tls.enabled }}
             - --client-cert-auth
             - --trusted-ca-file=/etc/synod/server/ca.crt
@@ -79,7 +121,15 @@ spec:
               valueFrom:
                 fieldRef:
                   fieldPath: metadata.name
-            {{- include "synod.etcdctl" (list . (printf "%s://localhost:2379" $scheme)) | nindent 12 }}
+            - name: ETCD_INITIAL_CLUSTER
+              valueFrom:
+                configMapKeyRef: { name: {{ $name }}-members, key: initial-cluster }
+            - { name: ETCDCTL_ENDPOINTS, value: "{{ $scheme }}://localhost:2379" }
+            {{- if .Values.tls.enabled }}
+            - { name: ETCDCTL_CACERT, value: /etc/synod/client/ca.crt }
+            - { name: ETCDCTL_CERT, value: /etc/synod/client/tls.crt }
+            - { name: ETCDCTL_KEY, value: /etc/synod/client/tls.key }
+            {{- end }}
           ports:
             - { name: client, containerPort: 2379 }
             - { name: peer, containerPort: 2380 }
@@ -104,23 +154,26 @@ spec:
           volumeMounts:
             - { name: data, mountPath: /data }
             - { name: tmp, mountPath: /tmp }
+            {{- if .Values.backup.enabled }}
+            - { name: backup, mountPath: /backup }
+            {{- end }}
             {{- range $secrets }}
             - { name: {{ . }}, mountPath: /etc/synod/{{ . }}, readOnly: true }
             {{- end }}
       volumes:
         - { name: tmp, emptyDir: {} }
+        {{- if and .Values.backup.enabled .Values.backup.existingClaim }}
+        - { name: backup, persistentVolumeClaim: { claimName: {{ quote .Values.backup.existingClaim }} } }
+        {{- end }}
+        {{- if and .Values.restore.file .Values.restore.claim }}
+        - { name: restore, persistentVolumeClaim: { claimName: {{ quote .Values.restore.claim }} } }
+        {{- end }}
         {{- range $secrets }}
         - name: {{ . }}
           secret: { secretName: {{ include "synod.secret" (list $ .) | quote }}, defaultMode: 288 } # 0440
         {{- end }}
   volumeClaimTemplates:
-    - metadata:
-        name: data
-      spec:
-        accessModes: [ReadWriteOnce]
-        {{- with .Values.storage.className }}
-        storageClassName: {{ . }}
-        {{- end }}
-        resources:
-          requests:
-            storage: {{ .Values.storage.size }}
+    {{- include "synod.claim" (list "data" .Values.storage) | nindent 4 }}
+    {{- if $hasBackupVolumes }}
+    {{- include "synod.claim" (list "backup" .Values.backup) | nindent 4 }}
+    {{- end }}
