@@ -40,9 +40,6 @@ public final class Operator {
   private final Epochs epochs;
   private final List<Asked> asked = new ArrayList<>();
 
-  /** For each node, the intact disk that is mounted late. */
-  private final Map<Computer, SimDisk.Image> unmounted = new HashMap<>();
-
   /** For each node, an earlier copy of its disk. */
   private final Map<Computer, SimDisk.Image> copies = new HashMap<>();
 
@@ -88,11 +85,8 @@ public final class Operator {
       disk.mount(copies.remove(victim), !sim.mutant().noticesRollbacks());
     } else if (fault == Swarm.Fault.DISK_LOSS) {
       disk.replace();
-    } else if (unmounted.containsKey(victim)) {
-      disk.mount(unmounted.remove(victim), true);
     } else {
-      unmounted.put(victim, disk.image());
-      disk.replace();
+      disk.toggleMount();
     }
   }
 

@@ -118,6 +118,7 @@ public record Mistake(int row, String name, int budget, Supplier<Mutant> mutant)
           new Mistake(79, "a quorum assumed", 150, RepairMutants.AssumesAQuorum::new),
           new Mistake(80, "a laggard admitted", 150, RepairMutants.AdmitsALaggard::new),
           new Mistake(81, "a replaced disk that votes", 150, RepairMutants.AReplacedDiskVotes::new),
+          new Mistake(84, "a report for a lost disk", 150, RepairMutants.ReportsForALostDisk::new),
           new Mistake(
               54,
               "a rollback that keeps the disk's ID",

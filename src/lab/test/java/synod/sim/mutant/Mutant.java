@@ -94,6 +94,11 @@ public interface Mutant {
     return true;
   }
 
+  /** Whether an acceptor's node reports its durable state although another disk has the vote. */
+  default boolean reportsForALostDisk() {
+    return false;
+  }
+
   /** Whether a node makes its state durable before it enters an epoch. */
   default boolean syncsEpochs() {
     return true;

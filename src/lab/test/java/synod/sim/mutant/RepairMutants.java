@@ -92,6 +92,14 @@ final class RepairMutants {
     }
   }
 
+  /** The state on a disk without a vote allows the acceptors to trim their logs. */
+  static final class ReportsForALostDisk implements Mutant {
+    @Override
+    public boolean reportsForALostDisk() {
+      return true;
+    }
+  }
+
   /** A rolled-back disk keeps its ID, and with it its vote. */
   static final class ARolledBackDiskVotes implements Mutant {
     @Override

@@ -6,6 +6,7 @@ import java.util.Collections;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import synod.paxos.DiskHistory;
 import synod.paxos.DurableRecord;
 import synod.paxos.acceptor.AcceptorLog;
@@ -56,6 +57,9 @@ public final class SimDisk implements NodeStorage {
 
   /** The IDs under which this disk's log was written before the disk was rolled back. */
   private List<String> formerIds = List.of();
+
+  /** The intact disk that is mounted late; null if there is none. */
+  private Image unmounted;
 
   private boolean setBack;
   private boolean spaceLow;
@@ -258,6 +262,33 @@ public final class SimDisk implements NodeStorage {
     learnerLog = openLearnerLog();
     state.become(image.state());
     snapshots.wipe(image.held());
+  }
+
+  /**
+   * Sets this disk aside and uses an empty one, or returns to the disk that was set aside. No
+   * process may be running.
+   */
+  public void toggleMount() {
+    if (unmounted == null) {
+      unmounted = image();
+      replace();
+    } else {
+      mount(unmounted, true);
+      unmounted = null;
+    }
+  }
+
+  /**
+   * Returns the slot up to which this computer's disk with one of the given IDs holds the state,
+   * even if it is not mounted. The result is empty if that disk is gone.
+   */
+  public OptionalLong heldBy(List<String> ids) {
+    if (ids.contains(id())) {
+      return OptionalLong.of(snapshots.held());
+    }
+    return unmounted != null && ids.contains(id(computer.name(), unmounted.number()))
+        ? OptionalLong.of(unmounted.held())
+        : OptionalLong.empty();
   }
 
   /** Returns a copy of the acceptor's current log. */

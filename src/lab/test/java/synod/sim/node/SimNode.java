@@ -168,6 +168,11 @@ public final class SimNode extends Computer {
   // Messages
 
   public void send(Effect.Send send) {
+    if (send.message() instanceof Message.Durable
+        && hasLostDisk()
+        && !sim.mutant().reportsForALostDisk()) {
+      return; // like LearnerActor
+    }
     sim.watch().sent(this, send);
     SimNode to = sim.node(send.node());
     if (to == this) {
@@ -175,6 +180,11 @@ public final class SimNode extends Computer {
     } else {
       sim.network().carry(this, to, send.message(), () -> to.receive(this, send));
     }
+  }
+
+  private boolean hasLostDisk() {
+    Configuration members = configuration();
+    return members.quorums().acceptors().contains(name()) && !sim.mutant().admits(members, this);
   }
 
   void receive(SimNode from, Effect.Send send) {

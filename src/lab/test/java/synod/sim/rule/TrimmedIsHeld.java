@@ -30,8 +30,8 @@ public final class TrimmedIsHeld implements Watcher {
         Configuration members = epochs.of(node.epoch());
         Set<String> holders = new HashSet<>();
         for (Computer other : node.sim().nodes()) {
-          boolean isGone = !epochs.disks(node.epoch()).contains(other.disk().id());
-          if (isGone || other.disk().snapshots().held() >= trimmed.below() - 1) {
+          long held = other.disk().heldBy(epochs.disks(node.epoch())).orElse(Long.MAX_VALUE);
+          if (held >= trimmed.below() - 1) {
             holders.add(other.name());
           }
         }
