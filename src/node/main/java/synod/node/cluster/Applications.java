@@ -90,7 +90,10 @@ final class Applications {
     } else if (pending.isEmpty()) {
       pending = Optional.of(NodeEvent.Repair.MEMBER_ADDED);
     }
-    if (config.autoJoin() || !isAcceptor) {
+    boolean isMember = members.node(node.name()).isPresent();
+    if (!config.has(Role.LEARNER) || (!isMember && !config.has(Role.PROPOSER))) {
+      refused("only a node with the roles learner and proposer gets a vote automatically");
+    } else if (config.autoJoin() || (isMember && !isAcceptor)) {
       MembersMessage.Apply apply =
           new MembersMessage.Apply(
               config.self(), node.storage().disk(), Set.copyOf(config.quorums().acceptors()));
@@ -100,7 +103,8 @@ final class Applications {
           .forEach(name -> peers.send(name, apply));
       self.accept(apply);
     } else {
-      refused("synod.auto-join is off on this node. " + manualRepair());
+      refused(
+          "synod.auto-join is off on this node. " + (isMember ? manualRepair() : manualAddition()));
     }
     return true;
   }
