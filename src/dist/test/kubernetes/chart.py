@@ -152,6 +152,7 @@ class Release:
     def resize(self, names, *values):
         step(f"scaling to {len(names)} members")
         run(*self.upgrade(f"replicas={len(names)}", *values))
+        self.kubectl("rollout", "status", "statefulset/synod", "--timeout=400s")
         members = json.loads(self.node.pods["synod-0"].exec("etcdctl", "--command-timeout=30s", "member", "list", "--write-out=json"))["members"]
         check(len(members) == len(names) and not any(each.get("isLearner") for each in members), f"expected the voters {names}, but found {members}")
         wait_for("the end of the other pods", lambda: not any(name in self.node.pods for name in ADDED if name not in names))
