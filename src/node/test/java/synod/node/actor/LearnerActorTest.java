@@ -11,11 +11,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import synod.model.internal.Command;
 import synod.model.internal.SessionId;
+import synod.node.message.AcceptorMessage;
 import synod.node.message.GatewayMessage;
 import synod.node.message.LearnerMessage;
 import synod.paxos.Ballot;
 import synod.paxos.Message;
 import synod.paxos.Role;
+import synod.paxos.Snapshot;
+import synod.paxos.acceptor.Formation;
 import synod.store.ReadView;
 import synod.store.Replica;
 import synod.store.log.CommandCodec;
@@ -57,6 +60,24 @@ class LearnerActorTest {
     assertThat(threadThatApplies(1, entryThatPuts(KEY, VALUE))).contains("storage");
     assertThat(threadThatApplies(2, put(2, VALUE))).doesNotContain("storage");
     assertThat(threadThatApplies(3, put(3, new byte[500_000]))).contains("storage");
+  }
+
+  @Test
+  void aSnapshotOnAnotherDiskThanTheOneThatVotesLetsNoAcceptorTrimItsLog() {
+    TestProbe<AcceptorMessage> acceptor = node.probe(node.roles.acceptor());
+    Formation.Report member = node.participation.standing();
+    node.participation.standing(member.as(Formation.Standing.DATA_LOST));
+    threadThatApplies(1, entryThatPuts(KEY, VALUE));
+    learner.tell(new LearnerMessage.SnapshotTaken(new Snapshot(1, "first", 1)));
+    threadThatApplies(2, put(2, VALUE));
+    TestProbe<LearnerMessage.Report> caughtUp = node.kit.createTestProbe();
+    learner.tell(new LearnerMessage.ReportQuery(caughtUp.getRef()));
+    caughtUp.receiveMessage();
+
+    node.participation.standing(member);
+    learner.tell(new LearnerMessage.SnapshotTaken(new Snapshot(2, "second", 1)));
+
+    assertThat(next(acceptor, Message.Durable.class).slot()).isEqualTo(2);
   }
 
   private String threadThatApplies(long slot, byte[] entry) {
