@@ -188,12 +188,6 @@ public final class LearnerActor extends RoleActor {
         snapshotting.keep(part);
       } else if (effect instanceof Effect.InstallSnapshot whole) {
         snapshotting.verify(whole.snapshot());
-      } else if (effect instanceof Effect.Send send
-          && send.message() instanceof Message.Durable
-          && participation.hasLostDisk()) {
-        // Acceptors would attribute the report to the disk that has the vote, and trim entries that
-        // it lacks. That disk may return, for example if its volume is mounted late.
-        continue;
       } else {
         others.addAll(work.doOrDefer(BlockingWork.NEVER, () -> List.of(effect)));
       }

@@ -43,6 +43,11 @@ public final class Peers {
    * the role.
    */
   public void send(String to, Role role, Message message) {
+    if (message instanceof Message.Durable && participation.hasLostDisk()) {
+      // Acceptors would attribute the report to the disk that has the vote, and trim entries that
+      // it lacks. That disk may return, for example if its volume is mounted late.
+      return;
+    }
     if (to.equals(node.name())) {
       roles.get(role).send(new RoleMessage.FromHere(message));
       return;
