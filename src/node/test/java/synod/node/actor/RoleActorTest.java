@@ -767,7 +767,7 @@ public class RoleActorTest {
 
   @Test
   void anAcceptorThatLostItsDataTakesNoPart() {
-    storage.advance(new Formation.Report(Formation.Standing.DATA_LOST, "cluster"));
+    storage.advance(storage.standing().as(Formation.Standing.DATA_LOST));
     participation.standing(storage.standing());
     ActorRef<AcceptorMessage> acceptor = kit.spawn(AcceptorActor.create(env()), "acceptor");
 
@@ -783,7 +783,7 @@ public class RoleActorTest {
     acceptor.tell(prepare(LOW));
     TestCluster.await(() -> storage.inFlight() == 1, "its promise is being written");
 
-    storage.advance(new Formation.Report(Formation.Standing.DATA_LOST, "cluster"));
+    storage.advance(storage.standing().as(Formation.Standing.DATA_LOST));
     participation.standing(storage.standing());
     acceptor.tell(new RoleMessage.MembershipChanged());
     awaitState(Role.ACCEPTOR, NodeStatus.RoleState.RECOVERING);
