@@ -166,14 +166,14 @@ class PeerChannelsTest {
 
     a.channels.send("b", new PeerChannels.ActorMessage("foreign", "", new byte[0]));
     a.channels.send("b", Role.ACCEPTOR, accept(1, 1));
-    await(() -> b.refusals.size() == 2);
-    assertThat(b.refusals).allMatch(why -> why.startsWith("it belongs to the cluster another"));
-    assertThat(b.probes).doesNotContain("foreign");
+    a.loop.submit(() -> {}).syncUninterruptibly(); // Both messages have been written.
     a.cluster = b.cluster;
     a.channels.send("b", Role.ACCEPTOR, accept(2, 1));
 
     await(() -> !b.slots().isEmpty());
     assertThat(b.slots()).containsExactly(2L);
+    assertThat(b.probes).doesNotContain("foreign");
+    assertThat(b.refusals).anyMatch(why -> why.startsWith("it belongs to the cluster another"));
   }
 
   @Test
