@@ -117,7 +117,7 @@ final class SpaceMaintenance {
         revisions > limits.historyRevisions() || replica.historyBytes() > limits.historyBytes();
     boolean needsSpace =
         limits.retention().yieldsWhenFull() && !node.status().overQuota().isEmpty();
-    if (!replica.sweeping() && revisions > 1 && (isLong || needsSpace)) {
+    if (!replica.sweeping() && ((revisions > 1 && isLong) || (revisions > 0 && needsSpace))) {
       // Compact the history to half of its limits, so that compactions are infrequent.
       double share =
           Math.min(1, (double) limits.historyBytes() / Math.max(1, replica.historyBytes()));

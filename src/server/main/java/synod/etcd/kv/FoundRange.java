@@ -33,6 +33,7 @@ public record FoundRange(KeySpace keys, RangeScan scan, boolean withValues) {
       throw EtcdError.FUTURE;
     }
     if (query.revision() != Query.Range.PRESENT
+        && query.revision() != keys.revision()
         && query.revision() < KvService.compacted(keys.compacted())) {
       throw EtcdError.COMPACTED;
     }

@@ -198,8 +198,14 @@ public final class KvService {
                 // Nothing to compact: there are no changes before the first revision.
                 return CompletableFuture.completedFuture(done);
               }
-              return write(
-                      new Command.Compact(request.getRevision() - 1), call, Result.Compacted.class)
+              // The values that the latest revision has replaced normally remain for its events.
+              // While
+              // puts are refused, there may be no later revision whose compaction could free them.
+              boolean freesAll =
+                  request.getRevision() == now.revision()
+                      && !resources.services().status().overQuota().isEmpty();
+              long last = freesAll ? request.getRevision() : request.getRevision() - 1;
+              return write(new Command.Compact(last), call, Result.Compacted.class)
                   .thenApply(compacted -> done);
             });
   }

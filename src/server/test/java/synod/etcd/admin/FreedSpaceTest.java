@@ -10,7 +10,9 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import synod.http.OneNode;
+import synod.node.TestCluster;
 
 /** Follows etcd's procedure for a full database. */
 @Timeout(120)
@@ -69,6 +71,32 @@ class FreedSpaceTest {
 
       assertThat(status().path("dbSize").asLong()).isLessThan(QUOTA / 4);
       assertThat(overwrite()).isTrue();
+    } finally {
+      node.close();
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void oneDeletionOfAllKeysFreesAFullQuota(boolean compactsItself, @TempDir Path directory)
+      throws Exception {
+    String settings = "synod.storage.quota = 1 MiB, synod.history.compact-when-full = ";
+    node = new OneNode(directory, settings + compactsItself);
+    try {
+      int key = 1000;
+      while (post("kv/txn", "{'success':[" + PUT.formatted(key) + "]}").statusCode() == 200) {
+        key++;
+      }
+      post("kv/deleterange", "{'key':'AA==','range_end':'AA=='}");
+      long revision = status().at("/header/revision").asLong();
+      if (!compactsItself) {
+        post("kv/compaction", "{'physical':true,'revision':" + revision + "}");
+      }
+
+      TestCluster.await(() -> status().path("dbSize").asLong() < QUOTA / 4, "the space is free");
+      assertThat(post("kv/range", "{'key':'AA==','revision':" + revision + "}").statusCode())
+          .isEqualTo(200);
+      TestCluster.await(this::overwrite, "puts resume");
     } finally {
       node.close();
     }
