@@ -95,7 +95,13 @@ class UsersHttpTest {
     enableUsers();
     assertThat(routes()).hasSizeGreaterThan(40);
     for (String route : routes().keySet()) {
-      if (route.matches("(GET|HEAD) /(|page/.|health/.*|v1/health|metrics|openapi.json)")) {
+      if (route.endsWith(" /v1/health")) {
+        assertThat(status(route))
+            .as("public, but this fixture has no members to poll")
+            .isEqualTo(503);
+        continue;
+      }
+      if (route.matches("(GET|HEAD) /(|page/.|health/.*|metrics|openapi.json)")) {
         assertThat(status(route)).as(route).isIn(200, 404);
         continue;
       }

@@ -194,7 +194,7 @@ class OneNodeStoreTest {
         ConfigReader.read(
             ConfigFactory.parseString(added.out()).withFallback(ConfigFiles.DEFAULT.load()), "n2");
     assertThat(n2.fingerprint()).isEqualTo(node.services().config().fingerprint());
-    assertThat(n2.quorums().acceptors()).containsExactly("n1");
+    assertThat(n2.quorums().acceptors()).containsExactly("n1", "n2");
     // Each new node can start with the other new node's cluster file and become a voter later.
     String forN3 = run("member", "add", "n3", "--host", "127.0.0.4").out();
     assertThat(

@@ -44,6 +44,9 @@ public final class FakeNode {
         exchange -> answer(exchange, idle ? 503 : 200, "{\"detail\": \"no leader is known\"}"));
     server.createContext("/v1/sessions/", FakeNode::write);
     server.createContext("/v1/status", exchange -> answer(exchange, 200, status(name)));
+    server.createContext(
+        "/v1/health",
+        exchange -> answer(exchange, 200, "{\"acceptors\": 3, \"quorum\": 2, \"members\": []}"));
     server.start();
   }
 

@@ -19,6 +19,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Objects;
 import java.util.zip.GZIPInputStream;
 import synod.model.internal.RequestLimits;
 import synod.server.net.Exchange;
@@ -116,7 +117,9 @@ public final class GrpcFormat implements Format {
       return (Q) DiscardUnknownFieldsParser.wrap(example.getParserForType()).parseFrom(bytes);
     } catch (IOException e) {
       throw new EtcdError(
-          EtcdError.Code.INTERNAL, "grpc: the request is malformed: " + e.getMessage());
+          EtcdError.Code.INTERNAL,
+          "grpc: the request is malformed: "
+              + Objects.requireNonNullElse(e.getMessage(), "it ends too early"));
     }
   }
 
