@@ -12,6 +12,7 @@ import synod.bytes.ByteWriter;
  * @param from the sender's name
  * @param to the intended receiver's name, since another process may have taken over the address
  * @param incarnation identifies the sender's process; positive
+ * @param cluster the ID of the sender's cluster; empty if it has none
  * @param applicant the sender's address if it asks to become a member; null otherwise
  */
 record Hello(
@@ -19,6 +20,7 @@ record Hello(
     String from,
     String to,
     long incarnation,
+    String cluster,
     PeerChannels.@Nullable Peer applicant) {
   /** Incremented for incompatible changes to the wire format. */
   static final int VERSION = 6;
@@ -31,6 +33,7 @@ record Hello(
         .string(from)
         .string(to)
         .varint(incarnation)
+        .string(cluster)
         .optional(applicant, (out, peer) -> out.string(peer.host()).varint(peer.port()))
         .toBytes();
   }
@@ -42,6 +45,7 @@ record Hello(
         from.string(),
         from.string(),
         from.varint(),
+        from.string(),
         from.optional(in -> new PeerChannels.Peer(in.string(), in.intVarint(), false)));
   }
 }

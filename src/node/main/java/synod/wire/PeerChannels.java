@@ -91,6 +91,9 @@ public final class PeerChannels {
      */
     void refused(String from, String reason);
 
+    /** Reports that a node of another or unknown cluster takes this node for one of its members. */
+    void claimedBy(String peer);
+
     /** Reports that a new process has replaced a peer that never closed its connections. */
     void vanished(String peer);
   }
@@ -281,7 +284,13 @@ public final class PeerChannels {
   }
 
   Hello hello(String to) {
-    return new Hello(fingerprint, self, to, incarnation, local.applies() ? local.address() : null);
+    return new Hello(
+        fingerprint,
+        self,
+        to,
+        incarnation,
+        local.clusterId(),
+        local.applies() ? local.address() : null);
   }
 
   /**
@@ -290,6 +299,19 @@ public final class PeerChannels {
   Optional<String> refusal(Hello hello) {
     if (!hello.to().equals(self)) {
       return Optional.of("this is " + self + ", not " + hello.to());
+    } else if (!hello.cluster().isEmpty()
+        && !local.clusterId().isEmpty()
+        && !hello.cluster().equals(local.clusterId())) {
+      local.claimedBy(hello.from());
+      return Optional.of(
+          hello.from()
+              + " belongs to the cluster "
+              + hello.cluster()
+              + ", but "
+              + self
+              + " to the cluster "
+              + local.clusterId()
+              + ". Check the addresses and data directories of both. A node whose cluster was replaced needs an empty data directory");
     } else if (applicants.containsKey(hello.from())) {
       return Optional.of("another process has connected under the name " + hello.from());
     } else if (!known.containsKey(hello.from())
@@ -297,6 +319,9 @@ public final class PeerChannels {
             || hello.from().equals(self)
             || local.clusterId().isEmpty()
             || applicants.size() >= MAX_APPLICANTS)) {
+      if (!hello.cluster().isEmpty() && hello.fingerprint().equals(fingerprint)) {
+        local.claimedBy(hello.from());
+      }
       return Optional.of("no node named " + hello.from() + " is known to " + self);
     } else if (!hello.fingerprint().equals(fingerprint)) {
       return Optional.of(

@@ -176,6 +176,29 @@ class SelfRepairClusterTest {
     }
   }
 
+  @Tag("slow")
+  @Test
+  void aNodeWithTheDirectoryOfAnotherClusterIsNotReady() throws Exception {
+    try (TestCluster cluster = new TestCluster(directory, 3, "")) {
+      Path foreign = directory.resolve("foreign");
+      cluster.listOnly("n1", 1);
+      startUntilReady(cluster, "n1");
+      cluster.stop("n1");
+      Files.move(cluster.dataDirectory("n1"), foreign);
+      cluster.listOnly("n1", 3);
+      cluster.startAll().stop("n1");
+      TestCluster.delete(cluster.dataDirectory("n1"));
+      Files.move(foreign, cluster.dataDirectory("n1"));
+
+      cluster.start("n1");
+
+      TestCluster.await(
+          () -> String.valueOf(NotReady.reason(cluster.status("n1"))).contains("another cluster"),
+          "n1 names the conflict");
+      put(cluster, "n2", "a");
+    }
+  }
+
   private static void damage(TestCluster cluster, Path file) throws Exception {
     cluster.stop("n3");
     Files.writeString(file, "damage");

@@ -144,6 +144,7 @@ class PeerChannelsTest {
     TestPeer unknown = peer("c");
     unknown.connectTo("b", b.port);
     await(() -> b.refusals.contains("no node named c is known to b"));
+    assertThat(b.claims).containsExactly("c");
 
     TestPeer applicant = peer("d");
     applicant.applies = true;
@@ -264,7 +265,7 @@ class PeerChannelsTest {
     var bytes = new java.io.ByteArrayOutputStream();
     var out = new java.io.DataOutputStream(bytes);
     List<byte[]> frames = new ArrayList<>();
-    frames.add(new Hello("fingerprint", "a", "b", 1, null).toBytes());
+    frames.add(new Hello("fingerprint", "a", "b", 1, "", null).toBytes());
     frames.add(Frame.of(Frame.CLUSTER, "cluster"));
     for (int slot = 1; slot <= 2; slot++) {
       var to = new synod.bytes.ByteWriter().oneByte(Frame.MESSAGE);

@@ -26,6 +26,7 @@ final class TestPeer implements PeerChannels.Local {
   final List<Message> received = new CopyOnWriteArrayList<>();
   final List<String> refusals = new CopyOnWriteArrayList<>();
   final List<String> vanished = new CopyOnWriteArrayList<>();
+  final Set<String> claims = ConcurrentHashMap.newKeySet();
   final Set<String> down = ConcurrentHashMap.newKeySet();
 
   /** The names of the actors for which messages have arrived. */
@@ -107,6 +108,11 @@ final class TestPeer implements PeerChannels.Local {
   @Override
   public void refused(String from, String reason) {
     refusals.add(reason);
+  }
+
+  @Override
+  public void claimedBy(String peer) {
+    claims.add(peer);
   }
 
   @Override

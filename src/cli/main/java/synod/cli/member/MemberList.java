@@ -65,7 +65,7 @@ public record MemberList(ObjectNode json) {
     List<String> acceptors =
         all().stream().filter(MemberEntry::hasVote).map(MemberEntry::name).toList();
     return """
-      # For %s, which joins a running cluster.
+      # The members of a running cluster, as listed for %s.
       synod.cluster {
         name = %s
 

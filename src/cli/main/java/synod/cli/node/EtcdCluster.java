@@ -98,7 +98,9 @@ final class EtcdCluster {
       return kept(settings);
     }
     Config formed = formed(settings);
-    if (!isRunning || Files.exists(data.resolve(name)) || new EtcdData(data).isRestored()) {
+    if (Files.exists(data.resolve(name))
+        || new EtcdData(data).isRestored()
+        || !(isRunning || wasAddedAgain(formed))) {
       return formed;
     }
     return config(settings, true, find(formed).members());
@@ -211,8 +213,7 @@ final class EtcdCluster {
   private Introduction find(Config formed) {
     NodeConfig config = ConfigReader.read(formed, name);
     String own = Hosts.withPort(config.self().host(), config.self().akkaPort());
-    List<NodeConfig.Node> peers =
-        config.nodes().stream().filter(peer -> !address(peer).equals(own)).toList();
+    List<NodeConfig.Node> peers = peers(config);
     List<String> others = peers.stream().map(EtcdCluster::address).toList();
     Predicate<Introduction> listsSelf = answer -> memberAt(own, answer).isPresent();
     List<Introduction> answers = RunningCluster.ask(config, peers, all -> !all.isEmpty(), TIMEOUT);
@@ -244,6 +245,25 @@ final class EtcdCluster {
                             + members.get(name)));
     node = self.name();
     return running;
+  }
+
+  /**
+   * Whether a running cluster knows this node's address under another name, because etcdctl has
+   * removed and added the member. The flags may still be those of the first start.
+   */
+  private boolean wasAddedAgain(Config formed) {
+    if (members.size() == 1) {
+      return false;
+    }
+    NodeConfig config = ConfigReader.read(formed, name);
+    return RunningCluster.ask(config, peers(config), any -> true, Duration.ZERO).stream()
+        .flatMap(answer -> memberAt(address(config.self()), answer).stream())
+        .anyMatch(member -> !member.name().equals(name));
+  }
+
+  private static List<NodeConfig.Node> peers(NodeConfig config) {
+    String own = address(config.self());
+    return config.nodes().stream().filter(peer -> !address(peer).equals(own)).toList();
   }
 
   private static String address(NodeConfig.Node node) {

@@ -134,7 +134,7 @@ final class Applications {
                   + String.join(", ", answer.acceptors());
           case OTHER_PROCESS ->
               "another process answers under the name " + name + ". Stop one of the two";
-          case NO_QUORUM -> "too few of the other acceptors answer. Start them";
+          case NO_QUORUM -> "too few of the other acceptors have answered so far";
         });
   }
 

@@ -251,7 +251,8 @@ public final class FormationActor extends AbstractBehavior<FormationActor.Comman
 
   private Behavior<Command> onAskAgain() {
     proceed();
-    participation.waitingFor(formation.waitingFor());
+    String claim = participation.conflict();
+    participation.waitingFor(claim.isEmpty() ? formation.waitingFor() : claim);
     boolean isDecided = isDecided();
     if (!isDecided && ++rounds % ROUNDS_UNTIL_NOTICE == 0) {
       logWaiting();
@@ -341,7 +342,9 @@ public final class FormationActor extends AbstractBehavior<FormationActor.Comman
       return Optional.of(
           formation.self().as(Standing.MEMBER)); // the node was admitted with its current disk
     }
-    return formation.next(() -> ClusterId.draw(node.wallMillis(), node.random()));
+    return formation
+        .next(() -> ClusterId.draw(node.wallMillis(), node.random()))
+        .filter(step -> step.standing() != Standing.FORMING || participation.conflict().isEmpty());
   }
 
   // Marks on this acceptor's disk

@@ -199,6 +199,11 @@ public final class ChannelTransport implements PeerTransport, PeerChannels.Local
   }
 
   @Override
+  public void claimedBy(String peer) {
+    participation.claimedBy(peer);
+  }
+
+  @Override
   public void vanished(String peer) {
     if (system != null) {
       AkkaRemoting.reconnect(system);

@@ -2,9 +2,11 @@ package synod.node.runtime;
 
 import static java.util.Objects.requireNonNull;
 
+import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 import synod.node.config.Members;
 import synod.node.message.RoleMessage;
 import synod.node.status.InCluster;
@@ -21,6 +23,12 @@ import synod.store.Epoch;
  * learner updates the members and the formation actor updates everything else. Any thread may read.
  */
 public final class Participation {
+  /** How long a {@link Claim} counts. A refused peer connects again several times meanwhile. */
+  private static final Duration CLAIM_LASTS = Duration.ofSeconds(5);
+
+  /** A node of another cluster has connected to this node at the given time. */
+  private record Claim(String peer, long at) {}
+
   private final NodeContext node;
   private final LocalRoles roles;
   private volatile Formation.Report standing;
@@ -36,6 +44,7 @@ public final class Participation {
   private volatile Runnable onMembersChanged = () -> {};
   private volatile String waitingFor = "";
   private volatile String obstacle = "";
+  private volatile @Nullable Claim claim;
   private volatile boolean diskConfirmed;
 
   /** Reads this node's membership status and the cluster's members from storage. Blocks. */
@@ -199,7 +208,10 @@ public final class Participation {
 
   /** Returns why this node does not vote although it should; empty if there is no such reason. */
   private String whyNoVote() {
-    if (isVoter()) {
+    String conflict = conflict();
+    if (!conflict.isEmpty()) {
+      return conflict;
+    } else if (isVoter()) {
       return diskConfirmed
           ? ""
           : "this acceptor waits to hear from more of the others whether its disk is up to date";
@@ -216,6 +228,35 @@ public final class Participation {
   public void obstacle(String reason) {
     obstacle = reason;
     showMembership();
+  }
+
+  /** Records that a node of another cluster has connected to this node. */
+  public void claimedBy(String peer) {
+    claim = new Claim(peer, node.now());
+  }
+
+  /**
+   * Returns the evidence that this node belongs to another cluster than the one that it would form
+   * or has formed; empty if there is none. A formed cluster gives way only if it is a minority of
+   * its own configuration, so that a stray node cannot make a real cluster unready.
+   */
+  public String conflict() {
+    Claim latest = claim;
+    if (latest == null || node.now() - latest.at > CLAIM_LASTS.toNanos()) {
+      return "";
+    }
+    String fact =
+        latest.peer + " belongs to a running cluster that has this node as a member, but ";
+    if (standing.standing() == Standing.UNFORMED && standing.restoredFrom().isEmpty()) {
+      return fact
+          + "this node's configuration does not list it. Restart this node with a list of all members";
+    }
+    boolean isMinority =
+        2 * members.quorums().size() < node.config().quorums().size()
+            && members.strangers().stream().anyMatch(other -> other.name().equals(latest.peer));
+    return standing.standing().isFormed() && isMinority
+        ? fact + "the data directory belongs to another cluster. Check its path, or empty it"
+        : "";
   }
 
   /** Shows in the status what this node needs to form or find its cluster. */

@@ -33,7 +33,7 @@ final class HealthChecks {
           "quorum",
           null,
           lost + " of " + acceptors + " acceptors have lost their disks, too many for a repair.",
-          "Bring a disk back, or see \"A lost majority\" in docs/operations.md.");
+          "Bring a disk back, or see \"Recover from the loss of a majority\" in docs/operations.md.");
     } else if (voting < quorum) {
       return new Finding(
           "quorum",

@@ -92,10 +92,11 @@ class ClusterHealthTest {
     reports.put("n4", reports.get("n5"));
     NodeCondition starting = with(new Service(false, false, false, "", "this node is starting"));
     reports.put("n3", new Report("d", 0, 0, true, false, 0, starting));
-    assertThat(health().findings().get(0).action()).doesNotContain("A lost majority");
+    assertThat(health().findings().get(0).action())
+        .doesNotContain("Recover from the loss of a majority");
 
     reports.put("n3", reports.get("n5"));
-    assertThat(health().findings().get(0).action()).contains("A lost majority");
+    assertThat(health().findings().get(0).action()).contains("Recover from the loss of a majority");
   }
 
   @Test

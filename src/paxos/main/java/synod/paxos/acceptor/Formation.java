@@ -239,8 +239,7 @@ public final class Formation {
     if (!unheard.isEmpty()) {
       return text(
           "waiting for %1$s. A new cluster needs all of its initial members, not only a majority."
-              + " Start %1$s; or, if the cluster has never run, restart without %1$s in the list of"
-              + " members, and add members later",
+              + " Start %1$s; docs/operations.md says what to do if that is impossible",
           unheard);
     }
     if (!node.equals(acceptors.first())) {
