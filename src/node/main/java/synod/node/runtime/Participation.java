@@ -58,7 +58,7 @@ public final class Participation {
         new Formation.Report(
             stored.standing(), stored.clusterId(), stored.restoredFrom(), founders);
     if (stored.clusterId() != null && !stored.equals(standing)) {
-      node.storage().advance(standing); // Version 0.9 did not store the founders.
+      node.storage().advance(standing); // Earlier builds did not store the founders.
     }
     epoch = Epoch.load(node.storage().state());
     members = Members.of(epoch, node.config(), Quorums.decode(founders), standing.clusterId());
