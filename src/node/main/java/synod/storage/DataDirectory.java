@@ -70,7 +70,7 @@ public final class DataDirectory implements AutoCloseable {
       return;
     }
     try {
-      DurableFiles.createDirectory(parent);
+      DurableFiles.createSharedDirectory(parent);
     } catch (IOException e) {
       throw new StorageRefusedException(
           "synod.data-directory: " + parent + " can't be made: " + e, e);

@@ -9,6 +9,8 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Phaser;
 import java.util.function.UnaryOperator;
 import org.assertj.core.api.AbstractThrowableAssert;
 import org.junit.jupiter.api.BeforeEach;
@@ -72,6 +74,29 @@ class DataDirectoryTest {
       assertThatThrownBy(() -> directory.identity().advance(Standing.MEMBER, "c1", "n1/1/1"))
           .hasMessageContaining("the founders are n1,n2/2/2");
     }
+  }
+
+  @Test
+  void nodesThatStartTogetherMayAllCreateTheirSharedParent(@TempDir Path root) {
+    int rounds = 200;
+    Phaser together = new Phaser(2);
+    Runnable node =
+        () -> {
+          try {
+            for (int round = 0; round < rounds; round++) {
+              together.arriveAndAwaitAdvance();
+              DataDirectory.makeParent(root.resolve(round + "/node"));
+            }
+          } finally {
+            together.arriveAndDeregister();
+          }
+        };
+
+    CompletableFuture<Void> other = CompletableFuture.runAsync(node);
+    node.run();
+    other.join();
+
+    assertThat(root.toFile().list()).hasSize(rounds);
   }
 
   @Test

@@ -9,6 +9,7 @@ import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.AccessDeniedException;
+import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
@@ -147,11 +148,23 @@ public final class DurableFiles {
     syncDirectory(parent(directory));
   }
 
+  /** Like {@link #createDirectory}, but another node may create the directory at the same time. */
+  public static void createSharedDirectory(Path directory) throws IOException {
+    try {
+      createDirectory(directory);
+    } catch (FileAlreadyExistsException e) {
+      if (!Files.isDirectory(directory)) {
+        throw e;
+      }
+      syncDirectory(parent(directory)); // The other node may not have synced it yet.
+    }
+  }
+
   /** Durably creates a directory and any missing parents. */
   public static void createDirectories(Path directory) throws IOException {
     if (!Files.isDirectory(directory)) {
       createDirectories(parent(directory));
-      createDirectory(directory);
+      createSharedDirectory(directory);
     }
   }
 
