@@ -30,11 +30,6 @@
       <groupId>org.slf4j</groupId>
       <artifactId>slf4j-api</artifactId>
     </dependency>
-    <!-- It is not nested, so that an application can replace it with the jar for one platform. -->
-    <dependency>
-      <groupId>org.rocksdb</groupId>
-      <artifactId>rocksdbjni</artifactId>
-    </dependency>
     <!-- It is optional because it is nested in the jar, with its dependencies. -->
     <dependency>
       <groupId>${project.groupId}</groupId>
@@ -102,13 +97,33 @@
                 <configuration>
                   <silent>true</silent>
                   <includeScope>runtime</includeScope>
-                  <!-- The node takes these from the application; see the class Launchers. -->
-                  <excludeArtifactIds>synod-client,synod-model,slf4j-api,logback-classic,logback-core,rocksdbjni,jspecify</excludeArtifactIds>
+                  <!-- The node takes the first line from the application, or RocksDB from the next execution; see the class Launchers.
+                       It never loads the other libraries. -->
+                  <excludeArtifactIds>
+                    synod-client,synod-model,slf4j-api,logback-classic,logback-core,rocksdbjni,jspecify,
+                    prometheus-metrics-exposition-formats,akka-cluster-tools_${scala.binary.version},
+                    jackson-module-scala_${scala.binary.version},paranamer,jackson-datatype-jdk8,jackson-datatype-jsr310
+                  </excludeArtifactIds>
                   <outputDirectory>${nested.directory}</outputDirectory>
                   <outputFile>${nested.directory}/libraries.txt</outputFile>
                   <prefix>META-INF/synod</prefix>
                   <fileSeparator>/</fileSeparator>
                   <pathSeparator>,</pathSeparator>
+                </configuration>
+              </execution>
+              <!-- RocksDB's own jar has 84 MB, for 15 platforms. Applications get Linux with glibc and macOS, on x86-64 and arm64. -->
+              <execution>
+                <id>rocksdb</id>
+                <phase>prepare-package</phase>
+                <goals>
+                  <goal>unpack-dependencies</goal>
+                </goals>
+                <configuration>
+                  <silent>true</silent>
+                  <overWriteReleases>true</overWriteReleases>
+                  <includeArtifactIds>rocksdbjni</includeArtifactIds>
+                  <includes>org/**,librocksdbjni-linux64.so,librocksdbjni-linux-aarch64.so,librocksdbjni-osx-*</includes>
+                  <outputDirectory>${nested.directory}/rocksdb</outputDirectory>
                 </configuration>
               </execution>
             </executions>
@@ -131,7 +146,7 @@
                   <!-- The result overwrites the module's jar. -->
                   <appendAssemblyId>false</appendAssemblyId>
                   <attach>false</attach>
-                  <recompressZippedFiles>false</recompressZippedFiles>
+                  <recompressZippedFiles>true</recompressZippedFiles>
                   <archive>
                     <addMavenDescriptor>false</addMavenDescriptor>
                     <manifest>

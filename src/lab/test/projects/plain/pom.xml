@@ -1,5 +1,5 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<!-- ForeignProjectsTest runs this project on the module path and as a shaded jar. It takes RocksDB for one platform. -->
+<!-- ForeignProjectsTest runs this project on the module path and as a shaded jar. Its own RocksDB replaces the bundled copy. -->
 <project xmlns="http://maven.apache.org/POM/4.0.0">
   <modelVersion>4.0.0</modelVersion>
   <groupId>example</groupId>
@@ -16,12 +16,6 @@
       <groupId>synod</groupId>
       <artifactId>synod-embedded</artifactId>
       <version>0.9.0</version>
-      <exclusions>
-        <exclusion>
-          <groupId>org.rocksdb</groupId>
-          <artifactId>rocksdbjni</artifactId>
-        </exclusion>
-      </exclusions>
     </dependency>
     <dependency>
       <groupId>org.rocksdb</groupId>

@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
@@ -17,10 +18,12 @@ public final class Launchers {
   /** The build writes the resource names of the nested jars to this file, separated by commas. */
   private static final String INDEX = "META-INF/synod/libraries.txt";
 
+  /** The directory with RocksDB's classes and its native libraries for the common platforms. */
+  private static final String ROCKSDB = "META-INF/synod/rocksdb/";
+
   /**
    * The packages that the node shares with the application: the client, the model, the logging
-   * libraries and RocksDB. The application may replace the RocksDB jar with a platform-specific
-   * jar.
+   * libraries, and RocksDB if the application has it.
    */
   private static final List<String> SHARED =
       List.of("synod.", "org.slf4j.", "ch.qos.logback.", "org.rocksdb.");
@@ -67,6 +70,17 @@ public final class Launchers {
     }
   }
 
+  /**
+   * The application's RocksDB replaces the bundled copy. This supports further platforms, and keeps
+   * two versions of the native library out of one process.
+   */
+  private static Map<String, String> hosted(ClassLoader application) {
+    String adapters = HOSTED.replace('.', '/');
+    return application.getResource("org/rocksdb/RocksDB.class") == null
+        ? Map.of(adapters, "", "org/rocksdb/", ROCKSDB, "librocksdbjni", ROCKSDB)
+        : Map.of(adapters, "");
+  }
+
   private static ClassLoader loader() {
     ClassLoader application = Launchers.class.getClassLoader();
     try (InputStream index = application.getResourceAsStream(INDEX)) {
@@ -75,7 +89,7 @@ public final class Launchers {
         return application;
       }
       List<String> jars = List.of(new String(index.readAllBytes(), UTF_8).strip().split(","));
-      return NestedJarLoader.open(application, jars, HOSTED, SHARED);
+      return NestedJarLoader.open(application, jars, hosted(application), SHARED);
     } catch (IOException e) {
       throw new UncheckedIOException(
           "the libraries of synod-embedded can't be unpacked into java.io.tmpdir ("

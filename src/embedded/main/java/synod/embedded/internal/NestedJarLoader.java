@@ -41,14 +41,17 @@ final class NestedJarLoader extends ClassLoader {
 
   private final ClassLoader application;
   private final List<Library> libraries;
-  private final String hosted;
+  private final Map<String, String> hosted;
   private final List<String> shared;
 
   /** The jar that last supplied a class of each package. Searching all jars every time is slow. */
   private final Map<String, JarFile> jarOfPackage = new ConcurrentHashMap<>();
 
   private NestedJarLoader(
-      ClassLoader application, List<Library> libraries, String hosted, List<String> shared) {
+      ClassLoader application,
+      List<Library> libraries,
+      Map<String, String> hosted,
+      List<String> shared) {
     super("synod-embedded", getPlatformClassLoader());
     this.application = application;
     this.libraries = libraries;
@@ -58,13 +61,14 @@ final class NestedJarLoader extends ClassLoader {
 
   /**
    * @param jars the resource names of the nested jars
-   * @param hosted the name prefix of the application's classes that this loader defines itself, so
-   *     that they can use the nested jars
+   * @param hosted the path prefixes of the classes and resources that this loader treats as its own
+   *     although they are in no nested jar, each with its directory among the application's
+   *     resources
    * @param shared the name prefixes of the classes that come from the application, unless a nested
    *     jar has them
    */
   static NestedJarLoader open(
-      ClassLoader application, List<String> jars, String hosted, List<String> shared)
+      ClassLoader application, List<String> jars, Map<String, String> hosted, List<String> shared)
       throws IOException {
     List<Library> libraries = new ArrayList<>();
     byte[] buffer = new byte[COPY_BUFFER_BYTES];
@@ -114,11 +118,22 @@ final class NestedJarLoader extends ClassLoader {
   private @Nullable Class<?> defineOwn(String name) throws ClassNotFoundException {
     String file = name.replace('.', '/') + ".class";
     try {
-      byte[] bytes = name.startsWith(hosted) ? readHosted(file) : readNested(file);
+      String resource = hostedResource(file);
+      byte[] bytes = resource != null ? readHosted(resource) : readNested(file);
       return bytes == null ? null : defineClass(name, bytes, 0, bytes.length);
     } catch (IOException e) {
       throw new ClassNotFoundException(name, e);
     }
+  }
+
+  /** Returns the application's resource for a hosted file, or null if the file is not hosted. */
+  private @Nullable String hostedResource(String file) {
+    for (Map.Entry<String, String> entry : hosted.entrySet()) {
+      if (file.startsWith(entry.getKey())) {
+        return entry.getValue() + file;
+      }
+    }
+    return null;
   }
 
   private byte @Nullable [] readHosted(String file) throws IOException {
@@ -165,6 +180,10 @@ final class NestedJarLoader extends ClassLoader {
 
   @Override
   protected @Nullable URL findResource(String name) {
+    String resource = hostedResource(name);
+    if (resource != null) {
+      return application.getResource(resource);
+    }
     Enumeration<URL> all = findResources(name);
     return all.hasMoreElements() ? all.nextElement() : null;
   }

@@ -60,7 +60,7 @@ public final class NativeLibrary {
       if (connection instanceof JarURLConnection jar) {
         RocksDB.loadLibrary(List.of(unpack(jar, directory).toString()));
       } else {
-        RocksDB.loadLibrary();
+        loadWithoutJar(resource);
       }
       loaded = true;
     } catch (IOException e) {
@@ -73,6 +73,19 @@ public final class NativeLibrary {
               + "; if that disk is mounted noexec, set synod.storage.library-directory to a directory on another one ("
               + e.getMessage()
               + ")",
+          e);
+    }
+  }
+
+  /** Lets RocksDB search the system's directories and the rest of the class path. */
+  private static void loadWithoutJar(String resource) {
+    try {
+      RocksDB.loadLibrary();
+    } catch (RuntimeException e) {
+      throw new StorageRefusedException(
+          "RocksDB's library for this platform, "
+              + resource
+              + ", is not available; add the complete jar of org.rocksdb:rocksdbjni, as docs/embedding.md describes",
           e);
     }
   }
