@@ -22,6 +22,15 @@
       <artifactId>synod-spring-boot-starter</artifactId>
       <version>0.9.0</version>
     </dependency>
+    <!-- These two serve only the probes in kubernetes.yaml. -->
+    <dependency>
+      <groupId>org.springframework.boot</groupId>
+      <artifactId>spring-boot-starter-actuator</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.springframework.boot</groupId>
+      <artifactId>spring-boot-starter-web</artifactId>
+    </dependency>
   </dependencies>
 
   <build>

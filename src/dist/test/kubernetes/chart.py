@@ -124,7 +124,7 @@ class Release:
             check(found["count"] == self.written, f"{name} has {found['count']} of {self.written} keys")
 
     def validate(self):
-        step("validating variants of the chart")
+        step("validating variants of the chart, and the Spring example's manifest")
         run("helm", "lint", "--strict", CHART)
         for values in (
             "replicas=1,tls.enabled=false,backup.enabled=true,backup.existingClaim=shared,restore.file=a.db,restore.claim=old",
@@ -133,6 +133,7 @@ class Release:
         ):
             rendered = run("helm", *self.target, "template", "variant", CHART, f"--set={values}")
             self.kubectl("create", "--dry-run=server", "--validate=strict", "--warnings-as-errors", "--filename=-", stdin=rendered)
+        self.kubectl("create", "--dry-run=server", "--validate=strict", "--warnings-as-errors", f"--filename={ROOT}/examples/spring/kubernetes.yaml")
         monitor = run("helm", "template", "synod", CHART, "--set=podMonitor.enabled=true,podMonitor.labels.release=prometheus", "--show-only=templates/pod-monitor.yaml")
         check('release: "prometheus"' in monitor and "port: metrics" in monitor, f"unexpected PodMonitor: {monitor}")
 

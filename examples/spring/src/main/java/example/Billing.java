@@ -1,20 +1,18 @@
 package example;
 
-import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.autoconfigure.SpringBootApplication;
 import org.springframework.scheduling.annotation.EnableScheduling;
 import org.springframework.scheduling.annotation.Scheduled;
-import synod.spring.SynodLeadership;
+import synod.spring.LeaderOnly;
 
 @SpringBootApplication
 @EnableScheduling
 public class Billing {
-  @Autowired SynodLeadership leadership;
-
+  @LeaderOnly
   @Scheduled(fixedRate = 250)
-  void bill() {
-    leadership.current().ifPresent(term -> System.out.println("billing, token " + term.token()));
+  void bill(long fencingToken) {
+    System.out.println("billing, token " + fencingToken);
   }
 
   public static void main(String[] arguments) {

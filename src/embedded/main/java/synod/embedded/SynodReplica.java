@@ -63,9 +63,7 @@ public final class SynodReplica implements AutoCloseable {
 
   /** Returns the current state without blocking. */
   public ReplicaStatus status() {
-    NodeHandle.State state = node.state();
-    return new ReplicaStatus(
-        state.ready(), state.leader(), state.revision(), state.notReady(), state.failure());
+    return new ReplicaStatus(node.state());
   }
 
   /**
@@ -134,8 +132,8 @@ public final class SynodReplica implements AutoCloseable {
 
     /**
      * Adds a voting member of the cluster. All members, including this replica, must be listed in
-     * the same order everywhere. If no members are given here or in the settings, the replica forms
-     * a cluster of its own on free loopback ports.
+     * the same order everywhere. Without members and without a settings file, the replica forms a
+     * cluster of its own on free loopback ports.
      *
      * @param host the address at which the other members reach it. Any address other than loopback
      *     requires the settings under {@code synod.security}
@@ -165,7 +163,8 @@ public final class SynodReplica implements AutoCloseable {
 
     /**
      * Reads the settings under {@code synod} from a file in the format of Synod's {@code
-     * application.conf}. The other methods of this builder take precedence over the file.
+     * application.conf}. The other methods of this builder take precedence over the file. Unless
+     * the builder lists the members, the file must define {@code synod.cluster.nodes}.
      */
     public Builder settingsFile(Path file) {
       this.file = requireNonNull(file, "file");

@@ -35,7 +35,7 @@ class SynodReplicaTest {
         assertThatThrownBy(builder()::start).isInstanceOf(ReplicaStartException.class);
       }
       assertThat(replica.whenStopped()).isCompleted();
-      assertThat(replica.status().notReady()).contains("the replica has stopped");
+      assertThat(replica.status().notReadyReason()).contains("the replica has stopped");
       assertThat(replica.status().failure()).as("closing is no failure").isEmpty();
       assertThat(replica.awaitReady(Duration.ofDays(1))).isFalse();
     }
@@ -51,7 +51,7 @@ class SynodReplicaTest {
             .start()) {
       assertThat(replica.awaitReady(Duration.ofMillis(100))).isFalse();
       assertThat(replica.status().leader()).isEmpty();
-      assertThat(replica.status().notReady().orElseThrow()).contains("has not formed");
+      assertThat(replica.status().notReadyReason().orElseThrow()).contains("has not formed");
       assertThat(replica.status().failure()).isEmpty();
     }
   }
@@ -77,7 +77,11 @@ class SynodReplicaTest {
   void invalidSettingsAreNamed() throws Exception {
     Path file = Files.writeString(directory.resolve("synod.conf"), "synod.limits.haep = 1 GiB");
 
-    assertInvalid(builder().settingsFile(file), "synod.conf", "synod.limits.haep");
+    assertInvalid(builder().settingsFile(file), "synod.conf does not define synod.cluster.nodes");
+    assertInvalid(
+        builder().member("n1", "127.0.0.1", 1, 2).settingsFile(file),
+        "synod.conf",
+        "synod.limits.haep");
     assertInvalid(builder().settingsFile(directory.resolve("none.conf")), "none.conf");
     assertInvalid(builder().setting("synod.timing.drain-time", "soon"), "synod.timing.drain-time");
     assertInvalid(SynodReplica.builder("n1"), "dataDirectory");

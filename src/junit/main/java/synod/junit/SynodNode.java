@@ -36,6 +36,7 @@ public final class SynodNode {
     this.all = all;
   }
 
+  /** Returns the member's name: {@code n1}, {@code n2} and so on. */
   public String name() {
     return spec.name();
   }
@@ -82,8 +83,12 @@ public final class SynodNode {
    *
    * @param each the delay per message. If a leader is delayed by about 100 ms or more, its peers
    *     consider it dead
+   * @throws IllegalArgumentException if the delay is negative
    */
   public void slowDown(Duration each) {
+    if (each.isNegative()) {
+      throw new IllegalArgumentException("the delay must not be negative, but is " + each);
+    }
     delay = each;
   }
 

@@ -156,6 +156,8 @@ class SynodExtensionTest {
         synod.nodes().stream().filter(node -> node != synod.leader()).findFirst().orElseThrow();
     try (Client etcd = etcd(List.of(slow.endpoint()))) {
       done(etcd.getKVClient().get(KEY));
+      assertThatThrownBy(() -> slow.slowDown(Duration.ofMillis(-1)))
+          .hasMessageContaining("negative");
       slow.slowDown(Duration.ofMillis(60));
       long begun = System.nanoTime();
 

@@ -13,6 +13,7 @@ import synod.client.SynodClient;
 import synod.client.WriteOptions;
 import synod.client.WriteResult;
 import synod.model.KeyValue;
+import synod.spring.key.KeyNames;
 
 /**
  * A ShedLock lock provider backed by Synod. A lock is one key whose value is the time at which the

@@ -9,6 +9,7 @@ import java.util.concurrent.locks.Lock;
 import org.springframework.integration.support.locks.LockRegistry;
 import synod.client.SynodClient;
 import synod.client.recipe.SynodLock;
+import synod.spring.key.KeyNames;
 
 /**
  * A Spring Integration {@link LockRegistry} backed by Synod. Its locks behave like {@link

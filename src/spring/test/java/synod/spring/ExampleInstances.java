@@ -55,6 +55,7 @@ final class ExampleInstances implements AutoCloseable {
     command.addAll(List.of("-XX:+UnlockDiagnosticVMOptions", "-XX:-BytecodeVerificationRemote"));
     command.addAll(List.of("-Xmx256m", "-jar", "target/billing-1.jar"));
     command.add("--synod.replica.name=" + name);
+    command.add("--spring.main.web-application-type=none");
     command.add("--synod.election.ttl=" + TTL);
     command.add("--logging.pattern.console=" + name + " %d{yyyy-MM-dd'T'HH:mm:ss.SSSX,UTC} %m%n");
     for (String member : NAMES) {

@@ -2,17 +2,23 @@ package synod.spring;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipFile;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import synod.client.SynodClient;
+import synod.client.recipe.Ownership;
+import synod.client.recipe.SynodLock;
 import synod.spring.ExampleInstances.Term;
 import synod.testkit.ForeignBuild;
 
@@ -39,7 +45,108 @@ class SpringExampleTest {
   @Test
   @Tag("long")
   void theJobRunsOnExactlyOneInstanceThroughFaults() throws Exception {
-    runThroughFaults(buildExample(BOOT_4));
+    Path project = buildExample(BOOT_4);
+    assertSmallAndPortable(project);
+    assertThat(
+            failedStart(project, "-Dspring.config.name=missing", "-Dsynod.election.name=billing"))
+        .contains("No Synod cluster is configured", "synod.replica.members.n1=");
+    assertThat(
+            failedStart(
+                project,
+                "-Dspring.config.name=missing",
+                "-Dsynod.election.name=billing",
+                "-Dsynod.development-node=true",
+                "-Dos.arch=s390x"))
+        .contains("org.rocksdb:rocksdbjni");
+    runThroughFaults(project);
+  }
+
+  private static void assertSmallAndPortable(Path project) throws Exception {
+    try (ZipFile jar = new ZipFile(project.resolve("target/billing-1.jar").toFile())) {
+      List<? extends ZipEntry> added =
+          jar.stream()
+              .filter(entry -> entry.getName().matches(".*/(synod-|rocksdb).*jar"))
+              .toList();
+      assertThat(added.stream().mapToLong(ZipEntry::getSize).sum()).isLessThan(60_000_000);
+      ZipEntry embedded =
+          added.stream()
+              .filter(entry -> entry.getName().contains("embedded"))
+              .findAny()
+              .orElseThrow();
+      Path copy = project.resolve("embedded.jar");
+      Files.copy(jar.getInputStream(embedded), copy);
+      try (ZipFile nested = new ZipFile(copy.toFile())) {
+        assertThat(
+                List.of("linux64.so", "linux-aarch64.so", "osx-arm64.jnilib", "osx-x86_64.jnilib"))
+            .allMatch(
+                name -> nested.getEntry("META-INF/synod/rocksdb/librocksdbjni-" + name) != null);
+      }
+    }
+  }
+
+  /** Returns the output of a start that must fail with an analysis instead of a stack trace. */
+  private static String failedStart(Path project, String... options) throws Exception {
+    List<String> command = new ArrayList<>(List.of(ForeignBuild.java(), ForeignBuild.SHORT_LIVED));
+    command.addAll(List.of(options));
+    command.addAll(
+        List.of("-jar", "target/billing-1.jar", "--spring.main.web-application-type=none"));
+    Path log = project.resolve("failed.log");
+    Process process =
+        new ProcessBuilder(command)
+            .directory(project.toFile())
+            .redirectErrorStream(true)
+            .redirectOutput(log.toFile())
+            .start();
+    try {
+      assertThat(process.onExit()).succeedsWithin(Duration.ofMinutes(2));
+      assertThat(log).content().contains("APPLICATION FAILED TO START").doesNotContain("\tat ");
+      return Files.readString(log);
+    } finally {
+      process.destroyForcibly();
+    }
+  }
+
+  @Test
+  void theStatefulSetLetsThePodsFindEachOtherBeforeTheyAreReady() throws Exception {
+    JsonNode service = ExamplePods.manifest("Service");
+    JsonNode set = ExamplePods.manifest("StatefulSet").get("spec");
+
+    assertThat(set.get("serviceName")).isEqualTo(service.at("/metadata/name"));
+    assertThat(set.at("/template/metadata/labels")).isEqualTo(service.at("/spec/selector"));
+    assertThat(set.get("podManagementPolicy").asText()).isEqualTo("Parallel");
+    assertThat(service.at("/spec/publishNotReadyAddresses").asBoolean()).isTrue();
+    assertThat(set.at("/template/spec/containers/0/args"))
+        .filteredOn(argument -> argument.asText().contains("replica.members"))
+        .hasSize(set.get("replicas").asInt());
+  }
+
+  @Test
+  @Tag("nightly")
+  @Timeout(1200)
+  void podsWithoutDisksSurviveRollingUpdatesAndGrowWhileALockIsHeld() throws Exception {
+    try (ExamplePods pods = new ExamplePods(buildExample(BOOT_4));
+        SynodClient client = SynodClient.connect(pods.clientSettings())) {
+      for (int pod = 0; pod < 3; pod++) {
+        pods.start(pod, 3);
+      }
+      pods.awaitReady(0, 1, 2);
+      try (Ownership lock = new SynodLock(client, "migration").acquire()) {
+        pods.roll(3, 3);
+        pods.start(3, 5);
+        pods.start(4, 5);
+        pods.awaitReady(3, 4);
+        pods.roll(3, 5);
+        // The remaining pods are a quorum only if both new members vote.
+        pods.stop(0);
+        pods.stop(1);
+
+        assertThat(new SynodLock(client, "migration").tryLock()).isFalse();
+        assertThat(client.get(lock.key()).await().entry().orElseThrow().createRevision())
+            .isEqualTo(lock.token());
+        assertThat(lock.isHeld()).isTrue();
+        assertThat(ExampleInstances.runs(pods.log())).isNotEmpty().isSorted();
+      }
+    }
   }
 
   @Test

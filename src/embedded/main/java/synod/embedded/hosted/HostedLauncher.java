@@ -68,6 +68,11 @@ public final class HostedLauncher implements ReplicaLauncher {
           "a replica needs a directory for its data: call dataDirectory, or set synod.data-directory");
     }
     if (!config.hasPath("synod.cluster.nodes")) {
+      if (file != null) {
+        // Otherwise, an incomplete file would silently give every instance a cluster of its own.
+        throw new IllegalArgumentException(
+            "no members are listed, and " + file + " does not define synod.cluster.nodes");
+      }
       config = config.withFallback(cluster(List.of(localMember(spec.name()))));
     }
     return config.withFallback(

@@ -20,7 +20,7 @@ class HealthConfiguration {
   @Bean
   StoreHealth synodStoreHealth(
       SynodClient client, SynodProperties properties, ObjectProvider<StoreHealth.Details> details) {
-    return new StoreHealth(client, properties.keyPrefix() + "health", details.stream().toList());
+    return new StoreHealth(client, properties.healthKey(), details.stream().toList());
   }
 
   /** The indicator for Boot 3. */

@@ -20,23 +20,27 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.availability.ApplicationAvailability;
 import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.context.ApplicationContext;
 import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Condition;
 import org.springframework.context.annotation.ConditionContext;
 import org.springframework.context.annotation.Conditional;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Fallback;
 import org.springframework.context.annotation.Lazy;
 import org.springframework.core.type.AnnotatedTypeMetadata;
 import org.springframework.util.FileSystemUtils;
 import synod.client.SynodClient;
+import synod.embedded.ReplicaStartException;
 import synod.embedded.ReplicaStatus;
 import synod.embedded.SynodReplica;
+import synod.spring.diagnostics.StartupException;
 
 /** Embeds a replica, unless the application connects to a cluster or provides its own client. */
 @Configuration(proxyBeanMethods = false)
 @ConditionalOnClass(SynodReplica.class)
-@ConditionalOnMissingBean(SynodClient.class)
+@ConditionalOnMissingBean(name = SynodAutoConfiguration.CLIENT)
 @Conditional(ReplicaConfiguration.WithoutEndpoints.class)
 class ReplicaConfiguration {
   private static final Logger LOG = LoggerFactory.getLogger(ReplicaConfiguration.class);
@@ -76,21 +80,36 @@ class ReplicaConfiguration {
    * start the next instance until this instance has started.
    */
   @Bean
-  SynodReplica synodReplica(SynodProperties properties, Directory directory)
+  SynodReplica synodReplica(
+      SynodProperties properties, Directory directory, ApplicationContext context)
       throws InterruptedException {
     SynodProperties.Replica settings = properties.replica();
-    SynodReplica replica = builder(settings).dataDirectory(directory.path()).start();
-    if (settings.isAlone()) {
-      LOG.warn(
-          "Synod runs as a single development node, so locks and leadership are NOT shared with"
-              + " other instances. In production, set synod.client.endpoints or"
-              + " synod.replica.members");
-      awaitReady(replica);
+    if (!settings.isAlone()) {
+      return start(settings, directory);
     }
+    LOG.warn(
+        "Synod runs as a private development node, because {}. Locks and leadership are NOT shared with other instances",
+        DevelopmentNode.reason(properties, context));
+    SynodReplica replica = start(settings, directory);
+    awaitReady(replica);
     return replica;
   }
 
-  @Bean
+  private static SynodReplica start(SynodProperties.Replica settings, Directory directory) {
+    try {
+      return builder(settings).dataDirectory(directory.path()).start();
+    } catch (IllegalArgumentException | ReplicaStartException e) {
+      throw new StartupException(
+          "The embedded Synod replica cannot start: " + e.getMessage(),
+          """
+          Correct this problem, or the synod.replica properties. Hosts and ports are set in synod.replica.members,
+          and a node's setting synod.NAME is the property synod.replica.settings.NAME.""",
+          e);
+    }
+  }
+
+  @Bean(SynodAutoConfiguration.CLIENT)
+  @Fallback
   SynodClient synodReplicaClient(SynodReplica replica) {
     return replica.client();
   }
@@ -100,10 +119,13 @@ class ReplicaConfiguration {
     return () -> {
       ReplicaStatus status = replica.status();
       Map<String, Object> details = new TreeMap<>();
-      details.put("replicaReady", status.ready());
+      details.put("replicaReady", status.isReady());
       details.put("clusterLeader", status.leader().orElse(""));
       // A replica without its vote serves reads, but the next instance must not be restarted yet.
-      status.failure().or(status::notReady).ifPresent(why -> details.put(StoreHealth.ERROR, why));
+      status
+          .failure()
+          .or(status::notReadyReason)
+          .ifPresent(why -> details.put(StoreHealth.ERROR, why));
       return details;
     };
   }
@@ -172,7 +194,7 @@ class ReplicaConfiguration {
     @Bean
     MeterBinder synodReplicaMetrics(SynodReplica replica) {
       return registry -> {
-        Gauge.builder("synod.replica.ready", () -> replica.status().ready() ? 1 : 0)
+        Gauge.builder("synod.replica.ready", () -> replica.status().isReady() ? 1 : 0)
             .description("1 while the embedded replica can serve requests, otherwise 0")
             .register(registry);
         Gauge.builder("synod.replica.revision", () -> replica.status().revision())

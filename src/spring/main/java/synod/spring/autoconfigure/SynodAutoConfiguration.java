@@ -8,11 +8,15 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.boot.ssl.SslBundles;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Fallback;
 import org.springframework.context.annotation.Import;
+import org.springframework.context.annotation.Lazy;
 import synod.client.SynodClient;
-import synod.client.config.ClientSettings;
 import synod.client.recipe.LeaderElection;
 import synod.spring.SynodLeadership;
+import synod.spring.diagnostics.StartupException;
+import synod.spring.leader.Candidate;
+import synod.spring.leader.LeaderOnlySupport;
 
 /**
  * Creates the client and the election, and imports the optional configurations. The beans'
@@ -29,28 +33,30 @@ import synod.spring.SynodLeadership;
   MetricsConfiguration.class
 })
 public class SynodAutoConfiguration {
+  /**
+   * The name of the starter's client. An application's bean with this name replaces it. A bean with
+   * another name takes precedence over it, and can therefore decorate it.
+   */
+  static final String CLIENT = "synodClient";
+
   /** Connects to a cluster, unless the application or an embedded replica provides the client. */
-  @Bean
-  @ConditionalOnMissingBean
+  @Bean(CLIENT)
+  @Fallback
+  @Lazy(false)
+  @ConditionalOnMissingBean(name = CLIENT)
   SynodClient synodClient(SynodProperties properties, ObjectProvider<SslBundles> sslBundles) {
     SynodProperties.Client client = properties.client();
     if (client == null) {
-      throw new IllegalStateException(
-          "set synod.client.endpoints, or add synod-embedded to run a replica in the application");
+      throw new StartupException(
+          "synod.client.endpoints is not set, and synod-embedded is not on the class path.",
+          "Set synod.client.endpoints=HOST:PORT, or add synod-embedded to run a replica in the application.");
     }
-    ClientSettings.Builder settings =
-        ClientSettings.builder().requestTimeout(client.requestTimeout());
-    client.endpoints().forEach(settings::address);
-    if (client.token() != null) {
-      settings.token(client.token());
-    }
-    if (client.username() != null && client.password() != null) {
-      settings.user(client.username(), client.password());
-    }
-    if (client.sslBundle() != null) {
-      settings.tls(sslBundles.getObject().getBundle(client.sslBundle()).createSslContext());
-    }
-    return SynodClient.connect(settings.build());
+    return ClusterConnection.open(client, sslBundles, properties.healthKey());
+  }
+
+  @Bean
+  static LeaderOnlySupport synodLeaderOnlySupport() {
+    return new LeaderOnlySupport();
   }
 
   /**
@@ -58,13 +64,13 @@ public class SynodAutoConfiguration {
    * bean.
    */
   @Bean
-  @ConditionalOnMissingBean
+  @ConditionalOnMissingBean(SynodLeadership.class)
   @ConditionalOnProperty("synod.election.name")
-  SynodLeadership synodLeadership(
+  Candidate synodLeadership(
       SynodClient client,
       SynodProperties properties,
       ObjectProvider<LeaderElection.Listener> listeners) {
-    return new SynodLeadership(
+    return new Candidate(
         client,
         properties.keyPrefix() + "elections/",
         Objects.requireNonNull(properties.election().name()),

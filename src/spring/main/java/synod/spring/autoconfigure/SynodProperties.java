@@ -10,11 +10,12 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
 
 /**
  * The {@code synod.*} properties. The parameter comments become the descriptions that IDEs show, so
- * they are plain text. Unknown properties are refused, because a misspelled property could
- * otherwise leave each instance with a private development node.
+ * they are plain text. Unknown properties are refused, so that a misspelled name is noticed.
  *
  * @param keyPrefix Prefix of the keys of locks and elections. Applications that share a cluster but
  *     not their locks need different prefixes.
+ * @param developmentNode Whether to run a private single node if no cluster is configured. By
+ *     default, it runs only in tests and with Spring's development tools.
  */
 @ConfigurationProperties(prefix = "synod", ignoreUnknownFields = false)
 public record SynodProperties(
@@ -22,7 +23,8 @@ public record SynodProperties(
     @DefaultValue Replica replica,
     @DefaultValue Election election,
     @DefaultValue Locks locks,
-    @DefaultValue("spring/") String keyPrefix) {
+    @DefaultValue("spring/") String keyPrefix,
+    @Nullable Boolean developmentNode) {
 
   public SynodProperties {
     require(
@@ -30,17 +32,24 @@ public record SynodProperties(
         "synod.client connects to a cluster and synod.replica embeds a member; set only one");
   }
 
+  /** Returns the key that the startup check and the health indicator read. It need not exist. */
+  String healthKey() {
+    return keyPrefix + "health";
+  }
+
   /**
    * The connection to a cluster that runs elsewhere.
    *
    * @param endpoints Client addresses of one or more nodes, as HOST:PORT. The client discovers the
-   *     other nodes. Without this property the application embeds a replica.
+   *     other nodes.
    * @param token Bearer token, if the nodes require one.
    * @param username User to log in as, instead of a token.
    * @param password Password of that user.
    * @param sslBundle Name of the SSL bundle that trusts the nodes' CA. Turns TLS on. The bundle's
    *     keystore, if any, holds the client certificate.
    * @param requestTimeout Timeout of one operation, including its retries.
+   * @param startupTimeout Time within which a node must answer at startup. With 0, the application
+   *     starts without checking the endpoints, certificates and credentials.
    */
   public record Client(
       @DefaultValue List<String> endpoints,
@@ -48,8 +57,10 @@ public record SynodProperties(
       @Nullable String username,
       @Nullable String password,
       @Nullable String sslBundle,
-      @DefaultValue("5s") Duration requestTimeout) {
+      @DefaultValue("5s") Duration requestTimeout,
+      @DefaultValue("10s") Duration startupTimeout) {
     public Client {
+      require(!startupTimeout.isNegative(), "synod.client.startup-timeout must not be negative");
       require(!endpoints.isEmpty(), "synod.client.endpoints must name a node, as HOST:PORT");
       require(
           (username == null) == (password == null),
@@ -68,7 +79,7 @@ public record SynodProperties(
    *
    * @param name Name of this instance's replica, which is one of the members.
    * @param members All replicas by name, as HOST:PEER_PORT:CLIENT_PORT. Must be the same in all
-   *     instances. Without members the replica is a single node for development.
+   *     instances.
    * @param dataDirectory Directory for durable state. The replica uses the subdirectory with its
    *     name. Required with members; a development node defaults to a temporary directory.
    * @param clusterName Name of the cluster. Replicas with different cluster names refuse each

@@ -1,4 +1,5 @@
 server.port: 0
+synod.development-node: true
 synod.election.name: reports
 management:
   endpoints.web.exposure.include: health,metrics

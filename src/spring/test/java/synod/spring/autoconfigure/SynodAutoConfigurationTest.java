@@ -1,6 +1,7 @@
 package synod.spring.autoconfigure;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -16,6 +17,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Function;
 import net.javacrumbs.shedlock.core.LockProvider;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -29,6 +31,8 @@ import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.autoconfigure.ssl.SslAutoConfiguration;
 import org.springframework.boot.test.context.FilteredClassLoader;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.boot.test.util.TestPropertyValues;
+import org.springframework.context.annotation.AnnotationConfigApplicationContext;
 import org.springframework.context.event.EventListener;
 import org.springframework.integration.leader.event.AbstractLeaderEvent;
 import org.springframework.integration.leader.event.OnGrantedEvent;
@@ -39,6 +43,7 @@ import synod.client.SynodClient;
 import synod.embedded.SynodReplica;
 import synod.node.config.Ports;
 import synod.spring.SynodLeadership;
+import synod.spring.leader.Candidate;
 import synod.testkit.Certificates;
 
 /** Starts application contexts of Boot 3. SpringExampleTest covers Boot 4 and packaged jars. */
@@ -67,7 +72,7 @@ class SynodAutoConfigurationTest {
   }
 
   @Test
-  void withoutPropertiesATemporaryNodeServesEveryIntegration() {
+  void inATestATemporaryNodeServesEveryIntegration() {
     AtomicReference<Path> directory = new AtomicReference<>();
     application.run(
         context -> {
@@ -87,6 +92,28 @@ class SynodAutoConfigurationTest {
               .containsEntry("clusterLeader", "n1");
         });
     assertThat(directory.get()).doesNotExist();
+  }
+
+  @Test
+  void outsideATestTheDevelopmentNodeNeedsItsProperty() {
+    // The starter recognizes a test by the stack of the starting thread, so the runner can't be
+    // used.
+    Function<String, CompletableFuture<Void>> start =
+        property ->
+            CompletableFuture.runAsync(
+                () -> {
+                  try (var context = new AnnotationConfigApplicationContext()) {
+                    context.setClassLoader(new FilteredClassLoader(BOOT_4_HEALTH));
+                    TestPropertyValues.of(property).applyTo(context);
+                    context.register(SynodAutoConfiguration.class);
+                    context.refresh();
+                  }
+                },
+                task -> new Thread(task).start());
+
+    assertThatThrownBy(start.apply("synod.replica.name=n2")::join)
+        .hasMessageContaining("No Synod cluster is configured");
+    start.apply("synod.development-node=true").join();
   }
 
   @Test
@@ -143,9 +170,9 @@ class SynodAutoConfigurationTest {
                       leader -> {
                         assertThat(leader).doesNotHaveBean(SynodReplica.class);
                         SynodLeadership leadership = leader.getBean(SynodLeadership.class);
-                        successor.getBean(SynodLeadership.class).stop();
+                        successor.getBean(Candidate.class).stop();
                         leader.getBean(Events.class).next();
-                        successor.getBean(SynodLeadership.class).start();
+                        successor.getBean(Candidate.class).start();
                         CountDownLatch running = new CountDownLatch(1);
                         leader
                             .getBean(ThreadPoolTaskScheduler.class)
@@ -166,9 +193,9 @@ class SynodAutoConfigurationTest {
   }
 
   @Test
-  void anUnreachableClusterIsDownButDoesNotPreventTheStart() {
+  void withoutTheStartupCheckAnUnreachableClusterIsDown() {
     application
-        .withPropertyValues(unreachable())
+        .withPropertyValues(unreachable(), "synod.client.startup-timeout=0")
         .run(
             context -> {
               Health health = context.getBean(HealthIndicator.class).health();
@@ -180,7 +207,7 @@ class SynodAutoConfigurationTest {
   @Test
   void integrationsNeedTheirLibraries() {
     withoutOptionalLibraries()
-        .withPropertyValues(unreachable())
+        .withPropertyValues(unreachable(), "synod.client.startup-timeout=0")
         .run(
             context ->
                 assertThat(context)
@@ -208,6 +235,9 @@ class SynodAutoConfigurationTest {
           synod.client.token=t | synod.client.endpoints must name a node
           synod.client.endpoints=a | an address is HOST:PORT
           synod.client.endpoints=a:1 synod.client.username=u | must be set together
+          synod.client.endpoints=127.0.0.1:1 synod.client.startup-timeout=1s | cluster at 127.0.0.1:1
+          synod.client.endpoints=a:1 synod.client.ssl-bundle=none | The SSL bundle "none"
+          synod.development-node=false | No Synod cluster is configured
           synod.election.ttl=5 | synod.election.ttl must be at least 1s, but is 5ms
           synod.replica.members.n1=a:1 | synod.replica.name must name
           synod.replica.members.n1=a:1 synod.replica.name=n2 | the members are [n1]
@@ -283,6 +313,16 @@ class SynodAutoConfigurationTest {
         .run(
             node -> {
               assertThat(node).hasNotFailed();
+              Path otherCa = Certificates.make(directory.resolve("other"), "a=127.0.0.1").ca();
+              client
+                  .withPropertyValues(
+                      bundle + "truststore.certificate=file:" + otherCa,
+                      "synod.client.startup-timeout=5s")
+                  .run(
+                      context ->
+                          assertThat(context)
+                              .getFailure()
+                              .hasMessageContaining("certificate is not trusted"));
               client.run(
                   context ->
                       assertThat(

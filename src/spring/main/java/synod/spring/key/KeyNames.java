@@ -1,17 +1,17 @@
-package synod.spring;
+package synod.spring.key;
 
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 
 /** Maps the names of locks and elections to keys. */
-final class KeyNames {
+public final class KeyNames {
   private KeyNames() {}
 
   /**
    * Escapes the name, because a lock named {@code a} would otherwise also wait for a lock named
    * {@code a/b}.
    */
-  static String key(String prefix, String name) {
+  public static String key(String prefix, String name) {
     return prefix + URLEncoder.encode(name, StandardCharsets.UTF_8);
   }
 }

@@ -1,0 +1,171 @@
+package synod.spring.leader;
+
+import java.time.Duration;
+import java.util.Optional;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.springframework.context.SmartLifecycle;
+import synod.client.SynodClient;
+import synod.client.recipe.LeaderElection;
+import synod.client.recipe.Ownership;
+import synod.spring.SynodLeadership;
+import synod.spring.key.KeyNames;
+
+/**
+ * Takes part in the election while the application context runs. Every voluntary handover first
+ * drains the {@link Term}, during which the election keeps renewing its lease. Thread-safe.
+ */
+public final class Candidate implements SynodLeadership, SmartLifecycle {
+  /** This bean starts before Spring's schedulers and executors, and stops after them. */
+  private static final int PHASE = LeaderScheduling.PHASE - 1024;
+
+  private final SynodClient client;
+  private final String prefix;
+  private final String name;
+  private final Duration ttl;
+  private final Iterable<LeaderElection.Listener> listeners;
+
+  // The following fields are guarded by this object's monitor.
+
+  /** The election while the context runs, otherwise null. */
+  private @Nullable LeaderElection election;
+
+  /** The latest term that was used, which may have ended. */
+  private @Nullable Term latest;
+
+  private boolean isStopping;
+
+  /**
+   * @param prefix the prefix of the election's keys
+   * @param listeners notified when this instance gains or loses leadership; read at each start
+   */
+  public Candidate(
+      SynodClient client,
+      String prefix,
+      String name,
+      Duration ttl,
+      Iterable<LeaderElection.Listener> listeners) {
+    this.client = client;
+    this.prefix = prefix;
+    this.name = name;
+    this.ttl = ttl;
+    this.listeners = listeners;
+  }
+
+  @Override
+  public String name() {
+    return name;
+  }
+
+  @Override
+  public Optional<Ownership> current() {
+    return election().flatMap(LeaderElection::leadership);
+  }
+
+  private synchronized Optional<LeaderElection> election() {
+    return Optional.ofNullable(election);
+  }
+
+  /**
+   * Returns the current term. No new term begins once the shutdown has chosen the term to drain.
+   */
+  private synchronized Optional<Term> term() {
+    Optional<Ownership> held = current();
+    if (held.isPresent()
+        && !isStopping
+        && (latest == null || !latest.ownership().equals(held.get()))) {
+      latest = new Term(held.get());
+    }
+    return Optional.ofNullable(latest).filter(term -> term.ownership().isHeld());
+  }
+
+  @Override
+  public boolean runIfLeader(Consumer<? super Ownership> task) {
+    return term().map(term -> term.run(task)).orElse(false);
+  }
+
+  @Override
+  @SuppressWarnings("FutureReturnValueIgnored") // Neither draining nor resigning can fail.
+  public void resign() {
+    term().ifPresent(term -> term.drain().thenRun(() -> resignFrom(term)));
+  }
+
+  /** The monitor keeps a later term from starting a task between the check and the resignation. */
+  private synchronized void resignFrom(Term drained) {
+    if (election != null && drained.ownership().isHeld()) {
+      election.resign();
+    }
+  }
+
+  @Override
+  public void start() {
+    LeaderElection.Builder builder =
+        LeaderElection.builder(client, KeyNames.key(prefix, name)).ttl(ttl);
+    listeners.forEach(listener -> builder.listener(new DrainingOnFailure(listener)));
+    synchronized (this) {
+      if (election == null) {
+        isStopping = false;
+        election = builder.start();
+      }
+    }
+  }
+
+  /**
+   * Ends the leader-only tasks, notifies the listeners and leaves the election. The wait for the
+   * tasks has no timeout, because a handover would let them run on two instances.
+   */
+  @Override
+  public void stop() {
+    Term last;
+    synchronized (this) {
+      isStopping = true;
+      last = latest;
+    }
+    if (last != null) {
+      last.shutDown().join();
+    }
+    election().ifPresent(LeaderElection::close);
+    synchronized (this) {
+      election = null;
+    }
+  }
+
+  @Override
+  public boolean isRunning() {
+    return election().isPresent();
+  }
+
+  @Override
+  public int getPhase() {
+    return PHASE;
+  }
+
+  /**
+   * Delays a listener's failure, which makes the election resign, until the tasks have returned.
+   */
+  private final class DrainingOnFailure implements LeaderElection.Listener {
+    private final LeaderElection.Listener listener;
+
+    DrainingOnFailure(LeaderElection.Listener listener) {
+      this.listener = listener;
+    }
+
+    @Override
+    public void elected(Ownership leadership) throws Exception {
+      try {
+        listener.elected(leadership);
+      } catch (Exception | Error e) {
+        Optional<Term> term = term();
+        if (term.isPresent()) {
+          term.get().drain().get();
+        }
+        throw e;
+      }
+    }
+
+    @Override
+    public void revoked(String reason) {
+      listener.revoked(reason);
+    }
+  }
+}

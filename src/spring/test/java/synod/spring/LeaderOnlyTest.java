@@ -1,0 +1,262 @@
+package synod.spring;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.autoconfigure.context.LifecycleAutoConfiguration;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.scheduling.annotation.Async;
+import org.springframework.scheduling.annotation.EnableScheduling;
+import org.springframework.scheduling.annotation.Scheduled;
+import org.springframework.scheduling.annotation.ScheduledAnnotationBeanPostProcessor;
+import org.springframework.scheduling.concurrent.SimpleAsyncTaskScheduler;
+import org.springframework.scheduling.concurrent.ThreadPoolTaskScheduler;
+import synod.client.SynodClient;
+import synod.client.recipe.LeaderElection;
+import synod.client.recipe.Ownership;
+import synod.embedded.SynodReplica;
+import synod.spring.autoconfigure.SynodAutoConfiguration;
+
+/** Boot uses SimpleAsyncTaskScheduler for virtual threads. It behaves the same without them. */
+@Timeout(120)
+class LeaderOnlyTest {
+  private static final Duration TTL = Duration.ofSeconds(3);
+
+  private static SynodReplica replica;
+  private static SynodClient store;
+
+  private final String name = UUID.randomUUID().toString();
+  private final Job job = new Job();
+  private final ApplicationContextRunner withoutElection =
+      new ApplicationContextRunner()
+          .withConfiguration(
+              AutoConfigurations.of(SynodAutoConfiguration.class, LifecycleAutoConfiguration.class))
+          .withPropertyValues("management.health.synod.enabled=false")
+          .withUserConfiguration(Scheduling.class)
+          .withBean("synodClient", SynodClient.class, replica::client);
+  private final ApplicationContextRunner application =
+      withoutElection.withPropertyValues(
+          "synod.election.name=" + name, "synod.election.ttl=" + TTL);
+
+  @EnableScheduling
+  static class Scheduling {}
+
+  /** Runs until the test lets it return, even if it is interrupted. */
+  static class Job {
+    final AtomicInteger runs = new AtomicInteger();
+    final CompletableFuture<Ownership> started = new CompletableFuture<>();
+    final CountDownLatch interrupted = new CountDownLatch(1);
+    final CompletableFuture<Void> mayReturn = new CompletableFuture<>();
+
+    @LeaderOnly
+    @Scheduled(fixedRate = 20)
+    void run(Ownership leadership) throws Exception {
+      runs.incrementAndGet();
+      started.complete(leadership);
+      try {
+        mayReturn.get();
+      } catch (InterruptedException e) {
+        interrupted.countDown();
+        mayReturn.get(1, TimeUnit.MINUTES);
+      }
+    }
+  }
+
+  @BeforeAll
+  static void start(@TempDir Path directory) throws InterruptedException {
+    replica = OneNode.start(directory);
+    store = replica.client();
+  }
+
+  @AfterAll
+  static void stop() {
+    replica.close();
+  }
+
+  @Test
+  void onlyTheLeaderRunsTheMethodAndReceivesItsToken() throws Exception {
+    Semaphore ticks = new Semaphore(0);
+    CompletableFuture<Long> token = new CompletableFuture<>();
+    Object jobs =
+        new Object() {
+          @Scheduled(fixedRate = 20)
+          void everywhere() {
+            ticks.release();
+          }
+
+          @LeaderOnly
+          @Scheduled(fixedRate = 20)
+          void onTheLeader(long fencingToken) {
+            token.complete(fencingToken);
+          }
+        };
+    try (LeaderElection rival = rival()) {
+      rival.awaitLeadership();
+      application
+          .withBean(Object.class, () -> jobs)
+          .run(
+              context -> {
+                ticks.acquire(10);
+                assertThat(token).isNotDone();
+                rival.closeAsync().await();
+                assertThat(token.get())
+                    .isEqualTo(
+                        context.getBean(SynodLeadership.class).current().orElseThrow().token());
+              });
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(classes = {SimpleAsyncTaskScheduler.class, ThreadPoolTaskScheduler.class})
+  void aShutdownHandsOverOnlyAfterTheMethodHasReturned(Class<?> scheduler) {
+    withJob()
+        .withBean(scheduler)
+        .withPropertyValues("spring.lifecycle.timeout-per-shutdown-phase=100ms")
+        .run(
+            context -> {
+              job.started.get();
+              CompletableFuture<Void> closed = CompletableFuture.runAsync(context::close);
+              job.interrupted.await();
+              assertHandoverWaits(TTL.plusSeconds(1));
+              closed.get();
+            });
+  }
+
+  @Test
+  void aShutdownLetsTheMethodFinishWithoutAnInterrupt() {
+    withJob()
+        .withBean(SimpleAsyncTaskScheduler.class)
+        .run(
+            context -> {
+              job.started.get();
+              CompletableFuture<Void> closed = CompletableFuture.runAsync(context::close);
+              assertHandoverWaits(Duration.ofMillis(500));
+              closed.get();
+              assertThat(job.interrupted.getCount()).isOne();
+            });
+  }
+
+  @Test
+  void aResignationWaitsForTheMethodAndStartsNoFurtherTask() {
+    withJob()
+        .run(
+            context -> {
+              job.started.get();
+              SynodLeadership leadership = context.getBean(SynodLeadership.class);
+              leadership.resign();
+              assertThat(leadership.runIfLeader(term -> {})).isFalse();
+              assertHandoverWaits(Duration.ofMillis(500));
+            });
+  }
+
+  @Test
+  void aFailedListenerWaitsForTheMethod() {
+    LeaderElection.Listener failing =
+        leadership -> {
+          job.started.get();
+          throw new IllegalStateException("the listener fails on purpose");
+        };
+    withJob()
+        .withBean(LeaderElection.Listener.class, () -> failing)
+        .run(
+            context -> {
+              job.started.get();
+              assertHandoverWaits(Duration.ofMillis(500));
+            });
+  }
+
+  @Test
+  void runsDoNotOverlapAndALossInterruptsThem() {
+    withJob()
+        .withBean(SimpleAsyncTaskScheduler.class)
+        .run(
+            context -> {
+              store.delete(job.started.get().key()).await();
+              job.interrupted.await();
+              assertThat(job.runs).hasValue(1);
+              job.mayReturn.complete(null);
+            });
+  }
+
+  @Test
+  void aTaskMayCloseTheApplication() {
+    job.mayReturn.complete(null);
+    withJob()
+        .run(
+            context -> {
+              job.started.get();
+              assertThat(
+                      context.getBean(SynodLeadership.class).runIfLeader(term -> context.close()))
+                  .isTrue();
+            });
+  }
+
+  @Test
+  void aMethodThatWouldNotBeProtectedFailsTheStart() {
+    class Unscheduled {
+      @LeaderOnly
+      void run() {}
+    }
+    class WrongParameter {
+      @LeaderOnly
+      @Scheduled(fixedRate = 20)
+      void run(int token) {}
+    }
+    class Asynchronous {
+      @Async
+      @LeaderOnly
+      @Scheduled(fixedRate = 20)
+      void run() {}
+    }
+    class WithResult {
+      @LeaderOnly
+      @Scheduled(fixedRate = 20)
+      CompletableFuture<Void> run() {
+        return new CompletableFuture<>();
+      }
+    }
+    assertFails(application, new Unscheduled(), "is not scheduled");
+    assertFails(application, new WrongParameter(), "unsupported parameters");
+    assertFails(application, new Asynchronous(), "after it has returned");
+    assertFails(application, new WithResult(), "after it has returned");
+    assertFails(withoutElection, job, "needs an election");
+    assertFails(application.withBean(ScheduledAnnotationBeanPostProcessor.class), job, "custom");
+  }
+
+  private static void assertFails(ApplicationContextRunner runner, Object bean, String message) {
+    runner
+        .withBean(Object.class, () -> bean)
+        .run(context -> assertThat(context).getFailure().hasMessageContaining(message));
+  }
+
+  private ApplicationContextRunner withJob() {
+    return application.withBean(Job.class, () -> job);
+  }
+
+  private LeaderElection rival() {
+    return LeaderElection.builder(store, "spring/elections/" + name).start();
+  }
+
+  private void assertHandoverWaits(Duration observed) throws InterruptedException {
+    try (LeaderElection rival = rival()) {
+      assertThat(rival.awaitLeadership(observed)).as("a successor while the job runs").isEmpty();
+      job.mayReturn.complete(null);
+      rival.awaitLeadership();
+    }
+  }
+}
