@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jline.utils.Signals;
+import org.jspecify.annotations.Nullable;
 import synod.cli.io.CommandFailedException;
 import synod.cli.io.Waiting;
 import synod.endpoint.ClientEndpoint;
@@ -30,14 +31,16 @@ final class NodeProcess {
 
   private static final Duration REPAIR_INTERVAL = Duration.ofSeconds(5);
 
-  private final Synod node;
-  private final Duration timeout;
+  private final NodeConfig config;
+
+  /** The node that was started last. */
+  private volatile @Nullable Synod current;
+
   private volatile boolean stopRequested;
   private volatile boolean restarts;
 
-  private NodeProcess(Synod node, Duration timeout) {
-    this.node = node;
-    this.timeout = timeout;
+  NodeProcess(NodeConfig config) {
+    this.config = config;
   }
 
   /**
@@ -57,27 +60,41 @@ final class NodeProcess {
     String name = config.self().name();
     // The log pattern uses this property to include the node name in each line.
     System.setProperty("synod.node", name);
-    NodeProcess process;
-    do {
-      Endpoint[] endpoints =
-          Stream.concat(Stream.of(endpoint.get()), Stream.of(others)).toArray(Endpoint[]::new);
-      process =
-          new NodeProcess(
-              Synod.start(config, akka, endpoints), STOP_TIMEOUT.plus(config.timing().drainTime()));
-      process.serve(config, whenReady);
-    } while (process.restarts && !process.stopRequested);
+    NodeProcess process = new NodeProcess(config);
+    process.serve(
+        () -> {
+          Endpoint[] endpoints =
+              Stream.concat(Stream.of(endpoint.get()), Stream.of(others)).toArray(Endpoint[]::new);
+          Synod node = Synod.start(config, akka, endpoints);
+          Signals.register("TERM", process::stop);
+          Signals.register("INT", process::stop);
+          return node;
+        },
+        whenReady);
     LogQueue.SHARED.flush();
     if (!process.stopRequested) {
       throw new CommandFailedException(name + " stopped unexpectedly; its log says why");
     }
   }
 
-  private void serve(NodeConfig config, Runnable whenReady) {
-    Signals.register("TERM", this::stop);
-    Signals.register("INT", this::stop);
+  /** Starts a node, and another one for each repair. Returns when the last node has stopped. */
+  void serve(Supplier<Synod> start, Runnable whenReady) {
+    do {
+      restarts = false;
+      Synod node = start.get();
+      current = node;
+      if (stopRequested) {
+        node.close(); // The request arrived during the start, and reached only the previous node.
+      } else {
+        awaitEnd(node, whenReady);
+      }
+    } while (restarts && !stopRequested);
+  }
+
+  private void awaitEnd(Synod node, Runnable whenReady) {
     NodeStatus status = node.services().status();
-    status.whenReleased().thenRun(() -> stopAfterRemoval(config));
-    status.whenDamaged().thenRun(() -> runAsDaemon("repair", () -> restartForRepair(config)));
+    status.whenReleased().thenRun(this::stopAfterRemoval);
+    status.whenDamaged().thenRun(() -> runAsDaemon("repair", () -> restartForRepair(node)));
     if (node.awaitReady()) {
       whenReady.run();
       Systemd.notifyReady(config.libraryDirectory().orElse(config.dataDirectory()));
@@ -86,7 +103,7 @@ final class NodeProcess {
   }
 
   /** The node keeps voting until the other members can do without it. */
-  private void restartForRepair(NodeConfig config) {
+  private void restartForRepair(Synod node) {
     while (!DiskRepair.isPossible(config)) {
       Waiting.pause(REPAIR_INTERVAL);
     }
@@ -95,7 +112,7 @@ final class NodeProcess {
     node.stop();
   }
 
-  private void stopAfterRemoval(NodeConfig config) {
+  private void stopAfterRemoval() {
     Log.of(NodeProcess.class)
         .warn(
             "This member has been removed from the cluster, and stops. To add it again, run {}",
@@ -111,9 +128,17 @@ final class NodeProcess {
     thread.start();
   }
 
-  private void stop() {
+  /** Stops the node, even if it is still starting. */
+  void requestStop() {
     stopRequested = true;
-    node.stop();
+    Synod node = current;
+    if (node != null) {
+      node.stop();
+    }
+  }
+
+  private void stop() {
+    requestStop();
     runAsDaemon("stop-deadline", this::haltAfterTimeout);
   }
 
@@ -122,6 +147,7 @@ final class NodeProcess {
    * already durable.
    */
   private void haltAfterTimeout() {
+    Duration timeout = STOP_TIMEOUT.plus(config.timing().drainTime());
     Waiting.pause(timeout);
     // The node may hang because nobody reads its output, so this thread must not write to it.
     Log.of(NodeProcess.class).error("the node did not stop within {} s", timeout.toSeconds());
