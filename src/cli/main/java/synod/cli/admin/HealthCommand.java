@@ -5,7 +5,6 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
@@ -89,17 +88,18 @@ public final class HealthCommand extends StoreCommand {
   }
 
   private int canStop(JsonNode health, String name) {
-    Optional<JsonNode> member =
+    List<JsonNode> named =
         health
             .path("members")
             .valueStream()
-            .filter(each -> each.path("name").asText().equals(name))
-            .findFirst();
-    if (member.isEmpty()) {
+            .filter(each -> hasName(health, each.path("name").asText(), name))
+            .toList();
+    if (named.size() != 1) {
+      String problem = named.isEmpty() ? " is not a member" : " names several members";
       String names = String.join(", ", health.path("members").findValuesAsText("name"));
-      return fail(ExitCodes.NOT_FOUND, name + " is not a member; the members are " + names);
+      return fail(ExitCodes.NOT_FOUND, name + problem + "; the members are " + names);
     }
-    String obstacle = member.get().path("cannotStop").textValue();
+    String obstacle = named.get(0).path("cannotStop").textValue();
     ObjectNode json = JsonOutput.object().put("member", name).put("canStop", obstacle == null);
     json.put("reason", obstacle).set("findings", health.path("findings"));
     if (obstacle == null) {
@@ -109,6 +109,11 @@ public final class HealthCommand extends StoreCommand {
     lines.add(name + " cannot be stopped now: " + obstacle + ".");
     print(json, String.join(System.lineSeparator(), lines));
     return ExitCodes.CONDITION_FAILED;
+  }
+
+  /** A member that etcdctl has added is named after its address, but etcdctl shows its --name. */
+  private static boolean hasName(JsonNode health, String member, String name) {
+    return name.equals(member) || name.equals(health.path("etcdNames").path(member).textValue());
   }
 
   private static String text(JsonNode health) {

@@ -92,9 +92,8 @@ public final class MembersHandler {
 
   /** Answers with status 200 for every verdict, so that the caller always gets the findings. */
   public CompletionStage<HttpResponse> health(HttpRequest request, RequestTarget target) {
-    String name = services.config().self().name();
     return poll()
-        .thenApply(seen -> Json.response(200, HealthJson.of(name, ClusterHealth.of(seen))));
+        .thenApply(seen -> Json.response(200, HealthJson.of(services, ClusterHealth.of(seen))));
   }
 
   private CompletionStage<MembersMessage.Seen> poll() {

@@ -222,7 +222,7 @@ public record StatusJson(
             .certificateExpiry()
             .map(end -> Certificate.of(end, nowMillis))
             .orElse(null),
-        status.health().map(health -> HealthJson.of(view.node(), health)).orElse(null),
+        status.health().map(health -> HealthJson.of(services, health)).orElse(null),
         recentSlots,
         roles,
         new TreeSet<>(view.members()),
