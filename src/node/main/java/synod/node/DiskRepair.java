@@ -93,29 +93,11 @@ public final class DiskRepair {
     }
     Optional<String> id = DamagedData.clusterId(directory);
     return new Source(
-        quorum(RunningCluster.ask(config, others, all -> quorum(all, id).isPresent(), timeout), id)
+        RunningCluster.withQuorum(
+                config, others, one -> id.orElse(one.clusterId()).equals(one.clusterId()), timeout)
             .orElse(null),
         "The node repairs itself when it starts while the other members have a quorum. If they"
             + " have lost their data too, see \"Recover from the loss of a majority\" in docs/operations.md");
-  }
-
-  /** Returns an answer of a cluster that has a quorum, and the given ID if there is one. */
-  private static Optional<Introduction> quorum(List<Introduction> answers, Optional<String> id) {
-    return answers.stream()
-        .filter(one -> id.orElse(one.clusterId()).equals(one.clusterId()))
-        .filter(
-            one -> {
-              List<Introduction> same =
-                  answers.stream().filter(it -> it.clusterId().equals(one.clusterId())).toList();
-              long voters =
-                  same.stream()
-                      .filter(Introduction::votes)
-                      .map(Introduction::from)
-                      .distinct()
-                      .count();
-              return same.stream().allMatch(it -> voters >= it.quorum());
-            })
-        .findFirst();
   }
 
   private static DiskStorage repair(NodeConfig config, Introduction cluster, String damage) {

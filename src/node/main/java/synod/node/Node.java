@@ -30,6 +30,7 @@ import synod.node.cluster.CredentialRenewal;
 import synod.node.cluster.LeaderTransferActor;
 import synod.node.cluster.ReconfigurationActor;
 import synod.node.cluster.RelayActor;
+import synod.node.cluster.RunningCluster;
 import synod.node.cluster.ScheduledBackups;
 import synod.node.config.ConfigReader;
 import synod.node.config.Members;
@@ -81,6 +82,8 @@ public final class Node {
     this.node = node;
     roles = new LocalRoles(node);
     participation = new Participation(node, roles);
+    RunningCluster.refuseForeignData(
+        node.config(), node.config().dataDirectory(), participation.members().quorums().size());
     warnOfOutdatedNodes();
     observe(storage, loop);
     CompletableFuture<NodeGuardian.Started> spawned = new CompletableFuture<>();

@@ -178,7 +178,7 @@ class SelfRepairClusterTest {
 
   @Tag("slow")
   @Test
-  void aNodeWithTheDirectoryOfAnotherClusterIsNotReady() throws Exception {
+  void aNodeWithTheDirectoryOfAnotherClusterIsRefusedOrNotReady() throws Exception {
     try (TestCluster cluster = new TestCluster(directory, 3, "")) {
       Path foreign = directory.resolve("foreign");
       cluster.listOnly("n1", 1);
@@ -190,8 +190,14 @@ class SelfRepairClusterTest {
       TestCluster.delete(cluster.dataDirectory("n1"));
       Files.move(foreign, cluster.dataDirectory("n1"));
 
-      cluster.start("n1");
+      assertThatThrownBy(() -> cluster.start("n1"))
+          .hasMessageContaining("is a member of the running cluster");
 
+      // Without a quorum of the other members, the node learns of the conflict only after its
+      // start.
+      cluster.stop("n3");
+      cluster.start("n1");
+      startUntilReady(cluster, "n3");
       TestCluster.await(
           () -> String.valueOf(NotReady.reason(cluster.status("n1"))).contains("another cluster"),
           "n1 names the conflict");

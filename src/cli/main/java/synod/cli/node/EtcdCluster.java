@@ -144,6 +144,12 @@ final class EtcdCluster {
   /** Loads the stored cluster file, and overrides this node's peer address and client port. */
   private Config kept(Map<String, String> others) {
     Config kept = ConfigFactory.parseFile(file.toFile());
+    int acceptors = kept.getStringList("synod.cluster.acceptors").size();
+    if (acceptors < members.size()) {
+      // The node does not learn of the flags' members, so it cannot make this check itself.
+      RunningCluster.refuseForeignData(
+          ConfigReader.read(formed(others), name), data.resolve(kept.getString("node")), acceptors);
+    }
     node = kept.getString("node");
     Map<String, String> settings = new HashMap<>(others);
     settings.put(

@@ -1,12 +1,15 @@
 package synod.cli.node;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigValueFactory;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.URI;
@@ -17,14 +20,17 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import synod.cli.Main;
 import synod.cli.etcd.EtcdFlags;
 import synod.cli.io.CommandFailedException;
+import synod.cli.io.Streams;
 import synod.endpoint.ClientEndpoint;
 import synod.node.Synod;
 import synod.node.config.Addresses;
@@ -41,7 +47,7 @@ class EtcdClusterTest {
   private static final HttpClient WEB = HttpClient.newHttpClient();
 
   @TempDir private Path directory;
-  private final List<Ports> ports = Ports.free(2);
+  private final List<Ports> ports = Ports.free(3);
   private final Ports a = ports.get(0);
   private final Ports b = ports.get(1);
 
@@ -193,6 +199,10 @@ class EtcdClusterTest {
       assertThat(ask("list", "{}"))
           .as("the list while b is stopped")
           .contains("\"name\":\"b\"", "\"clientURLs\":[\"http://127.0.0.1:" + b.http());
+      ByteArrayOutputStream out = new ByteArrayOutputStream();
+      Main.commandLine(new Streams(InputStream.nullInputStream(), out, Streams.Format.RAW))
+          .execute("health", "--http", "127.0.0.1:" + a.http(), "--can-stop", "b");
+      assertThat(out.toString(UTF_8)).contains("b cannot be stopped now");
     }
     // From now on the initial-cluster flags are ignored.
     EtcdSettings later = settings("a", a, flags);
@@ -203,6 +213,33 @@ class EtcdClusterTest {
     assertThat(ConfigReader.read(joined.config(), joined.cluster().node()).quorums().acceptors())
         .hasSize(2)
         .contains("a", joined.cluster().node());
+  }
+
+  @Tag("slow")
+  @Test
+  void aMemberRefusesTheDirectoryOfAnotherCluster() throws Exception {
+    start(settings("a", a, "--initial-cluster-token=other")).close();
+    Path foreign = Files.move(directory.resolve("a"), directory.resolve("foreign"));
+    Ports c = ports.get(2);
+    String all =
+        "--initial-cluster=a=http://127.0.0.1:%d,b=http://127.0.0.1:%d,c=http://127.0.0.1:%d"
+            .formatted(a.akka(), b.akka(), c.akka());
+    List<CompletableFuture<Synod>> members =
+        Stream.of(settings("a", a, all), settings("b", b, all), settings("c", c, all))
+            .map(
+                each ->
+                    CompletableFuture.supplyAsync(
+                        () -> start(each), task -> new Thread(task).start()))
+            .toList();
+    try {
+      members.forEach(CompletableFuture::join);
+      members.get(0).join().close();
+
+      assertThatThrownBy(settings("a", a, all, "--data-dir=" + foreign)::config)
+          .hasMessageContainingAll(foreign.toString(), "is a member of the running cluster");
+    } finally {
+      members.forEach(member -> member.thenAccept(Synod::close));
+    }
   }
 
   /** Creates the directories that etcd creates when it starts. */
