@@ -18,6 +18,7 @@ import synod.server.metrics.ClientTraffic;
  * @param authenticator identifies the sender of a request
  * @param origins decides which web pages may send requests
  * @param requests the memory for requests
+ * @param parsers parses large and compressed requests
  * @param answers the memory for large responses
  * @param reader reads responses from views
  * @param watches the memory that open watches retain
@@ -31,6 +32,7 @@ public record SharedResources(
     Authenticator authenticator,
     Origins origins,
     RequestMemory requests,
+    ParserQueue parsers,
     MemoryBudget answers,
     ViewReader reader,
     RequestMemory watches,
@@ -42,6 +44,7 @@ public record SharedResources(
     NodeConfig config = services.config();
     MemoryBudget answers = new MemoryBudget(loop, config.budget(HeapBudget.RESPONSES));
     ClientGateway gateway = new ClientGateway(new LocalGateway(services, loop), services.status());
+    ReaderThreads threads = ReaderThreads.of(services.system());
     return new SharedResources(
         services,
         loop,
@@ -49,13 +52,10 @@ public record SharedResources(
         new Authenticator(services, gateway, loop::next, audit),
         new Origins(config, services.members()),
         new RequestMemory(config.budget(HeapBudget.REQUESTS)),
+        new ParserQueue(loop::next, threads.longReads()),
         answers,
         new ViewReader(
-            loop,
-            services.views(),
-            ReaderThreads.of(services.system()),
-            answers,
-            config.budget(HeapBudget.KEY_INDEX_COPY)),
+            loop, services.views(), threads, answers, config.budget(HeapBudget.KEY_INDEX_COPY)),
         new RequestMemory(config.budget(HeapBudget.WATCHES)),
         new Readiness(
             services.status(),

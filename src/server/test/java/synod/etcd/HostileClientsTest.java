@@ -46,6 +46,7 @@ import synod.server.MemoryBudget;
 import synod.server.RequestMemory;
 import synod.server.SharedResources;
 import synod.server.net.ClientLimits;
+import synod.store.ReadView;
 
 /** No client of the etcd port can exhaust the node's memory or evict authenticated clients. */
 class HostileClientsTest {
@@ -355,5 +356,31 @@ class HostileClientsTest {
 
   private static long heldBytes() {
     return CompletableFuture.supplyAsync(resources.requests()::held, resources.loop()).join();
+  }
+
+  @Test
+  void aLargeRequestWaitsForTheParserAndDelaysNoSmallRequest() throws Exception {
+    CompletableFuture<Void> parsed = new CompletableFuture<>();
+    CompletableFuture.runAsync(
+            () -> resources.parsers().<Void>add(() -> parsed::join, (result, failure) -> {}),
+            resources.loop())
+        .join();
+    PutRequest small = PutRequest.newBuilder().setKey(ByteString.copyFromUtf8("parsed")).build();
+    RawHttp2 client = connect(WINDOW);
+    int first = client.call("KV/Put", TOKEN);
+    try {
+      client.send(
+          first, small.toBuilder().setValue(ByteString.copyFrom(new byte[100_000])).build(), true);
+      int second = client.call("KV/Put", TOKEN);
+      client.send(second, small, true);
+      assertThat(client.ending(second)).isEqualTo(OK);
+    } finally {
+      parsed.complete(null);
+    }
+
+    assertThat(client.ending(first)).isEqualTo(OK);
+    try (ReadView view = node.services().views().pin()) {
+      assertThat(view.keys().get(small.getKey().toByteArray()).valueBytes()).isEqualTo(100_000);
+    }
   }
 }

@@ -18,6 +18,7 @@ import java.io.DataOutputStream;
 import java.io.IOException;
 import java.net.Socket;
 import java.nio.ByteBuffer;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;
 import synod.etcd.rpc.GrpcFormat;
@@ -84,7 +85,13 @@ final class RawHttp2 implements AutoCloseable {
   }
 
   void send(int stream, byte[] data, boolean isLast) throws IOException {
-    frame(Http2FrameTypes.DATA, isLast ? END_STREAM : 0, stream, data);
+    int from = 0;
+    do {
+      int to = Math.min(data.length, from + Http2CodecUtil.DEFAULT_MAX_FRAME_SIZE);
+      int flags = isLast && to == data.length ? END_STREAM : 0;
+      frame(Http2FrameTypes.DATA, flags, stream, Arrays.copyOfRange(data, from, to));
+      from = to;
+    } while (from < data.length);
   }
 
   void cancel(int stream) throws IOException {

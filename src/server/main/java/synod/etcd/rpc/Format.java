@@ -27,8 +27,13 @@ public interface Format {
    */
   int announced(ByteBuffer arrived, Exchange exchange);
 
+  /** An upper bound on the number of bytes that {@link #read} parses, after any decompression. */
+  default int parsedBytes(ByteBuffer arrived, int length) {
+    return length;
+  }
+
   /**
-   * Parses the next request.
+   * Parses the next request, on any thread.
    *
    * @param length the length returned by {@link #nextRequest}
    * @throws EtcdError if the request is invalid

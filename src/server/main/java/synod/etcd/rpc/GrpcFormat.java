@@ -103,6 +103,11 @@ public final class GrpcFormat implements Format {
   }
 
   @Override
+  public int parsedBytes(ByteBuffer arrived, int length) {
+    return arrived.get(0) == 0 ? length : maxInflated;
+  }
+
+  @Override
   @SuppressWarnings("unchecked") // a message's parser creates messages of the same class
   public <Q extends Message> Q read(ByteBuffer arrived, int length, Q example) {
     // Avoid a copy. The parser copies the fields, so the request does not retain the buffer.

@@ -4,6 +4,7 @@ import com.google.protobuf.Message;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
@@ -47,7 +48,7 @@ public final class RpcCall<Q extends Message, A extends Message>
   private boolean isReading;
   private boolean hasEndedRequests;
 
-  /** Whether the service is still processing a request. */
+  /** Whether a request is still being parsed or executed. */
   private boolean isBusy;
 
   /** Whether some, but not all, slices of a message have been queued. */
@@ -139,21 +140,47 @@ public final class RpcCall<Q extends Message, A extends Message>
           }
           return;
         }
-        Q request = format.read(bytes, length, method.example());
-        resources.traffic().rpcBytesReceived().addAndGet(length);
         isFirst = false;
-        if (method.isStream()) {
-          body.skip(length);
+        if (format.parsedBytes(bytes, length) > RequestMemory.LARGE_BYTES) {
+          parseElsewhere(length);
         } else {
-          body.discard();
+          execute(format.read(bytes, length, method.example()), length);
         }
-        execute(request);
       }
     } catch (RuntimeException e) {
       fail(e);
     } finally {
       isReading = false;
     }
+  }
+
+  /** The request stays in the body meanwhile, so that its memory remains counted. */
+  private void parseElsewhere(int length) {
+    isBusy = true;
+    exchange.beginWork();
+    resources
+        .parsers()
+        .<Q>add(
+            () -> {
+              if (isOver) {
+                throw new CancellationException();
+              }
+              ByteBuffer bytes = body.view();
+              return () -> format.read(bytes, length, method.example());
+            },
+            (request, failure) -> {
+              try {
+                if (failure != null) {
+                  fail(failure);
+                } else if (!isOver) {
+                  execute(request, length);
+                }
+              } catch (RuntimeException e) {
+                fail(e);
+              } finally {
+                exchange.endWork();
+              }
+            });
   }
 
   private void endOfRequests() {
@@ -163,7 +190,13 @@ public final class RpcCall<Q extends Message, A extends Message>
     requests.end();
   }
 
-  private void execute(Q request) {
+  private void execute(Q request, int length) {
+    resources.traffic().rpcBytesReceived().addAndGet(length);
+    if (method.isStream()) {
+      body.skip(length);
+    } else {
+      body.discard();
+    }
     if (hasLostPermission()) {
       throw EtcdError.RECONNECT;
     }

@@ -71,7 +71,7 @@ public final class RequestBody {
     return end - start;
   }
 
-  /** Returns the unparsed bytes without copying them. They are valid until the body changes. */
+  /** Returns the unparsed bytes without copying them. They are never overwritten. */
   public ByteBuffer view() {
     return ByteBuffer.wrap(bytes, start, length()).slice();
   }
