@@ -14,6 +14,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import synod.bytes.CodecException;
 import synod.log.Log;
+import synod.node.config.ClusterId;
 import synod.node.config.HeapBudget;
 import synod.node.config.NodeConfig;
 import synod.node.message.GatewayMessage;
@@ -21,6 +22,7 @@ import synod.node.message.LearnerMessage;
 import synod.node.message.ProposerMessage;
 import synod.node.message.RoleProtocol;
 import synod.node.runtime.LocalRoles;
+import synod.node.runtime.NodeContext;
 import synod.node.runtime.Participation;
 import synod.node.runtime.RoleEnvironment;
 import synod.node.status.LogTime;
@@ -37,8 +39,10 @@ import synod.storage.log.LearnerLog;
 import synod.storage.snapshot.SnapshotStore;
 import synod.store.DamageMark;
 import synod.store.KvStateMachine;
+import synod.store.Renumbering;
 import synod.store.log.AppliedCommand;
 import synod.store.log.EntryCodec;
+import synod.store.mvcc.IndexTooLargeException;
 
 /**
  * The Paxos learner: applies the values that the {@link Learner} core delivers to the state
@@ -116,7 +120,7 @@ public final class LearnerActor extends RoleActor {
 
   /** Opens the state machine, replays the log, and creates a core that resumes at the next slot. */
   private void begin() {
-    machine = StateLoader.open(node, participation);
+    machine = openState(node, participation);
     log.replay(machine.applied(), this::replay);
     showState();
     if (hasNewEpoch()) {
@@ -135,6 +139,47 @@ public final class LearnerActor extends RoleActor {
             log,
             snapshots,
             node.now());
+  }
+
+  /**
+   * Loads the state machine from the node's storage.
+   *
+   * @throws InvariantViolation if the state is damaged or can't be read
+   * @throws StorageFailure if the key index does not fit
+   */
+  private static KvStateMachine openState(NodeContext node, Participation participation) {
+    DamageMark.read(node.storage().state())
+        .ifPresent(
+            reason -> {
+              node.status().reportDamage();
+              throw new InvariantViolation(
+                  "this replica must not serve: " + reason + " (found before the last start)");
+            });
+    try {
+      Renumbering.carryOut(
+          node.storage().state(), ClusterId.formedAtMillis(participation.clusterId()));
+      return loadIndex(node);
+    } catch (CodecException e) {
+      throw new InvariantViolation("the stored state can't be read: " + e.getMessage());
+    }
+  }
+
+  private static KvStateMachine loadIndex(NodeContext node) {
+    long heap = node.config().admission().heap();
+    // Allow the index to use both of its budgets, so that a node with a slightly undersized heap
+    // can still delete keys.
+    long room = HeapBudget.KEY_INDEX.of(heap) + HeapBudget.KEY_INDEX_COPY.of(heap);
+    try {
+      return new KvStateMachine(
+          node.storage().state(),
+          node.formatVersion(),
+          node.views(),
+          room,
+          HeapBudget.RECENT_VALUES.of(heap));
+    } catch (IndexTooLargeException e) {
+      String advice = HeapBudget.advice(heap, size -> HeapBudget.KEY_INDEX.of(size) >= e.bytes());
+      throw new StorageFailure("the stored keys don't fit into memory: " + advice, e);
+    }
   }
 
   private void replay(long slot, List<byte[]> values) {

@@ -3,6 +3,7 @@ package synod.http.kv;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import java.io.ByteArrayOutputStream;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -18,6 +19,7 @@ import synod.concurrent.Causes;
 import synod.http.io.EventStreams;
 import synod.http.io.HttpRequest;
 import synod.http.io.Json;
+import synod.http.io.PercentEncoding;
 import synod.http.io.ResponseStream;
 import synod.model.KeyChange;
 import synod.model.KeyRange;
@@ -351,5 +353,34 @@ final class WatchStream implements ResponseStream, PrefixWatches.Subscriber {
   @Override
   public String client() {
     return request.client();
+  }
+
+  /**
+   * A change of a key, in JSON. Keys and values are bytes, so they are encoded in base64.
+   *
+   * @param type {@code put} or {@code delete}
+   * @param key the key as text; omitted if it isn't UTF-8
+   * @param value64 omitted for a delete, as are {@code createRevision} and {@code version}
+   */
+  @JsonInclude(JsonInclude.Include.NON_NULL)
+  record ChangeJson(
+      String type,
+      long revision,
+      @Nullable String key,
+      byte[] key64,
+      byte @Nullable [] value64,
+      @Nullable Long createRevision,
+      @Nullable Long version) {
+    static ChangeJson of(KeyChange change) {
+      boolean isPut = !change.isDelete();
+      return new ChangeJson(
+          isPut ? "put" : "delete",
+          change.revision(),
+          PercentEncoding.text(change.key()),
+          change.key(),
+          isPut ? change.value() : null,
+          isPut ? change.createRevision() : null,
+          isPut ? change.version() : null);
+    }
   }
 }
