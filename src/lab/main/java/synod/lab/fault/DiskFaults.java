@@ -1,13 +1,18 @@
 package synod.lab.fault;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.regex.Pattern;
 import synod.cli.local.LocalNode;
 import synod.lab.fault.Fault.Effect;
 import synod.lab.machine.Disks;
@@ -32,6 +37,8 @@ record DiskFaults(Lab lab, Disks disks) {
 
   private static final long LEFT_BYTES = Lab.LOW_SPACE_BYTES * 3 / 4;
   private static final long NOT_YET_LOW_BYTES = Lab.LOW_SPACE_BYTES * 5 / 4;
+
+  private static final Pattern FULL_DISK = Pattern.compile("the disk is (nearly )?full");
 
   /** Maximum time to wait for a node with a full disk to either start or fail. */
   private static final Duration START_TIMEOUT = Duration.ofSeconds(30);
@@ -76,18 +83,17 @@ record DiskFaults(Lab lab, Disks disks) {
     if (depth != Depth.NEARLY) {
       victims.forEach(node -> disks.fill(node.name(), 0));
     }
-    if (depth == Depth.STARTED_ON) {
-      restart(victims);
-    }
-
     Set<LocalNode> refusing = new HashSet<>();
+    if (depth == Depth.STARTED_ON) {
+      victims.stream().filter(this::warnsAfterRestart).forEach(refusing::add);
+    }
     Set<LocalNode> failed = new HashSet<>();
     fault.hold(
         Injection.names(victims),
         millis,
         () -> victims.forEach(node -> observe(node, refusing, failed)));
     for (LocalNode node : victims) {
-      Poll.until(START_TIMEOUT, () -> observe(node, refusing, failed));
+      Poll.until(START_TIMEOUT, () -> observe(node, refusing, failed) || refusing.contains(node));
     }
     victims.forEach(node -> disks.free(node.name()));
     if (depth != Depth.NEARLY) {
@@ -97,6 +103,26 @@ record DiskFaults(Lab lab, Disks disks) {
     return new Effect(
         victims.stream().allMatch(node -> refusing.contains(node) || failed.contains(node)),
         refusing.size() + " refused new values" + (failed.isEmpty() ? "" : restarts));
+  }
+
+  /**
+   * Restarts a node, and returns whether it reports its full disk. Only the log shows that
+   * reliably, because a node that waits for room or cannot catch up does not serve its status.
+   */
+  private boolean warnsAfterRestart(LocalNode node) {
+    node.kill();
+    long before = warnings(node);
+    lab.start(node);
+    Poll.until(START_TIMEOUT, () -> !node.isAlive() || warnings(node) > before);
+    return warnings(node) > before;
+  }
+
+  private static long warnings(LocalNode node) {
+    try {
+      return FULL_DISK.matcher(Files.readString(node.log(), ISO_8859_1)).results().count();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 
   private void restart(Collection<LocalNode> nodes) {
