@@ -30,7 +30,7 @@ import synod.node.config.Ports;
 import synod.testkit.PackagedNodes;
 
 /** Checks with real processes that a cluster restored from a backup has the backup's contents. */
-@Tag("nightly")
+@Tag("slow")
 @Timeout(240)
 class BackupRestoreTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(120);

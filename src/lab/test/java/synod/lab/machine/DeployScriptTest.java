@@ -221,7 +221,6 @@ class DeployScriptTest {
   }
 
   @Test
-  @Tag("nightly")
   void aClusterIsInstalledRunAndRemoved() throws IOException {
     String[] install = secured();
     Path withAbsent = hosts("hosts4.txt", "n4 " + network.address("n1") + "23 roles=learner\n");

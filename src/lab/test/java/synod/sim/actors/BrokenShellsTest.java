@@ -79,14 +79,7 @@ class BrokenShellsTest {
             50,
             "RoleIncarnation",
             "over -> recover()",
-            "over -> Behaviors.same()"));
-  }
-
-  /**
-   * Bugs that only a few percent of schedules expose. RoleActorTest tests for these bugs directly.
-   */
-  static Stream<Arguments> rareMistakes() {
-    return Stream.of(
+            "over -> Behaviors.same()"),
         mistake(
             "a restarted proposer that has forgotten its round",
             "the disk never goes back",
@@ -121,13 +114,5 @@ class BrokenShellsTest {
     assertThat(broken)
         .as(what)
         .hasValueSatisfying(first -> assertThat(first).containsPattern("^(" + rule + ")"));
-  }
-
-  @Tag("nightly")
-  @ParameterizedTest(name = "{0}")
-  @MethodSource("rareMistakes")
-  void aRareMistakeIsCaughtWithinItsBudget(
-      String what, String rule, int budget, String className, String[] words) {
-    aMistakeIsCaughtWithinItsBudget(what, rule, budget, className, words);
   }
 }

@@ -2,7 +2,7 @@ package synod.sim.mutant;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.util.stream.Stream;
+import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -14,30 +14,13 @@ import synod.sim.Reduction;
  */
 @Tag("slow")
 class MutantsTest {
-  private static final int MAX_SMALL_BUDGET = 150;
-
-  static Stream<Mistake> withSmallBudgets() {
-    return Mistake.ALL.stream().filter(mistake -> mistake.budget() <= MAX_SMALL_BUDGET);
-  }
-
-  static Stream<Mistake> withLargeBudgets() {
-    return Mistake.ALL.stream().filter(mistake -> mistake.budget() > MAX_SMALL_BUDGET);
+  static List<Mistake> mistakes() {
+    return Mistake.ALL;
   }
 
   @ParameterizedTest(name = "{0}")
-  @MethodSource("withSmallBudgets")
+  @MethodSource("mistakes")
   void aMistakeIsCaughtWithinItsBudget(Mistake mistake) {
-    assertIsCaught(mistake);
-  }
-
-  @Tag("nightly")
-  @ParameterizedTest(name = "{0}")
-  @MethodSource("withLargeBudgets")
-  void aRareMistakeIsCaughtWithinItsBudget(Mistake mistake) {
-    assertIsCaught(mistake);
-  }
-
-  private static void assertIsCaught(Mistake mistake) {
     assertThat(mistake.hunt(1, mistake.budget(), Reduction.NONE)).as(mistake.name()).isNotNull();
   }
 }
