@@ -117,6 +117,8 @@ final class ExamplePods implements AutoCloseable {
             ForeignBuild.java(),
             ForeignBuild.SHORT_LIVED,
             "-XX:+UseSerialGC",
+            "-XX:+UnlockDiagnosticVMOptions",
+            "-XX:-BytecodeVerificationRemote",
             "-Djdk.net.hosts.file=hosts",
             "-jar",
             "target/billing-1.jar",

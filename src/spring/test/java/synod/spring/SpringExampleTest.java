@@ -140,10 +140,10 @@ class SpringExampleTest {
         pods.stop(0);
         pods.stop(1);
 
+        assertThat(lock.isHeld()).as("the lock is still held").isTrue();
         assertThat(new SynodLock(client, "migration").tryLock()).isFalse();
         assertThat(client.get(lock.key()).await().entry().orElseThrow().createRevision())
             .isEqualTo(lock.token());
-        assertThat(lock.isHeld()).isTrue();
         assertThat(ExampleInstances.runs(pods.log())).isNotEmpty().isSorted();
       }
     }
