@@ -18,7 +18,7 @@ COPY --from=build /opt/synod /opt/synod
 # The class data archive, which shortens every start, is part of the image.
 ENV SYNOD_CACHE=/var/cache/synod
 RUN ln -s /opt/synod/scripts/etcd /opt/synod/scripts/synod /usr/local/bin/ \
-  && bash -c '. /opt/synod/scripts/lib.sh && ensure_archive && test -s "$SYNOD_ARCHIVE"' \
+  && /opt/synod/scripts/archive \
   && install -d -o 1000 -g 1000 -m 700 /data
 USER 1000:1000
 WORKDIR /data

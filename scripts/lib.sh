@@ -4,13 +4,13 @@
 #
 #   ensure_built                    build target/synod.jar and target/lib if they are not up to date
 #   ensure_package                  build target/synod-VERSION.tar.gz if it is not up to date; package_file prints its path
-#   ensure_archive                  create the class data archive for fast startup if it is older than the build
+#   has_archive                     whether the class data archive of scripts/archive fits this build and this JDK
 #   run_synod JVM_FLAGS... -- ARGS  build if needed, then become `java JVM_FLAGS synod.cli.Main ARGS`
 #   run_test_tool CLASS ARGS...     build the tests too if needed, then become `java CLASS ARGS`
 #   show_help FILE                  print FILE's opening comment
 #
 # Environment: JAVA_HOME (else the java on the PATH), SYNOD_JAVA_OPTS (more JVM flags, separated by spaces),
-# SYNOD_BUILD=never (take the jar as it is), SYNOD_CACHE (directory for the class data archive, 70 MB; else target/, or for an unpacked package
+# SYNOD_BUILD=never (take the jar as it is), SYNOD_CACHE (directory for the class data archive; else target/, or for an unpacked package
 # ~/.cache/synod). In an unpacked package, where synod.jar lies beside scripts/, nothing is ever built.
 
 # shellcheck shell=bash disable=SC2034 # The scripts that source this file use its variables.
@@ -29,11 +29,11 @@ SYNOD_CLASS_PATH="$SYNOD_JAR:$SYNOD_BUILT/lib/synod-lab.jar:$SYNOD_BUILT/lib-lab
 # Has the start time of the last successful build, so that sources changed during it are built again.
 SYNOD_STAMP="$SYNOD_ROOT/target/synod.built"
 SYNOD_TESTS_STAMP="$SYNOD_ROOT/target/synod.tests-built"
-# The class data archive, which halves a node's startup time. A JVM that can't use it starts without.
+# The class data archive, which scripts/archive creates.
 # In a source tree it is part of the build. A package may belong to another user or be read-only: nothing is written there.
-export SYNOD_ARCHIVE="$SYNOD_BUILT/synod.jsa"
+ARCHIVE="$SYNOD_BUILT/synod.jsa"
 if [[ "$SYNOD_BUILT" == "$SYNOD_ROOT" || -n "${SYNOD_CACHE:-}" ]]; then
-  SYNOD_ARCHIVE="${SYNOD_CACHE:-${XDG_CACHE_HOME:-${HOME:-}/.cache}/synod}/${SYNOD_ROOT//\//-}.jsa"
+  ARCHIVE="${SYNOD_CACHE:-${XDG_CACHE_HOME:-${HOME:-}/.cache}/synod}/${SYNOD_ROOT//\//-}.jsa"
 fi
 
 # A short command ends before an optimizing compiler would pay off, and before most of what it runs is worth compiling at all.
@@ -204,37 +204,15 @@ ensure_package() {
   with_build_lock build_package_if_needed || exit 1
 }
 
-# Whether the archive is younger than every jar that nodes use: Java takes no other.
+# Prints what identifies a complete archive for this JDK and these jars. Dates are not enough, because all packages have the same date.
+archive_key() {
+  LC_ALL=C wc -c "$ARCHIVE" "$(realpath "$JAVA_HOME")"/lib/{modules,server/libjvm.*} "$SYNOD_JAR" "$SYNOD_BUILT"/lib/*.jar 2>/dev/null | LC_ALL=C sort || true
+}
+
+# Java silently ignores an archive of another JDK or other jars, and may crash on a truncated one. Needs find_java.
 has_archive() {
-  [[ -f "$SYNOD_ARCHIVE" ]] &&
-    [[ -z "$(find "$SYNOD_JAR" "${SYNOD_JAR%/*}/lib" -name '*.jar' ! -name synod-lab.jar -newer "$SYNOD_ARCHIVE" | head -n 1)" ]]
-}
-
-make_archive_if_needed() {
-  if has_archive; then return 0; fi
-  local cache="${SYNOD_ARCHIVE%/*}" log="${SYNOD_ARCHIVE%.jsa}.log"
-  if ! mkdir -p "$cache" 2>/dev/null || [[ ! -w "$cache" ]]; then
-    say "nodes start more slowly, since $cache isn't writable: set SYNOD_CACHE=DIR to use another directory"
-    return 0
-  fi
-  say "preparing the class data archive for fast startup"
-  rm -f "$SYNOD_ARCHIVE"
-  # Renamed only when durable: Java trusts an existing archive, and a power failure may leave a file of zeros.
-  local new="$SYNOD_ARCHIVE.new"
-  # The rehearsal ends before an optimizing compiler would pay off, and the archive holds no compiled code.
-  if ! { "${JAVA_COMMAND[@]}" "${NODE_JVM_FLAGS[@]}" -XX:TieredStopAtLevel=1 -XX:ArchiveClassesAtExit="$new" \
-    -jar "$SYNOD_JAR" rehearse >"$log" 2>&1 9<&- && sync "$new" && mv -f "$new" "$SYNOD_ARCHIVE"; }; then
-    say "nodes will start more slowly, see $log"
-    # Not again before the next build.
-    : >"$SYNOD_ARCHIVE"
-  fi
-}
-
-# For commands that start nodes.
-ensure_archive() {
-  ensure_built
-  # Without the lock, so that a start never waits for others.
-  has_archive || with_build_lock make_archive_if_needed
+  [[ -r "$ARCHIVE" && -r "$ARCHIVE.key" && "$(<"$ARCHIVE.key")" == "$(archive_key)" ]] 2>/dev/null &&
+    [[ -z "$(find "$SYNOD_JAR" "$SYNOD_BUILT/lib" -name '*.jar' -newer "$ARCHIVE" 2>/dev/null)" ]]
 }
 
 # run_synod JVM_FLAGS... -- ARGS: replaces this shell, so that signals and the exit code are Java's own.
@@ -251,7 +229,14 @@ run_synod() {
     *[Uu][Tt][Ff]*) ;;
     *) export LC_ALL=C.UTF-8 ;;
   esac
-  if [[ -f "$SYNOD_ARCHIVE" ]]; then flags+=(-XX:SharedArchiveFile="$SYNOD_ARCHIVE"); fi
+  # Nodes inherit one of these variables: the archive to start with, or the command that creates it.
+  unset SYNOD_ARCHIVE SYNOD_ARCHIVER
+  if has_archive; then
+    export SYNOD_ARCHIVE="$ARCHIVE"
+    flags+=(-XX:SharedArchiveFile="$ARCHIVE")
+  else
+    export SYNOD_ARCHIVER="$SYNOD_ROOT/scripts/archive"
+  fi
   # A node starts faster with fewer jars to search.
   case "${1-}" in node | etcd) SYNOD_CLASS_PATH="$SYNOD_JAR" ;; esac
   # The data directory keeps other users out. With this, its files also stay private when they are copied elsewhere.

@@ -49,6 +49,7 @@
       <outputDirectory>scripts</outputDirectory>
       <fileMode>755</fileMode>
       <includes>
+        <include>archive</include>
         <include>certs</include>
         <include>client</include>
         <include>cluster</include>

@@ -15,8 +15,6 @@ make_machine() {
 unit() { sed -n "s/^$1=//p" /lib/systemd/system/synod.service; }
 
 start() {
-  # No time is spent on preparing fast starts.
-  touch -d tomorrow /var/cache/synod/-usr-share-synod.jsa
   : >/tmp/node.log
   setpriv --reuid "$(unit User)" --regid "$(unit User)" --clear-groups \
     sh -ac "$(unit Environment); . $(unit EnvironmentFile); exec $(unit ExecStart)" >>/tmp/node.log 2>&1 &
@@ -30,10 +28,14 @@ use_package() {
   echo 'SYNOD_JAVA_OPTS="-XX:TieredStopAtLevel=1 -Dsynod.limits.low-space-bytes=0"' >>/etc/default/synod
   start
   synod put greeting hello --cluster /etc/synod/cluster.conf --timeout 60s
+  echo "mapped: $(grep -o -m 1 '/var/cache/.*' /proc/$!/maps)"
   kill $!
   wait $!
+  # An upgrade must succeed even if the archive cannot be created.
+  mount -t tmpfs -o size=4k none /var/cache/synod
   dpkg --force-depends --install /tmp/synod.deb
-  echo "after an upgrade: $(tail -n 1 /etc/default/synod), cache [$(ls /var/cache/synod)]"
+  echo "after an upgrade: $(tail -n 1 /etc/default/synod)"
+  umount /var/cache/synod
   dpkg --purge synod
   echo "left: [$(stat -c '%n %U %a' {/etc,/etc/default,/usr/bin,/usr/share,/var/cache,/var/lib}/synod 2>/dev/null)] with $(ls /var/lib/synod)"
 }

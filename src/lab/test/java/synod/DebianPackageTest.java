@@ -49,8 +49,9 @@ class DebianPackageTest {
             "complaints about the unit: []",
             "n1 serves at http://127.0.0.1:8081",
             "revision 2",
+            "mapped: /var/cache/synod/-usr-share-synod.jsa",
+            "check the free space in /var/cache/synod",
             "after an upgrade: SYNOD_JAVA_OPTS=\"-XX",
-            "cache []",
             "left: [/var/lib/synod synod 700] with n1");
   }
 

@@ -50,11 +50,6 @@ class DocumentedCommandsTest {
             .redirectErrorStream(true)
             .redirectOutput(output.toFile());
     shell.environment().put("SYNOD_BUILD", "never");
-    // Creating the class data archive needs the build lock, which scripts/test holds. An empty
-    // archive makes the nodes start without one.
-    String root = Path.of("").toRealPath().toString();
-    Files.createFile(directory.resolve(root.replace('/', '-') + ".jsa"));
-    shell.environment().put("SYNOD_CACHE", directory.toString());
     Process process = shell.start();
     try {
       boolean ended = process.waitFor(10, TimeUnit.MINUTES);

@@ -11,11 +11,15 @@ import java.nio.file.attribute.FileTime;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Tests that the scripts of an unpacked package do not write to the package directory, which may
@@ -29,20 +33,24 @@ class PackageScriptsTest {
       #!/bin/sh
       for flag; do
         case "$flag" in
+          rehearse) echo run >>"$JAVA_HOME/rehearsals"; eval "$REHEARSAL" ;;
           -XX:ArchiveClassesAtExit=*) echo classes >"${flag#*=}" ;;
           -XX:SharedArchiveFile=*) echo "starts with ${flag#*=}" ;;
           -XX:?Use*GC) [ -z "$SYNOD_JAVA_OPTS" ] || echo "$flag" ;;
           -XshowSettings:properties) printf '    java.home = %s\\n    java.version = 17.0.1\\n' "$JAVA_HOME" ;;
-          node) echo "runs a node" ;;
+          node) echo "runs a node${SYNOD_ARCHIVER:+ that creates the archive}" ;;
         esac
       done
       """;
 
+  private static final String WITHOUT_ARCHIVE = "runs a node that creates the archive\n";
+
   /** The scripts that must run on macOS. */
   private static final List<String> PORTABLE =
-      List.of("client", "cluster", "demo", "etcd", "lib.sh", "node", "synod", "test");
+      List.of("archive", "client", "cluster", "demo", "etcd", "lib.sh", "node", "synod", "test");
 
-  private static final String POSIX_TOOLS = "dirname find grep head mkdir mv realpath rm sed";
+  private static final String POSIX_TOOLS =
+      "dirname find grep head mkdir mv realpath rm sed sleep sort touch wc";
 
   /** Syntax that needs bash 4 or newer, and options that only the GNU tools have. */
   private static final Pattern NOT_PORTABLE =
@@ -66,6 +74,7 @@ class PackageScriptsTest {
     Files.writeString(java, JAVA);
     Files.setPosixFilePermissions(java, PosixFilePermissions.fromString("rwx------"));
     Files.writeString(directory.resolve("jdk/release"), "JAVA_VERSION=\"17.0.1\"\n");
+    Files.writeString(Files.createDirectory(directory.resolve("jdk/lib")).resolve("modules"), "17");
     Files.createDirectory(directory.resolve("bin"));
     run(
         new ProcessBuilder(
@@ -78,38 +87,93 @@ class PackageScriptsTest {
   }
 
   @Test
-  void theStartupArchiveIsInTheUsersCache() throws Exception {
+  void aNodeDoesNotWaitForTheArchiveAndFindsItInTheUsersCache() throws Exception {
     List<Path> before = files(unpacked);
+    assertThat(startNode(home())).isEqualTo(WITHOUT_ARCHIVE);
+    assertThat(home()).doesNotExist();
 
-    String first = startNode(directory.resolve("home"));
-    String second = startNode(directory.resolve("home"));
+    run(archiver(""));
 
-    assertThat(first).contains("preparing the class data archive for fast startup", "runs a node");
-    assertThat(second)
-        .contains("starts with " + directory.resolve("home/.cache/synod"), "runs a node")
-        .doesNotContain("preparing");
+    assertThat(startNode(home()).lines())
+        .containsExactly("starts with " + archive(), "runs a node");
     assertThat(files(unpacked)).isEqualTo(before);
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "echo 17.0.2 >jdk/lib/modules",
+        "mv jdk other && ln -s other jdk",
+        "echo upgraded >synod/synod.jar && touch -t 200001010000 synod/synod.jar",
+        "touch -t 200001010000 \"$0\" && touch -t 200101010000 synod/synod.jar",
+        "echo cl >\"$0\"",
+        ": >\"$0.key\""
+      })
+  void anArchiveThatDoesNotFitIsIgnoredAndReplaced(String change) throws Exception {
+    run(archiver(""));
+    run(new ProcessBuilder("sh", "-c", change, archive().toString()).directory(directory.toFile()));
+
+    assertThat(startNode(home())).isEqualTo(WITHOUT_ARCHIVE);
+    run(archiver(""));
+    assertThat(startNode(home())).startsWith("starts with");
   }
 
   @Test
   void aNodeStartsEvenIfNothingIsWritable() throws Exception {
-    assertThat(startNode(Path.of("/dev/null")).lines())
-        .containsExactly(
-            "synod: nodes start more slowly, since /dev/null/.cache/synod isn't writable:"
-                + " set SYNOD_CACHE=DIR to use another directory",
-            "runs a node");
+    Files.createFile(home());
+
+    assertThat(run(archiver(""), 1)).contains("isn't writable: set SYNOD_CACHE=DIR");
+    assertThat(startNode(home())).isEqualTo(WITHOUT_ARCHIVE);
   }
 
   @Test
-  void helpAndVersionDoNotWaitForTheArchive() throws Exception {
-    for (String option : List.of("--help", "--version")) {
-      assertThat(run("node", directory.resolve("home"), option, "")).doesNotContain("preparing");
+  void aFailedAttemptLeavesOnlyItsLog() throws Exception {
+    assertThat(run(archiver("exit 1"), 1)).contains("could not be created");
+
+    assertThat(archive().getParent()).isDirectoryNotContaining("glob:**.jsa*");
+  }
+
+  @Test
+  @Timeout(60)
+  void theArchiverEndsWithItsNodeAndAnotherOneTakesOver() throws Exception {
+    ProcessBuilder hanging = archiver("sleep 600");
+    hanging.command().add("--background");
+    Process first = hanging.start();
+    while (!Files.exists(directory.resolve("jdk/rehearsals"))) {
+      assertThat(first.waitFor(10, TimeUnit.MILLISECONDS)).isFalse();
     }
+    List<ProcessHandle> children = first.descendants().toList();
+
+    first.getOutputStream().close();
+
+    assertThat(first.waitFor()).isNotZero();
+    // An orphan that nobody has reaped counts as alive, but has no command.
+    while (children.stream().anyMatch(child -> child.info().command().isPresent())) {
+      TimeUnit.MILLISECONDS.sleep(10);
+    }
+    assertThat(archive().getParent()).isDirectoryNotContaining("glob:**.jsa*");
+    run(archiver(""));
+    assertThat(startNode(home())).startsWith("starts with");
+  }
+
+  private Path home() {
+    return directory.resolve("home");
+  }
+
+  private Path archive() {
+    return home().resolve(".cache/synod/" + unpacked.toString().replace('/', '-') + ".jsa");
+  }
+
+  /** Returns the command that creates the archive, with a shell command as its rehearsal. */
+  private ProcessBuilder archiver(String rehearsal) {
+    ProcessBuilder builder = command("archive", home(), "");
+    builder.environment().put("REHEARSAL", rehearsal);
+    return builder;
   }
 
   @Test
   void theUsersCollectorReplacesTheDefaultOne() throws Exception {
-    assertThat(run("node", directory.resolve("home"), "--help", "-Xmx1g -XX:+UseZGC").lines())
+    assertThat(run("node", home(), "--help", "-Xmx1g -XX:+UseZGC").lines())
         .containsSubsequence("-XX:+UseG1GC", "-XX:-UseG1GC", "-XX:+UseZGC");
   }
 
@@ -117,15 +181,13 @@ class PackageScriptsTest {
   void aJavaLauncherOutsideTheJdkIsAskedForItsVersion() throws Exception {
     Files.delete(directory.resolve("jdk/release"));
 
-    assertThat(startNode(directory.resolve("home"))).contains("runs a node");
+    assertThat(startNode(home())).contains("runs a node");
   }
 
   @Test
   void theOtherScriptsReachJava() throws Exception {
     for (String script : List.of("client", "cluster", "demo", "etcd")) {
-      assertThat(run(script, directory.resolve("home"), "status", "-XX:+UseZGC"))
-          .as(script)
-          .endsWith("-XX:+UseZGC\n");
+      assertThat(run(script, home(), "status", "-XX:+UseZGC")).as(script).endsWith("-XX:+UseZGC\n");
     }
   }
 
@@ -160,22 +222,32 @@ class PackageScriptsTest {
   }
 
   private String run(String script, Path home, String argument, String jvmFlags) throws Exception {
+    ProcessBuilder builder = command(script, home, jvmFlags);
+    builder.command().add(argument);
+    return run(builder);
+  }
+
+  private ProcessBuilder command(String script, Path home, String jvmFlags) {
     ProcessBuilder builder =
-        new ProcessBuilder(unpacked.resolve("scripts").resolve(script).toString(), argument);
+        new ProcessBuilder(unpacked.resolve("scripts").resolve(script).toString());
     builder.environment().keySet().removeIf(name -> name.matches("SYNOD_.*|XDG_.*"));
     builder.environment().put("SYNOD_JAVA_OPTS", jvmFlags);
     builder.environment().put("HOME", home.toString());
     builder.environment().put("JAVA_HOME", directory.resolve("jdk").toString());
     builder.environment().put("PATH", directory.resolve("bin").toString());
     builder.environment().put("BASH_ENV", directory.resolve("bash-3.2").toString());
-    return run(builder);
+    return builder;
   }
 
   private static String run(ProcessBuilder builder) throws Exception {
+    return run(builder, 0);
+  }
+
+  private static String run(ProcessBuilder builder, int exitCode) throws Exception {
     Process process = builder.redirectErrorStream(true).start();
     process.getOutputStream().close();
     String said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-    assertThat(process.waitFor()).as(said).isZero();
+    assertThat(process.waitFor()).as(said).isEqualTo(exitCode);
     return said;
   }
 }

@@ -42,11 +42,12 @@ import synod.node.Synod;
 import synod.node.config.ConfigReader;
 import synod.node.config.NodeConfig;
 import synod.node.config.Ports;
+import synod.node.status.NodeStatus;
 import synod.storage.file.DurableFiles;
 
 /**
  * {@code synod rehearse}: runs a two-node cluster in this process and performs one write, so that
- * the JVM can record the loaded classes in a class data archive (see {@code scripts/lib.sh}). The
+ * the JVM can record the loaded classes in a class data archive (see {@code scripts/archive}). The
  * command deletes its files afterwards.
  */
 @Command(
@@ -63,6 +64,13 @@ final class RehearseCommand implements Runnable {
 
   private static final String CONSOLE_LINES = "put rehearsal 2\nget rehearsal\n";
 
+  private static final String SETTINGS =
+      """
+      synod.limits.low-space-bytes = 0
+      synod.timing.drain-time = 1 ms
+      akka.cluster { seed-node-timeout = 500 ms, gossip-interval = 100 ms, leader-actions-interval = 100 ms }
+      """;
+
   private static final Duration POLL = Duration.ofMillis(50);
   private static final Duration START_TIMEOUT = Duration.ofSeconds(60);
 
@@ -73,7 +81,9 @@ final class RehearseCommand implements Runnable {
       try {
         EtcdCommand.rehearse(List.of("--data-dir", directory.resolve("etcd").toString()));
         List<Ports> ports = Ports.free(NODES);
-        rehearse(LocalCluster.create(directory, ports, "", NodeLauncher.REAL), ports.get(0).etcd());
+        rehearse(
+            LocalCluster.create(directory, ports, SETTINGS, NodeLauncher.REAL),
+            ports.get(0).etcd());
       } finally {
         DurableFiles.deleteTree(directory);
       }
@@ -98,6 +108,9 @@ final class RehearseCommand implements Runnable {
         Main.commandLine(streams).execute((command + " --cluster " + files.cluster()).split(" "));
       }
       putOverGrpc(etcdPort);
+      // Nodes join the Akka cluster only after they have become ready.
+      NodeStatus status = running.get(0).services().status();
+      status.waiters().until(() -> status.view().members().size() == NODES, START_TIMEOUT).join();
     } finally {
       running.forEach(Synod::stop);
       running.forEach(Synod::awaitEnd);

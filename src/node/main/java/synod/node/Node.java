@@ -1,7 +1,6 @@
 package synod.node;
 
 import akka.Done;
-import akka.actor.AddressFromURIString;
 import akka.actor.BootstrapSetup;
 import akka.actor.CoordinatedShutdown;
 import akka.actor.typed.ActorRef;
@@ -9,8 +8,7 @@ import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.Props;
 import akka.actor.typed.javadsl.AskPattern;
-import akka.cluster.typed.Cluster;
-import akka.cluster.typed.JoinSeedNodes;
+import akka.cluster.Cluster;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigValueFactory;
 import java.security.SecureRandom;
@@ -33,7 +31,6 @@ import synod.node.cluster.RelayActor;
 import synod.node.cluster.RunningCluster;
 import synod.node.cluster.ScheduledBackups;
 import synod.node.config.ConfigReader;
-import synod.node.config.Members;
 import synod.node.config.NodeConfig;
 import synod.node.message.ChaosMessage;
 import synod.node.message.GatewayMessage;
@@ -91,7 +88,9 @@ public final class Node {
     peers = new Peers(node, roles, participation, transport);
     system = createSystem(akka, loop, spawned);
     transport.attach(system);
-    joinAkkaCluster(akka);
+    spawn(
+        AkkaMembershipListener.create(node, participation::members, akka.getStringList(SEED_NODES)),
+        "membership");
     storage.onFailure(cause -> system.tell(new NodeGuardian.StorageFailed(storageFailure(cause))));
     NodeGuardian.Started started = spawned.join();
 
@@ -202,9 +201,8 @@ public final class Node {
   private ActorSystem<NodeGuardian.Command> createSystem(
       Config akka, NodeLoop loop, CompletableFuture<NodeGuardian.Started> started) {
     String cluster = node.config().clusterName();
-    var membership = AkkaMembershipListener.create(node, participation::members);
     return ActorSystem.create(
-        NodeGuardian.create(node, roles, participation, peers, membership, started),
+        NodeGuardian.create(node, roles, participation, peers, started),
         cluster,
         BootstrapSetup.create(
                 akka.withValue(SEED_NODES, ConfigValueFactory.fromIterable(List.of())))
@@ -236,26 +234,6 @@ public final class Node {
 
   private <M> ActorRef<M> spawn(Behavior<M> behavior, String name) {
     return system.systemActorOf(Supervision.resuming(behavior), name, Props.empty());
-  }
-
-  /**
-   * Contacts the seed nodes. The peer port must already forward Akka's connections: a peer that
-   * knows this process but cannot connect to it may quarantine it.
-   */
-  private void joinAkkaCluster(Config akka) {
-    Members members = participation.members();
-    List<String> seeds = akka.getStringList(SEED_NODES);
-    if (members.epoch() > 0) {
-      // The configured seed nodes may have been replaced.
-      seeds =
-          members.quorums().acceptors().stream()
-              .flatMap(name -> members.node(name).stream())
-              .map(seed -> seed.akkaAddress(node.config().clusterName()))
-              .toList();
-    }
-    Cluster.get(system)
-        .manager()
-        .tell(new JoinSeedNodes(seeds.stream().map(AddressFromURIString::parse).toList()));
   }
 
   /**
@@ -304,6 +282,9 @@ public final class Node {
 
   private CompletionStage<Done> drain() {
     node.status().update(NodeStatus.View::withStopping);
+    // The shutdown does not wait for Akka's gossip, so the departure spreads during the drain time.
+    Cluster cluster = Cluster.get(system);
+    cluster.leave(cluster.selfAddress());
     return new CompletableFuture<Done>()
         .completeOnTimeout(
             Done.done(), node.config().timing().drainTime().toMillis(), TimeUnit.MILLISECONDS);

@@ -22,7 +22,6 @@ import synod.node.actor.ChaosActor;
 import synod.node.actor.GatewayActor;
 import synod.node.actor.LearnerActor;
 import synod.node.actor.ProposerActor;
-import synod.node.cluster.AkkaMembershipListener;
 import synod.node.cluster.FormationActor;
 import synod.node.cluster.HousekeepingActor;
 import synod.node.message.AcceptorMessage;
@@ -41,9 +40,9 @@ import synod.paxos.Role;
 import synod.storage.file.DiskUse;
 
 /**
- * The root of a node's actors. It starts the configured roles and the formation, membership,
- * housekeeping and chaos actors, and monitors disk usage. A role that has stopped permanently is
- * not restarted. If the learner stops permanently, the proposer is stopped too.
+ * The root of a node's actors. It starts the configured roles and the formation, housekeeping and
+ * chaos actors, and monitors disk usage. A role that has stopped permanently is not restarted. If
+ * the learner stops permanently, the proposer is stopped too.
  */
 final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
 
@@ -79,7 +78,6 @@ final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
   }
 
   /**
-   * @param membership watches the Akka cluster, if the actor system is part of one
    * @param started completes when the actors have been spawned
    */
   static Behavior<Command> create(
@@ -87,23 +85,19 @@ final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
       LocalRoles roles,
       Participation participation,
       Peers peers,
-      Behavior<AkkaMembershipListener.Command> membership,
       CompletableFuture<Started> started) {
     return Behaviors.setup(
         context ->
             Behaviors.withTimers(
                 timers -> {
                   NodeGuardian guardian = new NodeGuardian(context, node, roles);
-                  started.complete(guardian.spawnAll(participation, peers, membership));
+                  started.complete(guardian.spawnAll(participation, peers));
                   timers.startTimerWithFixedDelay(Timer.CHECK_SPACE, SPACE_INTERVAL);
                   return guardian;
                 }));
   }
 
-  private Started spawnAll(
-      Participation participation,
-      Peers peers,
-      Behavior<AkkaMembershipListener.Command> membership) {
+  private Started spawnAll(Participation participation, Peers peers) {
     ActorContext<Command> context = getContext();
 
     RoleEnvironment env = new RoleEnvironment(node, roles, participation, peers);
@@ -117,7 +111,6 @@ final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
         Supervision.restarting(FormationActor.create(env)),
         FormationActor.NAME,
         NodeDispatchers.STORAGE);
-    context.spawn(Supervision.restarting(membership), "membership");
     context.spawn(
         Supervision.restarting(HousekeepingActor.create(env, logTime::get)),
         HousekeepingActor.NAME);

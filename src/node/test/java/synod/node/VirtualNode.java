@@ -5,7 +5,6 @@ import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorRefResolver;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.javadsl.Adapter;
-import akka.actor.typed.javadsl.Behaviors;
 import com.typesafe.config.Config;
 import java.time.Duration;
 import java.util.List;
@@ -68,7 +67,7 @@ public final class VirtualNode {
     Peers peers = new Peers(node, roles, participation, new SimulatedTransport(participation));
     system =
         ActorSystem.create(
-            NodeGuardian.create(node, roles, participation, peers, Behaviors.empty(), started),
+            NodeGuardian.create(node, roles, participation, peers, started),
             config.clusterName(),
             akka);
   }

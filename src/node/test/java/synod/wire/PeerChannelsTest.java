@@ -290,7 +290,7 @@ class PeerChannelsTest {
 
     a.channels.send("b", Role.ACCEPTOR, accept(1, 100_000));
     await(() -> fromA.receivedBytes() > 100_000 && fromA.receivedBytes() == toB.sentBytes());
-    await(() -> toB.roundTrips().sumSeconds() > 0);
+    await(() -> toB.roundTrips().sum() > 0);
 
     long dropped = toB.droppedMessages();
     b.loop.stop();

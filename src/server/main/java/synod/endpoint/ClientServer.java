@@ -21,6 +21,7 @@ import synod.node.config.NodeConfig;
 import synod.node.security.ClientTls;
 import synod.node.service.NodeServices;
 import synod.paxos.Role;
+import synod.server.AuditLog;
 import synod.server.Caller;
 import synod.server.EventLoop;
 import synod.server.Requirement;
@@ -54,7 +55,7 @@ public final class ClientServer {
     ClusterView view = new ClusterView(services, new LocalChaos(services)::receive);
     resources =
         SharedResources.create(
-            services, loop, metrics.audit(loop), new ClientTraffic(view::answered));
+            services, loop, new AuditLog(loop::after), new ClientTraffic(view::answered));
     etcd = new EtcdApi(resources, options);
     http = new HttpApi(resources, metrics, view, etcd.watches());
     server =

@@ -87,10 +87,7 @@ public final class EtcdApi {
 
   /** Does what a member that was started with etcd's flags does once it listens. Thread-safe. */
   public void publishMember() {
-
-    options
-        .attributes()
-        .ifPresent(own -> resources.loop().execute(() -> PublishedMembers.publish(resources, own)));
+    options.attributes().ifPresent(own -> PublishedMembers.publish(resources, own));
   }
 
   /** Whether this API answers a request at a port with the given services. */

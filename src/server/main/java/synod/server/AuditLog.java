@@ -1,9 +1,8 @@
 package synod.server;
 
-import io.micrometer.core.instrument.Counter;
-import io.micrometer.core.instrument.MeterRegistry;
 import java.time.Duration;
 import java.util.Locale;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 import synod.log.Log;
@@ -23,22 +22,22 @@ public final class AuditLog {
   private static final Log LOG = Log.of("synod.audit");
 
   private final BiConsumer<Duration, Runnable> timer;
-  private final Category failedLogins;
-  private final Category refusals;
-  private final Counter changes;
+  private final Category failedLogins = new Category("failed logins");
+  private final Category refusals = new Category("refused requests");
+  private final AtomicLong changes = new AtomicLong();
+
+  /** The numbers of events since the node started, including the events that were not logged. */
+  public record Counts(long failedLogins, long refusals, long changes) {}
 
   /**
    * @param timer runs a task after a delay
    */
-  public AuditLog(MeterRegistry registry, BiConsumer<Duration, Runnable> timer) {
+  public AuditLog(BiConsumer<Duration, Runnable> timer) {
     this.timer = timer;
-    failedLogins = new Category(registry, "synod.auth.failed.logins", "failed logins");
-    refusals = new Category(registry, "synod.auth.refusals", "refused requests");
-    changes = counter(registry, "synod.auth.changes", "changes to users and roles");
   }
 
-  private static Counter counter(MeterRegistry registry, String name, String description) {
-    return Counter.builder(name).description("Number of " + description).register(registry);
+  public Counts counts() {
+    return new Counts(failedLogins.counter.get(), refusals.counter.get(), changes.get());
   }
 
   void loginFailed(String user, String address, String reason) {
@@ -70,7 +69,7 @@ public final class AuditLog {
    * @param change a description in which all names are {@link #quoted}
    */
   public void changed(String user, String address, String change) {
-    changes.increment();
+    changes.incrementAndGet();
     LOG.info(
         "{} from {} {}", user.isEmpty() ? "a client" : "user " + quoted(user), address, change);
   }
@@ -89,17 +88,16 @@ public final class AuditLog {
    * Events that any client can cause. All are counted; only the first few per interval are logged.
    */
   private final class Category {
-    private final Counter counter;
+    private final AtomicLong counter = new AtomicLong();
     private final String description;
     private long inInterval;
 
-    Category(MeterRegistry registry, String name, String description) {
-      this.counter = counter(registry, name, description);
+    Category(String description) {
       this.description = description;
     }
 
     synchronized void add(Supplier<String> line) {
-      counter.increment();
+      counter.incrementAndGet();
       if (++inInterval == 1) {
         timer.accept(INTERVAL, this::endInterval);
       }

@@ -3,17 +3,14 @@ package synod.server;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import ch.qos.logback.classic.spi.ILoggingEvent;
-import io.micrometer.core.instrument.MeterRegistry;
-import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import synod.http.CapturedLog;
 
 class AuditLogTest {
-  private final MeterRegistry registry = new SimpleMeterRegistry();
   private final List<Runnable> timers = new ArrayList<>();
-  private final AuditLog audit = new AuditLog(registry, (delay, task) -> timers.add(task));
+  private final AuditLog audit = new AuditLog((delay, task) -> timers.add(task));
 
   @Test
   void aClientCannotForgeLinesOrMakeThemLong() {
@@ -41,8 +38,7 @@ class AuditLogTest {
           .endsWith(
               "login of user ann from 10.0.0.1 failed: invalid credentials",
               "500 more refused requests were not logged");
-      assertThat(registry.counter("synod.auth.refusals").count())
-          .isEqualTo(AuditLog.MAX_LINES + 500);
+      assertThat(audit.counts().refusals()).isEqualTo(AuditLog.MAX_LINES + 500);
     }
   }
 }

@@ -20,7 +20,7 @@ import java.util.zip.ZipEntry;
 
 /**
  * Lets tests start real nodes the way users do: from a package, with the class data archive that
- * {@code scripts/lib.sh} creates. The archive halves the CPU time of a node's startup. The package
+ * {@code scripts/archive} creates. The archive halves the CPU time of a node's startup. The package
  * is rebuilt whenever the classes under test are newer than the package, so tests do not depend on
  * Maven's package phase.
  */
@@ -148,17 +148,13 @@ public final class PackagedNodes {
   private static void makeArchive() throws IOException, InterruptedException {
     ProcessBuilder script =
         new ProcessBuilder(
-                "bash",
-                "-c",
-                ". scripts/lib.sh && ensure_archive && mv \"$SYNOD_ARCHIVE\" synod.jsa")
+                "bash", "-c", ". scripts/lib.sh && scripts/archive && mv \"$ARCHIVE\" synod.jsa")
             .directory(PACKAGE.toFile())
             .inheritIO();
     script.environment().put("JAVA_HOME", System.getProperty("java.home"));
     // By default, a package's archive is written to the user's cache.
     script.environment().put("SYNOD_CACHE", PACKAGE.toString());
-    int exitCode = script.start().waitFor();
-    if (exitCode != 0 || !Files.exists(ARCHIVE) || Files.size(ARCHIVE) == 0) {
-      Files.deleteIfExists(ARCHIVE);
+    if (script.start().waitFor() != 0) {
       throw new AssertionError("no class data archive was made, see the log in " + PACKAGE);
     }
   }

@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import synod.cli.io.CommandFailedException;
 
@@ -130,10 +131,9 @@ public record NodeLauncher(
       flags.add("--sun-misc-unsafe-memory-access=allow");
       flags.add("--enable-native-access=ALL-UNNAMED");
     }
-    Path archive = archive();
-    if (Files.isReadable(archive)) {
-      flags.add("-XX:SharedArchiveFile=" + archive);
-    }
+    archive()
+        .filter(Files::isReadable)
+        .ifPresent(file -> flags.add("-XX:SharedArchiveFile=" + file));
     return flags;
   }
 
@@ -151,15 +151,16 @@ public record NodeLauncher(
   }
 
   /**
-   * Returns the path of the class data archive that the launch scripts create. The scripts pass the
-   * path for the running build in {@code SYNOD_ARCHIVE}.
+   * Returns the class data archive. The scripts have checked the archive of the running build, and
+   * set {@code SYNOD_ARCHIVE} if it fits, or {@code SYNOD_ARCHIVER} if it does not.
    */
-  private Path archive() {
+  private Optional<Path> archive() {
     String ours = System.getenv("SYNOD_ARCHIVE");
-    if (build == null && ours != null) {
-      return Path.of(ours);
+    if (build == null && (ours != null || System.getenv("SYNOD_ARCHIVER") != null)) {
+      return Optional.ofNullable(ours).map(Path::of);
     }
-    return Path.of(classPath().split(File.pathSeparator)[0]).resolveSibling("synod.jsa");
+    return Optional.of(
+        Path.of(classPath().split(File.pathSeparator)[0]).resolveSibling("synod.jsa"));
   }
 
   private static InputStream flagsOf(Path build) throws IOException {

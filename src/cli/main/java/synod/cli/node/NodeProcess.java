@@ -31,6 +31,9 @@ final class NodeProcess {
 
   private static final Duration REPAIR_INTERVAL = Duration.ofSeconds(5);
 
+  /** The time after which the start is over. A node of a short test never gets this far. */
+  private static final Duration SETTLING = Duration.ofSeconds(5);
+
   private final NodeConfig config;
 
   /** The node that was started last. */
@@ -98,8 +101,15 @@ final class NodeProcess {
     if (node.awaitReady()) {
       whenReady.run();
       Systemd.notifyReady(config.libraryDirectory().orElse(config.dataDirectory()));
+      runAsDaemon("after-start", NodeProcess::afterStart);
     }
     node.awaitEnd();
+  }
+
+  private static void afterStart() {
+    Waiting.pause(SETTLING);
+    Archiver.runIfNeeded();
+    StartupHeap.releaseWhenIdle();
   }
 
   /** The node keeps voting until the other members can do without it. */

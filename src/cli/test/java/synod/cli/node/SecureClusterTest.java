@@ -158,10 +158,11 @@ class SecureClusterTest {
   void onlyNodesWithACertificateFromTheCaJoin() {
     Synod plain = start("n3", "");
     Synod stranger = start("n4", strangers.settings());
+    List.of(plain, stranger).forEach(SecureClusterTest::awaitJoinAttempt);
     Synod friend = start("n2", lab.settings());
 
     assertThat(friend.awaitReady()).isTrue();
-    // The unauthorized nodes were started before the legitimate node n2, so by the time n2 has
+    // The unauthorized nodes began to join before n2 was started, so by the time n2 has
     // joined, they have had enough time to attempt to join.
     long deadline = System.nanoTime() + TIMEOUT.toNanos();
     while (!members(first).contains("n2")) {
@@ -173,6 +174,15 @@ class SecureClusterTest {
     for (Synod other : List.of(plain, stranger)) {
       assertThat(other.services().status().view().ready()).isFalse();
       assertThat(members(other)).doesNotContain("n1", "n2");
+    }
+  }
+
+  /** A node that never becomes ready tries to join the Akka cluster after a few seconds. */
+  private static void awaitJoinAttempt(Synod node) {
+    long deadline = System.nanoTime() + TIMEOUT.toNanos();
+    while (!node.services().system().printTree().contains("joinSeedNodeProcess")) {
+      assertThat(System.nanoTime()).as("the node tries to join").isLessThan(deadline);
+      Waiting.pause(Duration.ofMillis(100));
     }
   }
 

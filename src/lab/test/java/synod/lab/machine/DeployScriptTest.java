@@ -13,10 +13,8 @@ import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.FileTime;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
@@ -166,11 +164,8 @@ class DeployScriptTest {
    * startup.
    */
   private void skipArchive(String node) throws IOException {
-    String app = directory.toRealPath().resolve("m-" + node + "/app").toString();
-    Path archive = directory.resolve("m-" + node + "/cache/" + app.replace('/', '-') + ".jsa");
-    Files.createDirectories(archive.getParent());
-    Files.writeString(archive, "");
-    Files.setLastModifiedTime(archive, FileTime.from(Instant.now().plus(Duration.ofDays(1))));
+    // A file takes the place of the cache directory.
+    Files.writeString(Files.createDirectories(directory.resolve("m-" + node)).resolve("cache"), "");
   }
 
   private Ended deploy(Path hostsFile, String... arguments) throws IOException {

@@ -59,6 +59,9 @@ public final class LearnerActor extends RoleActor {
    */
   private static final long SCRUB_BYTES = 512 << 10;
 
+  /** The rest between two passes of the scrub, in units of {@code synod.compare-interval}. */
+  private static final int SCRUB_REST = 6;
+
   private final LocalRoles roles;
   private final Participation participation;
   private final Consumer<LogTime> logTime;
@@ -74,6 +77,9 @@ public final class LearnerActor extends RoleActor {
   private final Digests digests = new Digests();
 
   private final BlockingWork work = new BlockingWork(true);
+
+  /** The time at which the scrub's rest ends. */
+  private long scrubAt = node.now();
 
   /**
    * Returns the supervised actor. It is restarted after a failure, unless its replica is damaged:
@@ -265,7 +271,13 @@ public final class LearnerActor extends RoleActor {
   }
 
   private Behavior<RoleProtocol> onScrub(LearnerMessage.Scrub scrub) {
-    work.runOrDefer(BlockingWork.ALWAYS, () -> scrub(scrub.steps()));
+    if (machine.wantsWrite()) {
+      // An idle store applies no entries that would trigger this write.
+      work.runOrDefer(BlockingWork.ALWAYS, this::writeIfDue);
+    }
+    if (node.now() - scrubAt >= 0) {
+      work.runOrDefer(BlockingWork.ALWAYS, () -> scrub(scrub.steps()));
+    }
     return proceed();
   }
 
@@ -292,11 +304,12 @@ public final class LearnerActor extends RoleActor {
   }
 
   private void scrub(int steps) {
-    writeIfDue(); // an idle store applies no entries that would trigger this write
     Optional<Boolean> isSound = machine.scrub(SCRUB_BYTES);
     if (!isSound.orElse(true)) {
       stopServing("the stored records don't match the log");
-    } else if (isSound.isEmpty() && steps > 1) {
+    } else if (isSound.isPresent()) {
+      scrubAt = node.now() + SCRUB_REST * node.config().housekeeping().compareInterval().toNanos();
+    } else if (steps > 1) {
       roles.learner().send(new LearnerMessage.Scrub(steps - 1));
     }
   }

@@ -1,17 +1,26 @@
 package synod.node.cluster;
 
 import akka.actor.Address;
+import akka.actor.AddressFromURIString;
+import akka.actor.typed.ActorRef;
 import akka.actor.typed.Behavior;
+import akka.actor.typed.javadsl.AbstractBehavior;
+import akka.actor.typed.javadsl.ActorContext;
+import akka.actor.typed.javadsl.Adapter;
 import akka.actor.typed.javadsl.Behaviors;
+import akka.actor.typed.javadsl.Receive;
+import akka.actor.typed.javadsl.TimerScheduler;
+import akka.cluster.Cluster;
 import akka.cluster.ClusterEvent;
 import akka.cluster.Member;
 import akka.cluster.MemberStatus;
-import akka.cluster.typed.Cluster;
-import akka.cluster.typed.Down;
 import java.time.Duration;
+import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import synod.node.config.Members;
 import synod.node.config.NodeConfig;
 import synod.node.runtime.NodeContext;
@@ -20,33 +29,138 @@ import synod.node.status.NodeStatus;
 import synod.node.status.Reachability;
 
 /**
- * Publishes the Akka cluster's membership in the node's status. The membership is only
- * informational: nothing in the protocol depends on it.
+ * Joins the Akka cluster and publishes its membership in the node's status. The membership is only
+ * informational: nothing in the protocol depends on it. Joining is expensive, so it waits until the
+ * node is ready.
  */
-public final class AkkaMembershipListener {
-  /** The maximum age of the published membership. */
-  private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
+public final class AkkaMembershipListener extends AbstractBehavior<AkkaMembershipListener.Command> {
+  /** The time after which a node joins although it is not ready, for example without a quorum. */
+  private static final Duration READY_WITHIN = Duration.ofSeconds(5);
 
-  public enum Command {
-    LOOK
+  /** The time that the first requests have to themselves. */
+  private static final Duration JOIN_DELAY = Duration.ofSeconds(1);
+
+  /** The messages that this actor sends to itself. */
+  public sealed interface Command {}
+
+  private enum Step implements Command {
+    READY,
+    JOIN,
+    /** Akka's view or Synod's members have changed. */
+    CHANGED
   }
 
-  private AkkaMembershipListener() {}
+  private record State(ClusterEvent.CurrentClusterState state) implements Command {}
 
-  public static Behavior<Command> create(NodeContext node, Supplier<Members> members) {
+  private final TimerScheduler<Command> timers;
+  private final NodeContext node;
+  private final Supplier<Members> members;
+  private final List<String> configuredSeeds;
+  private final Cluster cluster;
+  private final ActorRef<ClusterEvent.CurrentClusterState> states;
+  private CompletableFuture<Boolean> membersChanged = new CompletableFuture<>();
+
+  private AkkaMembershipListener(
+      ActorContext<Command> context,
+      TimerScheduler<Command> timers,
+      NodeContext node,
+      Supplier<Members> members,
+      List<String> seeds) {
+    super(context);
+    this.timers = timers;
+    this.node = node;
+    this.members = members;
+    configuredSeeds = seeds;
+    cluster = Cluster.get(context.getSystem());
+    states = context.messageAdapter(ClusterEvent.CurrentClusterState.class, State::new);
+    context.pipeToSelf(
+        node.status().waiters().until(() -> node.status().view().ready(), READY_WITHIN),
+        (isReady, failure) -> Step.READY);
+  }
+
+  /**
+   * The peer port must already forward Akka's connections: a peer that knows this process but
+   * cannot connect to it may quarantine it.
+   *
+   * @param seeds the addresses of the configured seed nodes
+   */
+  public static Behavior<Command> create(
+      NodeContext node, Supplier<Members> members, List<String> seeds) {
     return Behaviors.setup(
         context ->
             Behaviors.withTimers(
-                timers -> {
-                  Cluster cluster = Cluster.get(context.getSystem());
-                  timers.startTimerWithFixedDelay(Command.LOOK, POLL_INTERVAL);
-                  return Behaviors.receiveMessage(
-                      look -> {
-                        show(node, members.get(), cluster.state());
-                        forgetFormerMembers(node, members.get(), cluster);
-                        return Behaviors.same();
-                      });
-                }));
+                timers -> new AkkaMembershipListener(context, timers, node, members, seeds)));
+  }
+
+  @Override
+  public Receive<Command> createReceive() {
+    return newReceiveBuilder()
+        .onMessageEquals(Step.READY, this::onReady)
+        .onMessageEquals(Step.JOIN, this::onJoin)
+        .onMessageEquals(Step.CHANGED, this::onChanged)
+        .onMessage(State.class, this::onState)
+        .build();
+  }
+
+  private Behavior<Command> onReady() {
+    timers.startSingleTimer(Step.JOIN, JOIN_DELAY);
+    return this;
+  }
+
+  private Behavior<Command> onJoin() {
+    if (!node.status().view().stopping()) {
+      var events =
+          getContext().messageAdapter(ClusterEvent.ClusterDomainEvent.class, event -> Step.CHANGED);
+      cluster.subscribe(
+          Adapter.toClassic(events),
+          ClusterEvent.initialStateAsEvents(),
+          ClusterEvent.MemberEvent.class,
+          ClusterEvent.ReachabilityEvent.class);
+      cluster.joinSeedNodes(seeds().stream().map(AddressFromURIString::parse).toList());
+    }
+    return this;
+  }
+
+  /**
+   * Returns the seed nodes, followed by the other members. A rolling restart stops the second seed
+   * before the first has joined, which would found a second Akka cluster if it asked only seeds.
+   */
+  private List<String> seeds() {
+    Members present = members.get();
+    // After a membership change, the configured seed nodes may have been replaced.
+    Stream<String> first = present.epoch() == 0 ? configuredSeeds.stream() : Stream.empty();
+    String name = node.config().clusterName();
+    return Stream.concat(first, present.nodes().stream().map(member -> member.akkaAddress(name)))
+        .distinct()
+        .toList();
+  }
+
+  /** Asks for the state, because {@link Cluster#state} may not reflect the latest event yet. */
+  private Behavior<Command> onChanged() {
+    cluster.sendCurrentClusterState(Adapter.toClassic(states));
+    return this;
+  }
+
+  private Behavior<Command> onState(State akka) {
+    Members known = members.get();
+    boolean isCurrent = isCurrent(known);
+    show(known, akka.state());
+    if (isCurrent) {
+      forgetFormerMembers(known, akka.state());
+    }
+    ActorRef<Command> self = getContext().getSelf();
+    membersChanged.cancel(false);
+    membersChanged =
+        node.status()
+            .waiters()
+            .until(() -> members.get() != known || isCurrent(known) != isCurrent);
+    membersChanged.thenRun(() -> self.tell(Step.CHANGED));
+    return this;
+  }
+
+  private boolean isCurrent(Members known) {
+    NodeStatus.View view = node.status().view();
+    return view.leadership().isHeard() && view.leader().epoch() == known.epoch();
   }
 
   /**
@@ -54,19 +168,13 @@ public final class AkkaMembershipListener {
    * Akka bans a downed process permanently. A node therefore marks others as down only while it is
    * in contact with the current leader, and thus knows the current members.
    */
-  private static void forgetFormerMembers(NodeContext node, Members members, Cluster cluster) {
-    NodeStatus.View view = node.status().view();
-    if (members.epoch() == 0
-        || !view.leadership().isHeard()
-        || view.leader().epoch() != members.epoch()) {
-      return;
-    }
-    for (Member member : cluster.state().getUnreachable()) {
+  private void forgetFormerMembers(Members known, ClusterEvent.CurrentClusterState state) {
+    for (Member member : state.getUnreachable()) {
       boolean hasLeft =
-          members.former().stream().anyMatch(former -> isAt(former, member.address()))
-              && members.nodes().stream().noneMatch(present -> isAt(present, member.address()));
+          known.former().stream().anyMatch(former -> isAt(former, member.address()))
+              && known.nodes().stream().noneMatch(present -> isAt(present, member.address()));
       if (hasLeft && member.status() != MemberStatus.down()) {
-        cluster.manager().tell(new Down(member.address()));
+        cluster.down(member.address());
       }
     }
   }
@@ -75,20 +183,19 @@ public final class AkkaMembershipListener {
     return node.akkaAddress(address.system()).equals(address.toString());
   }
 
-  private static void show(
-      NodeContext node, Members known, ClusterEvent.CurrentClusterState state) {
-    Set<String> members = new TreeSet<>();
+  private void show(Members known, ClusterEvent.CurrentClusterState state) {
+    Set<String> up = new TreeSet<>();
     for (Member member : state.getMembers()) {
       if (member.status().equals(MemberStatus.up())) {
-        members.add(name(known, member));
+        up.add(name(known, member));
       }
     }
     Set<String> unreachable = new TreeSet<>();
     state.getUnreachable().forEach(member -> unreachable.add(name(known, member)));
-    var now = new Reachability(Set.copyOf(members), Set.copyOf(unreachable));
+    var now = new Reachability(Set.copyOf(up), Set.copyOf(unreachable));
     if (!now.equals(node.status().view().akka())) {
       node.status().update(view -> view.withReachability(now));
-      node.events().publish(new NodeEvent.MembershipChanged(node.name(), members, unreachable));
+      node.events().publish(new NodeEvent.MembershipChanged(node.name(), up, unreachable));
     }
   }
 

@@ -9,6 +9,7 @@ import akka.actor.typed.javadsl.TimerScheduler;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import synod.log.Log;
 import synod.node.message.LeaderMessage;
 import synod.node.message.LeaderMessage.Result;
@@ -29,8 +30,6 @@ public final class LeaderTransferActor extends AbstractBehavior<LeaderMessage> {
 
   public static final String NAME = "leader";
 
-  private static final Duration LOOK_INTERVAL = Duration.ofMillis(10);
-
   private final NodeContext node;
   private final Peers peers;
   private final TimerScheduler<LeaderMessage> timers;
@@ -39,12 +38,16 @@ public final class LeaderTransferActor extends AbstractBehavior<LeaderMessage> {
   private final class Transfer {
     private final LeaderMessage.Move move;
     private final long deadline;
+    private final CompletableFuture<Boolean> moved;
     private long askAt;
 
     Transfer(LeaderMessage.Move move) {
       this.move = move;
       askAt = node.now();
       deadline = askAt + move.timeout().toNanos();
+      NodeStatus status = node.status();
+      moved = status.waiters().until(() -> status.view().leader().proposer().equals(move.to()));
+      getContext().pipeToSelf(moved, (done, failure) -> LeaderMessage.Timer.LOOK);
     }
 
     /** Resends the takeover request when due, and ends the transfer on success or timeout. */
@@ -65,6 +68,7 @@ public final class LeaderTransferActor extends AbstractBehavior<LeaderMessage> {
     }
 
     private boolean end(Result result, Ballot leader) {
+      moved.complete(false);
       LOG.info(
           "leadership transfer to {}: {}, the leader is {}", move.to(), result, leader.proposer());
       move.replyTo().tell(new LeaderMessage.Moved(result, leader));
@@ -112,11 +116,12 @@ public final class LeaderTransferActor extends AbstractBehavior<LeaderMessage> {
 
   private Behavior<LeaderMessage> onLook() {
     transfers.removeIf(Transfer::isOver);
-    if (transfers.isEmpty()) {
-      timers.cancelAll();
-    } else if (!timers.isTimerActive(LeaderMessage.Timer.LOOK)) {
-      timers.startTimerWithFixedDelay(LeaderMessage.Timer.LOOK, LOOK_INTERVAL);
-    }
+    transfers.stream()
+        .mapToLong(transfer -> Math.min(transfer.askAt, transfer.deadline) - node.now())
+        .min()
+        .ifPresentOrElse(
+            nanos -> timers.startSingleTimer(LeaderMessage.Timer.LOOK, Duration.ofNanos(nanos)),
+            timers::cancelAll);
     return this;
   }
 }

@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
@@ -159,8 +160,11 @@ final class MemberPolls {
             .isPresent();
   }
 
-  boolean isIdle() {
-    return open.isEmpty();
+  /** The time until the oldest open poll times out; empty if no poll is open. */
+  Optional<Duration> untilTimeout() {
+    return open.stream()
+        .findFirst()
+        .map(poll -> ANSWER_TIMEOUT.minusNanos(node.now() - poll.began));
   }
 
   private boolean isAwaited(Poll poll, String name) {

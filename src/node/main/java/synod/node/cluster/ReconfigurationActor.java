@@ -15,7 +15,6 @@ import akka.actor.typed.javadsl.Behaviors;
 import akka.actor.typed.javadsl.Receive;
 import akka.actor.typed.javadsl.TimerScheduler;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -58,7 +57,9 @@ public final class ReconfigurationActor extends AbstractBehavior<MembersMessage>
 
   private static final Log LOG = Log.of("synod.members");
 
-  private static final Duration LOOK_INTERVAL = Duration.ofMillis(10);
+  /** The pause before a removed node asks the new members again whether they have a leader. */
+  private static final Duration ASK_AGAIN = Duration.ofMillis(50);
+
   private static final Duration SURVEY_INTERVAL = Duration.ofSeconds(5);
 
   private static final Duration REPAIR_TIMEOUT = Duration.ofSeconds(5);
@@ -66,7 +67,7 @@ public final class ReconfigurationActor extends AbstractBehavior<MembersMessage>
       ". Leave all machines running until the members are known again";
 
   private enum Timer implements MembersMessage.Internal {
-    LOOK,
+    POLL_TIMEOUT,
     SURVEY,
     APPLY
   }
@@ -91,9 +92,6 @@ public final class ReconfigurationActor extends AbstractBehavior<MembersMessage>
   /** Whether a change for an applicant is in flight. Only one runs at a time. */
   private boolean isRepairing;
 
-  /** Committed membership changes whose epoch has no known leader yet. */
-  private final List<Committed> awaitingLeader = new ArrayList<>();
-
   /** Changes that were submitted to the gateway, by request id. */
   private final Map<Long, Proposed> proposed = new TreeMap<>();
 
@@ -108,7 +106,9 @@ public final class ReconfigurationActor extends AbstractBehavior<MembersMessage>
 
   private record Proposed(MembersMessage.Change change, long deadline) {}
 
-  private record Committed(MembersMessage.Change change, long deadline, long epoch) {}
+  /** A committed change whose epoch may have a leader by now. */
+  private record Committed(MembersMessage.Change change, long deadline, long epoch)
+      implements MembersMessage.Internal {}
 
   private ReconfigurationActor(
       ActorContext<MembersMessage> context,
@@ -155,20 +155,20 @@ public final class ReconfigurationActor extends AbstractBehavior<MembersMessage>
         .onMessage(RepairEnded.class, this::onRepairEnded)
         .onMessageEquals(Timer.APPLY, this::apply)
         .onMessage(Answered.class, this::onAnswered)
-        .onMessageEquals(Timer.LOOK, this::advance)
+        .onMessage(Committed.class, this::checkForLeader)
+        .onMessageEquals(Timer.POLL_TIMEOUT, this::advance)
         .onMessageEquals(Timer.SURVEY, this::onSurvey)
         .build();
   }
 
-  /** Finishes the completed operations, and keeps the timer running while others are pending. */
+  /** Finishes the completed polls. The timer runs only while a poll is open. */
   private Behavior<MembersMessage> advance() {
-    awaitingLeader.removeIf(this::checkForLeader);
     polls.finishCompleted();
-    if (awaitingLeader.isEmpty() && polls.isIdle()) {
-      timers.cancel(Timer.LOOK);
-    } else if (!timers.isTimerActive(Timer.LOOK)) {
-      timers.startTimerWithFixedDelay(Timer.LOOK, LOOK_INTERVAL);
-    }
+    polls
+        .untilTimeout()
+        .ifPresentOrElse(
+            left -> timers.startSingleTimer(Timer.POLL_TIMEOUT, left),
+            () -> timers.cancel(Timer.POLL_TIMEOUT));
     return this;
   }
 
@@ -339,14 +339,14 @@ public final class ReconfigurationActor extends AbstractBehavior<MembersMessage>
     answered
         .replies()
         .forEach(reply -> onReply(requireNonNull(proposed.remove(reply.id())), reply.outcome()));
-    return advance();
+    return this;
   }
 
   private void onReply(Proposed done, Outcome outcome) {
     MembersMessage.Change change = done.change();
     if (outcome instanceof Outcome.Written written
         && written.result() instanceof Result.Configured configured) {
-      awaitingLeader.add(new Committed(change, done.deadline(), configured.epoch()));
+      checkForLeader(new Committed(change, done.deadline(), configured.epoch()));
     } else if (outcome instanceof Outcome.Written) {
       answer(change, OTHER_EPOCH, "a concurrent request has changed the members");
     } else if (outcome instanceof Outcome.Refused refused) {
@@ -359,33 +359,46 @@ public final class ReconfigurationActor extends AbstractBehavior<MembersMessage>
   /**
    * Reports success once the new epoch has a leader, because only then do enough new acceptors hold
    * all earlier chosen values.
-   *
-   * @return whether the change was answered or handed to a poll
    */
-  private boolean checkForLeader(Committed done) {
-    Members members = participation.members();
+  private Behavior<MembersMessage> checkForLeader(Committed done) {
     long epoch = done.epoch();
-    if (members.epoch() >= epoch && node.status().view().leader().epoch() >= epoch) {
+    if (hasLeader(epoch)) {
       answer(done.change(), DONE, "");
     } else if (node.now() - done.deadline() >= 0) {
       answer(
           done.change(),
           UNKNOWN,
           "epoch " + epoch + " has begun, but no leader of it is heard" + KEEP_RUNNING);
-    } else if (members.epoch() >= epoch && members.node(node.name()).isEmpty()) {
+    } else if (isRemoved(epoch)) {
       // Leaders do not contact a removed node, so a removed node has to poll the new members.
-      polls.start(members.nodes(), seen -> checkReportsForLeader(done, seen));
+      polls.start(participation.members().nodes(), seen -> checkReportsForLeader(done, seen));
     } else {
-      return false;
+      Duration left = Duration.ofNanos(done.deadline() - node.now());
+      getContext()
+          .pipeToSelf(
+              node.status().waiters().until(() -> hasLeader(epoch) || isRemoved(epoch), left),
+              (holds, failure) -> done);
     }
-    return true;
+    return advance();
+  }
+
+  /** Whether this node has reached an epoch and knows its leader. Any thread may call this. */
+  private boolean hasLeader(long epoch) {
+    return participation.members().epoch() >= epoch
+        && node.status().view().leader().epoch() >= epoch;
+  }
+
+  /** Whether this node has reached an epoch and is no longer a member. Any thread may call this. */
+  private boolean isRemoved(long epoch) {
+    Members members = participation.members();
+    return members.epoch() >= epoch && members.node(node.name()).isEmpty();
   }
 
   private void checkReportsForLeader(Committed done, Seen seen) {
     if (seen.reports().values().stream().anyMatch(report -> report.leaderEpoch() >= done.epoch())) {
       answer(done.change(), DONE, "");
     } else {
-      awaitingLeader.add(done);
+      timers.startSingleTimer(done, ASK_AGAIN);
     }
   }
 

@@ -14,7 +14,7 @@ public sealed interface LeaderMessage {
    */
   record Move(String to, Duration timeout, ActorRef<Moved> replyTo) implements LeaderMessage {}
 
-  /** Timer message that triggers a check for completed transfers. */
+  /** The target leads, or a request or a deadline is due. */
   enum Timer implements LeaderMessage {
     LOOK
   }

@@ -6,9 +6,11 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 
@@ -16,6 +18,8 @@ import java.util.function.LongSupplier;
 public final class StatusWaiters {
   private final LongSupplier current;
   private final TreeMap<Long, Set<CompletableFuture<Boolean>>> byRevision = new TreeMap<>();
+  private final Map<CompletableFuture<Boolean>, BooleanSupplier> byCondition =
+      new ConcurrentHashMap<>();
 
   /**
    * @param current the replica's revision; {@link #wake} must be called after it has advanced
@@ -39,6 +43,38 @@ public final class StatusWaiters {
   }
 
   /**
+   * Returns a future that completes with true when a condition holds. To stop waiting, the caller
+   * completes the future itself. The condition and the future's callbacks run on the threads that
+   * change the status, so they must be thread-safe and must not block.
+   */
+  public CompletableFuture<Boolean> until(BooleanSupplier condition) {
+    CompletableFuture<Boolean> waiter = new CompletableFuture<>();
+    // Register before the first check, so that no change is missed.
+    byCondition.put(waiter, condition);
+    waiter.whenComplete((result, failure) -> byCondition.remove(waiter));
+    check(waiter, condition);
+    return waiter;
+  }
+
+  /**
+   * Like {@link #until(BooleanSupplier)}, but the future completes with false after the timeout.
+   */
+  public CompletableFuture<Boolean> until(BooleanSupplier condition, Duration timeout) {
+    return until(condition).completeOnTimeout(false, NANOSECONDS.convert(timeout), NANOSECONDS);
+  }
+
+  private static void check(CompletableFuture<Boolean> waiter, BooleanSupplier condition) {
+    try {
+      if (condition.getAsBoolean()) {
+        waiter.complete(true);
+      }
+    } catch (RuntimeException e) {
+      // The failure belongs to the waiter, and must not stop the role that changed the status.
+      waiter.completeExceptionally(e);
+    }
+  }
+
+  /**
    * Blocks until a condition holds, or returns false after the timeout. The condition is evaluated
    * after each {@link #wake} and must not block.
    */
@@ -56,7 +92,10 @@ public final class StatusWaiters {
     return true;
   }
 
-  /** Wakes the blocked threads, and completes the waiters whose revision has been reached. */
+  /**
+   * Wakes the blocked threads, and completes the waiters whose revision or condition has been
+   * reached.
+   */
   public void wake() {
     List<CompletableFuture<Boolean>> reached = new ArrayList<>();
     synchronized (this) {
@@ -67,6 +106,9 @@ public final class StatusWaiters {
     }
     // Complete outside the lock, because this runs the callers' callbacks.
     reached.forEach(waiter -> waiter.complete(true));
+    if (!byCondition.isEmpty()) {
+      byCondition.forEach(StatusWaiters::check);
+    }
   }
 
   private synchronized void forget(long revision, CompletableFuture<Boolean> waiter) {

@@ -8,6 +8,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 import synod.model.internal.Command;
@@ -85,10 +88,18 @@ class LearnerReplicaTest {
     assertThat(toItselfAfterScrub(1, 3)).isEmpty();
   }
 
+  @Test
+  void aScrubRestsForAMinuteBetweenPasses() {
+    // A pass over these values takes two steps, of which only the first asks for another step.
+    assertThat(toItselfAfterScrub(100, 3, 0, 59)).hasSize(1);
+    assertThat(toItselfAfterScrub(100, 3, 0, 60)).hasSize(2);
+  }
+
   /**
-   * Returns the messages that a learner sends to itself after one scrub step over values of 4 KiB.
+   * Returns the messages that a learner sends to itself after one scrub step over values of 4 KiB,
+   * and after a further step at each of the given times.
    */
-  private static List<LearnerMessage> toItselfAfterScrub(int values, int steps) {
+  private static List<LearnerMessage> toItselfAfterScrub(int values, int steps, int... seconds) {
     List<Command> puts = new ArrayList<>();
     for (int key = 0; key < values; key++) {
       puts.add(
@@ -96,13 +107,18 @@ class LearnerReplicaTest {
     }
     FakeStorage storage = new FakeStorage();
     new KvStateMachine(storage.state()).apply(1, List.of(firstEntry(puts)));
-    NodeContext node = node(storage);
+    AtomicLong now = new AtomicLong(NOW);
+    NodeContext node = node(storage, now::get);
     TestInbox<LearnerMessage> self = TestInbox.create();
     LocalRoles roles = new LocalRoles(node);
     roles.learner().bind(self.getRef());
     LearnerActor learner = learner(node, roles);
 
     DetachedRole.deliver(learner, new LearnerMessage.Scrub(steps));
+    for (int second : seconds) {
+      now.set(NOW + TimeUnit.SECONDS.toNanos(second));
+      DetachedRole.deliver(learner, new LearnerMessage.Scrub(steps));
+    }
 
     return self.getAllReceived();
   }
@@ -132,9 +148,12 @@ class LearnerReplicaTest {
   }
 
   private static NodeContext node(FakeStorage storage) {
+    return node(storage, () -> NOW);
+  }
 
+  private static NodeContext node(FakeStorage storage, LongSupplier clock) {
     NodeConfig config = ConfigReader.read(new ConfigFiles(null, null, Map.of()).load(), "n1");
-    return new NodeContext(config, storage, () -> NOW, () -> 1, new Random(1), NEXT_VERSION);
+    return new NodeContext(config, storage, clock, () -> 1, new Random(1), NEXT_VERSION);
   }
 
   /** Returns the first messages that a learner with one log entry sends to other learners. */

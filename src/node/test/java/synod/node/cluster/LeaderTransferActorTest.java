@@ -95,7 +95,6 @@ class LeaderTransferActorTest {
     expectHandover(OTHER);
 
     leaderIs(MINE);
-    pass(Duration.ofMillis(10));
 
     asker.expectMessage(new LeaderMessage.Moved(Result.MOVED, MINE));
     pass(Duration.ofMillis(200));

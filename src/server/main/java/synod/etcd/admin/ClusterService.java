@@ -9,6 +9,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import synod.etcd.kv.MemberIds;
 import synod.etcd.messages.Member;
@@ -46,13 +47,14 @@ public final class ClusterService {
    */
   private static final Duration PUBLISHED_WITHIN = Duration.ofSeconds(15);
 
-  private static final Duration LOOK_INTERVAL = Duration.ofMillis(50);
-
   private final NodeServices services;
   private final MemberIds ids;
   private final EtcdOptions options;
   private final EventLoop loop;
   private final long startedAt = System.nanoTime();
+
+  /** The wait for the voters' names. Calls share it, because every status change evaluates it. */
+  private CompletableFuture<Boolean> published = CompletableFuture.completedFuture(false);
 
   public ClusterService(SharedResources resources, MemberIds ids, EtcdOptions options) {
     this.options = options;
@@ -67,29 +69,26 @@ public final class ClusterService {
    * call therefore waits up to half of its timeout for that information.
    */
   public CompletionStage<MemberListResponse> list(MemberListRequest request, Answers<?> call) {
-    long now = System.nanoTime();
-    long maxWait =
-        Math.min(call.timeout().toNanos() / 2, startedAt + PUBLISHED_WITHIN.toNanos() - now);
-    CompletableFuture<Void> heard = new CompletableFuture<>();
-    awaitVoters(call, now + maxWait, heard);
-    return heard.thenApply(
-        all ->
-            MemberListResponse.newBuilder()
-                .setHeader(ids.header(0))
-                .addAllMembers(members())
-                .build());
+    Duration left = PUBLISHED_WITHIN.minusNanos(System.nanoTime() - startedAt);
+    if (published.isDone() && !left.isNegative()) {
+      published = services.status().waiters().until(this::knowsVoters, left);
+    }
+    return published
+        .copy()
+        .completeOnTimeout(false, call.timeout().toNanos() / 2, TimeUnit.NANOSECONDS)
+        .thenApplyAsync(
+            all ->
+                MemberListResponse.newBuilder()
+                    .setHeader(ids.header(0))
+                    .addAllMembers(members())
+                    .build(),
+            loop);
   }
 
-  private void awaitVoters(Answers<?> call, long deadline, CompletableFuture<Void> heard) {
-    if (!call.isOver()
-        && System.nanoTime() - deadline < 0
-        && services.members().get().nodes().stream()
-            .anyMatch(
-                node -> node.roles().contains(Role.ACCEPTOR) && member(node).getName().isEmpty())) {
-      loop.after(LOOK_INTERVAL, () -> awaitVoters(call, deadline, heard));
-    } else {
-      heard.complete(null);
-    }
+  private boolean knowsVoters() {
+    return services.members().get().nodes().stream()
+        .noneMatch(
+            node -> node.roles().contains(Role.ACCEPTOR) && member(node).getName().isEmpty());
   }
 
   private List<Member> members() {

@@ -2,9 +2,8 @@ package synod.http.admin;
 
 import static java.util.Objects.requireNonNull;
 
-import io.micrometer.core.instrument.Counter;
-import io.micrometer.core.instrument.DistributionSummary;
-import io.micrometer.core.instrument.MeterRegistry;
+import io.prometheus.metrics.model.snapshots.Labels;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.HashMap;
@@ -12,8 +11,11 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import synod.concurrent.Histogram;
 import synod.concurrent.LatencyHistogram;
 import synod.model.Reason;
 import synod.node.status.NodeEvent;
@@ -26,124 +28,114 @@ import synod.paxos.Role;
  * threads of the node's actors.
  */
 final class EventMetrics {
-  private final MeterRegistry registry;
-  private final Map<Role, Counter> stops;
-  private final Map<Role, Counter> failures;
-  private final Map<Role, Counter> resumes;
-  private final Map<Role, Counter> repeated;
-  private final Map<Reason, Counter> refused;
-  private final Map<NodeEvent.Repair, Counter> repairs;
-  private final Counter unknown;
-  private final DistributionSummary writes;
-  private final DistributionSummary reads;
+  /** Adds each counter to a scrape. Not modified after construction. */
+  private final List<Consumer<Scrape>> exports = new ArrayList<>();
+
+  private final Map<Role, AtomicLong> stops;
+  private final Map<Role, AtomicLong> failures;
+  private final Map<Role, AtomicLong> resumes;
+  private final Map<Role, AtomicLong> repeated;
+  private final Map<Reason, AtomicLong> refused;
+  private final Map<NodeEvent.Repair, AtomicLong> repairs;
+  private final AtomicLong unknown;
+  private final Histogram writes = batches();
+  private final Histogram reads = batches();
   private final LatencyHistogram chosen = new LatencyHistogram();
-  private final DistributionSummary slotBytes;
+  private final Histogram slotBytes =
+      Histogram.of(1 << 8, 1 << 10, 1 << 12, 1 << 14, 1 << 16, 1 << 18, 1 << 20);
   private final LatencyHistogram flushes = new LatencyHistogram();
-  private final DistributionSummary flushRecords;
+  private final Histogram flushRecords = Histogram.of(1, 2, 4, 8, 16, 32, 64);
 
   /**
    * Counters for the events that need only a count, by event class. Not modified after
    * construction.
    */
-  private final Map<Class<?>, Counter> plain = new HashMap<>();
+  private final Map<Class<?>, AtomicLong> plain = new HashMap<>();
 
   private Ballot leader = Ballot.NONE;
   private long leaderChanges;
 
-  EventMetrics(MeterRegistry registry) {
-    this.registry = registry;
+  EventMetrics() {
     addPlainCounters();
-    stops = byRole("synod.role.stops", "Times that chaos stopped the role");
-    failures = byRole("synod.role.failures", "Unexpected failures of the role");
-    resumes = byRole("synod.role.resumes", "Restarts of the role");
+    stops = byRole("synod_role_stops", "Times that chaos stopped the role");
+    failures = byRole("synod_role_failures", "Unexpected failures of the role");
+    resumes = byRole("synod_role_resumes", "Restarts of the role");
     repeated =
         counters(
-            "synod.messages.repeated",
+            "synod_messages_repeated",
             "Messages resent because no answer arrived in time",
             "role",
             List.of(Role.GATEWAY, Role.PROPOSER),
             Role::label);
     refused =
         counters(
-            "synod.requests.refused",
+            "synod_requests_refused",
             "Requests that the gateway refused without executing them",
             "reason",
             List.of(Reason.values()),
             reason -> reason.name().toLowerCase(Locale.ROOT));
     repairs =
         counters(
-            "synod.repairs",
+            "synod_repairs",
             "Times that this node got its vote: disk_replaced after it lost its data, member_added as a new member",
             "kind",
             List.of(NodeEvent.Repair.values()),
             NodeEvent.Repair::label);
     unknown =
-        counter("etcd.server.proposals.failed", "Writes that timed out with an unknown outcome");
-    writes = batches("write");
-    reads = batches("read");
-    slotBytes =
-        DistributionSummary.builder("synod.slot.bytes")
-            .description("Sizes of the values chosen while this node was the leader")
-            .serviceLevelObjectives(0x1p8, 0x1p10, 0x1p12, 0x1p14, 0x1p16, 0x1p18, 0x1p20)
-            .register(registry);
-    flushRecords =
-        DistributionSummary.builder("synod.log.flush.records")
-            .description("Records made durable per write of the acceptor's log")
-            .serviceLevelObjectives(1, 2, 4, 8, 16, 32, 64)
-            .register(registry);
+        counter("etcd_server_proposals_failed", "Writes that timed out with an unknown outcome");
   }
 
   private void addPlainCounters() {
     countEach(
         NodeEvent.MessageRefused.class,
-        "synod.messages.refused",
+        "synod_messages_refused",
         "Messages from nodes of another cluster or with a different configuration");
     countEach(
         NodeEvent.LongTurn.class,
-        "synod.turns.long",
+        "synod_turns_long",
         "Times that the roles' thread was busy for 100 ms or more");
     countEach(
         NodeEvent.SnapshotFailed.class,
-        "synod.snapshots.failed",
+        "synod_snapshots_failed",
         "Snapshots that the learner failed to take");
     countEach(
         ProtocolEvent.PreCampaignStarted.class,
-        "synod.precampaigns",
+        "synod_precampaigns",
         "Times that this node timed out waiting for the leader");
     countEach(
-        ProtocolEvent.CampaignStarted.class, "synod.campaigns", "Ballots prepared by this node");
-    countEach(ProtocolEvent.LeaderElected.class, "synod.elections", "Elections won by this node");
+        ProtocolEvent.CampaignStarted.class, "synod_campaigns", "Ballots prepared by this node");
+    countEach(ProtocolEvent.LeaderElected.class, "synod_elections", "Elections won by this node");
     countEach(
         ProtocolEvent.SteppedDown.class,
-        "synod.step.downs",
+        "synod_step_downs",
         "Times that this node stepped down as leader or candidate");
     countEach(
         ProtocolEvent.BallotRejected.class,
-        "synod.ballots.rejected",
+        "synod_ballots_rejected",
         "Lower ballots refused by the local acceptor");
     countEach(
         ProtocolEvent.EntryAccepted.class,
-        "synod.entries.accepted",
+        "synod_entries_accepted",
         "Entries made durable by the local acceptor");
     countEach(
         ProtocolEvent.CatchingUp.class,
-        "synod.catch.ups",
+        "synod_catch_ups",
         "Times that the learner asked other nodes for missing slots");
     countEach(
         ProtocolEvent.SnapshotTaken.class,
-        "synod.snapshots.taken",
+        "synod_snapshots_taken",
         "Snapshots taken by the learner");
     countEach(
         ProtocolEvent.SnapshotFetched.class,
-        "synod.snapshots.fetched",
+        "synod_snapshots_fetched",
         "Snapshot downloads that the learner started");
     countEach(
         ProtocolEvent.SnapshotDropped.class,
-        "synod.snapshots.dropped",
+        "synod_snapshots_dropped",
         "Snapshot downloads that the learner abandoned");
     countEach(
         ProtocolEvent.SnapshotInstalled.class,
-        "synod.snapshots.installed",
+        "synod_snapshots_installed",
         "Downloaded snapshots that the learner installed");
   }
 
@@ -152,9 +144,9 @@ final class EventMetrics {
   }
 
   private void countPlain(Object event) {
-    Counter counter = plain.get(event.getClass());
+    AtomicLong counter = plain.get(event.getClass());
     if (counter != null) {
-      counter.increment();
+      counter.incrementAndGet();
     }
   }
 
@@ -170,18 +162,18 @@ final class EventMetrics {
     } else if (event instanceof NodeEvent.RequestsUnserved unserved) {
       unserved
           .refused()
-          .forEach((reason, number) -> requireNonNull(refused.get(reason)).increment(number));
-      unknown.increment(unserved.unknown());
+          .forEach((reason, number) -> requireNonNull(refused.get(reason)).addAndGet(number));
+      unknown.addAndGet(unserved.unknown());
     } else if (event instanceof NodeEvent.Repaired repaired) {
-      requireNonNull(repairs.get(repaired.kind())).increment();
+      requireNonNull(repairs.get(repaired.kind())).incrementAndGet();
     } else if (event instanceof NodeEvent.RoleStopped stopped) {
-      requireNonNull(stops.get(stopped.role())).increment();
+      requireNonNull(stops.get(stopped.role())).incrementAndGet();
     } else if (event instanceof NodeEvent.RoleFailed failed) {
-      requireNonNull(failures.get(failed.role())).increment();
+      requireNonNull(failures.get(failed.role())).incrementAndGet();
     } else if (event instanceof NodeEvent.RoleFailedForGood failed) {
-      requireNonNull(failures.get(failed.role())).increment();
+      requireNonNull(failures.get(failed.role())).incrementAndGet();
     } else if (event instanceof NodeEvent.RoleResumed resumed && resumed.incarnation() > 1) {
-      requireNonNull(resumes.get(resumed.role())).increment();
+      requireNonNull(resumes.get(resumed.role())).incrementAndGet();
     }
   }
 
@@ -192,7 +184,7 @@ final class EventMetrics {
       chosen.record(TimeUnit.MICROSECONDS.toNanos(slot.micros()));
       slotBytes.record(slot.bytes());
     } else if (event instanceof ProtocolEvent.MessagesRepeated again) {
-      requireNonNull(repeated.get(step.role())).increment(again.messages());
+      requireNonNull(repeated.get(step.role())).addAndGet(again.messages());
     } else if (event instanceof ProtocolEvent.LeaderElected elected) {
       countLeader(elected.ballot());
     } else if (event instanceof ProtocolEvent.LeaderObserved observed) {
@@ -210,7 +202,7 @@ final class EventMetrics {
   }
 
   /**
-   * Adds the metrics that are not kept in the registry.
+   * Adds the current values.
    *
    * @param knownLeader the leader in the node's status. A node without a proposer gets no events
    *     about leaders, and therefore counts at most one change per scrape
@@ -226,38 +218,50 @@ final class EventMetrics {
         chosen);
     scrape.histogram(
         "etcd_disk_wal_fsync_duration_seconds", "Duration of log writes, including fsync", flushes);
+    scrape.histogram(
+        "synod_slot_bytes", "Sizes of the values chosen while this node was the leader", slotBytes);
+    scrape.histogram(
+        "synod_log_flush_records",
+        "Records made durable per write of the acceptor's log",
+        flushRecords);
+    scrape.histogram(
+        "synod_batch_requests",
+        "Number of requests in each batch that the gateway sent to the leader",
+        Map.of(Labels.of("kind", "write"), writes, Labels.of("kind", "read"), reads));
+    exports.forEach(export -> export.accept(scrape));
   }
 
-  private DistributionSummary batches(String kind) {
-    return DistributionSummary.builder("synod.batch.requests")
-        .description("Number of requests in each batch that the gateway sent to the leader")
-        .tag("kind", kind)
-        .serviceLevelObjectives(1, 4, 16, 64, 256, 1024)
-        .register(registry);
+  private static Histogram batches() {
+    return Histogram.of(1, 4, 16, 64, 256, 1024);
   }
 
-  private Counter counter(String name, String description) {
-    return Counter.builder(name).description(description).register(registry);
+  private AtomicLong counter(String name, String description) {
+    AtomicLong counter = new AtomicLong();
+    exports.add(scrape -> scrape.counter(name, description, counter.doubleValue()));
+    return counter;
   }
 
-  private Map<Role, Counter> byRole(String name, String description) {
+  private Map<Role, AtomicLong> byRole(String name, String description) {
     return counters(name, description, "role", Arrays.asList(Role.values()), Role::label);
   }
 
-  private <T> Map<T, Counter> counters(
+  private <T> Map<T, AtomicLong> counters(
       String name,
       String description,
       String tag,
       Collection<T> values,
       Function<T, String> label) {
-    return values.stream()
-        .collect(
-            Collectors.toMap(
-                Function.identity(),
-                value ->
-                    Counter.builder(name)
-                        .description(description)
-                        .tag(tag, label.apply(value))
-                        .register(registry)));
+    Map<T, AtomicLong> counters = new HashMap<>();
+    values.forEach(value -> counters.put(value, new AtomicLong()));
+    exports.add(
+        scrape ->
+            scrape.counter(
+                name,
+                description,
+                values.stream()
+                    .collect(
+                        Collectors.toMap(
+                            value -> Labels.of(tag, label.apply(value)), counters::get))));
+    return counters;
   }
 }

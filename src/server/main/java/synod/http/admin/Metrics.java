@@ -13,70 +13,75 @@ import org.jspecify.annotations.Nullable;
 import synod.node.service.NodeServices;
 import synod.node.status.NodeEvent;
 import synod.server.AuditLog;
-import synod.server.EventLoop;
-import synod.server.metrics.ClientTraffic;
+import synod.server.SharedResources;
 
 /**
  * A node's Prometheus metrics: its status, events, traffic and JVM. Created before the node, so
- * that no event is missed. Thread-safe.
+ * that no event is missed. Events are counted in plain counters, and the metrics libraries are
+ * loaded by the first scrape. Thread-safe.
  */
 public final class Metrics implements AutoCloseable {
   /** The content type of Prometheus's text format. */
   public static final String CONTENT_TYPE = "text/plain; version=0.0.4; charset=UTF-8";
 
-  private final PrometheusMeterRegistry registry =
-      new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
-  private final JvmGcMetrics gc = new JvmGcMetrics();
-  private final EventMetrics events = new EventMetrics(registry);
+  private final EventMetrics events = new EventMetrics();
 
-  /** The values for the scrape in progress; null before the first scrape. Guarded by this. */
-  private @Nullable MetricSnapshots current;
-
-  public Metrics() {
-    gc.bindTo(registry);
-  }
+  /** Null before the first scrape. Guarded by this. */
+  private @Nullable Registry registry;
 
   /** Counts an event; must be called for all events of this node, and for no others. */
   public void count(NodeEvent event) {
     events.count(event);
   }
 
-  /** Creates the audit log, whose counters are part of these metrics. */
-  public AuditLog audit(EventLoop loop) {
-    return new AuditLog(registry, loop::after);
-  }
-
   /**
-   * All metrics in Prometheus's text format, version 0.0.4.
+   * All metrics in Prometheus's text format, version 0.0.4. Blocks.
    *
    * @param ready whether the node serves linearizable requests now
    */
-  public synchronized String scrape(NodeServices services, ClientTraffic clients, boolean ready) {
+  public synchronized String scrape(SharedResources shared, boolean ready) {
+    NodeServices services = shared.services();
     Scrape scrape = new Scrape();
     StatusMetrics.addTo(scrape, services, ready);
     events.addTo(scrape, services.status().view().leader());
-    TrafficMetrics.addClients(scrape, clients);
+    TrafficMetrics.addClients(scrape, shared.traffic());
     TrafficMetrics.addPeers(scrape, services.status().load().peers());
     ProcessMetrics.addTo(scrape);
-    if (current == null) {
-      addLazyMetrics();
+    AuditLog.Counts audit = shared.authenticator().audit().counts();
+    scrape.counter(
+        "synod_auth_failed_logins", "Number of failed logins", (double) audit.failedLogins());
+    scrape.counter("synod_auth_refusals", "Number of refused requests", (double) audit.refusals());
+    scrape.counter(
+        "synod_auth_changes", "Number of changes to users and roles", (double) audit.changes());
+    if (registry == null) {
+      registry = new Registry();
     }
-    current = scrape.snapshots();
-    return registry.scrape();
-  }
-
-  /** Registers the metrics that need no history, which would otherwise delay the node's start. */
-  private void addLazyMetrics() {
-    new JvmMemoryMetrics().bindTo(registry);
-    new JvmThreadMetrics().bindTo(registry);
-    new ProcessorMetrics().bindTo(registry);
-    new UptimeMetrics().bindTo(registry);
-    registry.getPrometheusRegistry().register((MultiCollector) () -> current);
+    registry.current = scrape.snapshots();
+    return registry.meters.scrape();
   }
 
   @Override
-  public void close() {
-    gc.close();
-    registry.close();
+  public synchronized void close() {
+    if (registry != null) {
+      registry.gc.close();
+      registry.meters.close();
+    }
+  }
+
+  /** Joins Micrometer's metrics of the JVM with the values of the scrape in progress. */
+  private static final class Registry {
+    private final PrometheusMeterRegistry meters =
+        new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
+    private final JvmGcMetrics gc = new JvmGcMetrics();
+    private MetricSnapshots current = new MetricSnapshots();
+
+    Registry() {
+      gc.bindTo(meters);
+      new JvmMemoryMetrics().bindTo(meters);
+      new JvmThreadMetrics().bindTo(meters);
+      new ProcessorMetrics().bindTo(meters);
+      new UptimeMetrics().bindTo(meters);
+      meters.getPrometheusRegistry().register((MultiCollector) () -> current);
+    }
   }
 }

@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import synod.http.io.Actors;
 import synod.http.io.HttpRequest;
 import synod.http.io.HttpResponse;
 import synod.http.io.Json;
@@ -18,7 +19,6 @@ import synod.node.status.NotReady;
 import synod.server.MemoryBudget;
 import synod.server.Readiness;
 import synod.server.SharedResources;
-import synod.server.metrics.ClientTraffic;
 
 /**
  * Serves the health probes and the metrics: {@code /health/live}, {@code /health/ready} and {@code
@@ -30,7 +30,7 @@ public final class MonitoringHandler {
 
   private final NodeServices services;
   private final Metrics metrics;
-  private final ClientTraffic traffic;
+  private final SharedResources shared;
   private final MemoryBudget budget;
   private final RequestOptions options;
   private final Readiness readiness;
@@ -41,7 +41,7 @@ public final class MonitoringHandler {
     this.budget = budget;
     this.options = options;
     services = shared.services();
-    traffic = shared.traffic();
+    this.shared = shared;
     readiness = shared.readiness();
   }
 
@@ -76,7 +76,7 @@ public final class MonitoringHandler {
 
   private CompletionStage<HttpResponse> scrape(boolean isReady) {
     return CompletableFuture.supplyAsync(
-            () -> metrics.scrape(services, traffic, isReady), services.system().executionContext())
+            () -> metrics.scrape(shared, isReady), Actors.blocking(services))
         .thenApply(
             text -> HttpResponse.create().withEntity(Metrics.CONTENT_TYPE, text.getBytes(UTF_8)));
   }

@@ -13,7 +13,7 @@ import io.prometheus.metrics.model.snapshots.MetricSnapshots;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import synod.concurrent.LatencyHistogram;
+import synod.concurrent.Histogram;
 
 /** Collects the values for one scrape, under their final Prometheus names. Not thread-safe. */
 final class Scrape {
@@ -57,20 +57,20 @@ final class Scrape {
     metrics.add(counter.build());
   }
 
-  void histogram(String name, String help, LatencyHistogram durations) {
-    histogram(name, help, Map.of(Labels.EMPTY, durations));
+  void histogram(String name, String help, Histogram values) {
+    histogram(name, help, Map.of(Labels.EMPTY, values));
   }
 
-  void histogram(String name, String help, Map<Labels, LatencyHistogram> series) {
+  void histogram(String name, String help, Map<Labels, ? extends Histogram> series) {
     HistogramSnapshot.Builder histogram = HistogramSnapshot.builder().name(name).help(help);
-    double[] bounds = LatencyHistogram.boundsSeconds();
     series.forEach(
-        (labels, durations) ->
+        (labels, values) ->
             histogram.dataPoint(
                 HistogramDataPointSnapshot.builder()
                     .labels(labels)
-                    .classicHistogramBuckets(ClassicHistogramBuckets.of(bounds, durations.counts()))
-                    .sum(durations.sumSeconds())
+                    .classicHistogramBuckets(
+                        ClassicHistogramBuckets.of(values.bounds(), values.counts()))
+                    .sum(values.sum())
                     .build()));
     metrics.add(histogram.build());
   }

@@ -76,7 +76,7 @@ final class TrafficMetrics {
       }
       // Read this counter last, so that a scrape never shows more finished than started calls.
       started.put(labels, counts.started());
-      if (counts.latency().sumSeconds() > 0) {
+      if (counts.latency().sum() > 0) {
         latencies.put(labels, counts.latency());
       }
     }

@@ -14,9 +14,11 @@ import synod.bytes.ByteWriter;
 import synod.model.internal.Command;
 import synod.model.internal.Principal;
 import synod.model.request.Operation;
+import synod.model.request.Outcome;
 import synod.node.config.Hosts;
 import synod.node.config.NodeConfig;
 import synod.node.service.NodeServices;
+import synod.node.status.NodeStatus;
 import synod.server.SharedResources;
 import synod.store.MemberAttributes;
 import synod.store.ReadView;
@@ -27,7 +29,7 @@ import synod.store.ReadView;
  * member is down.
  */
 public final class PublishedMembers {
-  private static final Duration INTERVAL = Duration.ofMillis(50);
+  private static final Duration RETRY = Duration.ofMillis(250);
   private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
   /**
@@ -103,15 +105,18 @@ public final class PublishedMembers {
 
   /**
    * Publishes this node's attributes once the node is ready. Retries until the attributes appear in
-   * the local replica.
+   * the local replica. Thread-safe.
    */
   public static void publish(SharedResources resources, Attributes attributes) {
+    NodeStatus status = resources.services().status();
+    status
+        .waiters()
+        .until(() -> status.view().ready() && status.hasBeenCurrent())
+        .thenRunAsync(() -> submitIfMissing(resources, attributes), resources.loop()::next);
+  }
+
+  private static void submitIfMissing(SharedResources resources, Attributes attributes) {
     NodeServices services = resources.services();
-    Runnable again = () -> resources.loop().after(INTERVAL, () -> publish(resources, attributes));
-    if (!services.status().view().ready() || !services.status().hasBeenCurrent()) {
-      again.run();
-      return;
-    }
     String self = services.config().self().name();
     PublishedMembers present = read(services);
     if (!present.of(self).equals(Optional.of(attributes))) {
@@ -121,7 +126,12 @@ public final class PublishedMembers {
       resources
           .gateway()
           .submit(Principal.NODE, new Operation.Write(publish), null, TIMEOUT)
-          .whenCompleteAsync((outcome, failure) -> again.run(), resources.loop());
+          .whenComplete(
+              (outcome, failure) -> {
+                // A command that was written has no effect if another member published first.
+                Duration pause = outcome instanceof Outcome.Written ? Duration.ZERO : RETRY;
+                resources.loop().after(pause, () -> publish(resources, attributes));
+              });
     }
   }
 }

@@ -25,7 +25,7 @@ final class MetricsReference {
 
       Every node serves these metrics at `/metrics`, in Prometheus's text format. Counters start at 0 when the process starts.
       The [operations guide](operations.md) explains the alerts.
-      Micrometer's standard `jvm_*`, `system_*` and `process_*` metrics are also available.
+      Micrometer's standard `jvm_*`, `system_*` and `process_*` metrics are also available. The `jvm_gc_*` counters start at the first scrape.
       """;
 
   /** The types of the metrics, by name. */

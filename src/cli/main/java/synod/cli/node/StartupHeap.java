@@ -1,0 +1,54 @@
+package synod.cli.node;
+
+import com.sun.management.HotSpotDiagnosticMXBean;
+import java.lang.management.GarbageCollectorMXBean;
+import java.lang.management.ManagementFactory;
+import java.time.Duration;
+import java.util.List;
+import synod.cli.io.Waiting;
+
+/**
+ * Returns the heap that only the start needed. The collector would keep it as free space, and JVM
+ * flags that allow less free space would also apply to a busy node.
+ */
+final class StartupHeap {
+  /** A node counts as idle if it needs no collection for this long. */
+  private static final Duration IDLE = Duration.ofSeconds(20);
+
+  /** The largest heap whose full collection is far shorter than an election timeout. */
+  private static final long MAX_BYTES = 128 << 20;
+
+  private static final String MIN_FREE = "MinHeapFreeRatio";
+  private static final String MAX_FREE = "MaxHeapFreeRatio";
+
+  private StartupHeap() {}
+
+  /** Blocks until the node is idle, and shrinks the heap. Gives up if the heap has grown. */
+  static void releaseWhenIdle() {
+    while (Runtime.getRuntime().totalMemory() <= MAX_BYTES) {
+      long before = collections();
+      Waiting.pause(IDLE);
+      if (collections() == before) {
+        release();
+        return;
+      }
+    }
+  }
+
+  private static long collections() {
+    return ManagementFactory.getGarbageCollectorMXBeans().stream()
+        .mapToLong(GarbageCollectorMXBean::getCollectionCount)
+        .sum();
+  }
+
+  /** Runs one full collection that leaves no free space. The heap grows again under load. */
+  static synchronized void release() {
+    var jvm = ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class);
+    // The order keeps the minimum below the maximum at every step.
+    var configured = List.of(jvm.getVMOption(MAX_FREE), jvm.getVMOption(MIN_FREE));
+    jvm.setVMOption(MIN_FREE, "0");
+    jvm.setVMOption(MAX_FREE, "0");
+    System.gc();
+    configured.forEach(option -> jvm.setVMOption(option.getName(), option.getValue()));
+  }
+}
