@@ -2,6 +2,7 @@ package example;
 
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -11,20 +12,28 @@ import synod.client.ReadOptions;
 import synod.client.SynodClient;
 import synod.client.TxnResult;
 import synod.client.Watch;
-import synod.client.WriteOptions;
+import synod.client.WatchQuery;
 import synod.client.WriteResult;
 import synod.client.config.ClientSettings;
 import synod.client.exception.RefusedException;
 import synod.client.exception.UnknownOutcomeException;
 import synod.client.recipe.ConnectionMonitor;
 import synod.client.recipe.EphemeralKey;
+import synod.client.recipe.GroupMember;
+import synod.client.recipe.GroupMembership;
+import synod.client.recipe.GroupView;
 import synod.client.recipe.LeaderElection;
 import synod.client.recipe.Ownership;
+import synod.client.recipe.Permit;
 import synod.client.recipe.PrefixCache;
 import synod.client.recipe.SharedCounter;
 import synod.client.recipe.SynodLock;
+import synod.client.recipe.SynodReadWriteLock;
+import synod.client.recipe.SynodSemaphore;
 import synod.client.recipe.TypedKeys;
 import synod.client.recipe.ValueCodec;
+import synod.model.HealthReport;
+import synod.model.KeyChange;
 import synod.model.KeyValue;
 
 /** The examples from docs/java.md, in order. */
@@ -33,7 +42,7 @@ public final class Tour {
    * @param addresses HTTP addresses of nodes, as in 127.0.0.1:8081
    */
   public static void main(String[] addresses) throws InterruptedException {
-    try (SynodClient client = SynodClient.connect(ClientSettings.of(addresses))) {
+    try (SynodClient client = SynodClient.connect(addresses)) {
       client.put("greeting", "hello").await();
       Optional<String> greeting = client.get("greeting").await().text();
       System.out.println(greeting.orElse("none"));
@@ -43,10 +52,13 @@ public final class Tour {
       sell(client);
       watch(client);
       lock(client);
+      share(client);
       lead(client);
+      group(client);
       register(client);
       typed(client);
       cache(client);
+      health(client);
       long ticket = new SharedCounter(client, "tickets").add(1).await();
       System.out.println("ticket " + ticket);
       System.out.println(later(client).toCompletableFuture().join());
@@ -55,9 +67,9 @@ public final class Tour {
 
   private static void change(SynodClient client) {
     try {
-      WriteResult result = client.put("owner", "ann", WriteOptions.DEFAULT.ifAbsent()).await();
-      if (result instanceof WriteResult.ConditionFailed other) {
-        System.out.println("somebody was quicker, at revision " + other.modRevision());
+      WriteResult result = client.putIfAbsent("owner", "ann").await();
+      if (!result.isApplied()) {
+        System.out.println("somebody was quicker, at revision " + result.revision());
       }
     } catch (RefusedException e) {
       System.out.println("certainly not written: " + e.getMessage());
@@ -94,16 +106,12 @@ public final class Tour {
   }
 
   private static void watch(SynodClient client) {
-    long seen = client.range(RangeQuery.prefix("door/")).await().revision();
-    CompletableFuture<Long> opened = new CompletableFuture<>();
-    try (Watch watch =
-        client.watch(
-            "door/",
-            seen + 1,
-            (changes, revision) -> changes.forEach(change -> opened.complete(change.revision())))) {
-      watch.ended().exceptionally(why -> null); // a CompactedException: read the keys again
+    CompletableFuture<KeyChange> opened = new CompletableFuture<>();
+    WatchQuery doors = WatchQuery.prefix("door/").withPrevious();
+    try (Watch watch = client.watchEach(doors, opened::complete)) {
+      watch.started().await();
       client.put("door/front", "open").await();
-      System.out.println("the door changed at revision " + opened.join());
+      System.out.println("the door changed at revision " + opened.join().revision());
     }
   }
 
@@ -115,6 +123,15 @@ public final class Tour {
       System.out.println("backup with token " + lock.token());
     } finally {
       lock.unlock();
+    }
+  }
+
+  private static void share(SynodClient client) throws InterruptedException {
+    SynodReadWriteLock catalog = new SynodReadWriteLock(client, "catalog");
+    SynodSemaphore exports = new SynodSemaphore(client, "exports", 3);
+    try (Permit permit = exports.acquire();
+        Ownership reading = catalog.readLock().acquire()) {
+      System.out.println("exporting: " + (permit.isHeld() && reading.isHeld()));
     }
   }
 
@@ -137,6 +154,21 @@ public final class Tour {
         LeaderElection.builder(client, "primary").value("10.0.0.1:5432").listener(listener).start();
     leading.await();
     election.close();
+  }
+
+  private static void group(SynodClient client) {
+    try (GroupMembership group =
+        GroupMembership.builder(client, "billing")
+            .payload("10.0.0.7:8080")
+            .listener(view -> System.out.println("shard 5 is mine: " + owns(view, 5)))
+            .join("worker-7")) {
+      System.out.println(group.ready().await().members());
+    }
+  }
+
+  static boolean owns(GroupView view, int shard) {
+    List<GroupMember> all = view.members();
+    return view.self().filter(self -> all.indexOf(self) == shard % all.size()).isPresent();
   }
 
   private static void register(SynodClient client) {
@@ -162,10 +194,17 @@ public final class Tour {
                 "config/",
                 (cache, changes) -> System.out.println("config at " + cache.revision()))
             .await()) {
-      WriteResult written = client.put("config/colour", "blue").await();
-      config.reached(((WriteResult.Applied) written).revision()).await();
+      long written = client.put("config/colour", "blue").await().revision();
+      config.reached(written).await();
       System.out.println(config.get("config/colour").map(KeyValue::text).orElse("none"));
     }
+  }
+
+  private static void health(SynodClient client) {
+    client.members().await().forEach(member -> System.out.println(member.name()));
+    HealthReport health = client.health().await();
+    System.out.println(health.verdict() + ", tolerates " + health.failuresTolerated());
+    health.findings().forEach(found -> System.out.println(found.problem() + " " + found.action()));
   }
 
   private static CompletionStage<String> later(SynodClient client) {

@@ -35,7 +35,7 @@ public final class Orders {
   private static long takeOrder(SynodReplica replica, String order) {
     try (SynodClient store = replica.client()) {
       WriteResult written = store.put("orders/last", order).toCompletableFuture().join();
-      return ((WriteResult.Applied) written).version();
+      return written.version();
     }
   }
 

@@ -42,7 +42,7 @@ class ClientActorTest {
       ActorRef<ClientActor.Command> client = client(gateway);
       client.tell(new ClientActor.Put("a", "b", writer.getRef()));
       assertThat(writer.receiveMessage(TIMEOUT).getValue())
-          .isEqualTo(new WriteResult.Applied(1, 1, Optional.empty(), 17));
+          .isEqualTo(WriteResult.applied(1, 1, Optional.empty()));
       client.tell(new ClientActor.Get("a", reader.getRef()));
       assertThat(reader.receiveMessage(TIMEOUT).getValue().text()).contains("b");
       client.tell(new ClientActor.Delete("a", writer.getRef()));

@@ -12,6 +12,7 @@ import synod.cli.io.Streams;
 import synod.cli.io.Text;
 import synod.cli.io.Waiting;
 import synod.cli.kv.WriteCommand;
+import synod.client.InternalClient;
 import synod.client.RangeQuery;
 import synod.client.SynodClient;
 import synod.client.Txn;
@@ -105,7 +106,7 @@ final class PipedPuts {
       TxnResult done = Waiting.result(all.commit());
       for (int i = 0; i < puts.size(); i++) {
         long version = done.steps().get(2 * i + 1).entry().orElseThrow().version();
-        streams.line(WriteCommand.text(done.revision(), version, done.slot()));
+        streams.line(WriteCommand.text(done.revision(), version, InternalClient.slot(done)));
       }
       return ExitCode.OK;
     } catch (RefusedException e) {

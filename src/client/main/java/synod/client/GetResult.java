@@ -1,5 +1,7 @@
 package synod.client;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import java.util.Optional;
 import synod.model.KeyValue;
 
@@ -10,6 +12,18 @@ import synod.model.KeyValue;
  * @param revision the revision that was read; watch from {@code revision + 1} for later changes
  */
 public record GetResult(Optional<KeyValue> entry, long revision) {
+  /** Returns the result for a key that was created at this revision, for a mock of the client. */
+  public static GetResult found(String key, String value, long revision) {
+    KeyValue entry =
+        new KeyValue(key.getBytes(UTF_8), value.getBytes(UTF_8), revision, revision, 1, 0);
+    return new GetResult(Optional.of(entry), revision);
+  }
+
+  /** Returns the result for a key that does not exist, for a mock of the client. */
+  public static GetResult notFound(long revision) {
+    return new GetResult(Optional.empty(), revision);
+  }
+
   /** Returns the value decoded as UTF-8; empty if the key does not exist. */
   public Optional<String> text() {
     return entry.map(KeyValue::text);

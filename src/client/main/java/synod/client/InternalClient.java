@@ -1,6 +1,7 @@
 package synod.client;
 
 import java.time.Duration;
+import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import synod.client.internal.Operations;
 import synod.client.thread.Scheduler;
@@ -25,11 +26,33 @@ public final class InternalClient {
 
   /** Creates a client with a custom clock and threads, as in a simulation. */
   public static SynodClient create(Worker worker, Scheduler scheduler) {
-    return new SynodClient(worker, scheduler);
+    return new DefaultClient(worker, scheduler);
+  }
+
+  private static ClientContext context(SynodClient client) {
+    ClientContext context = client.context();
+    if (context == null) {
+      throw new IllegalArgumentException(
+          "a recipe cannot run on a mock of the client: mock the recipe, or use a client from synod-junit");
+    }
+    return context;
+  }
+
+  /**
+   * Returns the log slot of a write, or of the retry that was answered, which the demo and the
+   * console show.
+   */
+  public static long slot(WriteResult result) {
+    return result.slot;
+  }
+
+  /** Like {@link #slot(WriteResult)}, for a transaction. */
+  public static long slot(TxnResult result) {
+    return result.slot;
   }
 
   public static Operations operations(SynodClient client) {
-    return client.operations();
+    return context(client).operations();
   }
 
   /**
@@ -46,12 +69,12 @@ public final class InternalClient {
           return (Query.RangeAnswer) answer;
         };
     return Pending.delivered(
-        client.operations().read(options.operation(query), options.timeout, page),
-        client.scheduler().completions());
+        context(client).operations().read(options.operation(query), options.timeout, page),
+        context(client).scheduler().completions());
   }
 
   public static Scheduler scheduler(SynodClient client) {
-    return client.scheduler();
+    return context(client).scheduler();
   }
 
   /**
@@ -59,11 +82,21 @@ public final class InternalClient {
    * which needs no request, or else grants a new lease.
    */
   public static Pending<Lease> borrowLease(SynodClient client, Duration ttl) {
-    return client
+    return context(client)
         .leases()
         .takeSpare(ttl)
         .map(Pending::completed)
         .orElseGet(() -> client.grantLease(ttl));
+  }
+
+  /**
+   * Sets the holder of a borrowed lease.
+   *
+   * @param holder receives the reason for a loss, on a callback thread. A closing client revokes
+   *     the lease only after the returned stage has completed
+   */
+  public static void setHolder(Lease lease, Function<String, CompletionStage<?>> holder) {
+    lease.setHolder(holder);
   }
 
   /** Returns a lease without keys to the pool. It is revoked if it stays unused for a minute. */
@@ -73,11 +106,11 @@ public final class InternalClient {
 
   /** Returns the number of leases that the client keeps alive. */
   public static int openLeases(SynodClient client) {
-    return client.leases().size();
+    return context(client).leases().size();
   }
 
   /** Returns the number of leases that were lost while in use. */
   public static long lostLeases(SynodClient client) {
-    return client.leases().losses();
+    return context(client).leases().losses();
   }
 }

@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -30,16 +31,22 @@ public final class Lease implements AutoCloseable {
   /** Delay before a failed renewal is retried. */
   private static final Duration PAUSE = Duration.ofMillis(100);
 
-  private final SynodClient client;
+  private final ClientContext client;
   private final Scheduler scheduler;
   private final long id;
   private final Duration ttl;
 
+  /** Completes when the lease is lost. */
+  private final CompletableFuture<String> lost = new Pending<>();
+
   /**
-   * Completes when the lease is lost. The future is replaced each time the lease is borrowed from
-   * the pool, so that the callbacks of earlier borrowers are not retained.
+   * The recipe that has borrowed this lease; see {@link InternalClient#setHolder}. Guarded by this
+   * object's monitor.
    */
-  private volatile CompletableFuture<String> lost = new Pending<>();
+  private Function<String, CompletionStage<?>> holder = CompletableFuture::completedStage;
+
+  /** Completes when the callbacks of {@link #lost} have returned and the holder has reacted. */
+  private final CompletableFuture<Void> notified = new CompletableFuture<>();
 
   /**
    * The time just before the last successful renewal was sent. The store cannot have restarted the
@@ -53,7 +60,7 @@ public final class Lease implements AutoCloseable {
   /** When {@link #giveBack} was called; null while the lease is in use. */
   private volatile @Nullable Long spareSince;
 
-  Lease(SynodClient client, long id, Duration ttl, long grantedAt) {
+  Lease(ClientContext client, long id, Duration ttl, long grantedAt) {
     this.client = client;
     this.scheduler = client.scheduler();
     this.id = id;
@@ -102,7 +109,8 @@ public final class Lease implements AutoCloseable {
 
   /**
    * Completes with the reason when the lease is lost; never completes after {@link #revoke}.
-   * Callbacks run on separate threads and may block.
+   * Callbacks run on separate threads and may block. A closing client waits for the callbacks
+   * before it revokes the lease.
    */
   public CompletionStage<String> lost() {
     return lost;
@@ -160,7 +168,15 @@ public final class Lease implements AutoCloseable {
     }
   }
 
-  synchronized void lose(String why) {
+  synchronized void setHolder(Function<String, CompletionStage<?>> borrower) {
+    holder = borrower;
+    if (isLost) {
+      lost.thenAcceptAsync(borrower::apply, scheduler.callbacks());
+    }
+  }
+
+  /** Ends the lease locally. The result completes when its holder has been notified. */
+  synchronized CompletionStage<Void> lose(String why) {
     client.leases().remove(this);
     if (!isReleased && !isLost) {
       isLost = true;
@@ -168,8 +184,16 @@ public final class Lease implements AutoCloseable {
         client.leases().countLoss();
         LOG.info("Lost a lease: {}", why);
       }
-      lost.completeAsync(() -> why, scheduler.callbacks());
+      Function<String, CompletionStage<?>> current = holder;
+      scheduler
+          .callbacks()
+          .execute(
+              () -> {
+                lost.complete(why);
+                current.apply(why).whenComplete((done, failure) -> notified.complete(null));
+              });
     }
+    return isLost ? notified : CompletableFuture.completedStage(null);
   }
 
   /**
@@ -181,10 +205,10 @@ public final class Lease implements AutoCloseable {
     return client.write(
         new Command.RevokeLease(id),
         null,
-        (result, slot) ->
-            result instanceof Result.LeaseNotFound
+        written ->
+            written.result() instanceof Result.LeaseNotFound
                 ? 0L
-                : Refusals.expect(Result.LeaseRevoked.class, result).revision());
+                : Refusals.expect(Result.LeaseRevoked.class, written.result()).revision());
   }
 
   /**
@@ -207,7 +231,6 @@ public final class Lease implements AutoCloseable {
     boolean isBorrowed = isAlive();
     if (isBorrowed) {
       spareSince = null;
-      lost = new Pending<>();
     }
     return isBorrowed;
   }

@@ -29,7 +29,7 @@ final class LeaseKeeper {
    * @param abandon receives the lease if the caller has given up, for example by cancelling
    */
   static Pending<Lease> request(
-      SynodClient client,
+      ClientContext client,
       Command command,
       Consumer<Lease> abandon,
       Function<Result, Lease> reader) {
@@ -93,15 +93,19 @@ final class LeaseKeeper {
     return Optional.empty();
   }
 
-  /** Revokes all leases. Completes when every revocation has succeeded or failed. */
+  /**
+   * Revokes each lease after its holder has been notified. Completes when every revocation has
+   * succeeded or failed.
+   */
   CompletableFuture<Void> revokeAll() {
     return CompletableFuture.allOf(
         open.stream()
             .map(
-                lease -> {
-                  lease.lose("the client was closed");
-                  return lease.revoke();
-                })
+                lease ->
+                    lease
+                        .lose("the client was closed")
+                        .thenCompose(notified -> lease.revoke())
+                        .toCompletableFuture())
             .toArray(CompletableFuture[]::new));
   }
 }

@@ -57,7 +57,13 @@ public final class Pending<T> extends CompletableFuture<T> {
     return pending;
   }
 
-  static <T> Pending<T> completed(T result) {
+  /** Returns a result that has already failed, as a mock of the client needs it. */
+  public static <T> Pending<T> failed(Throwable failure) {
+    return of(failedFuture(failure));
+  }
+
+  /** Returns a result that is already complete, as a mock of the client needs it. */
+  public static <T> Pending<T> completed(T result) {
     Pending<T> pending = new Pending<>();
     pending.complete(result);
     return pending;

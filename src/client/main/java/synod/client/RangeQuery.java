@@ -28,6 +28,10 @@ public record RangeQuery(Selection selection) {
    * be empty.
    */
   public static RangeQuery between(String from, String to) {
+    if (from.isEmpty() || to.isEmpty()) {
+      throw new IllegalArgumentException(
+          "a bound of the range is empty: use a prefix, or a KeyRange without an end");
+    }
     return of(new KeyRange(utf8(from), utf8(to)));
   }
 

@@ -20,7 +20,7 @@ import synod.model.request.Operation;
  * revision of the first page. An instance serves a single call.
  */
 final class RangeReading {
-  private final SynodClient client;
+  private final ClientContext client;
   private final Query.Range query;
   private final Selection selection;
   private final @Nullable Duration timeout;
@@ -32,7 +32,7 @@ final class RangeReading {
   /**
    * @param timeout the timeout for each page, or null for the client's default
    */
-  RangeReading(SynodClient client, Query.Range query, @Nullable Duration timeout) {
+  RangeReading(ClientContext client, Query.Range query, @Nullable Duration timeout) {
     this.client = client;
     this.query = query;
     this.selection = query.selection();

@@ -70,4 +70,18 @@ public final class ReadOptions {
         ? new Operation.StaleRead(query, minRevision)
         : new Operation.LinearizableRead(query);
   }
+
+  @Override
+  public boolean equals(Object other) {
+    return other instanceof ReadOptions that
+        && stale == that.stale
+        && minRevision == that.minRevision
+        && revision == that.revision
+        && Objects.equals(timeout, that.timeout);
+  }
+
+  @Override
+  public int hashCode() {
+    return Objects.hash(stale, minRevision, revision, timeout);
+  }
 }

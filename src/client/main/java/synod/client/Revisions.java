@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Future;
 import java.util.function.Predicate;
+import synod.model.KeyRange;
 import synod.model.Reason;
 import synod.model.internal.Query;
 import synod.model.request.Operation;
@@ -29,7 +30,7 @@ final class Revisions {
 
   private static final Duration PAUSE = Duration.ofMillis(200);
 
-  private final SynodClient client;
+  private final ClientContext client;
   private final List<Waiter> waiters = new ArrayList<>();
 
   /** The highest revision that any node is known to have. */
@@ -44,7 +45,7 @@ final class Revisions {
    */
   private record Waiter(long revision, Query scope, Future<?> end, Runnable then) {}
 
-  Revisions(SynodClient client) {
+  Revisions(ClientContext client) {
     this.client = client;
     askedAt = client.scheduler().nanoTime() - GATHER.toNanos();
   }
@@ -55,13 +56,13 @@ final class Revisions {
    * @param seen the highest revision that the caller has seen
    * @param end completes when the caller has stopped waiting
    */
-  void await(long revision, long seen, byte[] prefix, Future<?> end, Runnable then) {
+  void await(long revision, long seen, KeyRange keys, Future<?> end, Runnable then) {
     boolean isThere;
     synchronized (this) {
       known = Math.max(known, seen);
       isThere = revision <= known;
       if (!isThere) {
-        waiters.add(new Waiter(revision, new Query.Revisions(prefix), end, then));
+        waiters.add(new Waiter(revision, new Query.Revisions(keys), end, then));
       }
     }
     if (isThere) {

@@ -140,6 +140,7 @@ public final class Txn {
    * Executes the transaction. A failed condition is not an error; see {@link TxnResult#succeeded}.
    */
   public Pending<TxnResult> commit() {
-    return client.transact(new Transaction(conditions, success, failure), timeout);
+    Transaction built = new Transaction(conditions, success, failure);
+    return timeout == null ? client.transact(built) : client.transact(built, timeout);
   }
 }

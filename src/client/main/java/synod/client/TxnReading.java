@@ -29,7 +29,7 @@ import synod.model.request.Outcome;
  */
 final class TxnReading {
 
-  private final SynodClient client;
+  private final ClientContext client;
   private final @Nullable Duration timeout;
   private final Result.Transacted done;
   private final Iterator<Boolean> succeeded;
@@ -43,7 +43,7 @@ final class TxnReading {
   private final List<CompletableFuture<StepResult>> steps = new ArrayList<>();
 
   TxnReading(
-      SynodClient client,
+      ClientContext client,
       Transaction transaction,
       Outcome.Written written,
       @Nullable Duration timeout) {

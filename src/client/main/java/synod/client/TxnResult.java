@@ -4,18 +4,48 @@ import java.util.List;
 import java.util.Optional;
 import synod.model.KeyValue;
 
-/**
- * The result of a {@link Txn}.
- *
- * @param succeeded whether all conditions held
- * @param revision the revision that the transaction created, or the store's revision if it changed
- *     nothing
- * @param steps the results of the executed steps, in order
- * @param slot the log slot of the transaction, or of the retry that was answered
- */
-public record TxnResult(boolean succeeded, long revision, List<StepResult> steps, long slot) {
-  public TxnResult {
-    steps = List.copyOf(steps);
+/** The result of a {@link Txn}. Immutable. */
+public final class TxnResult {
+  private final boolean succeeded;
+  private final long revision;
+  private final List<StepResult> steps;
+
+  /** See {@link InternalClient#slot(TxnResult)}. */
+  final long slot;
+
+  /** Creates a result for a mock of the client. */
+  public TxnResult(boolean succeeded, long revision, List<StepResult> steps) {
+    this(succeeded, revision, steps, 0);
+  }
+
+  TxnResult(boolean succeeded, long revision, List<StepResult> steps, long slot) {
+    this.succeeded = succeeded;
+    this.revision = revision;
+    this.steps = List.copyOf(steps);
+    this.slot = slot;
+  }
+
+  /** Returns whether all conditions held. */
+  public boolean succeeded() {
+    return succeeded;
+  }
+
+  /**
+   * Returns the revision that the transaction created, or the store's revision if it changed
+   * nothing.
+   */
+  public long revision() {
+    return revision;
+  }
+
+  /** Returns the results of the executed steps, in order. */
+  public List<StepResult> steps() {
+    return steps;
+  }
+
+  @Override
+  public String toString() {
+    return "TxnResult[succeeded=" + succeeded + ", revision=" + revision + ", steps=" + steps + "]";
   }
 
   /**

@@ -3,6 +3,8 @@ package synod.client;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
@@ -18,9 +20,9 @@ import synod.model.request.Operation;
 import synod.model.request.Outcome;
 
 /**
- * A watch on all keys with a prefix. Its listener receives every change exactly once, in revision
- * order, even when nodes fail. The watch ends when it is closed, when undelivered changes have been
- * compacted, when the store rejects the watch, or when the listener throws. Thread-safe.
+ * A watch on a key, a prefix or a range. Its listener receives every change exactly once, in
+ * revision order, even when nodes fail. The watch ends when it is closed, when undelivered changes
+ * have been compacted, when the store rejects the watch, or when the listener throws. Thread-safe.
  */
 public final class Watch implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Watch.class);
@@ -42,12 +44,13 @@ public final class Watch implements AutoCloseable {
     void changed(List<KeyChange> changes, long revision);
   }
 
-  private final SynodClient client;
+  private final ClientContext client;
   private final Executor callbacks;
-  private final byte[] prefix;
+  private final WatchQuery query;
   private final Listener listener;
   private final Executor backpressure;
   private final CompletableFuture<Void> ended = new Pending<>();
+  private final CompletableFuture<Void> started = new CompletableFuture<>();
 
   // Reads and deliveries never run concurrently; each step happens-before the next step.
 
@@ -67,35 +70,38 @@ public final class Watch implements AutoCloseable {
    * @param backpressure receives the next read after each call of the listener, and runs it when
    *     the listener is ready for more changes
    */
-  Watch(SynodClient client, byte[] prefix, Listener listener, Executor backpressure) {
+  Watch(ClientContext client, WatchQuery query, Listener listener, Executor backpressure) {
     this.backpressure = backpressure;
     this.client = client;
     this.callbacks = client.scheduler().callbacks();
-    this.prefix = prefix;
-    this.listener = listener;
+    this.query = Objects.requireNonNull(query, "query");
+    this.listener = Objects.requireNonNull(listener, "listener");
+    ended.whenComplete(
+        (done, failure) ->
+            started.completeExceptionally(failure != null ? failure : new CancellationException()));
   }
 
-  /**
-   * @param from the first revision; 0 to report only new changes
-   */
-  void begin(long from) {
+  void begin() {
+    long from = query.startRevision();
     if (from > 0) {
       next = from;
-      client.revisions().await(from, 0, prefix, ended, this::read);
+      started.complete(null);
+      client.revisions().await(from, 0, query.keys(), ended, this::read);
       return;
     }
     client
         .operations()
         .execute(
-            new Operation.LinearizableRead(new Query.Revisions(prefix)),
+            new Operation.LinearizableRead(new Query.Revisions(query.keys())),
             null,
             outcome -> {
               if (outcome instanceof Outcome.Answered answered) {
                 long revision = answered.answer().revision();
                 next = revision + 1;
+                started.complete(null);
                 deliver(List.of(), next, revision);
               } else {
-                retry(outcome, () -> begin(0));
+                retry(outcome, this::begin);
               }
             });
   }
@@ -105,11 +111,13 @@ public final class Watch implements AutoCloseable {
       return;
     }
     long from = next;
-    Query query = new Query.ListChanges(prefix, from, position, KvLimits.MAX_LIST_LIMIT);
+    Query changes =
+        new Query.ListChanges(
+            query.keys(), query.wantsPrevious(), from, position, KvLimits.MAX_LIST_LIMIT);
     client
         .operations()
         .execute(
-            new Operation.StaleRead(query, from),
+            new Operation.StaleRead(changes, from),
             null,
             outcome -> {
               if (!(outcome instanceof Outcome.Answered answered)) {
@@ -160,7 +168,7 @@ public final class Watch implements AutoCloseable {
           }
           next = then;
           backpressure.execute(
-              () -> client.revisions().await(then, seen, prefix, ended, this::read));
+              () -> client.revisions().await(then, seen, query.keys(), ended, this::read));
         });
   }
 
@@ -170,13 +178,22 @@ public final class Watch implements AutoCloseable {
       callbacks.execute(this::close);
     } else if (outcome instanceof Outcome.Refused refused && refused.reason() == Reason.INVALID) {
       end(new RefusedException(refused.reason(), refused.detail()));
-    } else {
+    } else if (!ended.isDone()) {
       client.scheduler().later(PAUSE, again);
     }
   }
 
   private void end(Throwable why) {
     callbacks.execute(() -> ended.completeExceptionally(why));
+  }
+
+  /**
+   * Completes when the watch is certain to report every later write. A watch without a start
+   * revision must first read the store's revision, and keeps trying during an outage. Fails if the
+   * watch ends first.
+   */
+  public Pending<Void> started() {
+    return client.deliver(started);
   }
 
   /**

@@ -40,20 +40,20 @@ final class WatchSubscription implements Flow.Subscription {
   private boolean isSignalling = true;
 
   WatchSubscription(
-      SynodClient client, byte[] prefix, Flow.Subscriber<? super KeyChange> subscriber) {
+      ClientContext client, WatchQuery query, Flow.Subscriber<? super KeyChange> subscriber) {
     this.subscriber = Objects.requireNonNull(subscriber, "subscriber");
     callbacks = client.scheduler().callbacks();
-    watch = new Watch(client, prefix, (changes, revision) -> add(changes), this::readWhenEmpty);
+    watch = new Watch(client, query, (changes, revision) -> add(changes), this::readWhenEmpty);
   }
 
-  void begin(long from) {
+  void begin() {
     subscriber.onSubscribe(this);
     watch
         .ended()
         .whenComplete(
             (done, failure) ->
                 end(failure == null ? subscriber::onComplete : () -> subscriber.onError(failure)));
-    watch.begin(from);
+    watch.begin();
     callbacks.execute(this::drain);
   }
 

@@ -43,7 +43,7 @@ public final class WriteOptions {
         : new WriteOptions(new Condition.ModRevision(modRevision), wantsPrevious, lease, timeout);
   }
 
-  /** Requests the key's previous value, which {@link WriteResult.Applied#previous} returns. */
+  /** Requests the key's previous value, which {@link WriteResult#previous} returns. */
   public WriteOptions withPrevious() {
     return new WriteOptions(condition, true, lease, timeout);
   }
@@ -65,5 +65,19 @@ public final class WriteOptions {
   public WriteOptions withTimeout(Duration value) {
     return new WriteOptions(
         condition, wantsPrevious, lease, Objects.requireNonNull(value, "timeout"));
+  }
+
+  @Override
+  public boolean equals(Object other) {
+    return other instanceof WriteOptions that
+        && Objects.equals(condition, that.condition)
+        && wantsPrevious == that.wantsPrevious
+        && lease == that.lease
+        && Objects.equals(timeout, that.timeout);
+  }
+
+  @Override
+  public int hashCode() {
+    return Objects.hash(condition, wantsPrevious, lease, timeout);
   }
 }

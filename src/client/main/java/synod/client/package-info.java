@@ -3,7 +3,7 @@
  * synod.client.recipe}.
  *
  * <pre>{@code
- * try (SynodClient client = SynodClient.connect(ClientSettings.of("127.0.0.1:8081"))) {
+ * try (SynodClient client = SynodClient.connect("127.0.0.1:8081")) {
  *   client.put("greeting", "hello").await();
  *   System.out.println(client.get("greeting").await().text().orElseThrow());
  * }

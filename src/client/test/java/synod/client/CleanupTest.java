@@ -27,7 +27,7 @@ class CleanupTest {
   private static final Duration TTL = Duration.ofMinutes(1);
 
   private final Manual store = new Manual();
-  private final SynodClient client = new SynodClient(store, store);
+  private final SynodClient client = new DefaultClient(store, store);
 
   private record Sent(Operation operation, Consumer<Outcome> whenDone) {}
 
@@ -38,6 +38,10 @@ class CleanupTest {
 
     void reply(Outcome outcome) {
       sent.remove().whenDone().accept(outcome);
+      runTasks();
+    }
+
+    void runTasks() {
       while (!tasks.isEmpty()) {
         tasks.remove().run();
       }
@@ -79,7 +83,7 @@ class CleanupTest {
         .hasCauseInstanceOf(InterruptedException.class);
     assertThat(Thread.interrupted()).isTrue();
     store.reply(new Outcome.Written(new Result.LeaseGranted(7, TTL.toMillis()), 1));
-    assertThat(client.leases().size()).isZero();
+    assertThat(client.context().leases().size()).isZero();
     assertThat(store.sent)
         .extracting(Sent::operation)
         .containsExactly(new Operation.Write(new Command.RevokeLease(7)));
@@ -89,17 +93,22 @@ class CleanupTest {
   void anExistingLeaseIsNeitherRenewedNorRevokedAfterATimeout() {
     client.keepLease(7).completeExceptionally(new TimeoutException());
     store.reply(new Outcome.Written(new Result.LeasesRenewed(List.of(TTL.toMillis())), 1));
-    assertThat(client.leases().size()).isZero();
+    assertThat(client.context().leases().size()).isZero();
     assertThat(store.sent).isEmpty();
   }
 
   @Test
-  void closingTheClientEndsALeaseLocallyBeforeTheStoreRevokesIt() {
+  void aClosingClientRevokesALeaseOnlyAfterItsCallbacksHaveRun() {
     Pending<Lease> granted = client.grantLease(TTL);
     store.reply(new Outcome.Written(new Result.LeaseGranted(7, TTL.toMillis()), 1));
     assertThat(granted.join().isAlive()).isTrue();
+    CompletionStage<Integer> sentBefore = granted.join().lost().thenApply(why -> store.sent.size());
+
     client.closeAsync();
     assertThat(granted.join().isAlive()).isFalse();
+    store.runTasks();
+
+    assertThat(sentBefore).isCompletedWithValue(0);
     assertThat(store.sent).hasSize(1);
   }
 
@@ -107,8 +116,7 @@ class CleanupTest {
   void anErrorInAListenerEndsTheWatch() {
     Watch watch =
         client.watch(
-            "a",
-            0,
+            WatchQuery.prefix("a"),
             (changes, revision) -> {
               throw new NoClassDefFoundError();
             });

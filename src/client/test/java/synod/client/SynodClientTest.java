@@ -71,23 +71,20 @@ class SynodClientTest {
   void everyOperationReturnsItsResult() throws Exception {
     SynodClient client = open(SynodClient.connect(settings(open(RemoteGateway.store()).port())));
 
-    assertThat(get(client.put("a", "1")))
-        .isEqualTo(new WriteResult.Applied(1, 1, Optional.empty(), 17));
+    assertThat(get(client.put("a", "1"))).isEqualTo(WriteResult.applied(1, 1, Optional.empty()));
     KeyValue first = new KeyValue(bytes("a"), bytes("1"), 1, 1, 1, 0);
     assertThat(get(client.get("a"))).isEqualTo(new GetResult(Optional.of(first), 1));
     assertThat(get(client.get("b")).entry()).isEmpty();
 
     assertThat(get(client.put(bytes("a"), bytes("2"), WriteOptions.DEFAULT.withPrevious())))
-        .isEqualTo(new WriteResult.Applied(2, 2, Optional.of(first), 17));
-    assertThat(get(client.compareAndSet("a", 1, "3")))
-        .isEqualTo(new WriteResult.ConditionFailed(2, 17));
+        .isEqualTo(WriteResult.applied(2, 2, Optional.of(first)));
+    assertThat(get(client.compareAndSet("a", 1, "3"))).isEqualTo(WriteResult.conditionFailed(2));
     assertThat(get(client.compareAndSet("a", 2, "3")).isApplied()).isTrue();
-    assertThat(get(client.compareAndSet("a", 0, "4")))
-        .isEqualTo(new WriteResult.ConditionFailed(3, 17));
+    assertThat(get(client.compareAndSet("a", 0, "4"))).isEqualTo(WriteResult.conditionFailed(3));
     assertThat(get(client.compareAndSet("b", 0, "5")).isApplied()).isTrue();
 
     assertThat(get(client.delete("b")).isApplied()).isTrue();
-    assertThat(get(client.delete("b"))).isEqualTo(new WriteResult.NotFound(17));
+    assertThat(get(client.delete("b"))).isEqualTo(WriteResult.notFound());
   }
 
   @Test

@@ -15,6 +15,7 @@ import io.etcd.jetcd.watch.WatchResponse;
 import java.net.URI;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -23,6 +24,8 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import synod.client.SynodClient;
+import synod.model.ClusterMember;
+import synod.model.HealthReport;
 
 class SynodExtensionTest {
   private static final ByteSequence KEY = bytes("door");
@@ -216,5 +219,23 @@ class SynodExtensionTest {
 
   private static ByteSequence bytes(String text) {
     return ByteSequence.from(text, UTF_8);
+  }
+
+  @Test
+  void clientsReadTheMembersAndTheHealthEvenWithoutAQuorum() {
+    SynodNode last = synod.leader();
+    List<SynodNode> others = synod.nodes().stream().filter(node -> node != last).toList();
+    try (SynodClient embedded = last.replica().client()) {
+      others.get(0).stop();
+      assertThat(synod.client().health().await().findings())
+          .map(HealthReport.Finding::member)
+          .contains(Optional.of(others.get(0).name()));
+
+      others.get(1).stop();
+      for (SynodClient client : List.of(synod.client(), embedded)) {
+        assertThat(client.health().await().verdict()).isEqualTo(HealthReport.Verdict.UNAVAILABLE);
+        assertThat(client.members().await()).hasSize(3).allMatch(ClusterMember::isVoter);
+      }
+    }
   }
 }

@@ -6,11 +6,14 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.function.Predicate;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
+import synod.client.recipe.SimulatedWaiter.Mode;
 import synod.sim.client.ClientProcess;
 import synod.sim.client.RecipeUser;
 import synod.sim.mutant.Mutant;
@@ -31,7 +34,7 @@ class RecipeSimulationTest {
    */
   private static final long TO_FINISH = 20_000 * Swarm.MILLI;
 
-  private record Report(long hash, int grants, int losses) {}
+  private record Report(long hash, int grants, int losses, Set<Mode> shared) {}
 
   @Test
   void noRuleIsBroken() throws IOException {
@@ -39,11 +42,13 @@ class RecipeSimulationTest {
     int schedules = Integer.getInteger("synod.sim.recipes.schedules", 12);
     int grants = 0;
     int losses = 0;
+    Set<Mode> shared = new HashSet<>();
     for (long seed = first; seed < first + schedules; seed++) {
       try {
         Report report = run(seed, RecipeMistake.NONE, false);
         grants += report.grants();
         losses += report.losses();
+        shared.addAll(report.shared());
       } catch (SimulationFailure failure) {
         throw new AssertionError("seed " + seed + " breaks a rule: see " + trace(seed), failure);
       }
@@ -51,6 +56,9 @@ class RecipeSimulationTest {
     System.out.printf("%,d schedules: %,d locks granted, %,d lost%n", schedules, grants, losses);
     // Verify that the injected faults had an effect.
     assertThat(losses).isGreaterThanOrEqualTo(schedules / 10);
+    if (schedules >= 10) {
+      assertThat(shared).containsExactlyInAnyOrder(Mode.READ, Mode.PERMIT);
+    }
   }
 
   @Test
@@ -61,6 +69,9 @@ class RecipeSimulationTest {
   @Test
   void mistakesAreCaught() {
     assertCaught(RecipeMistake.PAUSES_NOT_COUNTED, RecipeRules.ONE_HOLDER);
+    assertCaught(RecipeMistake.PAUSES_NOT_COUNTED, RecipeRules.MEMBER_KNOWS);
+    assertCaught(RecipeMistake.PREDECESSOR_MISSED, RecipeRules.PERMITS_SUFFICE);
+    assertCaught(RecipeMistake.PREDECESSOR_MISSED, RecipeRules.FAIR);
     assertCaught(RecipeMistake.DELETIONS_MISSED, RecipeRules.CACHE_IS_STORE);
     assertCaught(RecipeMistake.CONDITION_DROPPED, RecipeRules.COUNTED_ONCE);
     assertCaught(RecipeMistake.REQUEST_ABANDONED, RecipeRules.NOTHING_ABANDONED);
@@ -75,7 +86,7 @@ class RecipeSimulationTest {
 
   private static boolean breaks(long seed, RecipeMistake mistake, String rule) {
     try {
-      run(seed, mistake, false);
+      run(seed, mistake, false, rule::equals);
       return false;
     } catch (SimulationFailure failure) {
       return failure.rule().equals(rule);
@@ -94,10 +105,15 @@ class RecipeSimulationTest {
   }
 
   private static Report run(long seed, RecipeMistake mistake, boolean readable) {
+    return run(seed, mistake, readable, rule -> true);
+  }
+
+  private static Report run(
+      long seed, RecipeMistake mistake, boolean readable, Predicate<String> isChecked) {
     SplittableRandom random = new SplittableRandom(seed);
     Simulation sim =
         new Simulation(random, ONE_CLIENT.of(Swarm.draw(random)), Mutant.NONE, readable);
-    RecipeRules rules = new RecipeRules(sim.watch());
+    RecipeRules rules = new RecipeRules(sim.watch(), isChecked);
     sim.watch().add(rules);
     List<RecipeUser> users = new ArrayList<>();
     for (int i = random.nextInt(2, 5); i > 0; i--) {
@@ -110,7 +126,7 @@ class RecipeSimulationTest {
     } catch (SimulationFailure failure) {
       throw failure.in(sim.trace());
     }
-    return new Report(sim.trace().hash(), rules.grants(), rules.losses());
+    return new Report(sim.trace().hash(), rules.grants(), rules.losses(), rules.shared());
   }
 
   /** Runs the simulation until all liveness conditions hold at the same time. */
@@ -119,8 +135,8 @@ class RecipeSimulationTest {
     while (!users.stream().allMatch(RecipeUser::isFinished) || unmetRule(rules, users) != null) {
       if (!sim.queue().step() || sim.queue().now() >= deadline) {
         String unmet = unmetRule(rules, users);
-        rules.require(
-            false, unmet != null ? unmet : "recipes work again after the faults", "%s", users);
+        throw new SimulationFailure(
+            unmet != null ? unmet : "recipes work again after the faults", "%s", users);
       }
       sim.watch().check();
     }
@@ -128,11 +144,15 @@ class RecipeSimulationTest {
 
   /** Returns the first liveness rule that does not hold now, or null. */
   private static String unmetRule(RecipeRules rules, List<RecipeUser> users) {
-    if (!rules.stored(RecipeUser.LOCK + "/", rules.revision()).isEmpty()) {
+    if (!rules.stored(RecipeUser.LOCK + "/", rules.revision()).isEmpty()
+        || !rules.stored(RecipeUser.SEMAPHORE + "/", rules.revision()).isEmpty()) {
       return RecipeRules.NOTHING_ABANDONED;
     }
     if (users.stream().noneMatch(RecipeUser::isLeader)) {
       return RecipeRules.SOMEONE_LEADS;
+    }
+    if (!users.stream().allMatch(user -> user.isInGroupOf(users.size()))) {
+      return "all members return to their group";
     }
     return users.stream().allMatch(RecipeUser::isRegistered) ? null : "ephemeral keys return";
   }

@@ -1,5 +1,6 @@
 package synod.model;
 
+import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Objects;
 import java.util.Optional;
@@ -15,19 +16,49 @@ import java.util.Optional;
  * @param createRevision the revision that created the key; 0 if it was deleted
  * @param version the key's version after the change; 0 if it was deleted
  * @param lease the key's lease after the change; 0 for none
+ * @param previous the entry that the change replaced; empty if the change created the key, or if
+ *     the watch did not request previous entries
  */
 public record KeyChange(
-    long revision, byte[] key, byte[] value, long createRevision, long version, long lease) {
+    long revision,
+    byte[] key,
+    byte[] value,
+    long createRevision,
+    long version,
+    long lease,
+    Optional<KeyValue> previous) {
   private static final byte[] NO_VALUE = {};
 
   public KeyChange {
     Objects.requireNonNull(key, "key");
     Objects.requireNonNull(value, "value");
+    Objects.requireNonNull(previous, "previous");
+  }
+
+  /** Creates a change without a previous entry. */
+  public KeyChange(
+      long revision, byte[] key, byte[] value, long createRevision, long version, long lease) {
+    this(revision, key, value, createRevision, version, lease, Optional.empty());
   }
 
   /** Returns the change that deletes a key. */
   public static KeyChange deletion(long revision, byte[] key) {
     return new KeyChange(revision, key, NO_VALUE, 0, 0, 0);
+  }
+
+  /** Returns a copy of this change with the entry that it replaced. */
+  public KeyChange withPrevious(KeyValue entry) {
+    return new KeyChange(revision, key, value, createRevision, version, lease, Optional.of(entry));
+  }
+
+  /** Returns the key decoded as UTF-8. */
+  public String keyText() {
+    return new String(key, StandardCharsets.UTF_8);
+  }
+
+  /** Returns the new value decoded as UTF-8; empty if the key was deleted. */
+  public Optional<String> text() {
+    return entry().map(KeyValue::text);
   }
 
   /** Returns the key's value and metadata after this change; empty if the key was deleted. */
@@ -49,6 +80,7 @@ public record KeyChange(
         && createRevision == that.createRevision
         && version == that.version
         && lease == that.lease
+        && previous.equals(that.previous)
         && Arrays.equals(key, that.key)
         && Arrays.equals(value, that.value);
   }
@@ -57,5 +89,11 @@ public record KeyChange(
   public int hashCode() {
     return Objects.hash(
         revision, Arrays.hashCode(key), Arrays.hashCode(value), createRevision, version, lease);
+  }
+
+  /** Omits the values, which may be large or secret. */
+  @Override
+  public String toString() {
+    return (isDelete() ? "DELETE " : "PUT ") + keyText() + " at revision " + revision;
   }
 }

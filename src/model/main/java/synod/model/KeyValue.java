@@ -19,6 +19,11 @@ public record KeyValue(
     Objects.requireNonNull(value, "value");
   }
 
+  /** Returns the key decoded as UTF-8. */
+  public String keyText() {
+    return new String(key, StandardCharsets.UTF_8);
+  }
+
   /** Returns the value decoded as UTF-8. */
   public String text() {
     return new String(value, StandardCharsets.UTF_8);
@@ -39,5 +44,11 @@ public record KeyValue(
   public int hashCode() {
     return Objects.hash(
         Arrays.hashCode(key), Arrays.hashCode(value), createRevision, modRevision, version, lease);
+  }
+
+  /** Omits the value, which may be large or secret. */
+  @Override
+  public String toString() {
+    return keyText() + " (" + value.length + " bytes, revision " + modRevision + ")";
   }
 }

@@ -43,7 +43,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.security.crypto.bcrypt.BCrypt;
 import synod.client.InternalClient;
 import synod.client.SynodClient;
-import synod.client.WriteResult;
+import synod.client.Watch;
+import synod.client.WatchQuery;
 import synod.client.config.ClientSettings;
 import synod.endpoint.ClientEndpoint;
 import synod.etcd.admin.EtcdOptions;
@@ -279,8 +280,17 @@ class PermissionsTest {
   @Test
   void theJavaClientOfAUserCannotCompact() {
     try (SynodClient ann = client("ann")) {
-      long revision = ((WriteResult.Applied) ann.put("app/compacted", "1").await()).revision();
+      long revision = ann.put("app/compacted", "1").await().revision();
       assertThatThrownBy(() -> ann.compact(revision).await()).hasMessageContaining("roles");
+    }
+  }
+
+  @Test
+  void aUserListsTheMembersButWatchesOnlyReadableKeys() {
+    try (SynodClient ann = client("ann")) {
+      assertThat(ann.members().await()).hasSize(1);
+      Watch beyond = ann.watchEach(WatchQuery.between("app/", "b").from(1), change -> {});
+      assertThatThrownBy(beyond.ended().toCompletableFuture()::join).hasMessageContaining("roles");
     }
   }
 
@@ -351,10 +361,9 @@ class PermissionsTest {
       Iterator<String> anonymous = open("/v3/watch", "");
       assertThat(anonymous.next()).contains("\"created\":true");
       BlockingQueue<String> seen = new LinkedBlockingQueue<>();
-      long from = ((WriteResult.Applied) ann.put("app/before", "1").await()).revision();
+      long from = ann.put("app/before", "1").await().revision();
       ann.watch(
-          "app/",
-          from,
+          WatchQuery.prefix("app/").from(from),
           (changes, revision) -> changes.forEach(each -> seen.add(new String(each.key(), UTF_8))));
       assertThat(seen.take()).isEqualTo("app/before");
 

@@ -34,6 +34,7 @@ import synod.client.ReadOptions;
 import synod.client.SynodClient;
 import synod.client.TxnResult;
 import synod.client.Watch;
+import synod.client.WatchQuery;
 import synod.client.WriteOptions;
 import synod.client.WriteResult;
 import synod.client.config.ClientSettings;
@@ -71,13 +72,9 @@ class ClientHttpTest {
     return new String(entry.key(), UTF_8) + "=" + new String(entry.value(), UTF_8);
   }
 
-  private static long revision(WriteResult written) {
-    return ((WriteResult.Applied) written).revision();
-  }
-
   @Test
   void rangesAreReadInAnyOrderAndAtPastRevisions() {
-    long first = revision(client.put("fruit/apple", "1").await());
+    long first = client.put("fruit/apple", "1").await().revision();
     client.put("fruit/pear", "2").await();
     client.put("fruit/apple", "3").await();
 
@@ -154,14 +151,11 @@ class ClientHttpTest {
     Lease lease = client.grantLease(Duration.ofSeconds(30)).await();
     WriteOptions leased = WriteOptions.DEFAULT.withLease(lease);
     assertThat(client.put("lease/a", "1", leased.ifAbsent()).await())
-        .isInstanceOfSatisfying(
-            WriteResult.Applied.class, put -> assertThat(put.version()).isEqualTo(1));
+        .satisfies(put -> assertThat(put.version()).isEqualTo(1));
     assertThat(client.put("lease/a", "2", leased.ifAbsent()).await())
-        .isInstanceOf(WriteResult.ConditionFailed.class);
+        .returns(WriteResult.Status.CONDITION_FAILED, WriteResult::status);
     assertThat(client.put("lease/a", "2", leased.withPrevious()).await())
-        .isInstanceOfSatisfying(
-            WriteResult.Applied.class,
-            put -> assertThat(text(put.previous().orElseThrow())).isEqualTo("lease/a=1"));
+        .satisfies(put -> assertThat(text(put.previous().orElseThrow())).isEqualTo("lease/a=1"));
     assertThat(lease.isAlive()).isTrue();
 
     lease.revoke().await();
@@ -184,14 +178,13 @@ class ClientHttpTest {
 
   @Test
   void aWatchReportsEachChangeOnceAndEndsWhenItsChangesAreCompacted() throws Exception {
-    long first = revision(client.put("watch/a", "1").await());
+    long first = client.put("watch/a", "1").await().revision();
     client.put("elsewhere", "1").await();
     client.put("watch/a", "2").await();
     BlockingQueue<Notification> reported = new LinkedBlockingQueue<>();
     try (Watch watch =
         client.watch(
-            "watch/",
-            first,
+            WatchQuery.prefix("watch/").from(first),
             (changes, revision) -> {
               // A listener may block on a request to the store.
               client.get("watch/a").await();
@@ -200,7 +193,7 @@ class ClientHttpTest {
       assertThat(reported.poll(10, TimeUnit.SECONDS).changes())
           .extracting(change -> new String(change.value(), UTF_8))
           .containsExactly("1", "2");
-      long last = revision(client.delete("watch/a").await());
+      long last = client.delete("watch/a").await().revision();
       Notification next = reported.poll(10, TimeUnit.SECONDS);
       while (next.changes().isEmpty()) {
         next = reported.poll(10, TimeUnit.SECONDS);
@@ -212,7 +205,7 @@ class ClientHttpTest {
       assertThat(watch.ended().toCompletableFuture()).isNotDone();
     }
 
-    Watch late = client.watch("watch/", first, (changes, revision) -> {});
+    Watch late = client.watch(WatchQuery.prefix("watch/").from(first), (changes, revision) -> {});
     assertThatThrownBy(() -> late.ended().toCompletableFuture().get(10, TimeUnit.SECONDS))
         .hasCauseInstanceOf(CompactedException.class);
   }
@@ -225,13 +218,14 @@ class ClientHttpTest {
       puts.add(client.put("pages/" + i, "", WriteOptions.DEFAULT.withLease(lease)));
     }
     puts.forEach(Pending::await);
-    long from = revision(client.put("pages/first", "").await());
+    long from = client.put("pages/first", "").await().revision();
     lease.revoke().await();
     BlockingQueue<Notification> reported = new LinkedBlockingQueue<>();
 
     try (Watch watch =
         client.watch(
-            "pages/", from, (changes, upTo) -> reported.add(new Notification(changes, upTo)))) {
+            WatchQuery.prefix("pages/").from(from),
+            (changes, upTo) -> reported.add(new Notification(changes, upTo)))) {
       Notification first = reported.poll(10, TimeUnit.SECONDS);
       assertThat(first.changes()).hasSize(1);
       assertThat(first.revision()).isEqualTo(from);
@@ -292,11 +286,11 @@ class ClientHttpTest {
 
   @Test
   void aPublisherDeliversOnlyWhatWasRequestedAndReportsItsEnd() throws Exception {
-    long first = revision(client.put("flow/a", "1").await());
+    long first = client.put("flow/a", "1").await().revision();
     client.put("flow/a", "2").await();
     Signals signals = new Signals();
     try (SynodClient closing = InternalClient.create(new LocalWorker(node.services()))) {
-      closing.changes("flow/", first).subscribe(signals);
+      closing.changes(WatchQuery.prefix("flow/").from(first)).subscribe(signals);
       signals.subscription.request(1);
       assertThat(take(signals.received)).isEqualTo("1");
       client.delete("flow/a").await();
@@ -308,12 +302,12 @@ class ClientHttpTest {
     }
     assertThat(take(signals.received)).isEqualTo("complete");
 
-    client.changes("flow/", first).subscribe(signals);
+    client.changes(WatchQuery.prefix("flow/").from(first)).subscribe(signals);
     signals.subscription.request(0);
     assertThat(take(signals.received)).isEqualTo("IllegalArgumentException");
 
     client.compact(first).await();
-    client.changes("flow/", first).subscribe(signals);
+    client.changes(WatchQuery.prefix("flow/").from(first)).subscribe(signals);
     assertThat(take(signals.received)).isEqualTo("CompactedException");
   }
 
@@ -346,10 +340,10 @@ class ClientHttpTest {
     try (PrefixCache cache =
         PrefixCache.of(client, "cache/", (now, reported) -> changes.addAll(reported)).await()) {
       assertThat(cache.get("cache/a").orElseThrow().text()).isEqualTo("1");
-      long put = revision(client.put("cache/b", "2").await());
+      long put = client.put("cache/b", "2").await().revision();
       cache.reached(put).get(10, TimeUnit.SECONDS);
       assertThat(cache.entries().keySet()).containsExactly("cache/a", "cache/b");
-      long deleted = revision(client.delete("cache/a").await());
+      long deleted = client.delete("cache/a").await().revision();
       cache.reached(deleted).get(10, TimeUnit.SECONDS);
       assertThat(cache.get("cache/a")).isEmpty();
       assertThat(cache.revision()).isGreaterThanOrEqualTo(deleted);
@@ -370,6 +364,30 @@ class ClientHttpTest {
   }
 
   @Test
+  void aWatchFollowsAKeyOrARangeWithPreviousValuesOnRequest() throws Exception {
+    String large = "x".repeat(1_000_000);
+    client.compact(client.put("span/b", large).await().revision()).await();
+    BlockingQueue<KeyChange> ofKey = new LinkedBlockingQueue<>();
+    BlockingQueue<KeyChange> ofRange = new LinkedBlockingQueue<>();
+    try (Watch key = client.watchEach(WatchQuery.key("span/b").withPrevious(), ofKey::add);
+        Watch range = client.watchEach(WatchQuery.between("span/b", "span/c"), ofRange::add)) {
+      key.started().await();
+      range.started().await();
+      for (String name : List.of("a", "c", "bb", "b")) {
+        client.put("span/" + name, name + large).await();
+      }
+      client.delete("span/b").await();
+      client.put("span/b", "again").await();
+
+      assertThat(take(ofKey).previous()).map(KeyValue::text).hasValue(large);
+      assertThat(take(ofKey).previous()).map(KeyValue::text).hasValue("b" + large);
+      assertThat(take(ofKey).previous()).isEmpty();
+      assertThat(take(ofRange).keyText()).isEqualTo("span/bb");
+      assertThat(take(ofRange).previous()).isEmpty();
+    }
+  }
+
+  @Test
   void aWatchFailsOverWhenItsNodeDies() throws Exception {
     int port = node.uri("/").getPort();
     // The client connects to n1, because the node reports n1 as the leader.
@@ -381,9 +399,11 @@ class ClientHttpTest {
                     .node("n1", "127.0.0.1", dies.port())
                     .node("n2", "127.0.0.1", lives.port())
                     .build())) {
-      long first = revision(client.put("survivor/a", "1").await());
+      long first = client.put("survivor/a", "1").await().revision();
       BlockingQueue<KeyChange> reported = new LinkedBlockingQueue<>();
-      watching.watch("survivor/", first, (changes, revision) -> reported.addAll(changes));
+      watching.watch(
+          WatchQuery.prefix("survivor/").from(first),
+          (changes, revision) -> reported.addAll(changes));
       assertThat(take(reported).value()).asString().isEqualTo("1");
       dies.unplug();
       client.put("survivor/a", "2").await();
@@ -404,7 +424,7 @@ class ClientHttpTest {
         PrefixCache cache = PrefixCache.of(cutOff, "missed/").await()) {
       cable.unplug();
       client.delete("missed/a").await();
-      long last = revision(client.put("missed/c", "2").await());
+      long last = client.put("missed/c", "2").await().revision();
       client.compact(last).await();
       assertThat(cache.entries().keySet()).containsExactly("missed/a", "missed/b");
       cable.plugIn();

@@ -16,29 +16,39 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import synod.client.ForwardingClient;
 import synod.client.InternalClient;
+import synod.client.Pending;
 import synod.client.RangeQuery;
 import synod.client.ReadOptions;
 import synod.client.SynodClient;
 import synod.client.WriteOptions;
+import synod.client.WriteResult;
 import synod.client.config.ClientSettings;
 import synod.client.exception.LockLostException;
 import synod.client.exception.RefusedException;
 import synod.client.recipe.ConnectionMonitor;
 import synod.client.recipe.ConnectionMonitor.State;
 import synod.client.recipe.EphemeralKey;
+import synod.client.recipe.GroupMember;
+import synod.client.recipe.GroupMembership;
+import synod.client.recipe.GroupView;
 import synod.client.recipe.LeaderElection;
 import synod.client.recipe.Ownership;
+import synod.client.recipe.Permit;
 import synod.client.recipe.PrefixCache;
 import synod.client.recipe.SynodLock;
+import synod.client.recipe.SynodReadWriteLock;
+import synod.client.recipe.SynodSemaphore;
 import synod.model.KeyValue;
 import synod.model.request.Operation;
 
-/** Tests locks, elections and ephemeral keys against a real node. Each test uses its own keys. */
+/** Tests the recipes against a real node. Each test uses its own keys. */
 class RecipesHttpTest {
   private static final Duration SHORT_TTL = Duration.ofSeconds(2);
 
@@ -404,5 +414,150 @@ class RecipesHttpTest {
     }
     assertThat(take(states)).isEqualTo(State.CLOSED);
     assertThat(client.get("members/ann").await().entry()).isEmpty();
+  }
+
+  @Test
+  void readersShareALockAndDoNotOvertakeAWaitingWriter() throws Exception {
+    SynodReadWriteLock lock = new SynodReadWriteLock(client, "shared", LONG_TTL);
+    Ownership first = lock.readLock().acquire();
+    Ownership second = lock.readLock().tryAcquire().orElseThrow();
+    Future<Ownership> writer = THREADS.submit(new SynodLock(client, "shared", LONG_TTL)::acquire);
+    awaitQueue("shared", 3);
+    Future<Ownership> late = THREADS.submit(lock.readLock()::acquire);
+    awaitQueue("shared", 4);
+
+    second.close();
+    assertThat(lock.readLock().tryAcquire()).isEmpty();
+    assertThat(writer).isNotDone();
+    first.close();
+    assertThat(get(writer).token()).isGreaterThan(second.token());
+    assertThat(late).isNotDone();
+    get(writer).close();
+    get(late).close();
+  }
+
+  @Test
+  void aWriterMayReadButAReaderCannotUpgrade() throws Exception {
+    SynodReadWriteLock lock = new SynodReadWriteLock(client, "upgrade", LONG_TTL);
+    lock.writeLock().lock();
+    lock.readLock().lock();
+    lock.writeLock().unlock();
+
+    assertThat(onOtherThread(lock.writeLock()::tryLock)).isFalse();
+    assertThatThrownBy(lock.writeLock()::lock).hasMessageContaining("cannot be upgraded");
+    assertThatThrownBy(lock.writeLock()::acquire).hasMessageContaining("would wait for itself");
+    assertThatThrownBy(lock.writeLock()::unlock).isInstanceOf(IllegalMonitorStateException.class);
+    lock.readLock().unlock();
+    assertThat(onOtherThread(lock.writeLock()::tryLock)).isTrue();
+  }
+
+  @Test
+  void anyReleasedPermitGoesToTheFirstWaiter() throws Exception {
+    SynodSemaphore semaphore = new SynodSemaphore(client, "permits", 2, LONG_TTL);
+    Permit oldest = semaphore.acquire();
+    Permit newest = semaphore.tryAcquire().orElseThrow();
+    assertThat(semaphore.tryAcquire()).isEmpty();
+    assertThatThrownBy(new SynodSemaphore(client, "permits", 3)::acquire)
+        .isInstanceOf(RefusedException.class)
+        .hasMessageContaining("the same number");
+    Future<Permit> first = THREADS.submit(semaphore::acquire);
+    awaitQueue("permits", 3);
+    Future<Permit> second = THREADS.submit(semaphore::acquire);
+    awaitQueue("permits", 4);
+
+    oldest.close();
+    assertThatThrownBy(oldest::release).hasMessageContaining("already released");
+    Permit third = get(first);
+    assertThat(second).isNotDone();
+    third.close();
+    get(second).close();
+    newest.close();
+    new SynodSemaphore(client, "permits", 3).acquire().close();
+  }
+
+  @Test
+  void aGroupShowsTheLatestMemberOfEachIdInJoiningOrder() throws Exception {
+    GroupMembership.Builder group = GroupMembership.builder(client, "crew").ttl(LONG_TTL);
+    try (GroupMembership observer = group.observe();
+        GroupMembership old = group.payload("old").join("a/b")) {
+      assertThat(get(old.ready()).self()).map(GroupMember::id).hasValue("a/b");
+      GroupMembership other = group.payload("other").join("z");
+      get(other.ready());
+      try (GroupMembership restarted = group.payload("new").join("a/b")) {
+        assertThat(get(restarted.ready()).members())
+            .map(GroupMember::payload)
+            .containsExactly("other", "new");
+        ServerFixture.await(() -> old.view().self().isEmpty());
+        other.close();
+        ServerFixture.await(
+            () -> observer.view().members().equals(restarted.view().self().stream().toList()));
+      }
+    }
+    awaitQueue("crew", 0);
+  }
+
+  @Test
+  void aClosingClientReleasesNothingUntilItsHolderHasBeenNotified() throws Exception {
+    SynodClient closing = connect(node.uri("/").getPort());
+    BlockingQueue<Long> keysAfterNotice = new LinkedBlockingQueue<>();
+    Consumer<String> notice =
+        name -> {
+          // A revocation that did not wait for this callback would precede this write.
+          closing.put("notice", name).await();
+          keysAfterNotice.add(client.count(RangeQuery.prefix(name + "/")).await());
+        };
+    new SynodLock(closing, "closing/lock", LONG_TTL)
+        .acquire()
+        .lost()
+        .thenRun(() -> notice.accept("closing/lock"));
+    CompletableFuture<Ownership> elected = new CompletableFuture<>();
+    LeaderElection.Listener leader =
+        new LeaderElection.Listener() {
+          @Override
+          public void elected(Ownership leadership) {
+            elected.complete(leadership);
+          }
+
+          @Override
+          public void revoked(String reason) {
+            notice.accept("closing/election");
+          }
+        };
+    LeaderElection.builder(closing, "closing/election").ttl(LONG_TTL).listener(leader).start();
+    get(elected);
+    Consumer<GroupView> member =
+        view -> {
+          if (closing.isClosed() && view.self().isEmpty() && !view.members().isEmpty()) {
+            notice.accept("closing/group");
+          }
+        };
+    get(
+        GroupMembership.builder(closing, "closing/group")
+            .ttl(LONG_TTL)
+            .listener(member)
+            .join("ann")
+            .ready());
+
+    closing.close();
+
+    assertThat(keysAfterNotice).containsExactly(1L, 1L, 1L);
+    awaitQueue("closing", 0);
+  }
+
+  @Test
+  void recipesWorkThroughADecorator() throws Exception {
+    AtomicInteger deletes = new AtomicInteger();
+    SynodClient counting =
+        new ForwardingClient(client) {
+          @Override
+          public Pending<WriteResult> delete(byte[] key, WriteOptions options) {
+            deletes.incrementAndGet();
+            return super.delete(key, options);
+          }
+        };
+
+    new SynodLock(counting, "decorated").acquire().close();
+
+    assertThat(deletes).hasValue(1);
   }
 }

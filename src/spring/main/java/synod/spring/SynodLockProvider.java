@@ -51,7 +51,8 @@ public final class SynodLockProvider implements ExtensibleLockProvider {
   /** Takes the lock if its key still has the given revision, which is 0 for an absent key. */
   private Optional<SimpleLock> replace(String key, long revision, LockConfiguration configuration) {
     String expiry = configuration.getLockAtMostUntil().toString();
-    return client.compareAndSet(key, revision, expiry).await() instanceof WriteResult.Applied taken
+    WriteResult taken = client.compareAndSet(key, revision, expiry).await();
+    return taken.isApplied()
         ? Optional.of(new Held(key, taken.revision(), configuration))
         : Optional.empty();
   }

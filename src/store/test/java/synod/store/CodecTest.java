@@ -489,9 +489,15 @@ class CodecTest {
   Arbitrary<Query> queries() {
     return Arbitraries.oneOf(
         blobs().map(Query.Get::new),
-        blobs().map(Query.Revisions::new),
+        selections().map(Selection::range).map(Query.Revisions::new),
+        Arbitraries.of(new Query.ListMembers(), new Query.GetHealth()),
         Combinators.combine(selections(), longs(), Arbitraries.integers()).as(Query.Range::new),
-        Combinators.combine(blobs(), longs(), Arbitraries.integers(), Arbitraries.integers())
+        Combinators.combine(
+                selections().map(Selection::range),
+                Arbitraries.of(true, false),
+                longs(),
+                Arbitraries.integers(),
+                Arbitraries.integers())
             .as(Query.ListChanges::new),
         Combinators.combine(names(), sessionIds().injectNull(0.5), Arbitraries.integers())
             .as(Query.ListSessions::new),

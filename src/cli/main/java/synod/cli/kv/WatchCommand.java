@@ -23,6 +23,7 @@ import synod.client.RangeQuery;
 import synod.client.ReadOptions;
 import synod.client.SynodClient;
 import synod.client.Watch;
+import synod.client.WatchQuery;
 import synod.client.config.ClientSettings;
 import synod.client.exception.RefusedException;
 import synod.concurrent.Causes;
@@ -83,7 +84,8 @@ public final class WatchCommand extends StoreCommand {
                 to -> say(to.from() + ": " + to.reason() + "; continuing on " + to.to()))
             .build();
     try (SynodClient client = SynodClient.connect(settings);
-        Watch watch = client.watch(prefix, from == null ? 0 : from, this::changed)) {
+        Watch watch =
+            client.watch(WatchQuery.prefix(prefix).from(from == null ? 0 : from), this::changed)) {
       watch.ended().exceptionally(this::failed);
       do {
         requireReachable(client);

@@ -9,6 +9,7 @@ import synod.cli.io.JsonOutput;
 import synod.cli.io.Text;
 import synod.cli.io.Waiting;
 import synod.cli.remote.StoreCommand;
+import synod.client.InternalClient;
 import synod.client.WriteOptions;
 import synod.client.WriteResult;
 import synod.model.KeyValue;
@@ -43,23 +44,23 @@ public abstract class WriteCommand extends StoreCommand {
 
   /** Prints the outcome of a write and returns the exit code. */
   final int report(WriteResult result) {
-    if (result instanceof WriteResult.ConditionFailed failed) {
+    if (result.status() == WriteResult.Status.CONDITION_FAILED) {
       return fail(
           ExitCodes.CONDITION_FAILED,
-          failed.modRevision() == 0
+          result.revision() == 0
               ? "nothing changed: the key does not exist"
-              : "nothing changed: the key is at revision " + failed.modRevision());
+              : "nothing changed: the key is at revision " + result.revision());
     }
-    if (!(result instanceof WriteResult.Applied applied)) {
+    if (!result.isApplied()) {
       return fail(ExitCodes.NOT_FOUND, "nothing changed: the key does not exist");
     }
     if (wantsJson()) {
-      streams().line(json(applied).toString());
+      streams().line(json(result).toString());
       return ExitCode.OK;
     }
-    streams().line(text(applied.revision(), applied.version(), applied.slot()));
+    streams().line(text(result.revision(), result.version(), InternalClient.slot(result)));
     if (previous) {
-      streams().line("previous: " + applied.previous().map(WriteCommand::text).orElse("none"));
+      streams().line("previous: " + result.previous().map(WriteCommand::text).orElse("none"));
     }
     return ExitCode.OK;
   }
@@ -73,14 +74,14 @@ public abstract class WriteCommand extends StoreCommand {
     return "revision " + revision + (version == 0 ? "" : ", version " + version) + ", slot " + slot;
   }
 
-  private ObjectNode json(WriteResult.Applied applied) {
-    ObjectNode json = JsonOutput.object().put("revision", applied.revision());
-    if (applied.version() > 0) {
-      json.put("version", applied.version());
+  private ObjectNode json(WriteResult result) {
+    ObjectNode json = JsonOutput.object().put("revision", result.revision());
+    if (result.version() > 0) {
+      json.put("version", result.version());
     }
-    json.put("slot", applied.slot());
+    json.put("slot", InternalClient.slot(result));
     if (previous) {
-      Optional<KeyValue> held = applied.previous();
+      Optional<KeyValue> held = result.previous();
       json.set("previous", held.map(JsonOutput::of).orElse(null));
     }
     return json;

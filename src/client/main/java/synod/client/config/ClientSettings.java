@@ -18,44 +18,20 @@ import javax.net.ssl.SSLContext;
  * Immutable client settings. Use {@link #builder} to start from the defaults. An invalid setting
  * causes an {@link IllegalArgumentException} that names it. Durations must be at least one
  * millisecond, and limits must be positive.
- *
- * @param nodes the nodes to use. The client picks one, switches to the leader if it is listed, and
- *     keeps using that node while it responds
- * @param findsNodes whether the client discovers the cluster's other nodes and follows membership
- *     changes. It must be able to reach each node at its {@code host} and {@code http-port} from
- *     {@code cluster.conf}
- * @param tls a context that trusts the CA of the nodes' certificates, and holds the client's
- *     certificate if the nodes require one; empty for no TLS
- * @param token supplies the bearer token, if the nodes require one. Called when the client is
- *     created, and then once a second on a callback thread
- * @param user the user to log in as, instead of {@code token}. The client logs in again when the
- *     user's token expires
- * @param requestTimeout the default timeout of an operation
- * @param attemptTimeout the timeout of one attempt, after which another node is tried. It doubles,
- *     up to eightfold, each time a node was slow but alive
- * @param sessionTtl the time without a request after which the store closes the client's session
- * @param outstandingMax the maximum number of unfinished operations; further operations are refused
- *     as {@link synod.model.Reason#OVERLOADED}
- * @param inFlightMax the maximum number of operations in flight; further operations queue in the
- *     client. The default matches the default of {@code synod.limits.max-requests-in-flight}. A
- *     node refuses operations above its limit, and the client then tries the next node
- * @param batchesInFlightMax the maximum number of messages in flight that no node has started to
- *     answer; operations submitted meanwhile are batched into the next message
- * @param failoverListener called after each failover on a callback thread; calls are sequential
  */
-public record ClientSettings(
-    List<Node> nodes,
-    boolean findsNodes,
-    Optional<SSLContext> tls,
-    Optional<Supplier<String>> token,
-    Optional<User> user,
-    Duration requestTimeout,
-    Duration attemptTimeout,
-    Duration sessionTtl,
-    int outstandingMax,
-    int inFlightMax,
-    int batchesInFlightMax,
-    Consumer<Failover> failoverListener) {
+public final class ClientSettings {
+  private final List<Node> nodes;
+  private final boolean findsNodes;
+  private final Optional<SSLContext> tls;
+  private final Optional<Supplier<String>> token;
+  private final Optional<User> user;
+  private final Duration requestTimeout;
+  private final Duration attemptTimeout;
+  private final Duration sessionTtl;
+  private final int outstandingMax;
+  private final int inFlightMax;
+  private final int batchesInFlightMax;
+  private final Consumer<Failover> failoverListener;
 
   /**
    * A node's name in {@code cluster.conf}, and its address.
@@ -126,12 +102,21 @@ public record ClientSettings(
    */
   public record Failover(String from, String to, String reason) {}
 
-  public ClientSettings {
-    Objects.requireNonNull(tls, "tls");
-    Objects.requireNonNull(token, "token");
+  private ClientSettings(Builder builder) {
+    nodes = List.copyOf(builder.nodes);
+    findsNodes = builder.findsNodes;
+    tls = builder.tls;
+    token = builder.token;
+    user = builder.user;
+    requestTimeout = builder.requestTimeout;
+    attemptTimeout = builder.attemptTimeout;
+    sessionTtl = builder.sessionTtl;
+    outstandingMax = builder.outstandingMax;
+    inFlightMax = builder.inFlightMax;
+    batchesInFlightMax = builder.batchesInFlightMax;
+    failoverListener = builder.failoverListener;
     require(token.isEmpty() || user.isEmpty(), "set either a token or a user, not both");
     Objects.requireNonNull(failoverListener, "failoverListener");
-    nodes = List.copyOf(nodes);
     require(!nodes.isEmpty(), "nodes is empty: a client needs at least one");
     Set<String> names = new HashSet<>();
     nodes.forEach(node -> require(names.add(node.name()), "two nodes are named " + node.name()));
@@ -155,8 +140,101 @@ public record ClientSettings(
     return builder.build();
   }
 
+  /** Returns a builder with the default settings and no nodes. */
   public static Builder builder() {
     return new Builder();
+  }
+
+  /**
+   * Returns the nodes to use. The client picks one, switches to the leader if it is listed, and
+   * keeps using that node while it responds.
+   */
+  public List<Node> nodes() {
+    return nodes;
+  }
+
+  /**
+   * Returns whether the client discovers the cluster's other nodes and follows membership changes.
+   * It must be able to reach each node at its {@code host} and {@code http-port} from {@code
+   * cluster.conf}.
+   */
+  public boolean findsNodes() {
+    return findsNodes;
+  }
+
+  /**
+   * Returns a context that trusts the CA of the nodes' certificates, and holds the client's
+   * certificate if the nodes require one; empty for no TLS.
+   */
+  public Optional<SSLContext> tls() {
+    return tls;
+  }
+
+  /**
+   * Returns the supplier of the bearer token, if the nodes require one. It is called when the
+   * client is created, and then once a second on a callback thread.
+   */
+  public Optional<Supplier<String>> token() {
+    return token;
+  }
+
+  /**
+   * Returns the user to log in as, instead of {@code token}. The client logs in again when the
+   * user's token expires.
+   */
+  public Optional<User> user() {
+    return user;
+  }
+
+  /** Returns the default timeout of an operation. */
+  public Duration requestTimeout() {
+    return requestTimeout;
+  }
+
+  /**
+   * Returns the timeout of one attempt, after which another node is tried. It doubles, up to
+   * eightfold, each time a node was slow but alive.
+   */
+  public Duration attemptTimeout() {
+    return attemptTimeout;
+  }
+
+  /** Returns the time without a request after which the store closes the client's session. */
+  public Duration sessionTtl() {
+    return sessionTtl;
+  }
+
+  /**
+   * Returns the maximum number of unfinished operations; further operations are refused as {@link
+   * synod.model.Reason#OVERLOADED}.
+   */
+  public int outstandingMax() {
+    return outstandingMax;
+  }
+
+  /**
+   * Returns the maximum number of operations in flight; further operations queue in the client. The
+   * default matches the default of {@code synod.limits.max-requests-in-flight}. A node refuses
+   * operations above its limit, and the client then tries the next node.
+   */
+  public int inFlightMax() {
+    return inFlightMax;
+  }
+
+  /**
+   * Returns the maximum number of messages in flight that no node has started to answer; operations
+   * submitted meanwhile are batched into the next message.
+   */
+  public int batchesInFlightMax() {
+    return batchesInFlightMax;
+  }
+
+  /**
+   * Returns the listener that is called after each failover. Calls are sequential and run on
+   * callback threads.
+   */
+  public Consumer<Failover> failoverListener() {
+    return failoverListener;
   }
 
   private static void requireMillis(Duration duration, String name) {
@@ -298,19 +376,7 @@ public record ClientSettings(
      * @throws IllegalArgumentException if no node was added or a setting is invalid
      */
     public ClientSettings build() {
-      return new ClientSettings(
-          nodes,
-          findsNodes,
-          tls,
-          token,
-          user,
-          requestTimeout,
-          attemptTimeout,
-          sessionTtl,
-          outstandingMax,
-          inFlightMax,
-          batchesInFlightMax,
-          failoverListener);
+      return new ClientSettings(this);
     }
   }
 }

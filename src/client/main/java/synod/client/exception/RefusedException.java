@@ -4,7 +4,7 @@ import org.jspecify.annotations.Nullable;
 import synod.model.Reason;
 
 /** Thrown when an operation was not applied and never will be. */
-public class RefusedException extends RuntimeException {
+public class RefusedException extends SynodException {
   private static final long serialVersionUID = 1L;
 
   private final Reason reason;

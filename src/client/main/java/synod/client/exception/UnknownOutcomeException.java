@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
  * retry may apply the write twice. To retry safely, read the key again and make the write
  * conditional on its revision.
  */
-public final class UnknownOutcomeException extends RuntimeException {
+public final class UnknownOutcomeException extends SynodException {
   private static final long serialVersionUID = 1L;
 
   public UnknownOutcomeException(String detail) {

@@ -88,6 +88,16 @@ public final class Operations {
     submit(whenDone, caller -> worker.await(read, timeout, caller));
   }
 
+  /** Like {@link #await}, but returns the answer, and fails as {@link #read} does. */
+  public CompletableFuture<Query.Answer> poll(Operation.StaleRead read, Duration timeout) {
+    CompletableFuture<Query.Answer> result = new CompletableFuture<>();
+    await(
+        read,
+        timeout,
+        outcome -> complete(result, outcome, done -> ((Outcome.Answered) done).answer()));
+    return result;
+  }
+
   /**
    * Executes a command.
    *

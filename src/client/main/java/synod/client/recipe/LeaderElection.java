@@ -58,8 +58,8 @@ public final class LeaderElection implements AutoCloseable {
     /**
      * Called when leadership has ended. After {@link LeaderElection#resign} or {@link
      * LeaderElection#close}, the successor waits until this method has returned, but no longer than
-     * the TTL. After a loss, a successor may be elected a quarter of the TTL later, or at once if
-     * the client was closed.
+     * the TTL. After a loss, a successor may be elected a quarter of the TTL later. {@link
+     * SynodClient#close} also waits for this method.
      */
     default void revoked(String reason) {}
   }
@@ -137,7 +137,7 @@ public final class LeaderElection implements AutoCloseable {
 
   private LeaderElection(Builder builder) {
     client = builder.client;
-    queue = new LockQueue(client, builder.name, builder.ttl);
+    queue = LockQueue.exclusive(client, builder.name, builder.ttl);
     scheduler = InternalClient.scheduler(client);
     value = builder.value;
     listeners = List.copyOf(builder.listeners);
@@ -315,6 +315,7 @@ public final class LeaderElection implements AutoCloseable {
       }
       request = null;
       term = won;
+      won.keepUntilReleased();
       if (!won.isHeld()) {
         won.release().whenComplete((released, failure) -> campaign());
         return;

@@ -1,8 +1,15 @@
 package synod.client.recipe;
 
+import java.util.Arrays;
+import java.util.NavigableSet;
 import java.util.Optional;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -11,15 +18,16 @@ import synod.client.Lease;
 import synod.client.RangeResult;
 import synod.client.SynodClient;
 import synod.client.Watch;
+import synod.client.WatchQuery;
 import synod.client.exception.LeaseEndedException;
 import synod.client.exception.RefusedException;
 import synod.concurrent.Causes;
-import synod.model.KeyChange;
+import synod.model.KeyRange;
 import synod.model.Reason;
 
 /**
- * One request for a lock or leadership. A waiting request that loses its place in the queue, as in
- * an outage, joins the queue again.
+ * One request in a {@link LockQueue}. A waiting request that loses its place in the queue, as in an
+ * outage, joins the queue again.
  *
  * <p>The creator must either take the ownership from {@link #granted} or call {@link #withdraw}. A
  * future cannot enforce this rule, so applications never see this class. Thread-safe.
@@ -52,6 +60,45 @@ final class LockRequest {
     LockRequest request = new LockRequest(queue, value, waits);
     request.attempt();
     return request;
+  }
+
+  /**
+   * Makes a request and blocks. A call that returns no ownership has withdrawn the request.
+   *
+   * @param nanos the timeout; zero or less not to wait for other holders
+   */
+  static Optional<Ownership> await(LockQueue queue, byte[] value, long nanos)
+      throws InterruptedException {
+    checkInterrupt();
+    if (nanos <= 0) {
+      return awaitUninterruptibly(queue, value, false);
+    }
+    LockRequest request = start(queue, value, true);
+    try {
+      return request.granted.get(nanos, TimeUnit.NANOSECONDS);
+    } catch (TimeoutException e) {
+      request.withdraw();
+      return Optional.empty();
+    } catch (InterruptedException e) {
+      request.withdraw();
+      throw e;
+    } catch (ExecutionException e) {
+      throw refusal(queue.name(), e);
+    }
+  }
+
+  static Optional<Ownership> awaitUninterruptibly(LockQueue queue, byte[] value, boolean waits) {
+    try {
+      return start(queue, value, waits).granted.join();
+    } catch (CompletionException e) {
+      throw refusal(queue.name(), e);
+    }
+  }
+
+  static void checkInterrupt() throws InterruptedException {
+    if (Thread.interrupted()) {
+      throw new InterruptedException();
+    }
   }
 
   /**
@@ -104,23 +151,40 @@ final class LockRequest {
                 } else {
                   failed(failure);
                 }
-              } else if (joined.succeeded() || waits) {
+              } else if (!joined.steps().isEmpty()) {
                 Ownership own = new Ownership(client, lease, queue.key(lease), joined.revision());
                 queued(own, joined.succeeded());
               } else {
                 InternalClient.giveBack(lease);
-                granted.complete(Optional.empty());
+                notJoined();
               }
             });
   }
 
+  private void notJoined() {
+    if (queue.isUniform()) {
+      failed(
+          new RefusedException(
+              Reason.INVALID,
+              "it is in use, and not as a semaphore with "
+                  + queue.capacity()
+                  + " permits: use the same number in every process"));
+    } else {
+      granted.complete(Optional.empty());
+    }
+  }
+
   private void queued(Ownership own, boolean isFirst) {
     place = own;
-    CompletableFuture<Void> atFront = new CompletableFuture<>();
+    // Completes with false if the request would have to wait, but does not.
+    CompletableFuture<Boolean> atFront = new CompletableFuture<>();
     own.ended().thenAccept(why -> atFront.completeExceptionally(unavailable(why)));
     atFront.whenComplete(
         (reached, failure) -> {
-          if (failure == null && own.isHeld() && granted.complete(Optional.of(own))) {
+          if (failure == null && !reached) {
+            // The caller's next request must not find this key in the queue.
+            own.release().whenComplete((done, unreleased) -> granted.complete(Optional.empty()));
+          } else if (failure == null && own.isHeld() && granted.complete(Optional.of(own))) {
             own.checkKeyLater();
           } else {
             own.release();
@@ -130,18 +194,18 @@ final class LockRequest {
     if (granted.isDone()) {
       own.release();
     } else if (isFirst) {
-      atFront.complete(null);
+      atFront.complete(true);
     } else {
-      findPredecessor(own, atFront);
+      findPredecessors(own, atFront);
     }
   }
 
-  private void findPredecessor(Ownership own, CompletableFuture<Void> atFront) {
+  private void findPredecessors(Ownership own, CompletableFuture<Boolean> atFront) {
     if (atFront.isDone()) {
       return;
     }
-    // No new predecessor can appear, so if the first read finds none, there is still none later.
-    CompletableFuture<RangeResult> previous = client.range(queue.predecessor(own));
+    // No new predecessor can appear, so the order of the two reads does not matter.
+    CompletableFuture<RangeResult> previous = client.range(queue.predecessors(own));
     client
         .get(own.key())
         .thenAcceptBoth(
@@ -149,16 +213,18 @@ final class LockRequest {
             (read, found) -> {
               if (!own.isOwnKey(read)) {
                 atFront.completeExceptionally(unavailable("the request's key was deleted"));
-              } else if (found.entries().isEmpty()) {
-                atFront.complete(null);
-              } else {
+              } else if (found.entries().size() < queue.capacity()) {
+                atFront.complete(true);
+              } else if (waits) {
                 awaitDeletion(found, own, atFront);
+              } else {
+                atFront.complete(false);
               }
             })
         .exceptionally(
             failure -> {
-              if (Retries.isTransient(client, failure)) {
-                Retries.later(client, () -> findPredecessor(own, atFront));
+              if (waits && Retries.isTransient(client, failure)) {
+                Retries.later(client, () -> findPredecessors(own, atFront));
               } else {
                 atFront.completeExceptionally(failure);
               }
@@ -166,18 +232,21 @@ final class LockRequest {
             });
   }
 
-  private void awaitDeletion(RangeResult previous, Ownership own, CompletableFuture<Void> atFront) {
+  private void awaitDeletion(
+      RangeResult previous, Ownership own, CompletableFuture<Boolean> atFront) {
     CompletableFuture<Void> deleted = new CompletableFuture<>();
+    NavigableSet<byte[]> keys = new TreeSet<>(Arrays::compareUnsigned);
+    previous.entries().forEach(entry -> keys.add(entry.key()));
+    KeyRange span = new KeyRange(keys.first(), Arrays.copyOf(keys.last(), keys.last().length + 1));
     Watch watch =
-        client.watch(
-            previous.entries().get(0).key(),
-            previous.revision() + 1,
-            (changes, revision) -> {
-              if (changes.stream().anyMatch(KeyChange::isDelete)) {
+        client.watchEach(
+            WatchQuery.of(span).from(previous.revision() + 1),
+            change -> {
+              if (change.isDelete() && keys.contains(change.key())) {
                 deleted.complete(null);
               }
             });
-    watch.ended().whenComplete((end, failure) -> findPredecessor(own, atFront));
+    watch.ended().whenComplete((end, failure) -> findPredecessors(own, atFront));
     deleted.thenRun(watch::close);
     atFront.whenComplete((reached, failure) -> watch.close());
   }

@@ -35,6 +35,7 @@ public final class Ownership implements AutoCloseable {
   private final CompletableFuture<String> lost = new Pending<>();
   private final AtomicBoolean isReleased = new AtomicBoolean();
   private final Pending<Void> released = new Pending<>();
+  private volatile boolean isKept;
 
   /** Completes with the reason when {@link #isHeld} becomes false. Not exposed to applications. */
   private final CompletableFuture<String> ended = new CompletableFuture<>();
@@ -44,7 +45,7 @@ public final class Ownership implements AutoCloseable {
     this.lease = lease;
     this.key = key;
     this.token = token;
-    lease.lost().thenAccept(this::lose);
+    InternalClient.setHolder(lease, this::lose);
   }
 
   CompletableFuture<String> ended() {
@@ -56,11 +57,21 @@ public final class Ownership implements AutoCloseable {
     ended.complete(why);
   }
 
-  private void lose(String why) {
+  /**
+   * Makes a closing client wait for {@link #release}. A recipe calls this before it notifies its
+   * listeners of the ownership, and releases it after it has notified them of the end.
+   */
+  void keepUntilReleased() {
+    isKept = true;
+  }
+
+  /** Runs the application's callbacks. The result completes when the key may be deleted. */
+  private CompletionStage<?> lose(String why) {
     if (!isReleased.get()) {
       ended.complete(why);
-      lost.completeAsync(() -> why, InternalClient.scheduler(client).callbacks());
+      lost.complete(why);
     }
+    return isKept ? released : CompletableFuture.completedStage(null);
   }
 
   /** Returns the key that represents this process in the queue. */
@@ -68,7 +79,7 @@ public final class Ownership implements AutoCloseable {
     return key.clone();
   }
 
-  private String name() {
+  String name() {
     return new String(key, StandardCharsets.UTF_8);
   }
 
@@ -77,15 +88,15 @@ public final class Ownership implements AutoCloseable {
     return token;
   }
 
-  /** Returns whether this process is still the exclusive owner, according to its own clock. */
+  /** Returns whether this process is still an owner, according to its own clock. */
   public boolean isHeld() {
     return !ended.isDone() && lease.isAlive();
   }
 
   /**
-   * Returns how long ownership is guaranteed to stay exclusive, even if no node is reachable from
-   * now on. Another process can take over sooner only if the owner's key is deleted or its client
-   * is closed.
+   * Returns how long ownership is guaranteed to last, even if no node is reachable from now on.
+   * Another process can take over sooner only if the owner's key is deleted or its client is
+   * closed.
    */
   public Duration remaining() {
     return isReleased.get() ? Duration.ZERO : lease.remaining();
@@ -95,8 +106,8 @@ public final class Ownership implements AutoCloseable {
    * Completes with the reason when ownership is lost; never completes after {@link #release}. The
    * loss is reported a quarter of the TTL before another process can take over, unless an operator
    * has deleted the key or the client is closed. Closing the client makes {@link #isHeld} false and
-   * then hands over at once, without waiting for callbacks. Callbacks run on separate threads and
-   * may block.
+   * hands over after the callbacks have returned, so a callback can wait for the work to stop.
+   * Callbacks run on separate threads and may block.
    */
   public CompletionStage<String> lost() {
     return lost;

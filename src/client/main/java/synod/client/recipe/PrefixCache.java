@@ -21,6 +21,7 @@ import synod.client.RangeQuery;
 import synod.client.RangeResult;
 import synod.client.SynodClient;
 import synod.client.Watch;
+import synod.client.WatchQuery;
 import synod.client.exception.CompactedException;
 import synod.concurrent.Causes;
 import synod.model.KeyChange;
@@ -81,6 +82,7 @@ public final class PrefixCache implements AutoCloseable {
     return of(client, prefix, (cache, changes) -> {});
   }
 
+  /** Like {@link #of(SynodClient, String)}. The listener's first call precedes the result. */
   public static Pending<PrefixCache> of(SynodClient client, String prefix, Listener listener) {
     PrefixCache cache = new PrefixCache(client, prefix, listener);
     cache.ended.whenComplete((end, failure) -> cache.failAwaited());
@@ -185,8 +187,7 @@ public final class PrefixCache implements AutoCloseable {
     }
     watch =
         client.watch(
-            prefix,
-            from,
+            WatchQuery.prefix(prefix).from(from),
             (changes, upTo) -> {
               List<KeyChange> ofText =
                   changes.stream().filter(change -> isText(change.key())).toList();
@@ -214,7 +215,7 @@ public final class PrefixCache implements AutoCloseable {
     List<Awaited> reached;
     synchronized (this) {
       for (KeyChange change : changes) {
-        String key = new String(change.key(), UTF_8);
+        String key = change.keyText();
         change.entry().ifPresentOrElse(entry -> entries.put(key, entry), () -> entries.remove(key));
       }
       revision = upTo;
@@ -229,7 +230,7 @@ public final class PrefixCache implements AutoCloseable {
     List<KeyChange> changes = new ArrayList<>();
     NavigableMap<String, KeyValue> gone = new TreeMap<>(entries);
     for (KeyValue entry : read.entries()) {
-      KeyValue old = gone.remove(new String(entry.key(), UTF_8));
+      KeyValue old = gone.remove(entry.keyText());
       if (isText(entry.key()) && (old == null || old.modRevision() != entry.modRevision())) {
         changes.add(
             new KeyChange(

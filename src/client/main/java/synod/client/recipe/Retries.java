@@ -42,7 +42,7 @@ final class Retries {
    */
   static CompletionStage<?> revoke(SynodClient client, Lease lease) {
     if (client.isClosed()) {
-      // Closing the client has already revoked its leases.
+      // A closing client revokes its leases itself, after it has notified their holders.
       return CompletableFuture.completedStage(null);
     }
     return lease

@@ -3,11 +3,8 @@ package synod.client.recipe;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.Lock;
 import synod.client.SynodClient;
@@ -16,7 +13,8 @@ import synod.client.exception.RefusedException;
 
 /**
  * A fair distributed lock with fencing tokens. It has one holder at a time across all threads and
- * processes, and is granted in request order.
+ * processes, and is granted in request order. The exception is the read lock of a {@link
+ * SynodReadWriteLock}, which its holders share.
  *
  * <pre>{@code
  * SynodLock lock = new SynodLock(client, "backup");
@@ -30,8 +28,10 @@ import synod.client.exception.RefusedException;
  *
  * <p>With the methods of {@link Lock}, the lock belongs to the calling thread, which may re-enter
  * it through the same {@code SynodLock} object. {@link #acquire} and {@link #tryAcquire} instead
- * return an {@link Ownership} that any thread may release; they are not reentrant. In both cases
- * the lock can be lost; {@link Ownership} describes when, and how to guard against it.
+ * return an {@link Ownership} that any thread may release; they are not reentrant, and instead of
+ * waiting for a lock that the calling thread has locked, they throw an {@link
+ * IllegalStateException}. In both cases the lock can be lost; {@link Ownership} describes when, and
+ * how to guard against it.
  *
  * <p>All methods that acquire the lock block. A call that times out, is interrupted or throws has
  * withdrawn its request, and releases the lock if it was granted at the same moment. Waiting
@@ -47,15 +47,14 @@ public final class SynodLock implements Lock {
   /** The default TTL: the longest time that waiters are blocked after a holder dies. */
   public static final Duration DEFAULT_TTL = Duration.ofSeconds(10);
 
-  private static final byte[] NO_VALUE = {};
-
   private final LockQueue queue;
+  private final boolean isReadLock;
 
-  /** Has several entries only if a thread has lost the lock and has not unlocked it yet. */
-  private final Map<Thread, Hold> holds = new ConcurrentHashMap<>();
+  /** The threads that have locked this lock, or the other lock of the same read-write lock. */
+  private final Map<Thread, Hold> holds;
 
-  /** A thread's ownership and the number of times that it has locked. */
-  private record Hold(Ownership ownership, int count) {}
+  /** A thread's ownership, and how often the thread has locked it for reading and for writing. */
+  private record Hold(Ownership ownership, int reads, int writes) {}
 
   /** Creates a lock with the {@link #DEFAULT_TTL}. */
   public SynodLock(SynodClient client, String name) {
@@ -69,7 +68,16 @@ public final class SynodLock implements Lock {
    *     that cannot reach the store for three quarters of the TTL loses the lock
    */
   public SynodLock(SynodClient client, String name, Duration ttl) {
-    queue = new LockQueue(client, name, ttl);
+    queue = LockQueue.exclusive(client, name, ttl);
+    isReadLock = false;
+    holds = new ConcurrentHashMap<>();
+  }
+
+  /** Creates the read lock that belongs to a write lock. */
+  SynodLock(SynodLock write) {
+    queue = LockQueue.shared(write.queue.client(), write.queue.name(), write.queue.ttl());
+    isReadLock = true;
+    holds = write.holds;
   }
 
   /** Waits for the lock, and returns an ownership that is not tied to the current thread. */
@@ -79,7 +87,7 @@ public final class SynodLock implements Lock {
 
   /** Like {@link #acquire}, but returns an empty result if the lock is not free. */
   public Optional<Ownership> tryAcquire() {
-    return awaitUninterruptibly(false);
+    return LockRequest.awaitUninterruptibly(queue, LockQueue.NO_VALUE, false);
   }
 
   /**
@@ -93,36 +101,11 @@ public final class SynodLock implements Lock {
   }
 
   private Optional<Ownership> await(long nanos) throws InterruptedException {
-    checkInterrupt();
-    if (nanos <= 0) {
-      return tryAcquire();
+    if (nanos > 0 && holds.containsKey(Thread.currentThread())) {
+      throw new IllegalStateException(
+          "this thread has locked " + queue.name() + " and would wait for itself: unlock it first");
     }
-    LockRequest request = LockRequest.start(queue, NO_VALUE, true);
-    try {
-      return request.granted().get(nanos, TimeUnit.NANOSECONDS);
-    } catch (TimeoutException e) {
-      request.withdraw();
-      return Optional.empty();
-    } catch (InterruptedException e) {
-      request.withdraw();
-      throw e;
-    } catch (ExecutionException e) {
-      throw LockRequest.refusal(queue.name(), e);
-    }
-  }
-
-  private Optional<Ownership> awaitUninterruptibly(boolean waits) {
-    try {
-      return LockRequest.start(queue, NO_VALUE, waits).granted().join();
-    } catch (CompletionException e) {
-      throw LockRequest.refusal(queue.name(), e);
-    }
-  }
-
-  private static void checkInterrupt() throws InterruptedException {
-    if (Thread.interrupted()) {
-      throw new InterruptedException();
-    }
+    return LockRequest.await(queue, LockQueue.NO_VALUE, nanos);
   }
 
   /**
@@ -134,13 +117,13 @@ public final class SynodLock implements Lock {
   @Override
   public void lock() {
     if (!reenter()) {
-      enter(awaitUninterruptibly(true));
+      enter(LockRequest.awaitUninterruptibly(queue, LockQueue.NO_VALUE, true));
     }
   }
 
   @Override
   public void lockInterruptibly() throws InterruptedException {
-    checkInterrupt();
+    LockRequest.checkInterrupt();
     if (!reenter()) {
       enter(Optional.of(acquire()));
     }
@@ -153,12 +136,12 @@ public final class SynodLock implements Lock {
 
   @Override
   public boolean tryLock(long time, TimeUnit unit) throws InterruptedException {
-    checkInterrupt();
+    LockRequest.checkInterrupt();
     return reenter() || enter(await(unit.toNanos(time)));
   }
 
   private boolean enter(Optional<Ownership> acquired) {
-    acquired.ifPresent(ownership -> holds.put(Thread.currentThread(), new Hold(ownership, 1)));
+    acquired.ifPresent(ownership -> count(new Hold(ownership, 0, 0), 1));
     return acquired.isPresent();
   }
 
@@ -170,8 +153,22 @@ public final class SynodLock implements Lock {
     if (!hold.ownership().isHeld()) {
       throw lost(hold);
     }
-    holds.put(Thread.currentThread(), new Hold(hold.ownership(), hold.count() + 1));
+    if (!isReadLock && hold.writes() == 0) {
+      throw new IllegalStateException(
+          "the read lock "
+              + queue.name()
+              + " cannot be upgraded, because two readers would wait for each other: unlock it first");
+    }
+    count(hold, 1);
     return true;
+  }
+
+  private void count(Hold hold, int change) {
+    holds.put(
+        Thread.currentThread(),
+        isReadLock
+            ? new Hold(hold.ownership(), hold.reads() + change, hold.writes())
+            : new Hold(hold.ownership(), hold.reads(), hold.writes() + change));
   }
 
   /**
@@ -184,8 +181,8 @@ public final class SynodLock implements Lock {
   @Override
   public void unlock() {
     Hold hold = hold();
-    if (hold.count() > 1) {
-      holds.put(Thread.currentThread(), new Hold(hold.ownership(), hold.count() - 1));
+    if (hold.reads() + hold.writes() > 1) {
+      count(hold, -1);
       return;
     }
     holds.remove(Thread.currentThread());
@@ -205,7 +202,7 @@ public final class SynodLock implements Lock {
 
   private Hold hold() {
     Hold hold = holds.get(Thread.currentThread());
-    if (hold == null) {
+    if (hold == null || getHoldCount() == 0) {
       throw new IllegalMonitorStateException("this thread does not hold the lock " + queue.name());
     }
     return hold;
@@ -231,14 +228,16 @@ public final class SynodLock implements Lock {
 
   /** Returns whether the current thread has locked this object and has not lost the lock. */
   public boolean isHeldByCurrentThread() {
-    Hold hold = holds.get(Thread.currentThread());
-    return hold != null && hold.ownership().isHeld();
+    return getHoldCount() > 0 && ownership().isHeld();
   }
 
   /** Returns how many times the current thread must call {@link #unlock}. */
   public int getHoldCount() {
     Hold hold = holds.get(Thread.currentThread());
-    return hold == null ? 0 : hold.count();
+    if (hold == null) {
+      return 0;
+    }
+    return isReadLock ? hold.reads() : hold.writes();
   }
 
   /** Always throws an {@link UnsupportedOperationException}. */

@@ -108,7 +108,7 @@ public final class TypedKeys<T> {
   private NavigableMap<String, T> decodeAll(RangeResult read) {
     NavigableMap<String, T> values = new TreeMap<>();
     for (KeyValue entry : read.entries()) {
-      values.put(new String(entry.key(), UTF_8).substring(prefix.length()), decode(entry));
+      values.put(entry.keyText().substring(prefix.length()), decode(entry));
     }
     return values;
   }
@@ -117,7 +117,7 @@ public final class TypedKeys<T> {
     try {
       return codec.decode(entry.value());
     } catch (RuntimeException e) {
-      String key = new String(entry.key(), UTF_8);
+      String key = entry.keyText();
       throw new IllegalStateException("the value of " + key + " cannot be decoded: " + e, e);
     }
   }

@@ -1,8 +1,10 @@
 package synod.client.thread;
 
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -16,6 +18,7 @@ public final class SerialListener<T> implements Consumer<T> {
   private final Consumer<T> listener;
   private final Executor callbacks;
   private CompletableFuture<?> last = CompletableFuture.completedFuture(null);
+  private volatile @Nullable Thread caller;
 
   public SerialListener(Consumer<T> listener, Executor callbacks) {
     this.listener = listener;
@@ -25,11 +28,30 @@ public final class SerialListener<T> implements Consumer<T> {
   @Override
   public synchronized void accept(T event) {
     last =
-        last.thenRunAsync(() -> listener.accept(event), callbacks)
+        last.thenRunAsync(() -> call(event), callbacks)
             .exceptionally(
                 failure -> {
                   LOG.error("A listener failed to handle {}", event, failure);
                   return null;
                 });
+  }
+
+  private void call(T event) {
+    caller = Thread.currentThread();
+    try {
+      listener.accept(event);
+    } finally {
+      caller = null;
+    }
+  }
+
+  /** Completes when the listener has handled all events so far. Never fails. */
+  public synchronized CompletionStage<?> handled() {
+    return last;
+  }
+
+  /** Returns whether the current thread is running the listener. */
+  public boolean isCurrentThread() {
+    return Thread.currentThread().equals(caller);
   }
 }

@@ -15,6 +15,7 @@ import synod.cli.io.CommandFailedException;
 import synod.cli.io.Text;
 import synod.cli.local.LocalCluster;
 import synod.cli.local.LocalNode;
+import synod.client.InternalClient;
 import synod.client.WriteResult;
 import synod.lab.check.Verdict;
 import synod.lab.demo.Screen.Tone;
@@ -100,7 +101,9 @@ final class Story implements AutoCloseable {
     long slot = 0;
     for (Map.Entry<String, String> capital : DemoClient.CAPITALS.entrySet()) {
       Capital next = new Capital(capital.getKey(), capital.getValue());
-      slot = stage.result(next.put(), client.put(nextNode(), next.key(), next.city())).slot();
+      slot =
+          InternalClient.slot(
+              stage.result(next.put(), client.put(nextNode(), next.key(), next.city())));
     }
     say(
         "The client actor pre-populates %d capitals; with internal commands, they fill the log to slot %d",
@@ -305,9 +308,9 @@ final class Story implements AutoCloseable {
   }
 
   private ProtocolEvent.SlotChosen awaitChoice(WriteResult result) {
-    stage.await(
-        "the votes of slot " + result.slot(), () -> narrator.choice(result.slot()).isPresent());
-    ProtocolEvent.SlotChosen choice = narrator.choice(result.slot()).orElseThrow();
+    long slot = InternalClient.slot(result);
+    stage.await("the votes of slot " + slot, () -> narrator.choice(slot).isPresent());
+    ProtocolEvent.SlotChosen choice = narrator.choice(slot).orElseThrow();
     lastVoters = choice.acceptedBy();
     return choice;
   }

@@ -118,9 +118,9 @@ final class StoryClient implements AutoCloseable {
     return ask(node, message)
         .thenApply(
             result -> {
-              if (result instanceof WriteResult.Applied applied) {
-                history.complete(id, new Response.Applied(applied.revision()));
-                acknowledged.add(applied.revision(), write);
+              if (result.isApplied()) {
+                history.complete(id, new Response.Applied(result.revision()));
+                acknowledged.add(result.revision(), write);
               } else {
                 history.complete(id, new Response.NotFound());
               }

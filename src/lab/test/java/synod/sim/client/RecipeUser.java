@@ -14,11 +14,14 @@ import synod.client.SynodClient;
 import synod.client.exception.RefusedException;
 import synod.client.exception.UnknownOutcomeException;
 import synod.client.recipe.EphemeralKey;
+import synod.client.recipe.GroupMembership;
+import synod.client.recipe.GroupView;
 import synod.client.recipe.LeaderElection;
 import synod.client.recipe.Ownership;
 import synod.client.recipe.PrefixCache;
 import synod.client.recipe.SharedCounter;
 import synod.client.recipe.SimulatedWaiter;
+import synod.client.recipe.SimulatedWaiter.Mode;
 import synod.model.KeyValue;
 import synod.sim.Simulation;
 import synod.sim.mutant.RecipeMistake;
@@ -26,11 +29,14 @@ import synod.sim.rule.RecipeRules;
 
 /**
  * A simulated application that uses all production recipes at once, and reports their results to
- * {@link RecipeRules}. It requests a lock repeatedly and often gives up. It joins an election and
- * registers an ephemeral key only once, so these two must recover from faults by themselves.
+ * {@link RecipeRules}. It repeatedly requests a permit and either side of a read-write lock, and
+ * often gives up. It joins an election and a group and registers an ephemeral key only once, so
+ * these three must recover from faults by themselves.
  */
 public final class RecipeUser {
   public static final String LOCK = "lock";
+  public static final String SEMAPHORE = "permits";
+  public static final String GROUP = "group";
   private static final String ELECTION = "primary";
 
   /** The common prefix of the keys that the {@link Workload} uses. */
@@ -41,9 +47,12 @@ public final class RecipeUser {
   private final RecipeRules rules;
   private final SynodClient client;
   private final Duration ttl;
-  private final Set<String> pending = new TreeSet<>(Set.of(LOCK, "counter", CACHED, ELECTION));
+  private final Set<String> pending =
+      new TreeSet<>(Set.of(LOCK, SEMAPHORE, "counter", CACHED, ELECTION));
   private LeaderElection election;
   private EphemeralKey registration;
+  private GroupMembership group;
+  private GroupView notified;
   private long observedToken;
 
   public RecipeUser(Simulation sim, ClientProcess process, RecipeRules rules) {
@@ -55,7 +64,14 @@ public final class RecipeUser {
   }
 
   public void start() {
-    acquire();
+    acquire(LOCK);
+    acquire(SEMAPHORE);
+    group =
+        GroupMembership.builder(client, GROUP)
+            .ttl(ttl)
+            .listener(view -> notified = view)
+            .join(process.toString());
+    rules.joined(process, group, () -> notified);
     election = LeaderElection.builder(client, ELECTION).ttl(ttl).listener(new Leader()).start();
     registration = EphemeralKey.register(client, "apps/" + process, "", ttl);
     count();
@@ -70,16 +86,18 @@ public final class RecipeUser {
   }
 
   /** Does what a thread does in the lock's blocking methods, with events instead of waiting. */
-  private void acquire() {
+  private void acquire(String name) {
+    Mode side = sim.random().nextBoolean() ? Mode.READ : Mode.EXCLUSIVE;
+    Mode mode = name.equals(LOCK) ? side : Mode.PERMIT;
     int kind = sim.random().nextInt(4);
-    SimulatedWaiter waiter = new SimulatedWaiter(client, LOCK, ttl, kind != 0);
+    SimulatedWaiter waiter = new SimulatedWaiter(client, name, mode, ttl, kind != 0);
     AtomicBoolean hasReturned = new AtomicBoolean();
     if (kind == 1 || kind == 2) {
       within(
           kind == 1 ? 50 : 2_000,
           () -> {
             if (!hasReturned.getAndSet(true)) {
-              giveUp(waiter);
+              giveUp(name, waiter);
             }
           });
     }
@@ -94,49 +112,49 @@ public final class RecipeUser {
               if (!hasReturned.getAndSet(true)) {
                 rules.require(
                     failure == null || kind == 0, "a waiter outlasts faults", "%s", failure);
-                hold(failure == null ? acquired : Optional.empty());
+                hold(name, mode, failure == null ? acquired : Optional.empty());
               }
             },
             process.callbacks());
   }
 
-  private void giveUp(SimulatedWaiter waiter) {
+  private void giveUp(String name, SimulatedWaiter waiter) {
     sim.trace().say("%s gives up", process);
     if (process.mistake() != RecipeMistake.REQUEST_ABANDONED) {
       waiter.withdraw();
     }
-    within(200, this::acquire);
+    within(200, () -> acquire(name));
   }
 
-  private void hold(Optional<Ownership> acquired) {
+  private void hold(String name, Mode mode, Optional<Ownership> acquired) {
     // A pause may have cost the thread its lock before the thread woke up.
     if (acquired.isEmpty() || !acquired.get().isHeld()) {
       acquired.ifPresent(Ownership::release);
-      within(200, this::acquire);
+      within(200, () -> acquire(name));
       return;
     }
     Ownership held = acquired.get();
-    granted(LOCK, held);
+    granted(name, mode, held);
     boolean isLast = sim.isHealed();
     boolean isLong = !isLast && sim.random().nextInt(4) == 0;
     within(
         isLong ? 3_000 : 50,
         () -> {
-          sim.trace().say("%s releases", process);
-          rules.released(LOCK, process, held);
+          sim.trace().say("%s releases %s", process, name);
+          rules.released(held);
           held.release();
           if (isLast) {
-            pending.remove(LOCK);
+            pending.remove(name);
           } else {
-            within(200, this::acquire);
+            within(200, () -> acquire(name));
           }
         });
   }
 
-  private void granted(String name, Ownership held) {
+  private void granted(String name, Mode mode, Ownership held) {
     sim.trace().say("%s holds %s with token %d", process, name, held.token());
     held.lost().thenAccept(why -> sim.trace().say("%s has lost %s: %s", process, name, why));
-    rules.granted(name, process, held);
+    rules.granted(name, mode, process, held);
   }
 
   /** Checks each term of leadership, and resigns from some. */
@@ -147,7 +165,7 @@ public final class RecipeUser {
     public void elected(Ownership leadership) {
       rules.require(term == null, "listener calls alternate", "%s was elected twice", process);
       term = leadership;
-      granted(ELECTION, leadership);
+      granted(ELECTION, Mode.EXCLUSIVE, leadership);
       if (!sim.isHealed() && sim.random().nextBoolean()) {
         within(2_000, election::resign);
       }
@@ -156,12 +174,19 @@ public final class RecipeUser {
     @Override
     public void revoked(String reason) {
       rules.require(term != null, "listener calls alternate", "%s was not elected", process);
-      rules.released(ELECTION, process, term);
+      rules.released(term);
       term = null;
       if (process.mistake() == RecipeMistake.CANDIDATE_LEAVES) {
         election.closeAsync();
       }
     }
+  }
+
+  /** Whether the listener was last notified of a group of this size that includes this process. */
+  public boolean isInGroupOf(int size) {
+    return group.view().equals(notified)
+        && notified.self().isPresent()
+        && notified.members().size() == size;
   }
 
   public boolean isLeader() {

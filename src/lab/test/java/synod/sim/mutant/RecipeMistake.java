@@ -1,6 +1,7 @@
 package synod.sim.mutant;
 
 import java.util.List;
+import synod.client.RangeQuery;
 import synod.model.KeyChange;
 import synod.model.internal.Command;
 import synod.model.internal.Query;
@@ -20,12 +21,21 @@ public enum RecipeMistake {
   DELETIONS_MISSED,
   /** A compare-and-set is executed without its condition. */
   CONDITION_DROPPED,
+  /** A waiter for a permit overlooks the oldest of the requests that it must wait for. */
+  PREDECESSOR_MISSED,
   /** A waiter that gives up does not withdraw its request. */
   REQUEST_ABANDONED,
   /** A candidate leaves the election when it loses its leadership. */
   CANDIDATE_LEAVES;
 
   public Operation sent(Operation operation) {
+    if (this == PREDECESSOR_MISSED
+        && operation instanceof Operation.LinearizableRead read
+        && read.query() instanceof Query.Range range
+        && range.selection().limit() > 1) {
+      RangeQuery fewer = new RangeQuery(range.selection()).limit(range.selection().limit() - 1);
+      return new Operation.LinearizableRead(new Query.Range(fewer.selection(), range.revision()));
+    }
     if (this == CONDITION_DROPPED
         && operation instanceof Operation.Write write
         && write.command() instanceof Command.Put put) {

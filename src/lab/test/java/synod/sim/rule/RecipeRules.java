@@ -9,9 +9,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import synod.client.recipe.GroupMembership;
+import synod.client.recipe.GroupView;
 import synod.client.recipe.Ownership;
 import synod.client.recipe.PrefixCache;
+import synod.client.recipe.SimulatedWaiter;
+import synod.client.recipe.SimulatedWaiter.Mode;
 import synod.model.KeyChange;
+import synod.model.KeyRange;
 import synod.model.KeyValue;
 import synod.model.internal.KvLimits;
 import synod.model.internal.Query;
@@ -31,27 +38,42 @@ import synod.store.log.AppliedCommand;
  */
 public final class RecipeRules implements Watcher {
   public static final String ONE_HOLDER = "one holder at a time";
+  public static final String PERMITS_SUFFICE = "no more holders than permits";
+  public static final String FAIR = "no request overtakes a conflicting request";
+  public static final String MEMBER_KNOWS = "a member hears of its loss before it disappears";
   public static final String CACHE_IS_STORE = "a cache equals the store at its revision";
   public static final String COUNTED_ONCE = "each addition counts once";
   public static final String SOMEONE_LEADS = "someone leads after the faults";
   public static final String NOTHING_ABANDONED = "no abandoned lock or request remains";
 
   private final Watchers watchers;
+  private final Predicate<String> isChecked;
   private final MemoryStore store = new MemoryStore();
   private final KvStateMachine replica = new KvStateMachine(store);
   private final List<KeyChange> changes = new ArrayList<>();
   private final List<Holder> holders = new ArrayList<>();
   private final Set<Long> sums = new HashSet<>();
   private final Map<String, Long> lastTokens = new HashMap<>();
+  private final Map<String, Long> lastExclusiveTokens = new HashMap<>();
+  private final List<Member> members = new ArrayList<>();
   private int grants;
+  private final Set<Mode> shared = new HashSet<>();
   private int losses;
 
   /** The number of counter increments that were started and not refused. */
   private int additions;
 
-  private record Holder(String name, ClientProcess process, Ownership held) {}
+  private record Holder(String name, Mode mode, ClientProcess process, Ownership held) {}
 
-  public RecipeRules(Watchers watchers) {
+  private record Member(
+      ClientProcess process, GroupMembership group, Supplier<GroupView> notified) {}
+
+  /**
+   * @param isChecked selects the rules, so that a test can show that a rule catches a mistake even
+   *     if another rule would catch it earlier
+   */
+  public RecipeRules(Watchers watchers, Predicate<String> isChecked) {
+    this.isChecked = isChecked;
     this.watchers = watchers;
   }
 
@@ -59,11 +81,37 @@ public final class RecipeRules implements Watcher {
   public void applied(
       SimNode node, long firstSlot, List<byte[]> values, List<AppliedCommand> results) {
     for (long slot = replica.applied() + 1; slot < firstSlot + values.size(); slot++) {
-      Query news = new Query.ListChanges(new byte[0], revision() + 1, KvLimits.MAX_LIST_LIMIT);
+      Query news =
+          new Query.ListChanges(KeyRange.ALL, true, revision() + 1, 0, KvLimits.MAX_LIST_LIMIT);
       replica.apply(slot, List.of(values.get((int) (slot - firstSlot))));
       store.flush();
-      changes.addAll(((Query.ChangesAnswer) replica.read(news)).changes());
+      for (KeyChange change : ((Query.ChangesAnswer) replica.read(news)).changes()) {
+        changes.add(change);
+        if (change.isDelete()) {
+          deleted(change.previous().orElseThrow().createRevision());
+        }
+      }
     }
+  }
+
+  /**
+   * @param notified returns the last view that the member's listener received, or null
+   */
+  public void joined(ClientProcess process, GroupMembership group, Supplier<GroupView> notified) {
+    members.add(new Member(process, group, notified));
+  }
+
+  private void deleted(long token) {
+    for (Member member : members) {
+      boolean isUnaware =
+          isSelf(member.group().view(), token)
+              || (member.process().isAwake() && isSelf(member.notified().get(), token));
+      require(!isUnaware, MEMBER_KNOWS, "%s with token %d", member.process(), token);
+    }
+  }
+
+  private static boolean isSelf(GroupView view, long token) {
+    return view != null && view.self().filter(self -> self.token() == token).isPresent();
   }
 
   /** The store's newest revision. */
@@ -71,27 +119,53 @@ public final class RecipeRules implements Watcher {
     return replica.revision();
   }
 
-  /** Records that a process has acquired the lock or won the election. */
-  public void granted(String name, ClientProcess process, Ownership held) {
-    for (Holder other : holders) {
-      if (!other.name().equals(name)) {
-        continue;
-      }
-      require(!other.held().isHeld(), ONE_HOLDER, "%s and %s", other.process(), process);
-      require(
-          other.held().lost().toCompletableFuture().isDone() || !other.process().isAwake(),
-          "a holder hears of its loss first",
-          "%s follows %s",
-          process,
-          other.process());
-    }
-    long lastToken = lastTokens.getOrDefault(name, 0L);
+  /** Records that a process has acquired a lock or a permit, or won the election. */
+  public void granted(String name, Mode mode, ClientProcess process, Ownership held) {
+    int capacity = mode == Mode.PERMIT ? SimulatedWaiter.PERMITS : 1;
+    List<Holder> others = holders.stream().filter(other -> other.name().equals(name)).toList();
+    List<Holder> rivals =
+        others.stream().filter(other -> mode != Mode.READ || other.mode() != Mode.READ).toList();
+    require(
+        rivals.stream().filter(other -> other.held().isHeld()).count() < capacity,
+        mode == Mode.PERMIT ? PERMITS_SUFFICE : ONE_HOLDER,
+        "%s and %s",
+        rivals,
+        process);
+    require(
+        rivals.stream().filter(RecipeRules::isUnaware).count() < capacity,
+        "a holder hears of its loss first",
+        "%s follows %s",
+        process,
+        rivals);
+    long ahead =
+        stored(name + "/", revision()).values().stream()
+            .filter(key -> key.createRevision() < held.token())
+            .filter(key -> mode != Mode.READ || !key.keyText().contains("/read/"))
+            .count();
+    require(ahead < capacity, FAIR, "%s overtook %d requests for %s", process, ahead, name);
+    long lastToken =
+        (mode == Mode.EXCLUSIVE ? lastTokens : lastExclusiveTokens).getOrDefault(name, 0L);
     require(held.token() > lastToken, "tokens grow", "%d follows %d", held.token(), lastToken);
     isHeld(process, held);
-    lastTokens.put(name, held.token());
-    holders.add(new Holder(name, process, held));
+    lastTokens.merge(name, held.token(), Math::max);
+    if (mode == Mode.EXCLUSIVE) {
+      lastExclusiveTokens.put(name, held.token());
+    }
+    if (others.stream().anyMatch(other -> other.held().isHeld())) {
+      shared.add(mode);
+    }
+    holders.add(new Holder(name, mode, process, held));
     grants++;
     held.lost().thenRun(() -> losses++);
+  }
+
+  private static boolean isUnaware(Holder holder) {
+    return holder.process().isAwake() && !holder.held().lost().toCompletableFuture().isDone();
+  }
+
+  /** The modes in which two processes were holders at the same time. */
+  public Set<Mode> shared() {
+    return shared;
   }
 
   /** Checks an ownership at the moment when it is granted. */
@@ -99,8 +173,8 @@ public final class RecipeRules implements Watcher {
     require(held.isHeld(), "a lock is held when it is granted", "%s has lost it", process);
   }
 
-  public void released(String name, ClientProcess process, Ownership held) {
-    holders.remove(new Holder(name, process, held));
+  public void released(Ownership held) {
+    holders.removeIf(holder -> holder.held().equals(held));
   }
 
   /** Returns the keys with a prefix that the store had at a revision. */
@@ -139,7 +213,7 @@ public final class RecipeRules implements Watcher {
   }
 
   public void require(boolean holds, String rule, String format, Object... arguments) {
-    if (!holds) {
+    if (!holds && isChecked.test(rule)) {
       watchers.broken(new SimulationFailure(rule, format, arguments));
     }
   }

@@ -150,11 +150,13 @@ record AccessCheck(AccessControl access, AccessControl.User user)
       return mayRead(range.selection().range());
     }
     if (query instanceof Query.ListChanges list) {
-      return mayRead(KeyRange.withPrefix(list.prefix()));
+      return mayRead(list.keys());
     }
     if (query instanceof Query.Revisions revisions) {
-      return mayRead(KeyRange.withPrefix(revisions.prefix()));
+      return mayRead(revisions.keys());
     }
-    return query instanceof Query.GetLease || query instanceof Query.ListLeases;
+    return query instanceof Query.GetLease
+        || query instanceof Query.ListLeases
+        || query instanceof Query.OfCluster;
   }
 }

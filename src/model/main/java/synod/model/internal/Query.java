@@ -4,6 +4,8 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
+import synod.model.ClusterMember;
+import synod.model.HealthReport;
 import synod.model.KeyChange;
 import synod.model.KeyRange;
 import synod.model.KeyValue;
@@ -60,26 +62,27 @@ public sealed interface Query {
   }
 
   /**
-   * Lists the changes to keys with a prefix, in revision order.
+   * Lists the changes to a range of keys, in revision order.
    *
-   * @param prefix empty for all keys
+   * @param wantPrevious whether each change includes the entry that it replaced
    * @param from the first revision to include, at least 1
    * @param position the number of changes to skip in revision {@code from}, counting all keys
    * @param limit the maximum number of changes, from 1 to {@link KvLimits#MAX_LIST_LIMIT}
    */
-  record ListChanges(byte[] prefix, long from, int position, int limit) implements Query {
+  record ListChanges(KeyRange keys, boolean wantPrevious, long from, int position, int limit)
+      implements Query {
     public ListChanges {
-      Objects.requireNonNull(prefix, "prefix");
+      Objects.requireNonNull(keys, "keys");
     }
 
-    /** Lists the changes from the start of a revision. */
+    /** Lists the changes to the keys with a prefix, from the start of a revision. */
     public ListChanges(byte[] prefix, long from, int limit) {
-      this(prefix, from, 0, limit);
+      this(KeyRange.withPrefix(prefix), false, from, 0, limit);
     }
 
     /** Returns the query for the page that follows the given page. */
     public ListChanges after(ChangesAnswer page) {
-      return new ListChanges(prefix, page.next(), page.position(), limit);
+      return new ListChanges(keys, wantPrevious, page.next(), page.position(), limit);
     }
   }
 
@@ -120,18 +123,27 @@ public sealed interface Query {
    * Reads only the store's current and compacted revisions. As a linearizable read, it also ensures
    * that the replica is up to date.
    *
-   * @param prefix the keys that the sender must be permitted to read; does not affect the answer
+   * @param keys the keys that the sender must be permitted to read; does not affect the answer
    */
-  record Revisions(byte[] prefix) implements Query {
+  record Revisions(KeyRange keys) implements Query {
     public Revisions {
-      Objects.requireNonNull(prefix, "prefix");
+      Objects.requireNonNull(keys, "keys");
     }
 
     /** Creates a query for a sender that may read all keys. */
     public Revisions() {
-      this(new byte[0]);
+      this(KeyRange.ALL);
     }
   }
+
+  /** A query that the node answers without its replica, whatever consistency the read asks for. */
+  sealed interface OfCluster extends Query {}
+
+  /** Lists the members as far as the node knows them. */
+  record ListMembers() implements OfCluster {}
+
+  /** Polls all members. If a member is silent, the answer takes about a second. */
+  record GetHealth() implements OfCluster {}
 
   /** The answer to a query, read from one consistent state of the store. */
   sealed interface Answer {
@@ -287,4 +299,14 @@ public sealed interface Query {
       leases = List.copyOf(leases);
     }
   }
+
+  /** The answer to {@link ListMembers}. */
+  record MembersAnswer(List<ClusterMember> members, long revision) implements Answer {
+    public MembersAnswer {
+      members = List.copyOf(members);
+    }
+  }
+
+  /** The answer to {@link GetHealth}. */
+  record HealthAnswer(HealthReport report, long revision) implements Answer {}
 }

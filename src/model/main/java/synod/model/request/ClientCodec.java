@@ -107,19 +107,22 @@ public final class ClientCodec {
 
   private static int sizeOf(Query query) {
     if (query instanceof Query.ListChanges list) {
-      return list.prefix().length;
+      return sizeOf(list.keys());
     }
     if (query instanceof Query.Revisions revisions) {
-      return revisions.prefix().length;
+      return sizeOf(revisions.keys());
     }
     if (query instanceof Query.Range range) {
-      KeyRange keys = range.selection().range();
-      return keys.key().length + keys.end().length;
+      return sizeOf(range.selection().range());
     }
     if (query instanceof Query.GetLease get) {
       return get.after().length;
     }
     return query instanceof Query.Get get ? get.key().length : 0;
+  }
+
+  private static int sizeOf(KeyRange keys) {
+    return keys.key().length + keys.end().length;
   }
 
   private static <T> List<T> decode(ByteReader from, String what, Function<ByteReader, T> read) {

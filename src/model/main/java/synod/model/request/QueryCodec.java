@@ -1,9 +1,13 @@
 package synod.model.request;
 
+import java.util.Optional;
 import synod.bytes.ByteReader;
 import synod.bytes.ByteWriter;
 import synod.bytes.CodecException;
+import synod.model.ClusterMember;
+import synod.model.HealthReport;
 import synod.model.KeyChange;
+import synod.model.KeyValue;
 import synod.model.internal.Query;
 
 /**
@@ -20,6 +24,8 @@ public final class QueryCodec {
   private static final int GET_LEASE = 6;
   private static final int LIST_LEASES = 7;
   private static final int GET_REVISIONS = 8;
+  private static final int LIST_MEMBERS = 9;
+  private static final int GET_HEALTH = 10;
 
   private static final int KEY = 1;
   private static final int CHANGES = 3;
@@ -29,6 +35,8 @@ public final class QueryCodec {
   private static final int LEASE = 7;
   private static final int LEASES = 8;
   private static final int REVISIONS = 9;
+  private static final int MEMBERS = 10;
+  private static final int HEALTH = 11;
 
   private QueryCodec() {}
 
@@ -36,8 +44,8 @@ public final class QueryCodec {
     if (query instanceof Query.Get get) {
       to.oneByte(GET).bytes(get.key());
     } else if (query instanceof Query.ListChanges list) {
-      to.oneByte(LIST_CHANGES).bytes(list.prefix()).varint(list.from());
-      to.varint(list.position()).varint(list.limit());
+      FieldCodec.writeRange(to.oneByte(LIST_CHANGES), list.keys());
+      to.bool(list.wantPrevious()).varint(list.from()).varint(list.position()).varint(list.limit());
     } else if (query instanceof Query.ListSessions list) {
       to.oneByte(LIST_SESSIONS).string(list.client());
       to.optional(list.after(), FieldCodec::writeSessionId).varint(list.limit());
@@ -49,7 +57,11 @@ public final class QueryCodec {
     } else if (query instanceof Query.ListLeases list) {
       to.oneByte(LIST_LEASES).varint(list.after()).varint(list.limit());
     } else if (query instanceof Query.Revisions revisions) {
-      to.oneByte(GET_REVISIONS).bytes(revisions.prefix());
+      FieldCodec.writeRange(to.oneByte(GET_REVISIONS), revisions.keys());
+    } else if (query instanceof Query.ListMembers) {
+      to.oneByte(LIST_MEMBERS);
+    } else if (query instanceof Query.GetHealth) {
+      to.oneByte(GET_HEALTH);
     } else {
       throw FieldCodec.unknown(query);
     }
@@ -61,7 +73,11 @@ public final class QueryCodec {
       case GET -> new Query.Get(from.bytes());
       case LIST_CHANGES ->
           new Query.ListChanges(
-              from.bytes(), from.varint(), FieldCodec.readInt(from), FieldCodec.readInt(from));
+              FieldCodec.readRange(from),
+              from.bool(),
+              from.varint(),
+              FieldCodec.readInt(from),
+              FieldCodec.readInt(from));
       case LIST_SESSIONS ->
           new Query.ListSessions(
               from.string(), from.optional(FieldCodec::readSessionId), FieldCodec.readInt(from));
@@ -70,7 +86,9 @@ public final class QueryCodec {
               FieldCodec.readSelection(from), from.varint() - 1, FieldCodec.readInt(from));
       case GET_LEASE -> new Query.GetLease(from.varint(), from.bytes(), FieldCodec.readInt(from));
       case LIST_LEASES -> new Query.ListLeases(from.varint(), FieldCodec.readInt(from));
-      case GET_REVISIONS -> new Query.Revisions(from.bytes());
+      case GET_REVISIONS -> new Query.Revisions(FieldCodec.readRange(from));
+      case LIST_MEMBERS -> new Query.ListMembers();
+      case GET_HEALTH -> new Query.GetHealth();
       default -> throw from.malformed("no query of kind " + kind + " is known");
     };
   }
@@ -101,6 +119,11 @@ public final class QueryCodec {
       to.bool(page.more()).varint(page.revision());
     } else if (answer instanceof Query.RevisionsAnswer now) {
       to.oneByte(REVISIONS).varint(now.compacted()).varint(now.revision());
+    } else if (answer instanceof Query.MembersAnswer all) {
+      to.oneByte(MEMBERS).list(all.members(), QueryCodec::writeMember).varint(all.revision());
+    } else if (answer instanceof Query.HealthAnswer health) {
+      writeHealth(to.oneByte(HEALTH), health.report());
+      to.varint(health.revision());
     } else {
       throw FieldCodec.unknown(answer);
     }
@@ -138,6 +161,8 @@ public final class QueryCodec {
       case LEASES ->
           new Query.LeasesAnswer(from.list(QueryCodec::readOpenLease), from.bool(), from.varint());
       case REVISIONS -> new Query.RevisionsAnswer(from.varint(), from.varint());
+      case MEMBERS -> new Query.MembersAnswer(from.list(QueryCodec::readMember), from.varint());
+      case HEALTH -> new Query.HealthAnswer(readHealth(from), from.varint());
       default -> throw from.malformed("no answer of kind " + kind + " is known");
     };
   }
@@ -167,6 +192,7 @@ public final class QueryCodec {
     if (!change.isDelete()) {
       to.bytes(change.value()).varint(change.createRevision()).varint(change.version());
     }
+    to.optional(change.previous().orElse(null), FieldCodec::writeKeyValue);
   }
 
   private static KeyChange readChange(ByteReader from) {
@@ -174,8 +200,47 @@ public final class QueryCodec {
     long lease = from.varint();
     boolean isDelete = from.bool();
     byte[] key = from.bytes();
-    return isDelete
-        ? KeyChange.deletion(revision, key)
-        : new KeyChange(revision, key, from.bytes(), from.varint(), from.varint(), lease);
+    KeyChange change =
+        isDelete
+            ? KeyChange.deletion(revision, key)
+            : new KeyChange(revision, key, from.bytes(), from.varint(), from.varint(), lease);
+    KeyValue previous = from.optional(FieldCodec::readKeyValue);
+    return previous == null ? change : change.withPrevious(previous);
+  }
+
+  private static void writeMember(ByteWriter to, ClusterMember member) {
+    to.string(member.name()).string(member.host()).varint(member.peerPort()).bool(member.isVoter());
+  }
+
+  private static ClusterMember readMember(ByteReader from) {
+    return new ClusterMember(from.string(), from.string(), FieldCodec.readInt(from), from.bool());
+  }
+
+  private static void writeHealth(ByteWriter to, HealthReport report) {
+    to.oneByte(report.verdict().ordinal()).string(report.summary());
+    to.optional(report.leader().orElse(null), ByteWriter::string);
+    to.varint(report.failuresTolerated()).list(report.findings(), QueryCodec::writeFinding);
+  }
+
+  private static HealthReport readHealth(ByteReader from) {
+    return new HealthReport(
+        FieldCodec.readOne(from, HealthReport.Verdict.values()),
+        from.string(),
+        Optional.ofNullable(from.optional(ByteReader::string)),
+        FieldCodec.readInt(from),
+        from.list(QueryCodec::readFinding));
+  }
+
+  private static void writeFinding(ByteWriter to, HealthReport.Finding finding) {
+    to.string(finding.check()).optional(finding.member().orElse(null), ByteWriter::string);
+    to.string(finding.problem()).string(finding.action());
+  }
+
+  private static HealthReport.Finding readFinding(ByteReader from) {
+    return new HealthReport.Finding(
+        from.string(),
+        Optional.ofNullable(from.optional(ByteReader::string)),
+        from.string(),
+        from.string());
   }
 }

@@ -71,7 +71,6 @@ public record NodeConfig(
       return etcdPort.number() == httpPort;
     }
 
-    /** Returns a copy of this node without the given role. */
     /** Returns this node with other roles. */
     public Node withRoles(Set<Role> other) {
       return new Node(name, host, akkaPort, httpPort, etcdPort, Set.copyOf(other));

@@ -32,6 +32,7 @@ public final class LocalGateway {
   private final NodeStatus status;
   private final Executor answers;
   private final Executor readers;
+  private final ClusterQueries cluster;
 
   /**
    * On a node without the gateway role, all requests are refused.
@@ -43,6 +44,7 @@ public final class LocalGateway {
     this.answers = answers;
     readers = ReaderThreads.of(services.system()).shortReads();
     status = services.status();
+    cluster = new ClusterQueries(services);
     hasGateway = services.gateway() != null;
   }
 
@@ -72,6 +74,9 @@ public final class LocalGateway {
     if (status.view().membership() == NodeStatus.Membership.REMOVED) {
       // A removed node's replica is no longer updated, and neither are its users and roles.
       return refused("this node is no member any more; send the request to one that is");
+    }
+    if (operation instanceof Operation.Read read && read.query() instanceof Query.OfCluster query) {
+      return cluster.answer(query, timeout).thenApplyAsync(outcome -> outcome, answers);
     }
     if (operation instanceof Operation.Write write && write.command().wantPrevious()) {
       ReadViews.Reservation reservation = status.views().reserve();

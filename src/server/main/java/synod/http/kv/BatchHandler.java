@@ -362,16 +362,17 @@ public final class BatchHandler {
       long leftMillis = timeout(each).minusNanos(System.nanoTime() - begunAt).toMillis();
       Duration timeout = Duration.ofMillis(Math.max(1, leftMillis));
       Operation operation = each.operation();
+      Supplier<CompletionStage<HttpResponse>> submit =
+          () ->
+              shared
+                  .gateway()
+                  .submit(request.principal(), operation, each.session(), timeout)
+                  .thenApply(outcome -> response(each, outcome));
       if (operation instanceof Operation.Write) {
-        return writes.reserving(
-            request,
-            bodies.largestValue(),
-            timeout,
-            () ->
-                shared
-                    .gateway()
-                    .submit(request.principal(), operation, each.session(), timeout)
-                    .thenApply(outcome -> response(each, outcome)));
+        return writes.reserving(request, bodies.largestValue(), timeout, submit);
+      }
+      if (query(operation) instanceof Query.OfCluster) {
+        return submit.get();
       }
       return reads.large(
           request,

@@ -10,6 +10,7 @@ import synod.http.io.Problem;
 import synod.http.io.Problems;
 import synod.http.io.RequestOptions;
 import synod.http.io.RequestTarget;
+import synod.model.KeyRange;
 import synod.model.internal.KvLimits;
 import synod.model.internal.Query;
 import synod.model.request.Operation;
@@ -49,7 +50,7 @@ public final class WatchHandler {
   public CompletionStage<HttpResponse> handle(HttpRequest request, RequestTarget target) {
     byte[] prefix = target.bytes("prefix");
     long from = from(request, target);
-    Query where = new Query.Revisions(prefix);
+    Query where = new Query.Revisions(KeyRange.withPrefix(prefix));
     RequestOptions.check(KvLimits.check(where));
     // Without a revision, the watch begins after all writes acknowledged before the request.
     Operation first =

@@ -102,9 +102,7 @@ class BatchHttpTest {
     get(client.put("a", "1"));
     byte[] key = "a".getBytes(UTF_8);
     WriteResult written = get(client.put(key, key, WriteOptions.DEFAULT.withPrevious()));
-    assertThat(((WriteResult.Applied) written).previous().orElseThrow().value())
-        .asString()
-        .isEqualTo("1");
+    assertThat(written.previous().orElseThrow().value()).asString().isEqualTo("1");
     assertThat(get(client.range(RangeQuery.prefix(""))).entries()).hasSize(1);
   }
 

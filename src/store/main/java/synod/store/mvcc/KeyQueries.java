@@ -112,14 +112,15 @@ public final class KeyQueries {
       return new Query.ChangesAnswer(
           changes, from, query.position(), keys.compacted(), keys.revision());
     }
-    KeyRange wanted = KeyRange.withPrefix(query.prefix());
     int limit = Math.max(1, Math.min(query.limit(), KvLimits.MAX_LIST_LIMIT));
     long bytes = 0;
     int scanned = 0;
     try (ChangeCursor cursor = keys.changes(from, Math.max(0, query.position()))) {
       for (Change change = cursor.next(); change != null; change = cursor.next()) {
         KeyVersion version = change.version();
-        boolean matches = wanted.contains(version.key());
+        boolean matches = query.keys().contains(version.key());
+        KeyVersion previous = matches && query.wantPrevious() ? change.previous() : null;
+        bytes += previous == null ? 0 : size(previous, true);
         bytes += matches ? version.key().length + version.valueBytes() : 0;
         boolean isFull =
             matches
@@ -134,7 +135,8 @@ public final class KeyQueries {
               keys.revision());
         }
         if (matches) {
-          changes.add(keys.keyChange(version));
+          KeyChange found = keys.keyChange(version);
+          changes.add(previous == null ? found : found.withPrevious(keys.keyValue(previous)));
         }
       }
     }

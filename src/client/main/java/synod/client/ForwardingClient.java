@@ -1,0 +1,113 @@
+package synod.client;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.Flow;
+import synod.model.ClusterMember;
+import synod.model.HealthReport;
+import synod.model.KeyChange;
+import synod.model.Transaction;
+
+/**
+ * A base class for decorators, which forwards every call to another client. The default methods of
+ * {@link SynodClient} call the methods of this class, so overriding one {@code put} intercepts all
+ * of them. A subclass keeps working when a release adds methods to the interface.
+ */
+public abstract class ForwardingClient implements SynodClient {
+  private final SynodClient delegate;
+
+  protected ForwardingClient(SynodClient delegate) {
+    this.delegate = Objects.requireNonNull(delegate, "delegate");
+  }
+
+  @Override
+  public Pending<WriteResult> put(byte[] key, byte[] value, WriteOptions options) {
+    return delegate.put(key, value, options);
+  }
+
+  @Override
+  public Pending<WriteResult> delete(byte[] key, WriteOptions options) {
+    return delegate.delete(key, options);
+  }
+
+  @Override
+  public Pending<GetResult> get(byte[] key, ReadOptions options) {
+    return delegate.get(key, options);
+  }
+
+  @Override
+  public Pending<RangeResult> range(RangeQuery range, ReadOptions options) {
+    return delegate.range(range, options);
+  }
+
+  @Override
+  public Pending<Long> count(RangeQuery range, ReadOptions options) {
+    return delegate.count(range, options);
+  }
+
+  @Override
+  public Pending<TxnResult> transact(Transaction transaction) {
+    return delegate.transact(transaction);
+  }
+
+  @Override
+  public Pending<TxnResult> transact(Transaction transaction, Duration timeout) {
+    return delegate.transact(transaction, timeout);
+  }
+
+  @Override
+  public Watch watch(WatchQuery query, Watch.Listener listener) {
+    return delegate.watch(query, listener);
+  }
+
+  @Override
+  public Flow.Publisher<KeyChange> changes(WatchQuery query) {
+    return delegate.changes(query);
+  }
+
+  @Override
+  public Pending<Lease> grantLease(Duration ttl) {
+    return delegate.grantLease(ttl);
+  }
+
+  @Override
+  public Pending<Lease> keepLease(long id) {
+    return delegate.keepLease(id);
+  }
+
+  @Override
+  public Pending<Long> compact(long revision) {
+    return delegate.compact(revision);
+  }
+
+  @Override
+  public Pending<List<ClusterMember>> members() {
+    return delegate.members();
+  }
+
+  @Override
+  public Pending<HealthReport> health() {
+    return delegate.health();
+  }
+
+  @Override
+  public ClientContext context() {
+    return delegate.context();
+  }
+
+  @Override
+  public boolean isClosed() {
+    return delegate.isClosed();
+  }
+
+  @Override
+  public Pending<Void> closeAsync() {
+    return delegate.closeAsync();
+  }
+
+  @Override
+  public void close() {
+    delegate.close();
+  }
+}

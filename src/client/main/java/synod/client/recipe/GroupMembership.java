@@ -1,0 +1,298 @@
+package synod.client.recipe;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import synod.client.InternalClient;
+import synod.client.Pending;
+import synod.client.SynodClient;
+import synod.client.thread.Scheduler;
+import synod.client.thread.SerialListener;
+import synod.concurrent.Causes;
+import synod.model.KeyValue;
+
+/**
+ * Shows which processes of a group are alive, and optionally makes this process one of them.
+ *
+ * <pre>{@code
+ * GroupMembership group =
+ *     GroupMembership.builder(client, "workers").payload("10.0.0.7").listener(this::assign).join("w7");
+ * }</pre>
+ *
+ * <p>A member that cannot reach the store loses its membership as the holder of a {@link SynodLock}
+ * loses its lock: its {@link GroupView#self} becomes empty a quarter of the TTL before the others
+ * can see it disappear. It joins again when the store is available. Meanwhile, it keeps the last
+ * list of members that it knew.
+ *
+ * <p>All processes see the changes in the same order, but not at the same moment. Work that is
+ * assigned by the view may therefore overlap briefly after a change. Protect it with a lock if it
+ * must not overlap. Names follow the same rule as those of a {@link SynodLock}. Thread-safe.
+ */
+public final class GroupMembership implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(GroupMembership.class);
+
+  /** Configures a member or an observer. Not thread-safe. */
+  public static final class Builder {
+    private final SynodClient client;
+    private final String name;
+    private String payload = "";
+    private Duration ttl = SynodLock.DEFAULT_TTL;
+    private Consumer<GroupView> listener = view -> {};
+
+    private Builder(SynodClient client, String name) {
+      this.client = Objects.requireNonNull(client, "client");
+      this.name = Objects.requireNonNull(name, "name");
+    }
+
+    /**
+     * Sets the text that this member publishes, such as its address. Every process of the group
+     * keeps it in memory. Empty by default.
+     */
+    public Builder payload(String text) {
+      payload = Objects.requireNonNull(text, "payload");
+      return this;
+    }
+
+    /**
+     * Sets how long this member stays in the group after it dies. At least one second; {@link
+     * SynodLock#DEFAULT_TTL} by default.
+     */
+    public Builder ttl(Duration duration) {
+      ttl = Retries.checkTtl(duration);
+      return this;
+    }
+
+    /**
+     * Adds a listener, which receives the first view and each different view after it. Calls are
+     * sequential and run on callback threads, so the listener may block. An exception is logged.
+     */
+    public Builder listener(Consumer<GroupView> added) {
+      listener = listener.andThen(added);
+      return this;
+    }
+
+    /**
+     * Joins the group. Does not block, and does not need the store to be available.
+     *
+     * @param id identifies this member; not empty. Of several members with one ID, views show only
+     *     the latest, so a restarted process replaces its predecessor at once
+     */
+    public GroupMembership join(String id) {
+      if (id.isEmpty()) {
+        throw new IllegalArgumentException("the ID of a member of " + name + " is empty");
+      }
+      GroupMembership group = new GroupMembership(this, true);
+      group.join(LockQueue.open(client, name, ttl, id + "/"));
+      group.follow();
+      return group;
+    }
+
+    /** Follows the group without joining it. Does not block. */
+    public GroupMembership observe() {
+      GroupMembership group = new GroupMembership(this, false);
+      group.follow();
+      return group;
+    }
+  }
+
+  private final SynodClient client;
+  private final Scheduler scheduler;
+  private final String name;
+  private final byte[] payload;
+  private final Duration ttl;
+  private final boolean joins;
+  private final SerialListener<GroupView> listener;
+  private final CompletableFuture<GroupView> ready = new CompletableFuture<>();
+  private final CompletableFuture<Void> finished = new CompletableFuture<>();
+
+  // The following fields are guarded by this object's monitor.
+
+  private List<GroupMember> members = List.of();
+
+  /** The latest view that was passed to the listener; null until the members have been read. */
+  private @Nullable GroupView published;
+
+  private @Nullable PrefixCache cache;
+  private @Nullable LockRequest request;
+  private @Nullable Ownership place;
+  private @Nullable String lastWarning;
+  private boolean isClosed;
+
+  private GroupMembership(Builder builder, boolean joins) {
+    this.joins = joins;
+    client = builder.client;
+    scheduler = InternalClient.scheduler(client);
+    name = builder.name;
+    payload = builder.payload.getBytes(UTF_8);
+    ttl = builder.ttl;
+    listener = new SerialListener<>(builder.listener, scheduler.callbacks());
+  }
+
+  /** Starts configuring a member or an observer of the group with the given name. */
+  public static Builder builder(SynodClient client, String name) {
+    return new Builder(client, name);
+  }
+
+  /**
+   * Returns the current view, which has no members until they have been read. Sends no request.
+   * {@link GroupView#self} is checked against the clock, so it is correct even just after a pause.
+   */
+  public synchronized GroupView view() {
+    long token = place != null && place.isHeld() ? place.token() : 0;
+    return new GroupView(members, members.stream().filter(each -> each.token() == token).findAny());
+  }
+
+  /**
+   * Completes with the first view that includes this member, or with an observer's first view.
+   * Fails if the store rejects a request first, for example for lack of permission; the request is
+   * then still retried. Is cancelled if this object or its client is closed first.
+   */
+  public Pending<GroupView> ready() {
+    return Pending.of(ready.whenCompleteAsync((view, failure) -> {}, scheduler.callbacks()));
+  }
+
+  private synchronized void join(LockQueue queue) {
+    if (hasEnded()) {
+      return;
+    }
+    request = LockRequest.start(queue, payload, true);
+    request
+        .granted()
+        .thenCompose(granted -> stay(granted.orElseThrow()))
+        .whenComplete((left, failure) -> retry(failure, () -> join(queue)));
+  }
+
+  /** Completes when the membership has ended and the listener has been notified. */
+  private synchronized CompletionStage<?> stay(Ownership granted) {
+    granted.keepUntilReleased();
+    if (!isClosed) {
+      place = granted;
+      publishChange();
+    }
+    return granted
+        .ended()
+        .thenComposeAsync(why -> publishChange(), scheduler.callbacks())
+        .thenRun(granted::release);
+  }
+
+  private synchronized void follow() {
+    if (!hasEnded()) {
+      PrefixCache.of(client, name + "/", (updated, changes) -> update(updated))
+          .thenCompose(PrefixCache::ended)
+          .whenCompleteAsync((end, failure) -> retry(failure, this::follow), scheduler.callbacks());
+    }
+  }
+
+  private synchronized void update(PrefixCache updated) {
+    cache = updated;
+    if (isClosed) {
+      updated.close();
+      return;
+    }
+    Map<String, GroupMember> latest = new LinkedHashMap<>();
+    updated.entries().values().stream()
+        .sorted(Comparator.comparingLong(KeyValue::createRevision))
+        .map(this::member)
+        .forEach(
+            member -> {
+              latest.remove(member.id());
+              latest.put(member.id(), member);
+            });
+    members = List.copyOf(latest.values());
+    publishChange();
+  }
+
+  /** Parses the key {@code NAME/ID/LEASE}. The lease is optional, as in a key written by hand. */
+  private GroupMember member(KeyValue entry) {
+    String rest = entry.keyText().substring(name.length() + 1);
+    int slash = rest.lastIndexOf('/');
+    return new GroupMember(
+        slash < 0 ? rest : rest.substring(0, slash), entry.text(), entry.createRevision());
+  }
+
+  /** Completes when the listener has handled the current view. */
+  private synchronized CompletionStage<?> publishChange() {
+    GroupView view = view();
+    if (cache != null && !view.equals(published)) {
+      published = view;
+      listener.accept(view);
+      if (!joins || view.self().isPresent()) {
+        ready.complete(view);
+      }
+    }
+    return listener.handled();
+  }
+
+  private synchronized boolean hasEnded() {
+    boolean hasEnded = isClosed || client.isClosed();
+    if (hasEnded) {
+      ready.cancel(false);
+    }
+    return hasEnded;
+  }
+
+  private synchronized void retry(@Nullable Throwable failure, Runnable attempt) {
+    if (hasEnded()) {
+      return;
+    }
+    if (failure != null && !Retries.isTransient(client, failure)) {
+      ready.completeExceptionally(failure);
+      String problem = Causes.unwrap(failure).getMessage();
+      if (!Objects.equals(lastWarning, problem)) {
+        lastWarning = problem;
+        LOG.warn("Cannot use the group {}, and will keep trying: {}", name, problem);
+      }
+    }
+    Retries.later(client, attempt);
+  }
+
+  /** Like {@link #close}, but doesn't wait. */
+  public synchronized Pending<Void> closeAsync() {
+    if (!isClosed) {
+      isClosed = true;
+      ready.cancel(false);
+      if (cache != null) {
+        cache.close();
+      }
+      if (place != null) {
+        place.stepDown("the member left");
+      }
+      publishChange().thenRun(this::leave);
+      // A listener that never returns must not keep this member in the group.
+      scheduler.later(ttl, this::leave);
+    }
+    return Pending.of(finished.thenRunAsync(() -> {}, scheduler.callbacks()));
+  }
+
+  private synchronized void leave() {
+    if (request == null) {
+      finished.complete(null);
+    } else {
+      request.withdraw().whenComplete((left, failure) -> finished.complete(null));
+    }
+  }
+
+  /**
+   * Leaves the group and stops following it. A member's listener first receives a view without
+   * {@link GroupView#self}. The other members see the departure after the listener has returned, or
+   * after the TTL. Waits for these steps, unless it is called from the listener.
+   */
+  @Override
+  public void close() {
+    Pending<Void> closed = closeAsync();
+    if (!listener.isCurrentThread()) {
+      closed.join();
+    }
+  }
+}
