@@ -15,10 +15,11 @@ import synod.spring.SynodLeadership;
 @Configuration(proxyBeanMethods = false)
 @ConditionalOnClass(MeterBinder.class)
 class MetricsConfiguration {
+  /** A mock of the client has no context, and therefore no meters. */
   @Bean
-  @ConditionalOnMissingBean
-  SynodClientMetrics synodClientMetrics(SynodClient client) {
-    return new SynodClientMetrics(client);
+  @ConditionalOnMissingBean(SynodClientMetrics.class)
+  MeterBinder synodClientMetrics(SynodClient client) {
+    return client.context() == null ? registry -> {} : new SynodClientMetrics(client);
   }
 
   @Bean

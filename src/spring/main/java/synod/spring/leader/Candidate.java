@@ -99,6 +99,10 @@ public final class Candidate implements SynodLeadership, SmartLifecycle {
 
   @Override
   public void start() {
+    if (client.context() == null) {
+      // A test has replaced the client with a mock, which cannot take part in an election.
+      return;
+    }
     LeaderElection.Builder builder =
         LeaderElection.builder(client, KeyNames.key(prefix, name)).ttl(ttl);
     listeners.forEach(listener -> builder.listener(new DrainingOnFailure(listener)));

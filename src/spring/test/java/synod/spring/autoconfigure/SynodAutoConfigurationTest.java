@@ -9,21 +9,25 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import net.javacrumbs.shedlock.core.LockProvider;
+import org.aopalliance.intercept.MethodInterceptor;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.springframework.aop.framework.ProxyFactory;
 import org.springframework.boot.actuate.health.Health;
 import org.springframework.boot.actuate.health.HealthIndicator;
 import org.springframework.boot.actuate.health.Status;
@@ -33,13 +37,18 @@ import org.springframework.boot.test.context.FilteredClassLoader;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.boot.test.util.TestPropertyValues;
 import org.springframework.context.annotation.AnnotationConfigApplicationContext;
+import org.springframework.context.annotation.Bean;
 import org.springframework.context.event.EventListener;
 import org.springframework.integration.leader.event.AbstractLeaderEvent;
 import org.springframework.integration.leader.event.OnGrantedEvent;
 import org.springframework.integration.leader.event.OnRevokedEvent;
 import org.springframework.integration.support.locks.LockRegistry;
 import org.springframework.scheduling.concurrent.ThreadPoolTaskScheduler;
+import synod.client.ForwardingClient;
+import synod.client.Pending;
 import synod.client.SynodClient;
+import synod.client.WriteOptions;
+import synod.client.WriteResult;
 import synod.embedded.SynodReplica;
 import synod.node.config.Ports;
 import synod.spring.SynodLeadership;
@@ -114,6 +123,53 @@ class SynodAutoConfigurationTest {
     assertThatThrownBy(start.apply("synod.replica.name=n2")::join)
         .hasMessageContaining("No Synod cluster is configured");
     start.apply("synod.development-node=true").join();
+  }
+
+  /** Records the keys that are written through the client. */
+  static final class Decorated {
+    final List<String> keys = new CopyOnWriteArrayList<>();
+
+    @Bean
+    SynodClient recording(SynodClient delegate) {
+      return new ForwardingClient(delegate) {
+        @Override
+        public Pending<WriteResult> put(byte[] key, byte[] value, WriteOptions options) {
+          keys.add(new String(key, StandardCharsets.UTF_8));
+          return super.put(key, value, options);
+        }
+      };
+    }
+  }
+
+  @Test
+  void aBeanCanDecorateTheClient() {
+    application
+        .withPropertyValues("synod.election.name=billing")
+        .withUserConfiguration(Decorated.class, Events.class)
+        .run(
+            context -> {
+              context.getBean(SynodClient.class).put("a", "b").await();
+              assertThat(context.getBean(Decorated.class).keys).contains("a");
+              assertThat(context.getBean(Events.class).next()).isInstanceOf(OnGrantedEvent.class);
+            });
+  }
+
+  @Test
+  void anApplicationStartsWithAMockOfTheClient() {
+    application
+        .withPropertyValues("synod.election.name=billing")
+        .withBean(
+            "synodClient",
+            SynodClient.class,
+            () -> ProxyFactory.getProxy(SynodClient.class, (MethodInterceptor) call -> null))
+        .run(
+            context -> {
+              context
+                  .getBeanProvider(MeterBinder.class)
+                  .forEach(binder -> binder.bindTo(new SimpleMeterRegistry()));
+              assertThat(context).doesNotHaveBean(SynodReplica.class);
+              assertThat(context.getBean(SynodLeadership.class).isLeader()).isFalse();
+            });
   }
 
   @Test
