@@ -171,7 +171,7 @@ public final class Lease implements AutoCloseable {
   synchronized void setHolder(Function<String, CompletionStage<?>> borrower) {
     holder = borrower;
     if (isLost) {
-      lost.thenAcceptAsync(borrower::apply, scheduler.callbacks());
+      lost.thenApplyAsync(borrower, scheduler.callbacks());
     }
   }
 
