@@ -37,7 +37,7 @@ public final class Lease implements AutoCloseable {
   private final Duration ttl;
 
   /** Completes when the lease is lost. */
-  private final CompletableFuture<String> lost = new Pending<>();
+  private final CompletableFuture<String> lost = new CompletableFuture<>();
 
   /**
    * The recipe that has borrowed this lease; see {@link InternalClient#setHolder}. Guarded by this
@@ -113,7 +113,8 @@ public final class Lease implements AutoCloseable {
    * before it revokes the lease.
    */
   public CompletionStage<String> lost() {
-    return lost;
+    // A caller that completed or waited on the shared future could suppress or run other callbacks.
+    return lost.minimalCompletionStage();
   }
 
   private void renewLater() {

@@ -83,7 +83,7 @@ final class LeaseKeeper {
       Lease lease = all.next();
       if (!lease.isAlive()) {
         all.remove();
-      } else if (lease.ttl().equals(ttl)) {
+      } else if (lease.ttl().toMillis() == ttl.toMillis()) {
         all.remove();
         if (lease.borrow()) {
           return Optional.of(lease);

@@ -506,10 +506,10 @@ class RecipesHttpTest {
           closing.put("notice", name).await();
           keysAfterNotice.add(client.count(RangeQuery.prefix(name + "/")).await());
         };
-    new SynodLock(closing, "closing/lock", LONG_TTL)
-        .acquire()
-        .lost()
-        .thenRun(() -> notice.accept("closing/lock"));
+    Ownership lock = new SynodLock(closing, "closing/lock", LONG_TTL).acquire();
+    // One caller that stops waiting must not suppress the other callbacks.
+    lock.lost().toCompletableFuture().cancel(false);
+    lock.lost().thenRun(() -> notice.accept("closing/lock"));
     CompletableFuture<Ownership> elected = new CompletableFuture<>();
     LeaderElection.Listener leader =
         new LeaderElection.Listener() {

@@ -78,7 +78,16 @@ public final class GroupMembership implements AutoCloseable {
      * sequential and run on callback threads, so the listener may block. An exception is logged.
      */
     public Builder listener(Consumer<GroupView> added) {
-      listener = listener.andThen(added);
+      Objects.requireNonNull(added, "listener");
+      Consumer<GroupView> earlier = listener;
+      listener =
+          view -> {
+            try {
+              earlier.accept(view);
+            } finally {
+              added.accept(view);
+            }
+          };
       return this;
     }
 
@@ -92,7 +101,7 @@ public final class GroupMembership implements AutoCloseable {
       if (id.isEmpty()) {
         throw new IllegalArgumentException("the ID of a member of " + name + " is empty");
       }
-      GroupMembership group = new GroupMembership(this, true);
+      GroupMembership group = new GroupMembership(this, id);
       group.join(LockQueue.open(client, name, ttl, id + "/"));
       group.follow();
       return group;
@@ -100,7 +109,7 @@ public final class GroupMembership implements AutoCloseable {
 
     /** Follows the group without joining it. Does not block. */
     public GroupMembership observe() {
-      GroupMembership group = new GroupMembership(this, false);
+      GroupMembership group = new GroupMembership(this, null);
       group.follow();
       return group;
     }
@@ -111,7 +120,10 @@ public final class GroupMembership implements AutoCloseable {
   private final String name;
   private final byte[] payload;
   private final Duration ttl;
-  private final boolean joins;
+
+  /** This member's ID; null for an observer. */
+  private final @Nullable String id;
+
   private final SerialListener<GroupView> listener;
   private final CompletableFuture<GroupView> ready = new CompletableFuture<>();
   private final CompletableFuture<Void> finished = new CompletableFuture<>();
@@ -129,8 +141,8 @@ public final class GroupMembership implements AutoCloseable {
   private @Nullable String lastWarning;
   private boolean isClosed;
 
-  private GroupMembership(Builder builder, boolean joins) {
-    this.joins = joins;
+  private GroupMembership(Builder builder, @Nullable String id) {
+    this.id = id;
     client = builder.client;
     scheduler = InternalClient.scheduler(client);
     name = builder.name;
@@ -154,9 +166,10 @@ public final class GroupMembership implements AutoCloseable {
   }
 
   /**
-   * Completes with the first view that includes this member, or with an observer's first view.
-   * Fails if the store rejects a request first, for example for lack of permission; the request is
-   * then still retried. Is cancelled if this object or its client is closed first.
+   * Completes with the first view that includes this member or a later member with its ID, or with
+   * an observer's first view. Fails if the store rejects a request first, for example for lack of
+   * permission; the request is then still retried. Is cancelled if this object or its client is
+   * closed first.
    */
   public Pending<GroupView> ready() {
     return Pending.of(ready.whenCompleteAsync((view, failure) -> {}, scheduler.callbacks()));
@@ -227,9 +240,12 @@ public final class GroupMembership implements AutoCloseable {
     if (cache != null && !view.equals(published)) {
       published = view;
       listener.accept(view);
-      if (!joins || view.self().isPresent()) {
-        ready.complete(view);
-      }
+    }
+    long token = place != null && place.isHeld() ? place.token() : Long.MAX_VALUE;
+    boolean hasJoined =
+        members.stream().anyMatch(each -> each.id().equals(id) && each.token() >= token);
+    if (cache != null && (id == null || hasJoined)) {
+      ready.complete(view);
     }
     return listener.handled();
   }

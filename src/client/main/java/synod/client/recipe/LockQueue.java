@@ -65,9 +65,9 @@ record LockQueue(
     return new LockQueue(client, name, ttl, "", all(name), permits, true);
   }
 
-  /** A request never waits, because the only conflicting key is one that no request creates. */
+  /** A request never waits, because at most one key conflicts, which is below the capacity. */
   static LockQueue open(SynodClient client, String name, Duration ttl, String label) {
-    return new LockQueue(client, name, ttl, label, KeyRange.of(all(name).key()), 1, false);
+    return new LockQueue(client, name, ttl, label, KeyRange.of(all(name).key()), 2, false);
   }
 
   private static KeyRange all(String name) {

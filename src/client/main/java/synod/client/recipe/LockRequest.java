@@ -1,5 +1,7 @@
 package synod.client.recipe;
 
+import static java.util.Objects.requireNonNull;
+
 import java.util.Arrays;
 import java.util.NavigableSet;
 import java.util.Optional;
@@ -83,7 +85,7 @@ final class LockRequest {
       request.withdraw();
       throw e;
     } catch (ExecutionException e) {
-      throw refusal(queue.name(), e);
+      throw refusal(queue.name(), requireNonNull(e.getCause()));
     }
   }
 

@@ -32,7 +32,7 @@ public final class Ownership implements AutoCloseable {
   private final Lease lease;
   private final byte[] key;
   private final long token;
-  private final CompletableFuture<String> lost = new Pending<>();
+  private final CompletableFuture<String> lost = new CompletableFuture<>();
   private final AtomicBoolean isReleased = new AtomicBoolean();
   private final Pending<Void> released = new Pending<>();
   private volatile boolean isKept;
@@ -107,10 +107,12 @@ public final class Ownership implements AutoCloseable {
    * loss is reported a quarter of the TTL before another process can take over, unless an operator
    * has deleted the key or the client is closed. Closing the client makes {@link #isHeld} false and
    * hands over after the callbacks have returned, so a callback can wait for the work to stop.
-   * Callbacks run on separate threads and may block.
+   * Callbacks run on separate threads and may block. Each call returns a new stage, so poll {@link
+   * #isHeld} instead.
    */
   public CompletionStage<String> lost() {
-    return lost;
+    // A caller that completed or waited on the shared future could suppress or run other callbacks.
+    return lost.minimalCompletionStage();
   }
 
   /**

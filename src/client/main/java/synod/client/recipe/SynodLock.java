@@ -33,11 +33,11 @@ import synod.client.exception.RefusedException;
  * IllegalStateException}. In both cases the lock can be lost; {@link Ownership} describes when, and
  * how to guard against it.
  *
- * <p>All methods that acquire the lock block. A call that times out, is interrupted or throws has
- * withdrawn its request, and releases the lock if it was granted at the same moment. Waiting
- * continues through outages of the store. A {@link RefusedException} is thrown if the client is
- * closed or the store rejects the request, for example for lack of permission. Calls that do not
- * wait also throw it if the store is unavailable.
+ * <p>All methods that acquire the lock block. A call that times out, is interrupted or throws
+ * withdraws its request in the background, and releases the lock if it was granted at the same
+ * moment. Waiting continues through outages of the store. A {@link RefusedException} is thrown if
+ * the client is closed or the store rejects the request, for example for lack of permission. Calls
+ * that do not wait also throw it if the store is unavailable.
  *
  * <p>The lock uses all keys that start with {@code name + "/"}, so one lock's name must not start
  * with another lock's name and a slash. Without contention, acquiring and releasing take one round
