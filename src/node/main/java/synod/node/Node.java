@@ -101,7 +101,9 @@ public final class Node {
     terminated =
         ended(started.rolesEnded())
             .whenComplete((done, error) -> stopBackups.run())
-            .whenComplete((done, error) -> close(loop, storage));
+            .whenComplete((done, error) -> close(loop, storage))
+            // A restart in this process binds the same ports at once.
+            .thenCompose(done -> loop.whenStopped().thenApply(exited -> done));
   }
 
   /**

@@ -7,6 +7,8 @@ import io.netty.util.concurrent.FastThreadLocalThread;
 import io.netty.util.concurrent.RejectedExecutionHandlers;
 import java.util.LinkedHashSet;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongConsumer;
@@ -41,14 +43,28 @@ public final class NodeLoop extends SingleThreadIoEventLoop {
   /** When the current loop iteration finished its I/O and started running tasks. */
   private volatile long turnBegan = System.nanoTime();
 
+  private final CompletableFuture<Boolean> exited;
+
   public NodeLoop(String name) {
+    this(name, new CompletableFuture<>());
+  }
+
+  private NodeLoop(String name, CompletableFuture<Boolean> exited) {
     super(
         null,
-        (ThreadFactory) task -> new FastThreadLocalThread(task, name),
+        (ThreadFactory)
+            task ->
+                new FastThreadLocalThread(
+                    () -> {
+                      task.run();
+                      exited.complete(true);
+                    },
+                    name),
         NioIoHandler.newFactory(),
         Integer.MAX_VALUE,
         RejectedExecutionHandlers.reject(),
         TURN_MILLIS);
+    this.exited = exited;
   }
 
   /**
@@ -95,5 +111,13 @@ public final class NodeLoop extends SingleThreadIoEventLoop {
   /** Stops the thread after the queued tasks have run. Does not block. */
   public void stop() {
     shutdownGracefully(NO_QUIET_PERIOD, STOP_SECONDS, TimeUnit.SECONDS);
+  }
+
+  /**
+   * Completes with true when the stopped loop has released its ports, or with false if it is stuck.
+   * Call this after {@link #stop}.
+   */
+  public CompletionStage<Boolean> whenStopped() {
+    return exited.completeOnTimeout(false, STUCK_NANOS, TimeUnit.NANOSECONDS);
   }
 }

@@ -35,6 +35,7 @@ class NodeProcessTest {
 
       process.serve(
           () -> {
+            assertThat(started).allMatch(ended -> ended.services().loop().isTerminated());
             Synod node = Synod.start(config, akka);
             started.add(node);
             if (started.size() == 1) {
