@@ -1,5 +1,6 @@
 package synod.node.runtime;
 
+import java.util.List;
 import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
 import synod.model.internal.FormatVersion;
@@ -50,6 +51,8 @@ public record NodeContext(
         new NodeStatus(config.self().name(), config.self().roles()),
         new NodeEvents(),
         positive(random));
+    // The node's own heap must limit its first request, which can precede all reports of heaps.
+    status.load().heaps().reported(name(), config.admission().heap(), List.of(name()));
   }
 
   public String name() {

@@ -12,6 +12,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import synod.model.Reason;
 import synod.model.internal.Command;
 import synod.model.internal.FormatVersion;
 import synod.model.internal.Query;
@@ -96,6 +97,17 @@ class GatewayActorTest {
     gateway.tell(paxos(new Message.ReadIndex(only.incarnation(), only.id(), 0)));
 
     assertThat(reads).hasSize(3).allSatisfy(read -> assertThat(read).succeedsWithin(TIMEOUT));
+  }
+
+  @Test
+  void theNodesOwnHeapLimitsWritesBeforeAnyHeapWasReported() {
+    node.context.status().load().heaps().indexBytes(node.context.config().admission().heap());
+
+    assertThat(offer(new Operation.Write(new Command.OpenSession(60_000))))
+        .succeedsWithin(TIMEOUT)
+        .isInstanceOfSatisfying(
+            Outcome.Refused.class,
+            refused -> assertThat(refused.reason()).isEqualTo(Reason.QUOTA_EXCEEDED));
   }
 
   @Test
