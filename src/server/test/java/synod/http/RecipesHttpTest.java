@@ -497,6 +497,29 @@ class RecipesHttpTest {
   }
 
   @Test
+  void neitherAStrayKeyNorAFailingListenerHidesAMember() throws Exception {
+    client.put("stray/", "").await();
+    CompletableFuture<GroupMember> seen = new CompletableFuture<>();
+    try (GroupMembership member =
+        GroupMembership.builder(client, "stray")
+            .listener(
+                view -> {
+                  throw new IllegalStateException("this listener always fails");
+                })
+            .listener(view -> view.self().ifPresent(seen::complete))
+            .join("a")) {
+      assertThat(get(member.ready()).members()).containsExactly(get(seen));
+    }
+  }
+
+  @Test
+  void anEmptyNameAndAnEndlessTtlAreRejected() {
+    assertThatThrownBy(() -> new SynodLock(client, "")).hasMessageContaining("the name is empty");
+    assertThatThrownBy(() -> new SynodLock(client, "endless", Duration.ofSeconds(Long.MAX_VALUE)))
+        .hasMessageContaining("at most 285 years");
+  }
+
+  @Test
   void aClosingClientReleasesNothingUntilItsHolderHasBeenNotified() throws Exception {
     SynodClient closing = connect(node.uri("/").getPort());
     BlockingQueue<Long> keysAfterNotice = new LinkedBlockingQueue<>();

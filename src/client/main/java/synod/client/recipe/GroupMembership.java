@@ -217,6 +217,7 @@ public final class GroupMembership implements AutoCloseable {
     updated.entries().values().stream()
         .sorted(Comparator.comparingLong(KeyValue::createRevision))
         .map(this::member)
+        .filter(member -> !member.id().isEmpty())
         .forEach(
             member -> {
               latest.remove(member.id());

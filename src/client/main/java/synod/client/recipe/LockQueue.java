@@ -45,7 +45,10 @@ record LockQueue(
 
   LockQueue {
     Objects.requireNonNull(client, "client");
-    Objects.requireNonNull(name, "name");
+    if (Objects.requireNonNull(name, "name").isEmpty()) {
+      throw new IllegalArgumentException(
+          "the name is empty; choose a name that no other keys start with");
+    }
     Retries.checkTtl(ttl);
   }
 

@@ -11,6 +11,7 @@ import synod.client.exception.RefusedException;
 import synod.client.exception.UnknownOutcomeException;
 import synod.concurrent.Causes;
 import synod.model.Reason;
+import synod.model.internal.KvLimits;
 
 /** How the recipes recover from failed operations. */
 final class Retries {
@@ -57,8 +58,10 @@ final class Retries {
 
   /** Returns the TTL, or throws if the store would never grant it. */
   static Duration checkTtl(Duration ttl) {
-    if (ttl.compareTo(Duration.ofSeconds(1)) < 0) {
-      throw new IllegalArgumentException("the TTL is " + ttl + "; it must be at least one second");
+    if (ttl.compareTo(Duration.ofSeconds(1)) < 0
+        || ttl.compareTo(Duration.ofMillis(KvLimits.MAX_LEASE_TTL_MILLIS)) > 0) {
+      throw new IllegalArgumentException(
+          "the TTL is " + ttl + "; it must be at least one second and at most 285 years");
     }
     return ttl;
   }
