@@ -3,6 +3,7 @@ package synod.bench;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeSet;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -18,7 +19,7 @@ import synod.cli.io.Durations;
     name = "start",
     description = {
       "Measure the time to the first write, idle nodes, and the first minute under load.",
-      "First warms up the load generator on clusters that it discards. Then it starts a single node and a cluster in every round, and leaves them idle for --seconds in the first round. Finally it sends puts to new clusters: 64 in flight, and then 500 per second for half as long.",
+      "First warms up the load generator on clusters that it discards. Then it starts a single node and a cluster in every round, and leaves them idle for --seconds in the first round. Finally it sends puts with 64 in flight to a new node and a new cluster, and then 500 per second to a new cluster for half as long.",
       ""
     })
 final class StartCommand extends BenchmarkCommand<FigureReport> {
@@ -51,16 +52,19 @@ final class StartCommand extends BenchmarkCommand<FigureReport> {
   @Override
   void play() throws InterruptedException {
     Rounds rounds = schedule.rounds();
+    Set<Integer> sizes = new TreeSet<>(List.of(1, nodes()));
     onEach("warm-up of the load generator", run -> run.warmUp(rounds.warmUp()));
     for (int round = 1; round <= rounds.count(); round++) {
       Duration idle = round == 1 ? rounds.window() : Duration.ZERO;
-      for (int size : new TreeSet<>(List.of(1, nodes()))) {
+      for (int size : sizes) {
         onEach("start %d with --nodes=%d".formatted(round, size), run -> run.start(size, idle));
       }
     }
-    onEach(
-        "cold, 64 in flight",
-        run -> run.cold(nodes(), Load.puts(64, 0), cold, List.of(1, 3, 6, 12)));
+    for (int size : sizes) {
+      onEach(
+          "cold, 64 in flight, with --nodes=" + size,
+          run -> run.cold(size, Load.puts(64, 0), cold, List.of(1, 3, 6, 12)));
+    }
     onEach(
         "cold, 500 per second",
         run -> run.cold(nodes(), Load.puts(64, 500), cold, List.of(1, 3, 6)));

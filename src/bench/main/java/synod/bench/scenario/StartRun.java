@@ -115,7 +115,12 @@ public record StartRun(String name, IntFunction<Servers> clusters, FigureReport 
           DecimalFormat plain =
               new DecimalFormat("0.##", DecimalFormatSymbols.getInstance(Locale.ROOT));
           report.add(
-              "%s, %s to %s s".formatted(load.label(), plain.format(from), plain.format(to)),
+              "%s%s, %s to %s s"
+                  .formatted(
+                      load.label(),
+                      nodes == 1 ? " at 1 node" : "",
+                      plain.format(from),
+                      plain.format(to)),
               name,
               figures);
           from = to;
