@@ -43,6 +43,7 @@ nav:
       - docs/dependencies.md
       - CHANGELOG.md
   - Explanation:
+      - docs/faq.md
       - docs/paxos.md
       - docs/architecture.md
       - docs/verification.md
