@@ -20,6 +20,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.autoconfigure.context.LifecycleAutoConfiguration;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.context.SmartLifecycle;
 import org.springframework.scheduling.annotation.Async;
 import org.springframework.scheduling.annotation.EnableScheduling;
 import org.springframework.scheduling.annotation.Scheduled;
@@ -148,6 +149,41 @@ class LeaderOnlyTest {
               assertHandoverWaits(Duration.ofMillis(500));
               closed.get();
               assertThat(job.interrupted.getCount()).isOne();
+            });
+  }
+
+  /** Delays the shutdown before the schedulers' phase, as a web server with a slow request does. */
+  static class SlowServer implements SmartLifecycle {
+    final CompletableFuture<Void> mayStop = new CompletableFuture<>();
+
+    @Override
+    public void start() {}
+
+    @Override
+    public void stop() {
+      mayStop.orTimeout(1, TimeUnit.MINUTES).join();
+    }
+
+    @Override
+    public boolean isRunning() {
+      return !mayStop.isDone();
+    }
+  }
+
+  @Test
+  void aShutdownHandsOverWhileTheWebServerStillWaitsForItsRequests() {
+    withJob()
+        .withBean(SlowServer.class)
+        .run(
+            context -> {
+              SlowServer server = context.getBean(SlowServer.class);
+              job.started.get();
+              CompletableFuture<Void> closed = CompletableFuture.runAsync(context::close);
+              assertHandoverWaits(Duration.ofMillis(500));
+              assertThat(server.mayStop.complete(null))
+                  .as("the server was still stopping")
+                  .isTrue();
+              closed.get();
             });
   }
 

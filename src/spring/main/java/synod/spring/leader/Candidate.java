@@ -2,6 +2,7 @@ package synod.spring.leader;
 
 import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.springframework.context.SmartLifecycle;
@@ -120,18 +121,26 @@ public final class Candidate implements SynodLeadership, SmartLifecycle {
    */
   @Override
   public void stop() {
-    Term last;
-    synchronized (this) {
-      isStopping = true;
-      last = latest;
-    }
-    if (last != null) {
-      last.shutDown().join();
-    }
+    endTerms().ifPresent(last -> last.shutDown().join());
     election().ifPresent(LeaderElection::close);
     synchronized (this) {
       election = null;
     }
+  }
+
+  /** Leaves the election when the running tasks have returned. Does not block or interrupt them. */
+  @SuppressWarnings("FutureReturnValueIgnored") // stop() waits for both steps.
+  void leave() {
+    endTerms()
+        .map(Term::drain)
+        .orElse(CompletableFuture.completedFuture(null))
+        .thenRun(() -> election().ifPresent(LeaderElection::closeAsync));
+  }
+
+  /** Prevents further terms, and returns the last one. */
+  private synchronized Optional<Term> endTerms() {
+    isStopping = true;
+    return Optional.ofNullable(latest);
   }
 
   @Override

@@ -8,7 +8,10 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.aop.support.AopUtils;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.annotation.Autowired;
+import org.springframework.context.ApplicationContext;
 import org.springframework.context.SmartLifecycle;
+import org.springframework.context.event.ApplicationContextEvent;
+import org.springframework.context.event.ContextClosedEvent;
 import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.scheduling.annotation.ScheduledAnnotationBeanPostProcessor;
 import org.springframework.scheduling.concurrent.ExecutorConfigurationSupport;
@@ -32,18 +35,20 @@ final class LeaderScheduling extends ScheduledAnnotationBeanPostProcessor
   private final ScheduledTaskRegistrar registrar;
   private final ObjectProvider<SynodLeadership> leadership;
   private final Set<CompletableFuture<Void>> runs = ConcurrentHashMap.newKeySet();
+  private final ApplicationContext context;
   private volatile boolean isRunning;
+  private volatile boolean hasLeaderOnlyMethods;
 
   @Autowired
-  LeaderScheduling(ObjectProvider<SynodLeadership> leadership) {
-    this(leadership, new ScheduledTaskRegistrar());
+  LeaderScheduling(ApplicationContext context) {
+    this(context, new ScheduledTaskRegistrar());
   }
 
-  private LeaderScheduling(
-      ObjectProvider<SynodLeadership> leadership, ScheduledTaskRegistrar registrar) {
+  private LeaderScheduling(ApplicationContext context, ScheduledTaskRegistrar registrar) {
     super(registrar);
     this.registrar = registrar;
-    this.leadership = leadership;
+    this.context = context;
+    this.leadership = context.getBeanProvider(SynodLeadership.class);
   }
 
   @Override
@@ -53,6 +58,9 @@ final class LeaderScheduling extends ScheduledAnnotationBeanPostProcessor
         AnnotatedElementUtils.hasAnnotation(method, LeaderOnly.class)
             ? new LeaderOnlyTask(target, invocable, leadership::getObject, registrar)
             : super.createRunnable(target, method, qualifier);
+    if (task instanceof LeaderOnlyTask) {
+      hasLeaderOnlyMethods = true;
+    }
     // Spring and other libraries read the scheduler's name and the method from this type.
     return new ScheduledMethodRunnable(
         target, invocable, qualifier, registrar::getObservationRegistry) {
@@ -74,6 +82,26 @@ final class LeaderScheduling extends ScheduledAnnotationBeanPostProcessor
     }
   }
 
+  private CompletableFuture<Void> currentRuns() {
+    return CompletableFuture.allOf(runs.toArray(CompletableFuture<?>[]::new));
+  }
+
+  /**
+   * Begins the handover when Spring stops scheduling. Otherwise, the leader-only methods would run
+   * on no instance while the web server waits for its requests.
+   */
+  @Override
+  @SuppressWarnings("FutureReturnValueIgnored") // The candidate stops later in any case.
+  public void onApplicationEvent(ApplicationContextEvent event) {
+    super.onApplicationEvent(event);
+    if (event instanceof ContextClosedEvent
+        && event.getApplicationContext().equals(context)
+        && hasLeaderOnlyMethods
+        && leadership.getObject() instanceof Candidate candidate) {
+      currentRuns().thenRun(candidate::leave);
+    }
+  }
+
   @Override
   public void start() {
     isRunning = true;
@@ -88,7 +116,7 @@ final class LeaderScheduling extends ScheduledAnnotationBeanPostProcessor
   @SuppressWarnings("FutureReturnValueIgnored") // Spring waits for the callback.
   public void stop(Runnable callback) {
     stop();
-    CompletableFuture.allOf(runs.toArray(CompletableFuture<?>[]::new)).thenRun(callback);
+    currentRuns().thenRun(callback);
   }
 
   @Override
