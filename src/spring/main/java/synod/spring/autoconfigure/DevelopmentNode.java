@@ -1,6 +1,7 @@
 package synod.spring.autoconfigure;
 
 import java.util.List;
+import java.util.Map;
 import org.springframework.boot.cloud.CloudPlatform;
 import org.springframework.context.ApplicationContext;
 import synod.spring.diagnostics.StartupException;
@@ -57,6 +58,25 @@ final class DevelopmentNode {
     throw new StartupException(
         "No Synod cluster is configured: neither synod.client.endpoints nor synod.replica.members is set.",
         ACTION);
+  }
+
+  /**
+   * Returns the settings of this instance's replica. A test that names no member gets a private
+   * node, so that it uses neither the ports nor the data of the application's cluster.
+   *
+   * @throws StartupException if a member's name is missing outside a test
+   */
+  static SynodProperties.Replica replica(SynodProperties properties) {
+    SynodProperties.Replica configured = properties.replica();
+    if (configured.isAlone() || configured.name() != null) {
+      return configured;
+    }
+    if (isInTest() && !Boolean.FALSE.equals(properties.developmentNode())) {
+      return new SynodProperties.Replica(null, Map.of(), null, null, false, Map.of(), null);
+    }
+    throw new StartupException(
+        "synod.replica.name must name this instance's member of the cluster.",
+        "Start each instance with its own name, as in --synod.replica.name=n1.");
   }
 
   private static boolean isInTest() {

@@ -69,7 +69,7 @@ class ReplicaConfiguration {
 
   @Bean
   Directory synodDirectory(SynodProperties properties) throws IOException {
-    Path configured = properties.replica().dataDirectory();
+    Path configured = DevelopmentNode.replica(properties).dataDirectory();
     return configured == null
         ? new Directory(Files.createTempDirectory("synod-spring"), true)
         : new Directory(configured, false);
@@ -83,7 +83,7 @@ class ReplicaConfiguration {
   SynodReplica synodReplica(
       SynodProperties properties, Directory directory, ApplicationContext context)
       throws InterruptedException {
-    SynodProperties.Replica settings = properties.replica();
+    SynodProperties.Replica settings = DevelopmentNode.replica(properties);
     if (!settings.isAlone()) {
       return start(settings, directory);
     }

@@ -77,7 +77,8 @@ public record SynodProperties(
   /**
    * The replica inside this application.
    *
-   * @param name Name of this instance's replica, which is one of the members.
+   * @param name Name of this instance's replica, which is one of the members. A test that omits it
+   *     gets a private node instead of a member.
    * @param members All replicas by name, as HOST:PEER_PORT:CLIENT_PORT. Must be the same in all
    *     instances.
    * @param dataDirectory Directory for durable state. The replica uses the subdirectory with its
@@ -99,8 +100,7 @@ public record SynodProperties(
       @DefaultValue Map<String, String> settings,
       @Nullable Path settingsFile) {
     public Replica {
-      if (!members.isEmpty() || settingsFile != null) {
-        require(name != null, "synod.replica.name must name this instance's member of the cluster");
+      if (name != null && (!members.isEmpty() || settingsFile != null)) {
         require(
             members.isEmpty() || members.containsKey(name),
             "synod.replica.name is " + name + ", but the members are " + members.keySet());

@@ -122,7 +122,19 @@ class SynodAutoConfigurationTest {
 
     assertThatThrownBy(start.apply("synod.replica.name=n2")::join)
         .hasMessageContaining("No Synod cluster is configured");
+    assertThatThrownBy(start.apply("synod.replica.members.n1=a:1:2")::join)
+        .hasMessageContaining("synod.replica.name must name");
     start.apply("synod.development-node=true").join();
+  }
+
+  @Test
+  void aTestThatNamesNoMemberLeavesTheClustersDataAlone(@TempDir Path data) {
+    application
+        .withPropertyValues(
+            "synod.replica.members.n1=a:1:2", "synod.replica.data-directory=" + data)
+        .run(context -> context.getBean(SynodClient.class).put("a", "b").await());
+
+    assertThat(data).isEmptyDirectory();
   }
 
   /** Records the keys that are written through the client. */
@@ -295,7 +307,7 @@ class SynodAutoConfigurationTest {
           synod.client.endpoints=a:1 synod.client.ssl-bundle=none | The SSL bundle "none"
           synod.development-node=false | No Synod cluster is configured
           synod.election.ttl=5 | synod.election.ttl must be at least 1s, but is 5ms
-          synod.replica.members.n1=a:1 | synod.replica.name must name
+          synod.replica.members.n1=a:1 synod.development-node=false | synod.replica.name must name
           synod.replica.members.n1=a:1 synod.replica.name=n2 | the members are [n1]
           synod.replica.members.n1=a:1 synod.replica.name=n1 | data-directory must name
           MEMBER synod.replica.members.n1=a:1 | members.n1 must be HOST:PEER_PORT:CLIENT_PORT
