@@ -5,6 +5,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.locks.LockSupport;
 import synod.concurrent.Causes;
 import synod.log.Log;
@@ -34,6 +35,9 @@ public final class ScheduledBackups {
 
   /** The time of the last attempt, or of the newest file; empty before the directory is read. */
   private Optional<Instant> attempted = Optional.empty();
+
+  /** The slot that the due backup waits for. A busy replica may never reach the latest slot. */
+  private OptionalLong awaitedSlot = OptionalLong.empty();
 
   ScheduledBackups(NodeConfig config, NodeConfig.Backups settings, NodeStatus status) {
     this.config = config;
@@ -113,12 +117,25 @@ public final class ScheduledBackups {
     return retriesEarly ? RETRY : settings.interval();
   }
 
-  /** A copy of an outdated replica must not count as a recent backup. */
-  private static boolean isCurrent(NodeStatus.View view) {
-    return view.isUp(Role.LEARNER)
-        && view.leadership().isHeard()
-        && view.hasCaughtUp()
-        && !view.stopping();
+  /**
+   * Invariant: a backup contains every slot that a leader had announced when the backup became due.
+   * Otherwise, a replica that is still being repaired could replace a good backup with an empty
+   * one.
+   */
+  private boolean isCurrent(NodeStatus.View view) {
+    // Only a gateway can ask a quorum whether the replica has caught up since its start.
+    boolean isConfirmed = status.hasBeenCurrent() || !config.has(Role.GATEWAY);
+    if (!isConfirmed
+        || !view.isUp(Role.LEARNER)
+        || !view.leadership().isHeard()
+        || view.stopping()) {
+      awaitedSlot = OptionalLong.empty();
+      return false;
+    }
+    long needed = awaitedSlot.orElse(view.progress().chosenSlot());
+    boolean isCurrent = view.appliedSlot() >= needed && view.hasCaughtUp();
+    awaitedSlot = isCurrent ? OptionalLong.empty() : OptionalLong.of(needed);
+    return isCurrent;
   }
 
   private void backUp(BackupDirectory directory, Instant now) throws IOException {

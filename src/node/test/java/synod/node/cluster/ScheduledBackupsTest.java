@@ -64,6 +64,7 @@ class ScheduledBackupsTest {
         view ->
             view.withCluster(new InCluster(NodeStatus.Membership.MEMBER, cluster, ""))
                 .withRole(Role.LEARNER, role -> role.in(NodeStatus.RoleState.UP)));
+    status.confirmCurrent(true);
     hear(true, 0);
     backups = new ScheduledBackups(config, config.housekeeping().backups().orElseThrow(), status);
   }
@@ -129,12 +130,20 @@ class ScheduledBackupsTest {
   void anOutdatedReplicaIsNotBackedUp() {
     hear(false, 0);
     runAt(0);
-    hear(true, 1_000_000);
+    hear(true, 0);
+    status.confirmCurrent(false);
     runAt(1);
+    status.confirmCurrent(true);
+    hear(true, 1);
+    runAt(2);
     assertThat(status.lastBackup()).isEmpty();
 
-    hear(true, 0);
-    runAt(2);
+    status.update(view -> view.withLearner(view.leader(), true, 1_000_000, 1, 1));
+    runAt(3);
+    assertThat(status.lastBackup()).isEmpty();
+
+    status.update(view -> view.withLearner(view.leader(), true, 2, 1, 1));
+    runAt(4);
     assertThat(status.lastBackup()).isPresent();
   }
 
