@@ -312,7 +312,7 @@ final class OutboundConnection {
       } else if (kind == Frame.REFUSED) {
         String reason = reader.string();
         if (!reason.equals(lastRefusal)) {
-          LOG.info("{} refused the channel: {}", name, reason);
+          LOG.warn("{} refused the channel: {}", name, reason);
           lastRefusal = reason;
         }
         end(REFUSED_RETRY_MILLIS);

@@ -276,9 +276,11 @@ public final class LocalCluster {
                 + Waiting.overloadRemark()
                 + logTail(node));
       }
-      if (!waiting.equals(said)) {
-        progress.accept(waiting);
-        said = waiting;
+      // The rest of a reason is advice, which does not apply while the nodes are starting.
+      String brief = "waiting for " + node.name() + " (" + reason.get().split("[.;] ", 2)[0] + ")";
+      if (!brief.equals(said)) {
+        progress.accept(brief);
+        said = brief;
       }
       Waiting.pause(POLL);
     }

@@ -95,7 +95,9 @@ final class HealthChecks {
           "data_lost",
           "has lost its data and does not vote",
           "It repairs itself while the other members have a quorum, unless synod.auto-join is off."
-              + (service.trouble().isEmpty() ? "" : " It reports: " + sentence(service.trouble())));
+              + (service.trouble().isEmpty() || !isAvailable
+                  ? ""
+                  : " It reports: " + sentence(service.trouble())));
     } else if (!service.trouble().isEmpty() && (isAvailable || !member.votes())) {
       // During an outage, every voter would repeat that it has no leader.
       add("not_ready", "is not ready: " + service.trouble(), "If this lasts, read its log.");

@@ -59,6 +59,9 @@ public final class BackupDirectory {
    */
   public Path add(BackupWriter writer, Instant time, int keep, Path data, long reserveBytes)
       throws IOException {
+    if (Files.isRegularFile(directory)) {
+      throw new IOException(directory + " is a file, not a directory");
+    }
     // Nodes may create a shared parent at the same moment, which only this method tolerates.
     Files.createDirectories(DurableFiles.parent(directory));
     DurableFiles.createDirectories(directory);
