@@ -65,7 +65,7 @@ function phase2({ slot, ballot, accepted, chosen, applied }, leader) {
   const voters = votersOf({ accepted: new Map(inOrder(accepted)), chosen });
   const when = (name) => (accepted.has(name) ? ` (${since(accepted.get(name))})` : '');
   const votes = voters.map((name) => ({ from: name, to: [leader], label: 'accepted', kind: 'answer',
-    text: isLate(name) ? `${name} votes too${when(name)}, after the quorum was reached.` : `${name} has the value on disk and votes for it${when(name)}.` }));
+    text: isLate(name) ? `${name} votes too${when(name)}, but the leader has counted a quorum before this reply arrives.` : `${name} has the value on disk and votes for it${when(name)}.` }));
   const [learner] = applied.keys();
   return [
     leader && { from: leader, to: voters, label: 'accept', kind: 'request',

@@ -100,7 +100,12 @@ public final class SandboxCommand implements AddedCommand {
     out.println("Broken: " + broken.broken);
     out.println("Schedule: " + Step.text(schedule));
     print("WITHOUT THE RULE", without);
-    print("THE SAME SCHEDULE WITH THE RULE", Sandbox.play(schedule, null));
+    Sandbox.Outcome with = Sandbox.play(schedule, null);
+    if (with.equals(without)) {
+      out.println("With the rule, this schedule runs in the same way.");
+    } else {
+      print("THE SAME SCHEDULE WITH THE RULE", with);
+    }
     if (!without.lost().isEmpty()) {
       out.println();
       out.println("Why: " + broken.why);
@@ -141,7 +146,8 @@ public final class SandboxCommand implements AddedCommand {
     outcome.story().forEach(out::println);
     out.println();
     out.println(
-        "The final log: " + (outcome.log().isEmpty() ? "empty" : String.join(", ", outcome.log())));
+        "A last leader asks all acceptors, and completes the log: "
+            + (outcome.log().isEmpty() ? "empty" : String.join(", ", outcome.log())));
     String lost = String.join(", ", outcome.lost());
     out.println(
         lost.isEmpty()

@@ -86,12 +86,12 @@ public final class EventLogger {
     ProtocolEvent event = step.event();
     if (event instanceof ProtocolEvent.LeaderElected elected) {
       LOG.info(
-          "{} leads at ballot {}: promised by {}, slots from {}, re-proposes up to {}",
+          "{} leads at ballot {}: promised by {}, slots from {}, re-proposes {}",
           step.node(),
           elected.ballot(),
           elected.promisedBy(),
           elected.from(),
-          elected.recoverUpTo());
+          elected.recoverUpTo() < elected.from() ? "nothing" : "up to " + elected.recoverUpTo());
     } else if (event instanceof ProtocolEvent.SteppedDown down) {
       LOG.info("{} steps down from ballot {}: {}", step.node(), down.ballot(), down.reason());
     } else if (event instanceof ProtocolEvent.CampaignStarted campaign) {
