@@ -19,6 +19,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import synod.model.internal.Result;
 import synod.model.request.Outcome;
 import synod.node.config.NodeConfig;
@@ -85,6 +87,22 @@ class MembersClusterTest {
 
       // The node that receives the request may be the node that is removed.
       assertDone(cluster.change("n2", List.of(n4)));
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"n1", "n2"})
+  void aNodeConfirmsTheChangeOfItsOwnAddress(String name) throws Exception {
+    try (TestCluster cluster = new TestCluster(directory, 3, "").startAll()) {
+      put(cluster, name, "before");
+      NodeConfig.Node moved = TestCluster.newNode(name);
+      List<NodeConfig.Node> nodes = new ArrayList<>(cluster.members(name).nodes());
+      nodes.replaceAll(node -> node.name().equals(name) ? moved : node);
+
+      assertDone(cluster.change(name, nodes));
+
+      assertThat(cluster.members(name).nodes()).contains(moved);
+      put(cluster, "n3", "after");
     }
   }
 

@@ -104,10 +104,14 @@ public final class ReconfigurationActor extends AbstractBehavior<MembersMessage>
    */
   private String lastDetail = "";
 
-  private record Proposed(MembersMessage.Change change, long deadline) {}
+  /**
+   * @param movesSelf see {@link ReconfigurationActor#movesSelf}
+   */
+  private record Proposed(MembersMessage.Change change, long deadline, boolean movesSelf) {}
 
   /** A committed change whose epoch may have a leader by now. */
-  private record Committed(MembersMessage.Change change, long deadline, long epoch)
+  private record Committed(
+      MembersMessage.Change change, long deadline, long epoch, boolean movesSelf)
       implements MembersMessage.Internal {}
 
   private ReconfigurationActor(
@@ -328,11 +332,21 @@ public final class ReconfigurationActor extends AbstractBehavior<MembersMessage>
       answer(change, REFUSED, objection);
       return;
     }
-    proposed.put(++lastId, new Proposed(change, deadline));
+    proposed.put(++lastId, new Proposed(change, deadline, movesSelf(present, next)));
     Command command = new Command.Configure(change.from(), bytes);
     long millis = Math.max(1, Duration.ofNanos(deadline - node.now()).toMillis());
     Request request = new Request(lastId, new Operation.Write(command), null, millis);
     gateway.send(new GatewayMessage.Requests(List.of(request), answers));
+  }
+
+  /**
+   * Whether a change gives this node another peer address and keeps all acceptors. This node then
+   * hears no leader until it restarts. It need not wait for one, because no acceptor is released.
+   */
+  private boolean movesSelf(Members present, Members next) {
+    return next.node(node.name()).isPresent()
+        && MembersCheck.moves(node.name(), present, next)
+        && next.quorums().acceptors().equals(present.quorums().acceptors());
   }
 
   private Behavior<MembersMessage> onAnswered(Answered answered) {
@@ -346,7 +360,7 @@ public final class ReconfigurationActor extends AbstractBehavior<MembersMessage>
     MembersMessage.Change change = done.change();
     if (outcome instanceof Outcome.Written written
         && written.result() instanceof Result.Configured configured) {
-      checkForLeader(new Committed(change, done.deadline(), configured.epoch()));
+      checkForLeader(new Committed(change, done.deadline(), configured.epoch(), done.movesSelf()));
     } else if (outcome instanceof Outcome.Written) {
       answer(change, OTHER_EPOCH, "a concurrent request has changed the members");
     } else if (outcome instanceof Outcome.Refused refused) {
@@ -362,7 +376,7 @@ public final class ReconfigurationActor extends AbstractBehavior<MembersMessage>
    */
   private Behavior<MembersMessage> checkForLeader(Committed done) {
     long epoch = done.epoch();
-    if (hasLeader(epoch)) {
+    if (isComplete(done)) {
       answer(done.change(), DONE, "");
     } else if (node.now() - done.deadline() >= 0) {
       answer(
@@ -376,16 +390,16 @@ public final class ReconfigurationActor extends AbstractBehavior<MembersMessage>
       Duration left = Duration.ofNanos(done.deadline() - node.now());
       getContext()
           .pipeToSelf(
-              node.status().waiters().until(() -> hasLeader(epoch) || isRemoved(epoch), left),
+              node.status().waiters().until(() -> isComplete(done) || isRemoved(epoch), left),
               (holds, failure) -> done);
     }
     return advance();
   }
 
-  /** Whether this node has reached an epoch and knows its leader. Any thread may call this. */
-  private boolean hasLeader(long epoch) {
-    return participation.members().epoch() >= epoch
-        && node.status().view().leader().epoch() >= epoch;
+  /** Whether this node has reached the epoch and, if it can, knows its leader. Thread-safe. */
+  private boolean isComplete(Committed done) {
+    return participation.members().epoch() >= done.epoch()
+        && (done.movesSelf() || node.status().view().leader().epoch() >= done.epoch());
   }
 
   /** Whether this node has reached an epoch and is no longer a member. Any thread may call this. */

@@ -72,7 +72,7 @@ public sealed interface MembersMessage {
 
   /** The outcome of a change. */
   enum Result {
-    /** The new epoch has an active leader, so the removed machines can be shut down. */
+    /** The new epoch has begun, and the removed machines can be shut down. */
     DONE,
     /** The proposed members cannot form a cluster. */
     INVALID,
