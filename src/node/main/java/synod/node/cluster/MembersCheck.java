@@ -170,7 +170,7 @@ public final class MembersCheck {
   }
 
   /** Whether the change gives the named node a different address. */
-  public static boolean moves(String name, Members present, Members next) {
+  static boolean moves(String name, Members present, Members next) {
     NodeConfig.Node after = next.node(name).orElseThrow();
     return present
         .known(name)
