@@ -106,9 +106,9 @@ final class PreCampaign implements ProposerState {
   /**
    * Starts a campaign if a phase-1 quorum has lost contact with the leader. A node that is far
    * behind first tries to catch up, since as the leader it would have to recover a long log before
-   * serving clients. If the node makes no progress between two pre-campaigns, it cannot catch up
-   * from its peers. It then campaigns anyway, because the cluster might otherwise stay without a
-   * leader.
+   * serving clients. If the node makes no progress between two pre-campaigns and for an election
+   * timeout, it cannot catch up from its peers. It then campaigns anyway, because the cluster might
+   * otherwise stay without a leader.
    */
   private ProposerState campaignIfMissed(long now, List<Effect> effects) {
     if (context.firstUnchosen() == 0
@@ -116,8 +116,9 @@ final class PreCampaign implements ProposerState {
         || !(hasWaited || haveReported(missingLeader))) {
       return this;
     }
-    if (context.isFarBehind() && context.firstUnchosen() != postponedBeforeAt) {
-      context.postponeCampaign();
+    if (context.isFarBehind()
+        && (context.firstUnchosen() != postponedBeforeAt || !context.isStuck(now))) {
+      context.postponeCampaign(now);
       return this;
     }
     return Campaign.start(context, now, effects);

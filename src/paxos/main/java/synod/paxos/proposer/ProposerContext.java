@@ -2,6 +2,7 @@ package synod.paxos.proposer;
 
 import java.util.HashSet;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -59,6 +60,9 @@ final class ProposerContext {
    * if no campaign was postponed.
    */
   private long postponedAt;
+
+  /** When a campaign was first postponed since the local replica last made progress. */
+  private OptionalLong postponedSince = OptionalLong.empty();
 
   /** The reason to report if this proposer starts an election now. */
   private String cause = "no leader is known";
@@ -132,7 +136,10 @@ final class ProposerContext {
 
   /** Records that the local learner has applied every slot below the given slot. */
   void appliedBelow(long slot) {
-    firstUnchosen = Math.max(firstUnchosen, slot);
+    if (slot > firstUnchosen) {
+      firstUnchosen = slot;
+      postponedSince = OptionalLong.empty();
+    }
     timeouts.backoff.chosen(firstUnchosen - 1);
   }
 
@@ -155,8 +162,14 @@ final class ProposerContext {
   }
 
   /** Records that a campaign was postponed so that the local replica can catch up. */
-  void postponeCampaign() {
+  void postponeCampaign(long now) {
     postponedAt = firstUnchosen;
+    postponedSince = OptionalLong.of(postponedSince.orElse(now));
+  }
+
+  /** Whether the replica has made no progress for an election timeout after a postponement. */
+  boolean isStuck(long now) {
+    return now - postponedSince.orElse(now) >= settings.electionTimeoutMin().toNanos();
   }
 
   /** Returns and clears the slot recorded by {@link #postponeCampaign}; 0 if there is none. */

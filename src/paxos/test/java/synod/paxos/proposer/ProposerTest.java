@@ -503,6 +503,22 @@ class ProposerTest {
     assertThat(proposer.phase()).isEqualTo(Phase.PREPARING);
   }
 
+  @Test
+  void aLeaderThatFailsAtOnceDoesNotShortenTheTimeToCatchUp() {
+    putOff(5);
+    heartbeat(OTHER);
+    List<Effect> effects = receive("b", new Message.ProposerDown());
+    question = messages(effects, Message.PreCampaign.class).get(0).nonce();
+    progress(5);
+    progress("b", 100);
+    missed("a", true);
+    missed("b", true);
+    assertThat(proposer.phase()).isEqualTo(Phase.ASKING);
+
+    pass(100);
+    assertThat(proposer.phase()).isEqualTo(Phase.PREPARING);
+  }
+
   private void putOff(long firstUnchosen) {
     missTheLeader();
     progress(firstUnchosen);
