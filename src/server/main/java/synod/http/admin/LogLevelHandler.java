@@ -43,7 +43,7 @@ public final class LogLevelHandler {
     boolean isRoot = logger.getName().equals(Logger.ROOT_LOGGER_NAME);
     if (INHERIT.equals(level) && !isRoot) {
       logger.setLevel(null);
-    } else if (level != null && LEVELS.contains(level.toLowerCase(Locale.ROOT))) {
+    } else if (level != null && LEVELS.stream().anyMatch(level::equalsIgnoreCase)) {
       logger.setLevel(Level.toLevel(level));
     } else {
       throw Problem.invalid(

@@ -214,6 +214,11 @@ final class Http1Protocol extends ChannelInboundHandlerAdapter implements Connec
     @Override
     protected HttpMessage createMessage(String[] line) throws Exception {
       longestUri = Math.max(longestUri, line[1].length());
+      // Netty converts an unknown version to upper case, which takes quadratic time for some
+      // characters.
+      if (line[2].length() != HttpVersion.HTTP_1_1.text().length()) {
+        throw new IllegalArgumentException("invalid version");
+      }
       return super.createMessage(line);
     }
 
