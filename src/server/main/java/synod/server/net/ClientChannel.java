@@ -11,6 +11,7 @@ import java.util.List;
 /** A client's socket, which reads only when {@link Turns} allows it. */
 final class ClientChannel extends NioSocketChannel {
   private final Turns turns;
+  private boolean isUnread = true;
 
   private ClientChannel(Channel parent, SocketChannel socket, Turns turns) {
     super(parent, socket);
@@ -18,15 +19,15 @@ final class ClientChannel extends NioSocketChannel {
   }
 
   /** Creates a listening socket that accepts client channels. */
-  static NioServerSocketChannel acceptor(Turns turns) {
+  static NioServerSocketChannel acceptor(Connections table) {
     return new NioServerSocketChannel() {
       @Override
       protected int doReadMessages(List<Object> accepted) throws IOException {
-        SocketChannel socket = javaChannel().accept();
+        SocketChannel socket = table.mayAccept() ? javaChannel().accept() : null;
         if (socket == null) {
           return 0;
         }
-        accepted.add(new ClientChannel(this, socket, turns));
+        accepted.add(new ClientChannel(this, socket, table.turns));
         return 1;
       }
     };
@@ -34,7 +35,15 @@ final class ClientChannel extends NioSocketChannel {
 
   @Override
   protected int doReadBytes(ByteBuf buffer) throws Exception {
-    return turns.mayRead(this) ? super.doReadBytes(buffer) : 0;
+    if (!turns.mayRead(this)) {
+      return 0;
+    }
+    isUnread = false;
+    return super.doReadBytes(buffer);
+  }
+
+  boolean isUnread() {
+    return isUnread;
   }
 
   /** Reads the input that had to wait for its turn. */

@@ -150,6 +150,14 @@ final class Connections {
     return connection.isMonitoring ? monitors : clients;
   }
 
+  /**
+   * Accepting is faster than reading. The rest of a burst therefore stays in the kernel's backlog,
+   * so that it does not evict connections whose first request only waits for its turn.
+   */
+  boolean mayAccept() {
+    return turns.newcomers() <= limits.newConnections() / 2;
+  }
+
   void accepted(Connection connection) {
     all.add(connection);
     fresh.add(connection);

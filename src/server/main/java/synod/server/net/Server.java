@@ -81,7 +81,7 @@ public final class Server {
       Dispatcher dispatcher) {
     ServerTls tls =
         settings.map(each -> new ServerTls(each, !isMonitoring, handshakes)).orElse(null);
-    ChannelFactory<ServerChannel> acceptor = () -> ClientChannel.acceptor(connections.turns);
+    ChannelFactory<ServerChannel> acceptor = () -> ClientChannel.acceptor(connections);
     ChannelFuture binding =
         new ServerBootstrap()
             .group(loop.thread())

@@ -1,6 +1,7 @@
 package synod.server.net;
 
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -24,6 +25,9 @@ final class Turns {
 
   private final Set<ClientChannel> readers = new LinkedHashSet<>();
   private final Set<Connection> writers = new LinkedHashSet<>();
+
+  /** The queued readers that have never had a turn. */
+  private final Set<ClientChannel> newcomers = new HashSet<>();
 
   private boolean isReading;
   private boolean isServingReaders;
@@ -50,14 +54,27 @@ final class Turns {
       return true;
     }
     readers.add(channel);
+    if (channel.isUnread()) {
+      newcomers.add(channel);
+    }
     return false;
+  }
+
+  /** The number of connections whose first input waits for its turn. */
+  int newcomers() {
+    return newcomers.size();
   }
 
   /** Connections that remain queued still have input, so the next poll reports them again. */
   private void endReading() {
     isServingReaders = true;
     try {
-      serve(readers, ClientChannel::readNow);
+      serve(
+          readers,
+          channel -> {
+            newcomers.remove(channel);
+            channel.readNow();
+          });
     } finally {
       isServingReaders = false;
       isReading = false;

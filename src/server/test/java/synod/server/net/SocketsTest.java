@@ -40,7 +40,11 @@ class SocketsTest implements Dispatcher {
 
   @BeforeEach
   void listen() {
-    ClientLimits limits = new ClientLimits(32 << 20, 64 << 20, 3 << 20, 4 << 20, 20_000);
+    listen(20_000);
+  }
+
+  private void listen(int descriptors) {
+    ClientLimits limits = new ClientLimits(32 << 20, 64 << 20, 3 << 20, 4 << 20, descriptors);
     port =
         new Server(loop, limits, new RequestMemory(1 << 20), Long.MAX_VALUE)
             .listen(new InetSocketAddress("127.0.0.1", 0), Optional.empty(), false, this)
@@ -104,6 +108,25 @@ class SocketsTest implements Dispatcher {
       return false;
     } catch (IOException reset) {
       return true;
+    }
+  }
+
+  @Test
+  void aBurstOfConnectionsDoesNotEvictThoseThatWaitForTheirFirstTurn() throws Exception {
+    // These descriptors allow 128 connections that have not sent a request.
+    listen(2_048);
+    CompletableFuture<Void> sent = new CompletableFuture<>();
+    loop.execute(sent::join);
+    try {
+      for (int i = 0; i < 300; i++) {
+        send("GET /slow HTTP/1.1\r\nHost: x\r\n\r\n");
+      }
+    } finally {
+      sent.complete(null);
+    }
+
+    for (Socket socket : sockets) {
+      assertThat(socket.getInputStream().read()).isEqualTo('H');
     }
   }
 
