@@ -1,6 +1,9 @@
 package synod.wire;
 
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandler;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.SingleThreadIoEventLoop;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.util.concurrent.FastThreadLocalThread;
@@ -108,8 +111,27 @@ public final class NodeLoop extends SingleThreadIoEventLoop {
     }
   }
 
+  /**
+   * Returns the handler for a listening socket that stays open until this loop stops. Netty logs a
+   * stack trace if it registers a connection during the shutdown, so such a connection is closed.
+   */
+  ChannelHandler acceptUntilStopped() {
+    return new ChannelInboundHandlerAdapter() {
+      @Override
+      public void channelRead(ChannelHandlerContext context, Object accepted) {
+        synchronized (NodeLoop.this) {
+          if (isShuttingDown()) {
+            ((Channel) accepted).unsafe().closeForcibly();
+          } else {
+            context.fireChannelRead(accepted);
+          }
+        }
+      }
+    };
+  }
+
   /** Stops the thread after the queued tasks have run. Does not block. */
-  public void stop() {
+  public synchronized void stop() {
     shutdownGracefully(NO_QUIET_PERIOD, STOP_SECONDS, TimeUnit.SECONDS);
   }
 

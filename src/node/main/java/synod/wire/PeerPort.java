@@ -84,6 +84,7 @@ public final class PeerPort {
         new ServerBootstrap()
             .group(loop)
             .channel(NioServerSocketChannel.class)
+            .handler(loop.acceptUntilStopped())
             .childOption(ChannelOption.TCP_NODELAY, true)
             .childOption(ChannelOption.SO_KEEPALIVE, true)
             .childHandler(
