@@ -58,6 +58,7 @@ public final class Encoder {
           "Acceptor.pendingBytes",
           // Exploration does not model pre-campaigns.
           "Acceptor.contact",
+          "ProposerContext.postponedSince",
           // Time values are irrelevant, because no timer fires unless the explorer triggers it.
           "Phase2.timeouts",
           "Following.since",
