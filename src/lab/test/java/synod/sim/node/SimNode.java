@@ -15,9 +15,12 @@ import synod.paxos.Role;
 import synod.paxos.Snapshot;
 import synod.sim.Lines;
 import synod.sim.Simulation;
+import synod.sim.SimulationFailure;
 import synod.store.Epoch;
+import synod.store.backend.ForwardingStore;
 import synod.store.backend.MemoryStore;
 import synod.store.backend.OrderedStore;
+import synod.store.backend.StoreKeys;
 
 /**
  * A simulated node built from the production protocol cores. A single role or the whole process can
@@ -121,7 +124,24 @@ public final class SimNode extends Computer {
 
   @Override
   protected OrderedStore opened(MemoryStore state) {
-    return sim.mutant().store(this, state);
+    return sim.mutant().store(this, checkingCommits(state));
+  }
+
+  /**
+   * Checks that every commit records the applied slot. Otherwise, a crash could keep part of an
+   * entry, which would then be applied again. Few schedules crash at exactly that point.
+   */
+  private OrderedStore checkingCommits(OrderedStore state) {
+    return new ForwardingStore(state) {
+      @Override
+      public void commit(List<Change> changes) {
+        if (changes.stream().noneMatch(change -> Arrays.equals(change.key(), StoreKeys.state()))) {
+          throw new SimulationFailure(
+              "entries are committed whole", "%s commits without the applied slot", name());
+        }
+        state.commit(changes);
+      }
+    };
   }
 
   // Epochs
