@@ -16,9 +16,16 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Invariant: an open {@link Reservation} can provide a view for any slot applied after the
  * reservation was made. The view contains everything that was readable at the start of that slot.
+ *
+ * <p>Invariant: {@link #pin} never returns an older view than it has returned before. A state that
+ * is reopened after a disk failure lacks its unflushed commits, so there is no view until those
+ * slots have been applied again.
  */
 public final class ReadViews implements AutoCloseable {
   private @Nullable ReadView latest;
+
+  /** The highest slot of any view that has been published. */
+  private long highestSlot;
 
   /** The number of compactions that have been published. */
   private long compactions;
@@ -35,6 +42,12 @@ public final class ReadViews implements AutoCloseable {
    * @param hasCompacted whether the view's last entry compacted the history
    */
   synchronized void publish(ReadView view, boolean hasCompacted) {
+    if (view.applied() < highestSlot) {
+      view.close();
+      close();
+      return;
+    }
+    highestSlot = view.applied();
     if (latest != null) {
       latest.close();
     }
@@ -46,7 +59,12 @@ public final class ReadViews implements AutoCloseable {
     }
   }
 
-  /** Returns the latest view, which the caller must close; null if no view has been published. */
+  /** Whether {@link #pin} would return a view now. */
+  public synchronized boolean hasView() {
+    return latest != null;
+  }
+
+  /** Returns the latest view, which the caller must close; null if there is none. */
   public synchronized @Nullable ReadView pin() {
     return latest == null ? null : latest.pin();
   }

@@ -157,8 +157,7 @@ class KvStateMachinePropertiesTest {
         crashing.store.flush();
       }
       if (random.nextInt(3) == 0) {
-        crashing.store.crash(random);
-        crashing.restart();
+        crashing.crash(random);
       }
     }
     assertThat(crashing.machine.digest()).isEqualTo(steady.machine.digest());

@@ -114,6 +114,24 @@ class ReadViewsTest {
   }
 
   @Test
+  void aReopenedStateIsInvisibleUntilItHasAppliedItsLostSlotsAgain() {
+    putKeys(100);
+    byte[] first = replica.lastEntry;
+    client.apply(DELETE_ALL);
+    byte[] second = replica.lastEntry;
+
+    store.crash(2);
+    KvStateMachine reopened = new KvStateMachine(store, FormatVersion.LATEST, views);
+    assertThat(views.pin()).isNull();
+    reopened.apply(reopened.applied() + 1, List.of(first));
+    assertThat(views.pin()).isNull();
+    assertThat(store.openSnapshots).isZero();
+
+    reopened.apply(reopened.applied() + 1, List.of(second));
+    assertThat(count()).isZero();
+  }
+
+  @Test
   void aSlowListIsCompleteAlthoughItsKeysAreDeletedAndCompacted() {
     putKeys(3_000);
     try (ReadView view = views.pin()) {

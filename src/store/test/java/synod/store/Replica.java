@@ -7,6 +7,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.IntFunction;
+import java.util.random.RandomGenerator;
 import synod.model.KeyChange;
 import synod.model.KeyRange;
 import synod.model.KeyValue;
@@ -30,7 +31,7 @@ import synod.store.log.SessionCommand;
  */
 public final class Replica {
   public final MemoryStore store;
-  public final ReadViews views = new ReadViews();
+  public ReadViews views = new ReadViews();
   public KvStateMachine machine;
   public long time = 1_000_000;
 
@@ -106,6 +107,13 @@ public final class Replica {
 
   public void restart() {
     machine = new KvStateMachine(store, FormatVersion.LATEST, views);
+  }
+
+  /** Loses some unflushed commits, and starts again as a new process, which has no views. */
+  public void crash(RandomGenerator random) {
+    store.crash(random);
+    views = new ReadViews();
+    restart();
   }
 
   public KeyValue get(String key) {

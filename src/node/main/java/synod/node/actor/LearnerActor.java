@@ -195,7 +195,10 @@ public final class LearnerActor extends RoleActor {
 
   private void showState() {
     logTime.accept(LogTime.of(machine, node.now()));
-    node.status().access(machine.access());
+    // A reopened state that is still behind could bring back permissions that were revoked.
+    if (node.views().hasView()) {
+      node.status().access(machine.access());
+    }
   }
 
   /** Returns the time spent, in nanoseconds. */

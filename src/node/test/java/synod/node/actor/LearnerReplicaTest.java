@@ -8,11 +8,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
+import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
+import synod.model.internal.AccessControl;
 import synod.model.internal.Command;
 import synod.model.internal.FormatVersion;
 import synod.model.internal.SessionId;
@@ -55,6 +57,23 @@ class LearnerReplicaTest {
     disk.crash(disk.unflushedCommits());
 
     assertThat(StoredPosition.read(disk).version()).isEqualTo(NEXT_VERSION);
+  }
+
+  @Test
+  void aReopenedStateDoesNotBringBackOlderPermissions() {
+    FakeStorage storage = new FakeStorage();
+    AccessControl newer =
+        new AccessControl(1, false, new byte[1], new TreeMap<>(), new TreeMap<>());
+    // The entry bypasses the log, so that the second learner cannot replay it.
+    new KvStateMachine(storage.state())
+        .apply(1, List.of(firstEntry(List.of(new Command.SetAccess(newer)))));
+    NodeContext node = node(storage);
+    learner(node, new LocalRoles(node));
+
+    ((MemoryStore) storage.state()).become(new MemoryStore());
+    learner(node, new LocalRoles(node));
+
+    assertThat(node.status().access().revision()).isOne();
   }
 
   /**
