@@ -57,6 +57,9 @@ public final class Lease implements AutoCloseable {
   private volatile boolean isReleased;
   private volatile boolean isLost;
 
+  /** Whether {@link #handOver} reported the loss, in which case renewals continue. */
+  private volatile boolean isHandingOver;
+
   /** When {@link #giveBack} was called; null while the lease is in use. */
   private volatile @Nullable Long spareSince;
 
@@ -123,7 +126,7 @@ public final class Lease implements AutoCloseable {
   }
 
   private void renew() {
-    if (isReleased || isLost) {
+    if (isReleased || (isLost && !isHandingOver)) {
       return;
     }
     Long spare = spareSince;
@@ -195,6 +198,15 @@ public final class Lease implements AutoCloseable {
               });
     }
     return isLost ? notified : CompletableFuture.completedStage(null);
+  }
+
+  /**
+   * Reports the lease as lost, and revokes it after its holder has been notified. The lease is
+   * renewed meanwhile, so that no successor starts while the holder is still stopping its work.
+   */
+  synchronized CompletionStage<Long> handOver(String why) {
+    isHandingOver = !isLost;
+    return lose(why).thenCompose(done -> revoke());
   }
 
   /**

@@ -100,12 +100,7 @@ final class LeaseKeeper {
   CompletableFuture<Void> revokeAll() {
     return CompletableFuture.allOf(
         open.stream()
-            .map(
-                lease ->
-                    lease
-                        .lose("the client was closed")
-                        .thenCompose(notified -> lease.revoke())
-                        .toCompletableFuture())
+            .map(lease -> lease.handOver("the client was closed").toCompletableFuture())
             .toArray(CompletableFuture[]::new));
   }
 }

@@ -226,11 +226,10 @@ public interface SynodClient extends AutoCloseable {
    * outcome. Blocks for at most five seconds.
    *
    * <p>Each lease, lock, permit, leadership and group membership is first reported as lost. It is
-   * released only after the callbacks and listeners for that loss have returned. If they take more
-   * than four seconds, it is left to expire after its TTL. Leases are not renewed meanwhile, so a
-   * short TTL may expire sooner. Callbacks that were added with the {@code Async} methods are not
-   * awaited. In a callback or a listener, use {@link #closeAsync}, which does not wait for its
-   * caller.
+   * renewed until the callbacks and listeners for that loss have returned, and then released. If
+   * they take more than four seconds, it is left to expire after its TTL. Callbacks that were added
+   * with the {@code Async} methods are not awaited. In a callback or a listener, use {@link
+   * #closeAsync}, which does not wait for its caller.
    */
   @Override
   void close();

@@ -568,6 +568,30 @@ class RecipesHttpTest {
   }
 
   @Test
+  void aClosingClientRenewsALockUntilItsHolderHasStopped() throws Exception {
+    SynodClient closing = connect(node.uri("/").getPort());
+    Ownership lock = new SynodLock(closing, "stopping", SHORT_TTL).acquire();
+    Runnable awaitRenewal =
+        () -> {
+          long expiry = System.nanoTime() + SHORT_TTL.toNanos();
+          ServerFixture.await(
+              () -> {
+                long now = System.nanoTime();
+                Duration remaining = lock.remaining();
+                assertThat(remaining).isPositive();
+                return now + remaining.toNanos() > expiry;
+              });
+        };
+    CompletableFuture<Void> stopped = lock.lost().thenRun(awaitRenewal).toCompletableFuture();
+
+    closing.close();
+
+    get(stopped);
+    assertThat(lock.isHeld()).isFalse();
+    assertThat(client.count(RangeQuery.prefix("stopping/")).await()).isZero();
+  }
+
+  @Test
   void recipesWorkThroughADecorator() throws Exception {
     AtomicInteger deletes = new AtomicInteger();
     SynodClient counting =
