@@ -398,7 +398,7 @@ class LivePageTest {
       stepUntil(Keys.ARROW_LEFT, "prepares ballot");
       assertThat(browser.text("picture")).contains("Candidate", "prepare → " + old);
       assertThat(browser.text("picture")).doesNotContain("Down");
-      stepUntil(Keys.ARROW_LEFT, "suspects that the leader has failed");
+      stepUntil(Keys.ARROW_LEFT, "hears from no leader");
       assertThat(browser.driver().executeScript("return Math.min(..." + TIMERS + ")"))
           .isEqualTo(0L);
       stepUntil(Keys.ARROW_RIGHT, "promises to accept nothing below");

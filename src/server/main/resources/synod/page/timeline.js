@@ -24,7 +24,7 @@ export function words(event) {
     case 'applied': return `${event.node} applies ${event.upTo ? `slots ${event.slot} to ${event.upTo}` : `slot ${event.slot}`}`;
     case 'elected': return `${event.node} leads at ballot ${ballot}, promised by ${event.promisedBy.join(', ')}`;
     case 'stepped-down': return `${event.node} steps down from ballot ${ballot}: ${event.reason}`;
-    case 'leader-missed': return `${event.node} suspects that the leader has failed`;
+    case 'leader-missed': return `${event.node} hears from no leader`;
     case 'role-stopped': return `${event.role} of ${event.node} stopped for ${duration(event.downtimeMillis)}`;
     case 'role-failed': return `${event.role} of ${event.node} failed: ${event.reason}`;
     case 'role-failed-for-good': return `${event.role} of ${event.node} failed permanently: ${event.reason}`;
