@@ -74,7 +74,7 @@ public final class Nemesis {
       apply(fault, new Random(random.nextLong()));
       rest(random.nextInt(SHORTEST_REST_MILLIS, LONGEST_REST_MILLIS));
       for (String line : elections.readNew(lab.logs())) {
-        narration.accept("  ELECTION WITHOUT A FAULT: " + line);
+        narration.accept("  election between faults: " + line);
         electionsWithoutFault.add("after " + fault.label() + ": " + line);
       }
     }

@@ -76,7 +76,10 @@ final class TortureRun {
       progress.say("no network namespaces: all nodes are on the loopback interface");
     }
     if (faults.isEmpty()) {
-      throw new CommandFailedException("this machine supports none of the selected faults");
+      throw new CommandFailedException(
+          missing.isEmpty()
+              ? "roles stop only in the background of other faults; add another kind to --faults"
+              : "this machine supports none of the selected faults");
     }
     lab.startAll(START_TIMEOUT, waiting -> progress.say("%s", waiting));
     TortureLoad.Shared shared =
