@@ -151,7 +151,7 @@ public final class Lease implements AutoCloseable {
                   renewedAt = now;
                   renewLater();
                 }
-              } else if (client.isClosed()) {
+              } else if (client.operations().isStopped()) {
                 lose("the client is closed and no longer renews the lease " + name());
               } else {
                 scheduler.later(PAUSE, this::renew);

@@ -14,6 +14,8 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
+import synod.client.exception.RefusedException;
+import synod.client.exception.UnknownOutcomeException;
 import synod.client.thread.Scheduler;
 import synod.concurrent.Worker;
 import synod.model.internal.Command;
@@ -35,6 +37,8 @@ class CleanupTest {
   private static final class Manual implements Worker, Scheduler {
     final Queue<Sent> sent = new ArrayDeque<>();
     private final Queue<Runnable> tasks = new ArrayDeque<>();
+    private final CompletableFuture<Void> stopped = new CompletableFuture<>();
+    final Queue<Runnable> timers = new ArrayDeque<>();
 
     void reply(Outcome outcome) {
       sent.remove().whenDone().accept(outcome);
@@ -53,11 +57,13 @@ class CleanupTest {
     }
 
     @Override
-    public void close() {}
+    public void close() {
+      stopped.complete(null);
+    }
 
     @Override
     public CompletionStage<?> stopped() {
-      return new CompletableFuture<>();
+      return stopped;
     }
 
     @Override
@@ -67,6 +73,7 @@ class CleanupTest {
 
     @Override
     public Future<?> later(Duration delay, Runnable task) {
+      timers.add(task);
       return new CompletableFuture<>();
     }
 
@@ -109,6 +116,37 @@ class CleanupTest {
     store.runTasks();
 
     assertThat(sentBefore).isCompletedWithValue(0);
+    assertThat(store.sent).hasSize(1);
+  }
+
+  @Test
+  void aClosingClientRetriesARenewalUntilItHasStopped() {
+    Pending<Lease> granted = client.grantLease(TTL);
+    store.reply(new Outcome.Written(new Result.LeaseGranted(7, TTL.toMillis()), 1));
+    granted.join().setHolder(why -> new CompletableFuture<>());
+    client.closeAsync();
+    Runnable renewal = store.timers.remove();
+    store.timers.clear();
+
+    renewal.run();
+    store.reply(new Outcome.Unknown("timed out"));
+    assertThat(store.timers).hasSize(1);
+    store.timers.remove().run();
+    assertThat(store.sent).hasSize(1);
+
+    store.close();
+    assertThat(store.timers).isEmpty();
+  }
+
+  @Test
+  void aClosedClientRefusesOnlyTheWritesThatItDidNotSend() {
+    Pending<WriteResult> sent = client.put("a", "1");
+    client.closeAsync();
+    Pending<WriteResult> late = client.put("b", "2");
+    store.runTasks();
+
+    assertThatThrownBy(sent::await).isInstanceOf(UnknownOutcomeException.class);
+    assertThatThrownBy(late::await).isInstanceOf(RefusedException.class);
     assertThat(store.sent).hasSize(1);
   }
 

@@ -27,6 +27,10 @@ public final class Operations {
   /** Replaces any longer timeout, which would overflow a deadline in nanoseconds. */
   private static final Duration ENDLESS = Duration.ofDays(100 * 365);
 
+  private static final Outcome CLOSED =
+      new Outcome.Refused(Reason.UNAVAILABLE, "the client is closed");
+  private static final Outcome ABANDONED = new Outcome.Unknown("the client is closed");
+
   /** Receives the outcome and duration of each operation. Must not block. */
   public interface Observer {
     void completed(Operation operation, Outcome outcome, long nanos);
@@ -35,11 +39,17 @@ public final class Operations {
   private final Worker worker;
   private final Set<Waiting> waiting = ConcurrentHashMap.newKeySet();
   private final List<Observer> observers = new CopyOnWriteArrayList<>();
-  private volatile boolean isStopped;
+  private final CompletableFuture<?> stopped;
 
   public Operations(Worker worker) {
     this.worker = worker;
-    worker.stopped().whenComplete((done, failure) -> refuseWaiting());
+    stopped = worker.stopped().toCompletableFuture();
+    stopped.whenComplete((done, failure) -> abandonWaiting());
+  }
+
+  /** Returns whether the worker has stopped, after which every new operation is refused. */
+  public boolean isStopped() {
+    return stopped.isDone();
   }
 
   public void observe(Observer observer) {
@@ -60,6 +70,7 @@ public final class Operations {
   public void execute(Operation operation, @Nullable Duration timeout, Consumer<Outcome> whenDone) {
     Duration limit = timeout != null && timeout.compareTo(ENDLESS) > 0 ? ENDLESS : timeout;
     submit(
+        operation,
         observers.isEmpty() ? whenDone : observed(operation, whenDone),
         caller -> worker.submit(operation, limit, caller));
   }
@@ -85,7 +96,7 @@ public final class Operations {
 
   /** Long-polls until a node reaches the read's revision; see {@link Worker#await}. */
   public void await(Operation.StaleRead read, Duration timeout, Consumer<Outcome> whenDone) {
-    submit(whenDone, caller -> worker.await(read, timeout, caller));
+    submit(read, whenDone, caller -> worker.await(read, timeout, caller));
   }
 
   /** Like {@link #await}, but returns the answer, and fails as {@link #read} does. */
@@ -143,27 +154,34 @@ public final class Operations {
     }
   }
 
-  private void submit(Consumer<Outcome> whenDone, Consumer<Waiting> send) {
-    Waiting caller = new Waiting(whenDone);
+  private void submit(Operation operation, Consumer<Outcome> whenDone, Consumer<Waiting> send) {
+    if (isStopped()) {
+      whenDone.accept(CLOSED);
+      return;
+    }
+    Waiting caller = new Waiting(operation instanceof Operation.Write, whenDone);
     waiting.add(caller);
     send.accept(caller);
-    if (isStopped) {
-      refuseWaiting();
+    if (isStopped()) {
+      abandonWaiting();
     }
   }
 
-  /** Refuses the operations that were never sent because the worker stopped first. */
-  private void refuseWaiting() {
-    isStopped = true;
-    Outcome refused = new Outcome.Refused(Reason.UNAVAILABLE, "the client is closed");
-    waiting.forEach(caller -> caller.accept(refused));
+  /**
+   * Ends the operations that the worker left unanswered. Only the worker could know that a write
+   * was never sent, so writes must not be reported as refused.
+   */
+  private void abandonWaiting() {
+    waiting.forEach(caller -> caller.accept(caller.isWrite ? ABANDONED : CLOSED));
   }
 
   /** Forwards the first outcome reported for an operation and ignores later outcomes. */
   private final class Waiting implements Consumer<Outcome> {
+    private final boolean isWrite;
     private final Consumer<Outcome> whenDone;
 
-    Waiting(Consumer<Outcome> whenDone) {
+    Waiting(boolean isWrite, Consumer<Outcome> whenDone) {
+      this.isWrite = isWrite;
       this.whenDone = whenDone;
     }
 
