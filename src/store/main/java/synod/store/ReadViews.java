@@ -27,6 +27,8 @@ public final class ReadViews implements AutoCloseable {
   /** The highest slot of any view that has been published. */
   private long highestSlot;
 
+  private MemberAttributes attributes = MemberAttributes.NONE;
+
   /** The number of compactions that have been published. */
   private long compactions;
 
@@ -48,6 +50,7 @@ public final class ReadViews implements AutoCloseable {
       return;
     }
     highestSlot = view.applied();
+    attributes = view.attributes();
     if (latest != null) {
       latest.close();
     }
@@ -57,6 +60,11 @@ public final class ReadViews implements AutoCloseable {
       retained.add(view.pin());
       releaseUnneeded();
     }
+  }
+
+  /** The members' attributes at the highest slot, which remain known while there is no view. */
+  public synchronized MemberAttributes attributes() {
+    return attributes;
   }
 
   /** Whether {@link #pin} would return a view now. */

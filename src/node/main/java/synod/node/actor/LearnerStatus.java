@@ -40,9 +40,11 @@ final class LearnerStatus {
     showReplica(machine);
     NodeStatus.View seen = node.status().view();
     leaderHeard &= node.now() - leaderHeardAt < LEADER_SILENCE * electionTimeoutNanos();
+    // Clients see this revision, so it must not decrease while a reopened state is behind.
+    long revision = Math.max(machine.revision(), seen.revision());
     if (leaderHeard != seen.leadership().isHeard()
         || machine.applied() != seen.appliedSlot()
-        || machine.revision() != seen.revision()
+        || revision != seen.revision()
         || learner.chosenUpTo() != seen.progress().chosenSlot()
         || learner.leader().isAbove(seen.leader())) {
       node.status()
@@ -53,7 +55,7 @@ final class LearnerStatus {
                       leaderHeard,
                       learner.chosenUpTo(),
                       machine.applied(),
-                      machine.revision()));
+                      revision));
     }
   }
 

@@ -60,20 +60,26 @@ class LearnerReplicaTest {
   }
 
   @Test
-  void aReopenedStateDoesNotBringBackOlderPermissions() {
+  void aReopenedStateTakesBackNothingThatClientsHaveSeen() {
     FakeStorage storage = new FakeStorage();
     AccessControl newer =
         new AccessControl(1, false, new byte[1], new TreeMap<>(), new TreeMap<>());
+    List<Command> commands =
+        List.of(
+            new Command.Put(new byte[1], new byte[1], Command.Condition.NONE, false),
+            new Command.Publish(0, new byte[1]),
+            new Command.SetAccess(newer));
     // The entry bypasses the log, so that the second learner cannot replay it.
-    new KvStateMachine(storage.state())
-        .apply(1, List.of(firstEntry(List.of(new Command.SetAccess(newer)))));
+    new KvStateMachine(storage.state()).apply(1, List.of(firstEntry(commands)));
     NodeContext node = node(storage);
-    learner(node, new LocalRoles(node));
+    learner(node, new LocalRoles(node)).publish();
 
     ((MemoryStore) storage.state()).become(new MemoryStore());
-    learner(node, new LocalRoles(node));
+    learner(node, new LocalRoles(node)).publish();
 
     assertThat(node.status().access().revision()).isOne();
+    assertThat(node.status().view().revision()).isEqualTo(2);
+    assertThat(node.views().attributes().revision()).isOne();
   }
 
   /**

@@ -21,7 +21,6 @@ import synod.node.service.NodeServices;
 import synod.node.status.NodeStatus;
 import synod.server.SharedResources;
 import synod.store.MemberAttributes;
-import synod.store.ReadView;
 
 /**
  * The names and client URLs of the members that were started with etcd's flags. Each member
@@ -57,11 +56,8 @@ public final class PublishedMembers {
 
   /** Reads this node's replica. Does not block. */
   public static PublishedMembers read(NodeServices services) {
-    try (ReadView view = services.views().pin()) {
-      return new PublishedMembers(
-          view == null ? MemberAttributes.NONE : view.attributes(),
-          services.status().view().clusterId());
-    }
+    return new PublishedMembers(
+        services.views().attributes(), services.status().view().clusterId());
   }
 
   public Optional<Attributes> of(String node) {
