@@ -327,13 +327,16 @@ public final class Proposer {
 
   /**
    * Steps down if an acceptor has trimmed a slot that this leader still has in flight. This leader
-   * has not announced the slot as chosen, so a later leader must have announced it.
+   * has not announced the slot as chosen, so another leader must have announced it. That may have
+   * been its predecessor, during a handover. Nobody leads then, so the next pre-campaign starts
+   * soon.
    */
   private void trimmed(String acceptor, Message.Trimmed trimmed, long now, List<Effect> effects) {
     if (state instanceof Leadership leadership
         && trimmed.ballot().equals(leader())
         && leadership.isInFlight(trimmed.slot())) {
       stepDown(acceptor + " has trimmed slot " + trimmed.slot(), now, effects);
+      state = Following.briefly(context, now);
     }
   }
 

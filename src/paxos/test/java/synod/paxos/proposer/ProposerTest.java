@@ -601,6 +601,19 @@ class ProposerTest {
   // Leading
 
   @Test
+  void aLeaderWhoseSlotWasTrimmedAsksAgainBeforeAnElectionTimeout() {
+    Ballot mine = elected(5);
+    submit(1, "v");
+    proposer.flush(now);
+
+    receive("b", new Message.Trimmed(mine, 5, 6));
+    long steppedDownAt = now;
+    missTheLeader();
+
+    assertThat(now - steppedDownAt).isLessThan(millis(100));
+  }
+
+  @Test
   void onlyALeaderWithWorkAndRoomForItHasSomethingToFlush() {
     submit(1, "to a follower");
     assertThat(proposer.wantsFlush()).isFalse();
