@@ -51,7 +51,13 @@ public final class AcceptorLife extends RoleLife {
   }
 
   private void again(Message.Prepare early) {
-    node.acceptor().ifPresent(life -> life.deliver(early.ballot().proposer(), early));
+    String from = early.ballot().proposer();
+    node.acceptor()
+        .ifPresent(
+            life -> {
+              sim.watch().received(node, Role.ACCEPTOR, from, early);
+              life.deliver(from, early);
+            });
   }
 
   /** The highest ballot promised, even if the promise isn't durable yet. */

@@ -46,7 +46,7 @@ public final class CampaignsAreGranted implements Watcher {
 
   private record Question(long nonce, Set<String> missing) {}
 
-  private record Heard(AcceptorLife life, String leader, long epoch, long at) {}
+  private record Heard(AcceptorLife life, String leader, long at) {}
 
   public CampaignsAreGranted(PaxosSettings settings) {
     this.timeoutNanos = settings.electionTimeoutMin().toNanos();
@@ -73,7 +73,7 @@ public final class CampaignsAreGranted implements Watcher {
     } else if (message instanceof Message.Heartbeat beat && role == Role.ACCEPTOR) {
       AcceptorLife life = node.acceptor().orElseThrow();
       if (!beat.ballot().isBelow(life.promised()) && beat.ballot().epoch() >= node.epoch()) {
-        heard.put(node, new Heard(life, from, beat.ballot().epoch(), node.now()));
+        heard.put(node, new Heard(life, from, node.now()));
       }
     } else if (role == Role.ACCEPTOR && heard.containsKey(node)) {
       Heard last = heard.get(node);
@@ -105,8 +105,6 @@ public final class CampaignsAreGranted implements Watcher {
       boolean hears =
           last != null
               && last.life() == ((SimNode) from).life(Role.ACCEPTOR)
-              // A prepare for the next epoch may take effect long after it was received.
-              && last.life().promised().epoch() <= last.epoch()
               && !send.node().equals(last.leader())
               && from.now() - last.at() < timeoutNanos;
       if (hears && reply.missesLeader()) {
