@@ -13,7 +13,7 @@ final class ClientChannel extends NioSocketChannel {
   private final Turns turns;
   private boolean isUnread = true;
 
-  private ClientChannel(Channel parent, SocketChannel socket, Turns turns) {
+  ClientChannel(Channel parent, SocketChannel socket, Turns turns) {
     super(parent, socket);
     this.turns = turns;
   }

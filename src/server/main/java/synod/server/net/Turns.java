@@ -54,8 +54,8 @@ final class Turns {
       return true;
     }
     readers.add(channel);
-    if (channel.isUnread()) {
-      newcomers.add(channel);
+    if (channel.isUnread() && newcomers.add(channel)) {
+      channel.closeFuture().addListener(closed -> newcomers.remove(channel));
     }
     return false;
   }

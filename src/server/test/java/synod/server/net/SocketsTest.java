@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.SocketTimeoutException;
+import java.nio.channels.SocketChannel;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -128,6 +129,26 @@ class SocketsTest implements Dispatcher {
     for (Socket socket : sockets) {
       assertThat(socket.getInputStream().read()).isEqualTo('H');
     }
+  }
+
+  /** Otherwise, the server could stop accepting with no connection left to start another turn. */
+  @Test
+  void aConnectionThatIsClosedBeforeItsFirstTurnNoLongerCounts() throws Exception {
+    Turns turns = new Turns(loop, () -> {});
+    ClientChannel channel = new ClientChannel(null, SocketChannel.open(), turns);
+    thread.register(channel).sync();
+
+    CompletableFuture.runAsync(
+            () -> {
+              while (turns.mayRead(channel)) {
+                Thread.onSpinWait();
+              }
+              assertThat(turns.newcomers()).isOne();
+              channel.close();
+              assertThat(turns.newcomers()).isZero();
+            },
+            loop)
+        .join();
   }
 
   /** Each request is half a kilobyte long and takes about 16 KB of heap. */
