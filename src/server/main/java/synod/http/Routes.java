@@ -119,6 +119,9 @@ final class Routes {
 
   private final Map<String, Resource> resources = new HashMap<>();
 
+  /** The number of segments in the longest path of {@link #resources}. */
+  private int maxSegments;
+
   Routes(
       SharedResources shared,
       Authorization authorization,
@@ -210,6 +213,7 @@ final class Routes {
   }
 
   private Resource at(String path) {
+    maxSegments = Math.max(maxSegments, path.split("/", -1).length);
     return resources.computeIfAbsent(path, first -> new Resource());
   }
 
@@ -242,7 +246,8 @@ final class Routes {
    */
   Match find(String method, String path) {
 
-    String[] parts = path.split("/", -1);
+    // Routing precedes authorization, so its cost must not grow with the number of segments.
+    String[] parts = path.split("/", maxSegments + 1);
     for (int i = 0; i < parts.length; i++) {
       parts[i] = PercentEncoding.text(PercentEncoding.decodePath(parts[i]));
     }
