@@ -62,7 +62,7 @@ class CertsScriptTest {
             """
             synod.cluster { name = synod
               nodes = [
-                { name = a, host = 127.0.0.1, akka-port = 1, roles = [acceptor, learner] } # { name = x, host = y }
+                { name = a, host = 127.0.0.1, peer-port = 1, roles = [acceptor, learner] } # { name = x, host = y }
                 {
                   host : "b.lab"
                   name : "b"

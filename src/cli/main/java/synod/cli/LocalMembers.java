@@ -92,8 +92,8 @@ public final class LocalMembers {
    */
   public void admit(String name, String host, Ports ports) {
     List<String> words = new ArrayList<>(List.of("add", name, "--host", host));
-    words.addAll(List.of("--akka-port", Integer.toString(ports.akka())));
-    words.addAll(List.of("--http-port", Integer.toString(ports.http())));
+    words.addAll(List.of("--peer-port", Integer.toString(ports.akka())));
+    words.addAll(List.of("--client-port", Integer.toString(ports.http())));
     if (ports.etcd() != 0) {
       words.addAll(List.of("--etcd-port", Integer.toString(ports.etcd())));
     }

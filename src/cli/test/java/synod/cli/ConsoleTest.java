@@ -86,15 +86,15 @@ class ConsoleTest {
     return out.toString(UTF_8).replace(System.lineSeparator(), "\n");
   }
 
-  private Path clusterFile(int... httpPorts) throws IOException {
+  private Path clusterFile(int... clientPorts) throws IOException {
     StringBuilder nodes = new StringBuilder();
-    for (int i = 0; i < httpPorts.length; i++) {
+    for (int i = 0; i < clientPorts.length; i++) {
       nodes.append(
-          "{ name = n%d, host = 127.0.0.1, akka-port = %d, http-port = %d, roles = [%s] }\n"
+          "{ name = n%d, host = 127.0.0.1, peer-port = %d, client-port = %d, roles = [%s] }\n"
               .formatted(
                   i + 1,
                   i + 1,
-                  httpPorts[i],
+                  clientPorts[i],
                   (i == 0 ? "acceptor, " : "") + "proposer, learner, gateway"));
     }
     return Files.writeString(

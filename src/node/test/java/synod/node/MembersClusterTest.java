@@ -237,8 +237,8 @@ class MembersClusterTest {
     return new NodeConfig.Node(
         node.name(),
         node.host(),
-        node.akkaPort(),
-        node.httpPort(),
+        node.peerPort(),
+        node.clientPort(),
         node.etcdPort(),
         Set.of(Role.LEARNER, Role.GATEWAY));
   }

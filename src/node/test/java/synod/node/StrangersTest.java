@@ -68,7 +68,7 @@ class StrangersTest {
 
     private static void meetStrangers(String[] arguments) throws Exception {
       cluster = new TestCluster(Path.of(arguments[0]), 2, 1, "");
-      port = cluster.config("n1").self().akkaPort();
+      port = cluster.config("n1").self().peerPort();
       cluster.start("n1");
       TestCluster.await(() -> cluster.status("n1").ready(), "n1 serves");
 

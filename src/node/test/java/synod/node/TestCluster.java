@@ -75,7 +75,7 @@ public final class TestCluster implements AutoCloseable {
     List<Integer> ports = FreePorts.find(2 * size);
     for (int i = 1; i <= size; i++) {
       nodes.add(
-          "{ name = n%d, host = 127.0.0.1, akka-port = %d, http-port = %d, roles = [%s] }"
+          "{ name = n%d, host = 127.0.0.1, peer-port = %d, client-port = %d, roles = [%s] }"
               .formatted(
                   i,
                   ports.get(2 * i - 2),
@@ -185,8 +185,8 @@ public final class TestCluster implements AutoCloseable {
                     Map.of(
                         "name", node.name(),
                         "host", node.host(),
-                        "akka-port", node.akkaPort(),
-                        "http-port", node.httpPort(),
+                        "peer-port", node.peerPort(),
+                        "client-port", node.clientPort(),
                         "roles", node.roles().stream().map(Role::label).toList())));
     Map<String, Object> cluster =
         Map.of(

@@ -179,7 +179,7 @@ class DiskStorageTest {
         synod.data-directory = "%s"
         synod.cluster {
           nodes = [
-            { name = n1, host = 127.0.0.1, akka-port = 1, http-port = 2,
+            { name = n1, host = 127.0.0.1, peer-port = 1, client-port = 2,
               roles = [acceptor, proposer, learner, gateway] }
           ]
           acceptors = [ n1 ]

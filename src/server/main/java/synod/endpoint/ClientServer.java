@@ -114,7 +114,7 @@ public final class ClientServer {
 
   /** The second port is a convenience: if it was not set explicitly, the node can do without it. */
   private CompletionStage<?> listenAtPorts(NodeConfig.Node self) {
-    CompletionStage<Void> first = listen(self, self.httpPort(), "http-port");
+    CompletionStage<Void> first = listen(self, self.clientPort(), "client-port");
     if (self.hasOnePort() || !self.roles().contains(Role.GATEWAY)) {
       return first;
     }
@@ -197,7 +197,7 @@ public final class ClientServer {
       Exchange.Kind kind = isEtcd ? EtcdApi.kind(exchange) : HttpApi.kind(exchange);
       boolean isStranger =
           kind == Exchange.Kind.CLIENT && (!isKnown || served.contains(Service.MONITORING));
-      exchange.identify(caller, isKnown, isStranger ? Exchange.Kind.STRANGER : kind);
+      exchange.identify(caller, isKnown, isStranger ? Exchange.Kind.UNAUTHENTICATED : kind);
     }
 
     @Override

@@ -119,7 +119,7 @@ public final class Caller {
       return Decision.INVALID_TOKEN;
     }
     if (!isUser) {
-      boolean isOpen = level == Requirement.Level.STRANGER && !needsToken();
+      boolean isOpen = level == Requirement.Level.UNAUTHENTICATED && !needsToken();
       return isOpen ? Decision.ALLOWED : Decision.NO_USER;
     }
     return level != Requirement.Level.ROOT || access.isUnrestricted(user)

@@ -69,7 +69,7 @@ public final class Origins {
     names.add(config.listening().host().toLowerCase(Locale.ROOT));
     for (NodeConfig.Node node : present.nodes()) {
       names.add(node.host().toLowerCase(Locale.ROOT));
-      for (int port : List.of(node.httpPort(), node.etcdPort().number())) {
+      for (int port : List.of(node.clientPort(), node.etcdPort().number())) {
         all.add(origin(scheme, node.host(), port));
         if (node.host().equals(LOOPBACK)) {
           // Users may type localhost instead of the loopback address.

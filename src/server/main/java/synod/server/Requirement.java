@@ -14,7 +14,7 @@ public enum Requirement {
   /** As in etcd, enabling user authentication does not protect metrics, but a tokens file does. */
   METRICS(Level.ANYONE, Permission.READ),
   /** For etcd's watch stream, on which each watch is authorized separately. */
-  WATCH(Level.STRANGER, Permission.READ),
+  WATCH(Level.UNAUTHENTICATED, Permission.READ),
   READ_KEYS(Level.USER, Permission.READ),
   WRITE_KEYS(Level.USER, Permission.WRITE),
   /** For reading members, alarms, and the caller's own user and roles. */
@@ -35,7 +35,7 @@ public enum Requirement {
   public enum Level {
     /** Any caller, even while the node does not know whether authentication is enabled. */
     ANYONE,
-    STRANGER,
+    UNAUTHENTICATED,
     USER,
     ROOT
   }

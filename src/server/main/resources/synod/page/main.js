@@ -50,7 +50,7 @@ function drawConnection() {
   setAttribute(byId('connection'), 'data-state', state === 'connecting' && seconds > 1 ? 'lost' : state);
 }
 
-const urlOf = ({ host, httpPort }) => `${location.protocol}//${host.includes(':') ? `[${host}]` : host}:${httpPort}`;
+const urlOf = ({ host, clientPort }) => `${location.protocol}//${host.includes(':') ? `[${host}]` : host}:${clientPort}`;
 
 /** Requests the configuration, which events don't contain. Called whenever the page connects to a node, and when the members change. */
 async function configure() {

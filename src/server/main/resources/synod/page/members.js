@@ -28,12 +28,12 @@ export class Members {
 
   build() {
     this.config = this.model.config;
-    this.rows = this.config.nodes.map(({ name, host, httpPort, roles }) => {
+    this.rows = this.config.nodes.map(({ name, host, clientPort, roles }) => {
       const state = el('span');
       const buttons = ROLES.filter((role) => roles.includes(role))
         .map((role) => el('button', { type: 'button', class: 'role', click: () => this.onRole(name, role) }, role));
       const figures = FIGURES.map(() => el('td'));
-      const row = el('tr', {}, el('th', { scope: 'row' }, name), el('td', {}, state), el('td', {}, ...buttons), ...figures, el('td', {}, `${host}:${httpPort}`));
+      const row = el('tr', {}, el('th', { scope: 'row' }, name), el('td', {}, state), el('td', {}, ...buttons), ...figures, el('td', {}, `${host}:${clientPort}`));
       return { name, row, state, buttons, figures };
     });
     byId('members').tBodies[0].replaceChildren(...this.rows.map(({ row }) => row));

@@ -414,7 +414,7 @@ const HANDLERS = {
 };
 
 const TIMELINE = new Set(['prepare', 'elected', 'stepped-down', 'leader-missed', 'role-stopped', 'role-failed',
-  'role-failed-for-good', 'role-up', 'space', 'quota', 'lost', 'formed', 'repaired']);
+  'role-failed-permanently', 'role-up', 'space', 'quota', 'lost', 'formed', 'repaired']);
 
 /** The events that can change a node's contact. */
 const CONTACT = new Set(['status', 'progress', 'silent', 'heard']);

@@ -15,7 +15,7 @@ const KEPT_ENTRIES = 50000;
 
 /** The events at which stepping stops. */
 const STEPS = new Set(['leader-missed', 'prepare', 'promised', 'rejected', 'elected', 'stepped-down', 'accepted', 'chosen', 'applied',
-  'role-stopped', 'role-failed', 'role-failed-for-good', 'role-up']);
+  'role-stopped', 'role-failed', 'role-failed-permanently', 'role-up']);
 
 const isStep = ({ event }) => STEPS.has(event?.kind);
 const apply = (model, { status, event }) => (status ? model.configure(status) : model.take(event));

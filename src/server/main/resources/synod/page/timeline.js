@@ -27,7 +27,7 @@ export function words(event) {
     case 'leader-missed': return `${event.node} hears from no leader`;
     case 'role-stopped': return `${event.role} of ${event.node} stopped for ${duration(event.downtimeMillis)}`;
     case 'role-failed': return `${event.role} of ${event.node} failed: ${event.reason}`;
-    case 'role-failed-for-good': return `${event.role} of ${event.node} failed permanently: ${event.reason}`;
+    case 'role-failed-permanently': return `${event.role} of ${event.node} failed permanently: ${event.reason}`;
     case 'role-up': return `${event.role} of ${event.node} is up`;
     case 'silent': return `${event.node} has stopped reporting`;
     case 'down': return `${event.node} is down: no reporting node has a connection to it`;

@@ -40,7 +40,7 @@ class ClientCertificateTest {
         synod.data-directory = "%s"
         synod.limits.low-space-bytes = 0
         synod.cluster {
-          nodes = [ { name = n1, host = 127.0.0.1, akka-port = %d, http-port = %d, etcd-port = %d,
+          nodes = [ { name = n1, host = 127.0.0.1, peer-port = %d, client-port = %d, etcd-port = %d,
             roles = [acceptor, proposer, learner, gateway] } ]
           acceptors = [ n1 ]
           seed-nodes = [ n1 ]

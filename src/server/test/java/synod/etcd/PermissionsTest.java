@@ -110,7 +110,7 @@ class PermissionsTest {
         synod.limits.low-space-bytes = 0
         synod.security.operator-tokens-file = "%s"
         synod.cluster { acceptors = [n1], seed-nodes = [n1], nodes = [{ name = n1, host = 127.0.0.1,
-          akka-port = %d, http-port = %d, etcd-port = %<d, roles = [acceptor, proposer, learner, gateway] }] }
+          peer-port = %d, client-port = %d, etcd-port = %<d, roles = [acceptor, proposer, learner, gateway] }] }
         """
             .formatted(directory.resolve("data"), tokens, ports.akka(), port);
     ClientEndpoint endpoint = new ClientEndpoint();

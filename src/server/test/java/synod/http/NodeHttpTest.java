@@ -96,7 +96,7 @@ class NodeHttpTest {
     assertThat(status.path("overQuota")).isEmpty();
     assertThat(status.at("/config/nodes/1"))
         .hasToString(
-            "{\"name\":\"n2\",\"host\":\"127.0.0.1\",\"akkaPort\":25522,\"httpPort\":8082,"
+            "{\"name\":\"n2\",\"host\":\"127.0.0.1\",\"peerPort\":25522,\"clientPort\":8082,"
                 + "\"roles\":[\"learner\"]}");
     assertThat(status.at("/config/acceptors")).hasToString("[\"n1\"]");
     assertThat(status.at("/config/quorums")).hasToString("{\"phase1\":1,\"phase2\":1}");
@@ -335,7 +335,7 @@ class NodeHttpTest {
         .hasMessageContaining(
             "node n1 can't listen for clients on 127.0.0.1:"
                 + server.port
-                + " (its host and http-port");
+                + " (its host and client-port");
     assertThat(server.get("/health/live").status()).isEqualTo(200);
   }
 

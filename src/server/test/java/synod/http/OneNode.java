@@ -64,7 +64,7 @@ public final class OneNode {
                 synod.limits.heap = %d
                 synod.chaos.http = on
                 synod.cluster {
-                  nodes = [ { name = n1, host = 127.0.0.1, akka-port = %d, http-port = %d,
+                  nodes = [ { name = n1, host = 127.0.0.1, peer-port = %d, client-port = %d,
                     etcd-port = %<d, roles = [acceptor, proposer, learner, gateway] } ]
                   acceptors = [ n1 ]
                   seed-nodes = [ n1 ]

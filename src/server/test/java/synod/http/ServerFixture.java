@@ -124,18 +124,18 @@ public final class ServerFixture implements AutoCloseable {
     port = binding.port();
   }
 
-  public static NodeConfig config(int httpPort) {
-    return config(httpPort, new NodeConfig.Security(Optional.empty(), Optional.empty(), true));
+  public static NodeConfig config(int clientPort) {
+    return config(clientPort, new NodeConfig.Security(Optional.empty(), Optional.empty(), true));
   }
 
-  static NodeConfig config(int httpPort, NodeConfig.Security security) {
+  static NodeConfig config(int clientPort, NodeConfig.Security security) {
     NodeConfig.Node self =
         new NodeConfig.Node(
             "n1",
             "127.0.0.1",
             25521,
-            httpPort,
-            new NodeConfig.EtcdPort(httpPort, true),
+            clientPort,
+            new NodeConfig.EtcdPort(clientPort, true),
             Set.of(Role.values()));
     NodeConfig.Node other =
         new NodeConfig.Node("n2", "127.0.0.1", 25522, 8082, ETCD_PORT, EnumSet.of(Role.LEARNER));

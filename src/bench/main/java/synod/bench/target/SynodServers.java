@@ -66,7 +66,7 @@ public abstract class SynodServers implements Servers {
 
   private Member member(NodeConfig.Node node) {
     InetSocketAddress grpc = new InetSocketAddress(node.host(), node.etcdPort().number());
-    InetSocketAddress http = new InetSocketAddress(node.host(), node.httpPort());
+    InetSocketAddress http = new InetSocketAddress(node.host(), node.clientPort());
     return new Member(node.name(), http, grpc, pid(node.name()));
   }
 

@@ -44,7 +44,7 @@ class SynodServersTest {
             directory.resolve("cluster.conf"),
             "synod.cluster { name = c, acceptors = [n1], seed-nodes = [n1],"
                 + " quorum { phase1 = majority, phase2 = majority }, nodes = [{ name = n1,"
-                + " host = 127.0.0.1, akka-port = 25521, http-port = "
+                + " host = 127.0.0.1, peer-port = 25521, client-port = "
                 + node.getAddress().getPort()
                 + ", roles = [acceptor, proposer, learner, gateway] }] }");
     try (SynodServers servers = SynodServers.running(file)) {

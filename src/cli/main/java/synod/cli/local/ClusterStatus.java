@@ -49,8 +49,8 @@ public final class ClusterStatus {
           .put("state", node.state().label())
           .put("pid", pid.isPresent() ? (Long) pid.getAsLong() : null)
           .put("url", node.url())
-          .put("akkaPort", node.config().akkaPort())
-          .put("httpPort", node.config().httpPort())
+          .put("peerPort", node.config().peerPort())
+          .put("clientPort", node.config().clientPort())
           .put("log", node.log().toString())
           .put("data", node.dataDirectory().toString())
           .set("status", reported(node).orElse(null));

@@ -381,7 +381,7 @@ public final class LocalCluster {
 
   private static String node(String name, String host, Ports ports) {
     String etcd = ports.etcd() == 0 ? "" : ", etcd-port = " + ports.etcd();
-    return "    { name = %s, host = \"%s\", akka-port = %d, http-port = %d%s, roles = [acceptor, proposer, learner, gateway] }%n"
+    return "    { name = %s, host = \"%s\", peer-port = %d, client-port = %d%s, roles = [acceptor, proposer, learner, gateway] }%n"
         .formatted(name, host, ports.akka(), ports.http(), etcd);
   }
 }

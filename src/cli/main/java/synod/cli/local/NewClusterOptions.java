@@ -19,18 +19,18 @@ public final class NewClusterOptions {
   private boolean freePorts;
 
   @Option(
-      names = "--akka-port",
+      names = "--peer-port",
       paramLabel = "PORT",
       defaultValue = "25521",
       description = "Akka port of the first node (${DEFAULT-VALUE}).")
-  private int akkaPort;
+  private int peerPort;
 
   @Option(
-      names = "--http-port",
+      names = "--client-port",
       paramLabel = "PORT",
       defaultValue = "8081",
       description = "HTTP port of the first node (${DEFAULT-VALUE}).")
-  private int httpPort;
+  private int clientPort;
 
   /** Requested number of nodes; null if not given. */
   public @Nullable Integer nodes() {
@@ -40,6 +40,6 @@ public final class NewClusterOptions {
   /** The ports of each node. */
   public List<Ports> ports() {
     int count = nodes == null ? DEFAULT_NODES : nodes;
-    return freePorts ? Ports.free(count) : Ports.from(akkaPort, httpPort, count);
+    return freePorts ? Ports.free(count) : Ports.from(peerPort, clientPort, count);
   }
 }

@@ -11,16 +11,16 @@ final class AddressOptions {
   private @Nullable String host;
 
   @Option(
-      names = "--akka-port",
+      names = "--peer-port",
       paramLabel = "PORT",
       description = "Port for other nodes (same as the first member's).")
-  private @Nullable Integer akkaPort;
+  private @Nullable Integer peerPort;
 
   @Option(
-      names = "--http-port",
+      names = "--client-port",
       paramLabel = "PORT",
       description = "Port for clients (same as the first member's).")
-  private @Nullable Integer httpPort;
+  private @Nullable Integer clientPort;
 
   @Option(
       names = "--etcd-port",
@@ -39,8 +39,8 @@ final class AddressOptions {
     ObjectNode given =
         JsonOutput.object()
             .put("host", host)
-            .put("akkaPort", akkaPort)
-            .put("httpPort", httpPort)
+            .put("peerPort", peerPort)
+            .put("clientPort", clientPort)
             .put("etcdPort", etcdPort);
     member.json().setAll(given.removeNulls());
     return !given.isEmpty();

@@ -22,8 +22,8 @@ final class ListMembers extends StoreCommand {
           List.of(
               member.name(),
               member.json().path("host").asText(),
-              member.json().path("akkaPort").asText(),
-              member.json().path("httpPort").asText(),
+              member.json().path("peerPort").asText(),
+              member.json().path("clientPort").asText(),
               member.hasVote() ? "yes" : "no",
               member.state()));
     }

@@ -27,7 +27,7 @@ public record MemberEntry(ObjectNode json) {
   }
 
   boolean hasClientPorts() {
-    return json.path("httpPort").asInt() != 0;
+    return json.path("clientPort").asInt() != 0;
   }
 
   /** Describes the state that the member reports. */
@@ -63,12 +63,12 @@ public record MemberEntry(ObjectNode json) {
    * Returns the member's line for a cluster.conf file. The line assigns all roles to the member.
    */
   String confLine() {
-    return "    { name = %s, host = \"%s\", akka-port = %d, http-port = %d%s, roles = [acceptor, proposer, learner, gateway] }%n"
+    return "    { name = %s, host = \"%s\", peer-port = %d, client-port = %d%s, roles = [acceptor, proposer, learner, gateway] }%n"
         .formatted(
             name(),
             json.path("host").asText(),
-            json.path("akkaPort").asInt(),
-            json.path("httpPort").asInt(),
+            json.path("peerPort").asInt(),
+            json.path("clientPort").asInt(),
             hasClientPorts() ? ", etcd-port = " + json.path("etcdPort").asInt() : "");
   }
 }

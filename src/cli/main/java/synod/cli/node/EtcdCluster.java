@@ -163,11 +163,11 @@ final class EtcdCluster {
 
   private Config moved(Config self) {
     Map<String, Object> now =
-        new HashMap<>(Map.of("http-port", clientPort, "etcd-port", clientPort));
+        new HashMap<>(Map.of("client-port", clientPort, "etcd-port", clientPort));
     advertised.ifPresent(
         url -> {
           now.put("host", Hosts.bare(url.getHost()));
-          now.put("akka-port", url.getPort());
+          now.put("peer-port", url.getPort());
         });
     return ConfigFactory.parseMap(now).withFallback(self);
   }
@@ -202,11 +202,11 @@ final class EtcdCluster {
    */
   private String node(Member member) {
     boolean isSelf = member.name().equals(node);
-    return "{ name = %s, host = %s, akka-port = %s, http-port = %s, roles = [%slearner, gateway] }"
+    return "{ name = %s, host = %s, peer-port = %s, client-port = %s, roles = [%slearner, gateway] }"
         .formatted(
             quoteString(member.name()),
             quoteString(member.host()),
-            member.akkaPort(),
+            member.peerPort(),
             isSelf ? clientPort + ", etcd-port = " + clientPort : 0,
             isSelf || member.hasVote() ? "acceptor, proposer, " : "");
   }
@@ -218,7 +218,7 @@ final class EtcdCluster {
    */
   private Introduction find(Config formed) {
     NodeConfig config = ConfigReader.read(formed, name);
-    String own = Hosts.withPort(config.self().host(), config.self().akkaPort());
+    String own = Hosts.withPort(config.self().host(), config.self().peerPort());
     List<NodeConfig.Node> peers = peers(config);
     List<String> others = peers.stream().map(EtcdCluster::address).toList();
     Predicate<Introduction> listsSelf = answer -> memberAt(own, answer).isPresent();
@@ -273,12 +273,12 @@ final class EtcdCluster {
   }
 
   private static String address(NodeConfig.Node node) {
-    return Hosts.withPort(node.host(), node.akkaPort());
+    return Hosts.withPort(node.host(), node.peerPort());
   }
 
   private static Optional<Member> memberAt(String address, Introduction cluster) {
     return cluster.members().stream()
-        .filter(member -> Hosts.withPort(member.host(), member.akkaPort()).equals(address))
+        .filter(member -> Hosts.withPort(member.host(), member.peerPort()).equals(address))
         .findFirst();
   }
 

@@ -249,7 +249,7 @@ final class EtcdSettings {
     settings.put("synod.etcd-flags", "on");
     settings.put("synod.data-directory", quoteString(data.toString()));
     settings.put("synod.listen.host", quoteString(Hosts.bare(peerUrl.getHost())));
-    settings.put("synod.listen.akka-port", Integer.toString(peerUrl.getPort()));
+    settings.put("synod.listen.peer-port", Integer.toString(peerUrl.getPort()));
     // Match etcd, which also accepts any client when it is started without certificates.
     settings.put("synod.security.allow-insecure", "on");
     // etcd accepts world-readable key files, and Kubernetes mounts Secrets with mode 644 by

@@ -332,6 +332,10 @@ public final class ClusterAccess implements AutoCloseable {
 
   private Address address(NodeConfig.Node node) {
     return new Address(
-        node.name(), node.host(), node.httpPort(), ca != null, node.roles().contains(Role.GATEWAY));
+        node.name(),
+        node.host(),
+        node.clientPort(),
+        ca != null,
+        node.roles().contains(Role.GATEWAY));
   }
 }

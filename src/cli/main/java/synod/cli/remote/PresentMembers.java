@@ -47,7 +47,7 @@ public final class PresentMembers {
           new Address(
               member.path("name").asText(),
               member.path("host").asText(),
-              member.path("httpPort").asInt(),
+              member.path("clientPort").asInt(),
               tls,
               true);
       present.add(

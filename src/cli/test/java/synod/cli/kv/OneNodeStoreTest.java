@@ -73,7 +73,7 @@ class OneNodeStoreTest {
             synod.data-directory = "%s"
             synod.limits.low-space-bytes = 0
             synod.cluster {
-              nodes = [ { name = n1, host = 127.0.0.1, akka-port = %d, http-port = %d,
+              nodes = [ { name = n1, host = 127.0.0.1, peer-port = %d, client-port = %d,
                 roles = [acceptor, proposer, learner, gateway] } ]
               acceptors = [ n1 ]
               seed-nodes = [ n1 ]
@@ -132,7 +132,7 @@ class OneNodeStoreTest {
             """
             synod.cluster {
               name = synod
-              nodes = [ { name = n1, host = 127.0.0.1, akka-port = %d, http-port = %d,
+              nodes = [ { name = n1, host = 127.0.0.1, peer-port = %d, client-port = %d,
                 roles = [acceptor, proposer, learner, gateway] } ]
               acceptors = [ n1 ]
               seed-nodes = [ n1 ]

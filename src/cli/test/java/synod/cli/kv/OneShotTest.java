@@ -391,7 +391,8 @@ class OneShotTest {
   }
 
   private Path clusterFile(FakeNode first, FakeNode second) throws IOException {
-    String node = "{ name = %s, host = 127.0.0.1, akka-port = %d, http-port = %d, roles = [%s] }\n";
+    String node =
+        "{ name = %s, host = 127.0.0.1, peer-port = %d, client-port = %d, roles = [%s] }\n";
     String roles = "acceptor, proposer, learner, gateway";
     return Files.writeString(
         directory.resolve("cluster.conf"),
@@ -512,7 +513,7 @@ class OneShotTest {
       throws IOException {
     String status = "{\"ready\":true,\"config\":{\"epoch\":0,\"nodes\":[{\"name\":\"n1\"}]}}";
     String entry =
-        "{ name = n%d, host = 127.0.0.1, akka-port = %1$d, http-port = %s, roles = [acceptor, proposer, learner, gateway] }";
+        "{ name = n%d, host = 127.0.0.1, peer-port = %1$d, client-port = %s, roles = [acceptor, proposer, learner, gateway] }";
     String member = entry.formatted(1, node(Reply.json(200, status)).address().split(":")[1]);
     String absent = entry.formatted(2, closedAddress().split(":")[1]);
     Path file = temporary.resolve("cluster.conf");
@@ -578,14 +579,14 @@ class OneShotTest {
     FakeNode successor = node(Reply.json(200, "{\"ready\":true}"));
     String members =
         """
-        {"config":{"epoch":2,"nodes":[{"name":"n4","host":"127.0.0.1","httpPort":%s}]}}
+        {"config":{"epoch":2,"nodes":[{"name":"n4","host":"127.0.0.1","clientPort":%s}]}}
         """;
     FakeNode former = node(Reply.json(200, members.formatted(successor.address().split(":")[1])));
     String old =
         """
         synod.cluster {
           name = synod, acceptors = [n1], seed-nodes = [n1], quorum { phase1 = 1, phase2 = 1 }
-          nodes = [{ name = n1, host = 127.0.0.1, akka-port = 1, http-port = %s,
+          nodes = [{ name = n1, host = 127.0.0.1, peer-port = 1, client-port = %s,
             roles = [acceptor, proposer, learner, gateway] }]
         }
         """;

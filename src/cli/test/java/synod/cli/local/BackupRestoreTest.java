@@ -178,7 +178,7 @@ class BackupRestoreTest {
   }
 
   private static String address(LocalNode node) {
-    return "127.0.0.1:" + node.config().httpPort();
+    return "127.0.0.1:" + node.config().clientPort();
   }
 
   private static String identity(LocalCluster cluster, String node) throws Exception {

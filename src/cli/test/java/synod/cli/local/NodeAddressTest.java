@@ -55,7 +55,7 @@ class NodeAddressTest {
       assertThat(cluster.node("n1").status()).isPresent();
       for (String written : List.of("::1", "[::1]")) {
         ClientSettings settings =
-            ClientSettings.builder().node("n1", written, self.httpPort()).build();
+            ClientSettings.builder().node("n1", written, self.clientPort()).build();
         try (SynodClient client = SynodClient.connect(settings)) {
           client.put("key", written).toCompletableFuture().get(20, TimeUnit.SECONDS);
         }
@@ -85,7 +85,7 @@ class NodeAddressTest {
     Synod node = start(cluster, "n1");
     try {
       assertThat(node.awaitReady()).isTrue();
-      int port = node.services().config().self().httpPort();
+      int port = node.services().config().self().clientPort();
       assertThat(statusOf("http://127.0.0.2:" + port + "/health/ready")).isEqualTo(200);
     } finally {
       node.stop();
@@ -115,7 +115,7 @@ class NodeAddressTest {
           () -> log(cluster, "n2").contains("waiting for its host name b.lab to resolve"), cluster);
       Files.writeString(hosts, "127.0.0.1 a.lab\n127.0.0.1 b.lab\n");
       for (LocalNode node : cluster.nodes()) {
-        String ready = "http://127.0.0.1:" + node.config().httpPort() + "/health/ready";
+        String ready = "http://127.0.0.1:" + node.config().clientPort() + "/health/ready";
         await(() -> statusOf(ready) == 200, cluster);
       }
     } finally {

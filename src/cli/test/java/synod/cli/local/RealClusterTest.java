@@ -141,8 +141,8 @@ class RealClusterTest {
       eventually(() -> put(node, "k", "v"));
       Random random = new Random(1);
       for (int i = 0; i < 20; i++) {
-        sendGarbage("", random, node.config().akkaPort());
-        sendGarbage("", random, node.config().httpPort());
+        sendGarbage("", random, node.config().peerPort());
+        sendGarbage("", random, node.config().clientPort());
         sendGarbage("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n", random, node.config().etcdPort().number());
       }
       assertThat(get(node, "k")).isEqualTo("v");

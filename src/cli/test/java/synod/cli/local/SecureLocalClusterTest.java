@@ -69,7 +69,7 @@ class SecureLocalClusterTest {
   @Test
   void commandsUseTheConfiguredCaAndToken() throws IOException {
     assertThat(run("start")).as(err.toString()).isZero();
-    String url = "https://127.0.0.1:" + cluster.node("n1").config().httpPort();
+    String url = "https://127.0.0.1:" + cluster.node("n1").config().clientPort();
     assertThat(out.toString().strip()).isEqualTo("n1  " + url);
 
     assertThat(run("rolling-restart")).as(err.toString()).isZero();

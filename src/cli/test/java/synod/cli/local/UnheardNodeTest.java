@@ -84,9 +84,9 @@ class UnheardNodeTest {
         synod.cluster {
           name = synod
           nodes = [
-            { name = n1, host = %s, akka-port = %d, http-port = %d,
+            { name = n1, host = %s, peer-port = %d, client-port = %d,
               roles = [acceptor, proposer, learner, gateway] }
-            { name = n2, host = 127.0.0.1, akka-port = %d, http-port = %d, roles = [learner, gateway] }
+            { name = n2, host = 127.0.0.1, peer-port = %d, client-port = %d, roles = [learner, gateway] }
           ]
           acceptors = [n1], seed-nodes = [n1]
           quorum { phase1 = majority, phase2 = majority }

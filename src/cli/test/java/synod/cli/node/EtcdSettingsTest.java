@@ -50,7 +50,7 @@ class EtcdSettingsTest {
     NodeConfig node = node(flags(Map.of()));
     assertThat(node.self().name()).isEqualTo("default");
     assertThat(node.nodes()).hasSize(1);
-    assertThat(node.listening().akkaPort()).isEqualTo(2380);
+    assertThat(node.listening().peerPort()).isEqualTo(2380);
     assertThat(node.dataDirectory()).isEqualTo(Path.of("default.etcd/default").toAbsolutePath());
     assertThat(new EtcdSettings(flags(Map.of())).options().listeners())
         .containsExactly(new Listener(URI.create("http://localhost:2379"), Listener.ALL));

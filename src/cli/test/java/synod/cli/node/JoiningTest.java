@@ -18,8 +18,8 @@ class JoiningTest {
   private static final String MEMBERS =
       """
       {"cluster":"lab","epoch":%s,"members":[
-        {"name":"a","host":"127.0.0.1","akkaPort":1,"httpPort":2,"etcdPort":3,"roles":["acceptor"]},
-        {"name":"b","host":"127.0.0.2","akkaPort":4,"httpPort":5,"etcdPort":6,"roles":["learner"]}]}
+        {"name":"a","host":"127.0.0.1","peerPort":1,"clientPort":2,"etcdPort":3,"roles":["acceptor"]},
+        {"name":"b","host":"127.0.0.2","peerPort":4,"clientPort":5,"etcdPort":6,"roles":["learner"]}]}
       """;
 
   @TempDir private Path data;

@@ -123,7 +123,7 @@ class SecureClusterTest {
     List<Ports> ports = Ports.free(NODES);
     for (int i = 1; i <= NODES; i++) {
       text.append(
-          "{ name = n%d, host = 127.0.0.1, akka-port = %d, http-port = %d, roles = [%s] }\n"
+          "{ name = n%d, host = 127.0.0.1, peer-port = %d, client-port = %d, roles = [%s] }\n"
               .formatted(
                   i,
                   ports.get(i - 1).akka(),
@@ -201,7 +201,7 @@ class SecureClusterTest {
     SSLContext context = SSLContext.getInstance("TLS");
     context.init(keys, new TrustManager[] {new Trusting()}, null);
     try (SSLSocket socket =
-        (SSLSocket) context.getSocketFactory().createSocket("127.0.0.1", nodes.get(0).akkaPort())) {
+        (SSLSocket) context.getSocketFactory().createSocket("127.0.0.1", nodes.get(0).peerPort())) {
       socket.setSoTimeout((int) timeout.toMillis());
       socket.startHandshake();
       assertThat(socket.getInputStream().read()).isEqualTo(-1);
@@ -262,7 +262,7 @@ class SecureClusterTest {
   private static ClientSettings.Builder client() {
     NodeConfig.Node node = nodes.get(0);
     return ClientSettings.builder()
-        .node(node.name(), node.host(), node.httpPort())
+        .node(node.name(), node.host(), node.clientPort())
         .requestTimeout(Duration.ofSeconds(2));
   }
 
@@ -312,7 +312,7 @@ class SecureClusterTest {
   }
 
   private String address(String host) {
-    return host + ":" + nodes.get(0).httpPort();
+    return host + ":" + nodes.get(0).clientPort();
   }
 
   @Test

@@ -155,7 +155,7 @@ public final class ClientSettings {
 
   /**
    * Returns whether the client discovers the cluster's other nodes and follows membership changes.
-   * It must be able to reach each node at its {@code host} and {@code http-port} from {@code
+   * It must be able to reach each node at its {@code host} and {@code client-port} from {@code
    * cluster.conf}.
    */
   public boolean findsNodes() {

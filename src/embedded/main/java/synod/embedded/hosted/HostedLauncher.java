@@ -96,8 +96,8 @@ public final class HostedLauncher implements ReplicaLauncher {
     return Map.of(
         "name", member.name(),
         "host", member.host(),
-        "akka-port", member.peerPort(),
-        "http-port", member.clientPort(),
+        "peer-port", member.peerPort(),
+        "client-port", member.clientPort(),
         "etcd-port", member.clientPort(),
         "roles", List.of("acceptor", "proposer", "learner", "gateway"));
   }

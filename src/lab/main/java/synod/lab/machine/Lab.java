@@ -287,7 +287,7 @@ public final class Lab implements AutoCloseable {
   public ClientSettings clientSettings() {
     ClientSettings.Builder settings = ClientSettings.builder();
     for (LocalNode node : nodes()) {
-      settings.address(Hosts.withPort(node.config().host(), node.config().httpPort()));
+      settings.address(Hosts.withPort(node.config().host(), node.config().clientPort()));
     }
     machines.ca().ifPresent(ca -> settings.tls(ca.trust()));
     return settings.build();
@@ -306,7 +306,9 @@ public final class Lab implements AutoCloseable {
       throws IOException {
     Socket client =
         machines.connect(
-            socket, new InetSocketAddress(node.config().host(), node.config().httpPort()), millis);
+            socket,
+            new InetSocketAddress(node.config().host(), node.config().clientPort()),
+            millis);
     String request = "GET " + target + " HTTP/1.1\r\nHost: " + node.name() + "\r\n\r\n";
     client.getOutputStream().write(request.getBytes(StandardCharsets.US_ASCII));
     return client;

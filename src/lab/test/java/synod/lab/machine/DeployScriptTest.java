@@ -319,7 +319,7 @@ class DeployScriptTest {
     String at = network.address(SPARE);
     Certificates.make(directory.resolve("certs"), "n4=" + at, "n5=" + at);
     String n4 = "n4 %s dir=%s\n".formatted(at, path("m-n4"));
-    String n5 = "n5 %s dir=%s akka-port=25521 http-port=8081\n".formatted(at, path("m-n5"));
+    String n5 = "n5 %s dir=%s peer-port=25521 client-port=8081\n".formatted(at, path("m-n5"));
     skipArchive("n4");
     skipArchive("n5");
 

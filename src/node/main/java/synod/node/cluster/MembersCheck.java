@@ -42,10 +42,10 @@ public final class MembersCheck {
       if (!Hosts.isValid(node.host())) {
         problems.add("\"" + node.host() + "\" is not a valid host");
       }
-      Map<String, Integer> ports = new LinkedHashMap<>(Map.of("Akka", node.akkaPort()));
+      Map<String, Integer> ports = new LinkedHashMap<>(Map.of("Akka", node.peerPort()));
       // A node that was started with etcd's flags knows only its own client ports.
-      if (node.httpPort() != 0) {
-        ports.put("HTTP", node.httpPort());
+      if (node.clientPort() != 0) {
+        ports.put("HTTP", node.clientPort());
         if (!node.hasOnePort()) {
           ports.put("etcd", node.etcdPort().number());
         }
@@ -174,7 +174,7 @@ public final class MembersCheck {
     NodeConfig.Node after = next.node(name).orElseThrow();
     return present
         .known(name)
-        .filter(now -> !now.host().equals(after.host()) || now.akkaPort() != after.akkaPort())
+        .filter(now -> !now.host().equals(after.host()) || now.peerPort() != after.peerPort())
         .isPresent();
   }
 

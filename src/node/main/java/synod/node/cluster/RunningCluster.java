@@ -42,7 +42,7 @@ public final class RunningCluster {
       while (true) {
         List<Introduction> answers = new ArrayList<>();
         nodes.stream()
-            .map(node -> new InetSocketAddress(node.host(), node.akkaPort()))
+            .map(node -> new InetSocketAddress(node.host(), node.peerPort()))
             .filter(address -> !address.isUnresolved())
             .map(address -> Inquiry.send(port, address, config.fingerprint()))
             .toList()
@@ -116,7 +116,7 @@ public final class RunningCluster {
                     && one.members().stream()
                         .anyMatch(
                             it ->
-                                it.host().equals(self.host()) && it.akkaPort() == self.akkaPort()),
+                                it.host().equals(self.host()) && it.peerPort() == self.peerPort()),
             Duration.ZERO);
     if (other.isPresent()) {
       throw new StorageRefusedException(

@@ -28,14 +28,14 @@ public final class Addresses {
     if (config.usesEtcdFlags()) {
       // The client URLs have their own hosts, so the etcd command checks them.
       awaitName(self, "--listen-peer-urls");
-      requireFree(self.name(), self.host(), self.akkaPort(), "from --listen-peer-urls");
+      requireFree(self.name(), self.host(), self.peerPort(), "from --listen-peer-urls");
       return;
     }
     awaitName(self, "synod.listen.host");
     String files = " in cluster.conf or in synod.listen";
-    requireFree(self.name(), self.host(), self.akkaPort(), "its host and akka-port" + files);
+    requireFree(self.name(), self.host(), self.peerPort(), "its host and peer-port" + files);
     if (servesHttp) {
-      requireFree(self.name(), self.host(), self.httpPort(), "its host and http-port" + files);
+      requireFree(self.name(), self.host(), self.clientPort(), "its host and client-port" + files);
     }
   }
 

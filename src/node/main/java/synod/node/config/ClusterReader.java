@@ -80,17 +80,17 @@ public final class ClusterReader {
         new NodeConfig.Node(
             node.text("name", NODE_NAME, "1 to 64 letters, digits, \"-\", \"_\" or \".\""),
             host,
-            node.integer("akka-port", 1, 65535),
-            node.integer("http-port", 0, 65535),
+            node.integer("peer-port", 1, 65535),
+            node.integer("client-port", 0, 65535),
             etcdPort(node, host),
             ConfigReader.roles(node, "roles"));
     node.refuseUnknown("");
     if (node.valid("name") && !names.add(read.name())) {
       node.problem("name", "another node is named " + read.name());
     }
-    claim(node, "akka-port", read.host(), read.akkaPort());
-    if (read.httpPort() != 0) {
-      claim(node, "http-port", read.host(), read.httpPort());
+    claim(node, "peer-port", read.host(), read.peerPort());
+    if (read.clientPort() != 0) {
+      claim(node, "client-port", read.host(), read.clientPort());
     }
     if (read.etcdPort().isNamed() && !read.hasOnePort()) {
       claim(node, "etcd-port", read.host(), read.etcdPort().number());

@@ -44,8 +44,8 @@ public final class ConfigReader {
   private static final String PART = "synod.limits.part-bytes";
   private static final String BIND = "akka.remote.artery.bind";
   private static final String LISTEN_HOST = "synod.listen.host";
-  private static final String LISTEN_AKKA = "synod.listen.akka-port";
-  private static final String LISTEN_HTTP = "synod.listen.http-port";
+  private static final String LISTEN_AKKA = "synod.listen.peer-port";
+  private static final String LISTEN_HTTP = "synod.listen.client-port";
   private static final String LISTEN_ETCD = "synod.listen.etcd-port";
   private static final String LIBRARY = "synod.storage.library-directory";
   private static final String BACKUP_DIRECTORY = "synod.backup.directory";
@@ -122,7 +122,7 @@ public final class ConfigReader {
             .toList();
     Map<String, Object> derived = new HashMap<>();
     derived.put("akka.remote.artery.canonical.hostname", Hosts.bracketed(node.self().host()));
-    derived.put("akka.remote.artery.canonical.port", node.self().akkaPort());
+    derived.put("akka.remote.artery.canonical.port", node.self().peerPort());
     // Other nodes reach Akka through the peer port, which forwards their connections.
     derived.put(BIND + ".hostname", InetAddress.getLoopbackAddress().getHostAddress());
     derived.put(BIND + ".port", 0);
@@ -200,8 +200,8 @@ public final class ConfigReader {
   private NodeConfig.@Nullable Node listening(NodeConfig.@Nullable Node self) {
     boolean elsewhere = !settings.text(LISTEN_HOST, ANYTHING_OR_NOTHING, "text").isEmpty();
     String host = elsewhere ? settings.host(LISTEN_HOST) : "";
-    int akkaPort = settings.integer(LISTEN_AKKA, 0, 65535);
-    int httpPort = settings.integer(LISTEN_HTTP, 0, 65535);
+    int peerPort = settings.integer(LISTEN_AKKA, 0, 65535);
+    int clientPort = settings.integer(LISTEN_HTTP, 0, 65535);
     int etcdPort = settings.integer(LISTEN_ETCD, 0, 65535);
     for (String bind : List.of(BIND + ".hostname", BIND + ".port")) {
       if (!settings.text(bind, ANYTHING_OR_NOTHING, "text").isEmpty()) {
@@ -215,19 +215,20 @@ public final class ConfigReader {
         new NodeConfig.Node(
             self.name(),
             elsewhere ? host : self.host(),
-            akkaPort == 0 ? self.akkaPort() : akkaPort,
-            httpPort == 0 ? self.httpPort() : httpPort,
+            peerPort == 0 ? self.peerPort() : peerPort,
+            clientPort == 0 ? self.clientPort() : clientPort,
             etcdPort == 0 ? self.etcdPort() : new NodeConfig.EtcdPort(etcdPort, true),
             self.roles());
-    if (listening.httpPort() == 0) {
+    if (listening.clientPort() == 0) {
       settings.problem(
           "synod.cluster.nodes",
           self.name()
-              + " needs its own http-port; only those of other nodes may be 0, for unknown");
+              + " needs its own client-port; only those of other nodes may be 0, for unknown");
     }
-    if (listening.akkaPort() == listening.httpPort() && self.akkaPort() != self.httpPort()) {
+    if (listening.peerPort() == listening.clientPort() && self.peerPort() != self.clientPort()) {
       settings.problem(
-          "synod.listen", "port " + listening.httpPort() + " is for both other nodes and clients");
+          "synod.listen",
+          "port " + listening.clientPort() + " is for both other nodes and clients");
     }
     return listening;
   }

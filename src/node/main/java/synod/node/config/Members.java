@@ -120,7 +120,7 @@ public record Members(
     for (Role role : node.roles()) {
       roles |= 1 << role.ordinal();
     }
-    to.string(node.name()).string(node.host()).varint(node.akkaPort()).varint(node.httpPort());
+    to.string(node.name()).string(node.host()).varint(node.peerPort()).varint(node.clientPort());
     to.varint(node.etcdPort().number()).bool(node.etcdPort().isNamed()).varint(roles);
     to.optional(disks.get(node.name()), ByteWriter::string);
   }
@@ -128,8 +128,8 @@ public record Members(
   private static NodeConfig.Node readNode(ByteReader from, SortedMap<String, String> disks) {
     String name = from.string();
     String host = from.string();
-    int akkaPort = from.intVarint();
-    int httpPort = from.intVarint();
+    int peerPort = from.intVarint();
+    int clientPort = from.intVarint();
     NodeConfig.EtcdPort etcdPort = new NodeConfig.EtcdPort(from.intVarint(), from.bool());
     int roles = from.intVarint();
     Set<Role> held = EnumSet.noneOf(Role.class);
@@ -140,7 +140,7 @@ public record Members(
     if (disk != null) {
       disks.put(name, disk);
     }
-    return new NodeConfig.Node(name, host, akkaPort, httpPort, etcdPort, Set.copyOf(held));
+    return new NodeConfig.Node(name, host, peerPort, clientPort, etcdPort, Set.copyOf(held));
   }
 
   /**
@@ -149,11 +149,11 @@ public record Members(
   public List<String> differencesOf(List<NodeConfig.Node> file) {
     List<String> differences = new ArrayList<>();
     for (NodeConfig.Node member : nodes) {
-      String address = Hosts.withPort(member.host(), member.akkaPort());
+      String address = Hosts.withPort(member.host(), member.peerPort());
       Optional<NodeConfig.Node> named = find(file, member.name());
       if (named.isEmpty()) {
         differences.add(member.name() + " at " + address + " is missing");
-      } else if (!Hosts.withPort(named.get().host(), named.get().akkaPort()).equals(address)) {
+      } else if (!Hosts.withPort(named.get().host(), named.get().peerPort()).equals(address)) {
         differences.add(member.name() + " is at " + address);
       }
     }

@@ -65,15 +65,15 @@ public record NodeConfig(
    * @param roles the node's roles; a proposer or a gateway needs a learner on the same node
    */
   public record Node(
-      String name, String host, int akkaPort, int httpPort, EtcdPort etcdPort, Set<Role> roles) {
+      String name, String host, int peerPort, int clientPort, EtcdPort etcdPort, Set<Role> roles) {
     /** Whether etcd's API and the HTTP API share a port. */
     public boolean hasOnePort() {
-      return etcdPort.number() == httpPort;
+      return etcdPort.number() == clientPort;
     }
 
     /** Returns this node with other roles. */
     public Node withRoles(Set<Role> other) {
-      return new Node(name, host, akkaPort, httpPort, etcdPort, Set.copyOf(other));
+      return new Node(name, host, peerPort, clientPort, etcdPort, Set.copyOf(other));
     }
 
     /** Returns this node with an additional role. */
@@ -85,12 +85,12 @@ public record NodeConfig(
 
     /** Returns the address of the node's actor system in the named cluster. */
     public String akkaAddress(String clusterName) {
-      return "akka://" + clusterName + "@" + Hosts.withPort(host, akkaPort);
+      return "akka://" + clusterName + "@" + Hosts.withPort(host, peerPort);
     }
 
     /** The base URL for clients, without a trailing slash. */
     public String url(boolean tls) {
-      return url(tls, httpPort);
+      return url(tls, clientPort);
     }
 
     /** The base URL for etcd clients, without a trailing slash. */
@@ -100,7 +100,7 @@ public record NodeConfig(
 
     /** The peer address, formatted as a URL. */
     public String peerUrl(boolean tls) {
-      return url(tls, akkaPort);
+      return url(tls, peerPort);
     }
 
     private String url(boolean tls, int port) {

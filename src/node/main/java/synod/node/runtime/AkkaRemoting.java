@@ -35,9 +35,9 @@ public final class AkkaRemoting {
   public static void listen(PeerPort port, NodeConfig config, Consumer<Channel> channels) {
     NodeConfig.Node at = config.listening();
     try {
-      port.listen(new InetSocketAddress(at.host(), at.akkaPort()), channels);
+      port.listen(new InetSocketAddress(at.host(), at.peerPort()), channels);
     } catch (IOException e) {
-      String address = Hosts.withPort(at.host(), at.akkaPort());
+      String address = Hosts.withPort(at.host(), at.peerPort());
       throw new StartException(
           at.name() + " can't listen on " + address + ": " + e.getMessage(), e);
     }

@@ -92,7 +92,7 @@ public final class ChannelTransport implements PeerTransport, PeerChannels.Local
     Map<String, PeerChannels.Peer> peers = new HashMap<>();
     for (NodeConfig.Node peer : members.allKnown()) {
       boolean isMember = members.node(peer.name()).isPresent();
-      peers.putIfAbsent(peer.name(), new PeerChannels.Peer(peer.host(), peer.akkaPort(), isMember));
+      peers.putIfAbsent(peer.name(), new PeerChannels.Peer(peer.host(), peer.peerPort(), isMember));
     }
     peers.remove(node.name());
     refusals.clear();
@@ -141,7 +141,7 @@ public final class ChannelTransport implements PeerTransport, PeerChannels.Local
   @Override
   public PeerChannels.Peer address() {
     NodeConfig.Node self = node.config().self();
-    return new PeerChannels.Peer(self.host(), self.akkaPort(), false);
+    return new PeerChannels.Peer(self.host(), self.peerPort(), false);
   }
 
   @Override

@@ -25,9 +25,9 @@ public record Introduction(
     List<Member> members) {
 
   /**
-   * @param akkaPort the member's peer port
+   * @param peerPort the member's peer port
    */
-  public record Member(String name, String host, int akkaPort, boolean hasVote) {}
+  public record Member(String name, String host, int peerPort, boolean hasVote) {}
 
   /** The node must belong to a cluster. */
   static Introduction of(NodeContext node, Participation participation) {
@@ -49,7 +49,7 @@ public record Introduction(
                     new Member(
                         each.name(),
                         each.host(),
-                        each.akkaPort(),
+                        each.peerPort(),
                         quorums.acceptors().contains(each.name())))
             .toList());
   }
@@ -61,7 +61,7 @@ public record Introduction(
         .list(
             members,
             (out, each) ->
-                out.string(each.name).string(each.host).varint(each.akkaPort).bool(each.hasVote))
+                out.string(each.name).string(each.host).varint(each.peerPort).bool(each.hasVote))
         .toBytes();
   }
 

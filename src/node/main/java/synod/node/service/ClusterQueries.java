@@ -42,7 +42,7 @@ record ClusterQueries(NodeServices services) {
 
   private static ClusterMember member(NodeConfig.Node node) {
     return new ClusterMember(
-        node.name(), node.host(), node.akkaPort(), node.roles().contains(Role.ACCEPTOR));
+        node.name(), node.host(), node.peerPort(), node.roles().contains(Role.ACCEPTOR));
   }
 
   private Outcome health(MembersMessage.Seen seen) {

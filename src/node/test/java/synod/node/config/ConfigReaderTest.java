@@ -80,7 +80,7 @@ class ConfigReaderTest {
     String nodes =
         """
         synod.cluster.acceptors = [n1], synod.cluster.seed-nodes = [n1]
-        synod.cluster.nodes = [ { name = n1, host = "%s", akka-port = 1, http-port = 2,
+        synod.cluster.nodes = [ { name = n1, host = "%s", peer-port = 1, client-port = 2,
           roles = [acceptor, proposer, learner, gateway] } ]
         """;
     Config config = with(nodes.formatted(host));
@@ -97,7 +97,7 @@ class ConfigReaderTest {
   @Test
   void theBindAddressMayDifferFromTheAdvertisedAddress() {
     Config config =
-        with("synod.listen { host = 127.0.0.9, akka-port = 7, http-port = 8, etcd-port = 9 }");
+        with("synod.listen { host = 127.0.0.9, peer-port = 7, client-port = 8, etcd-port = 9 }");
     NodeConfig n1 = ConfigReader.read(config, "n1");
     Config artery = ConfigReader.akkaConfig(config, n1).getConfig("akka.remote.artery");
 
@@ -164,7 +164,7 @@ class ConfigReaderTest {
         "synod.security.tls { certificate = `{node}.crt`, key = k, ca = c } | synod.security.tls: n1.crt: no such file",
         // Listening addresses
         "synod.listen.host = `a b` | synod.listen.host: `a b` must be a host",
-        "synod.listen.http-port = 25521 | synod.listen: port 25521 is for both other nodes and clients",
+        "synod.listen.client-port = 25521 | synod.listen: port 25521 is for both other nodes and clients",
         "akka.remote.artery.bind.hostname = h | akka.remote.artery.bind.hostname: is not configurable",
         // Unknown settings
         "synod.timing.hearbeat-interval = 5 ms | synod.timing.hearbeat-interval: unknown setting; did you mean synod.timing.heartbeat-interval?",
@@ -183,10 +183,10 @@ class ConfigReaderTest {
       value = {
         "name = n1 | synod.cluster.nodes[1].name: another node is named n1",
         "name = a/b | synod.cluster.nodes[1].name: \"a/b\" must be",
-        "akka-port = 25521 | synod.cluster.nodes[1].akka-port: 127.0.0.1:25521 is taken",
-        "akka-port = 8082 | synod.cluster.nodes[1].http-port: 127.0.0.1:8082 is taken",
-        "http-port = -1 | synod.cluster.nodes[1].http-port: -1 must lie between 0 and 65535",
-        "http-port = 65536 | synod.cluster.nodes[1].http-port: 65536 must lie between 0 and 65535",
+        "peer-port = 25521 | synod.cluster.nodes[1].peer-port: 127.0.0.1:25521 is taken",
+        "peer-port = 8082 | synod.cluster.nodes[1].client-port: 127.0.0.1:8082 is taken",
+        "client-port = -1 | synod.cluster.nodes[1].client-port: -1 must lie between 0 and 65535",
+        "client-port = 65536 | synod.cluster.nodes[1].client-port: 65536 must lie between 0 and 65535",
         "etcd-port = 8081 | synod.cluster.nodes[1].etcd-port: 127.0.0.1:8081 is taken",
         "host = \"\" | synod.cluster.nodes[1].host: \"\" must be a host",
         "host = \"10.0.0.1:80\" | synod.cluster.nodes[1].host: \"10.0.0.1:80\" must be a host",
@@ -205,9 +205,9 @@ class ConfigReaderTest {
         """
         synod.cluster.acceptors = [n1, n2]
         synod.cluster.nodes = [
-          { name = n1, host = 127.0.0.1, akka-port = 25521, http-port = 8081
+          { name = n1, host = 127.0.0.1, peer-port = 25521, client-port = 8081
             roles = [acceptor, proposer, learner, gateway] }
-          { name = n2, host = 127.0.0.1, akka-port = 25522, http-port = 8082
+          { name = n2, host = 127.0.0.1, peer-port = 25522, client-port = 8082
             roles = [acceptor, proposer, learner, gateway], %s }
         ]
         """;
@@ -223,7 +223,7 @@ class ConfigReaderTest {
                 synod.security.allow-insecure = on
                 synod.cluster.acceptors = [n1], synod.cluster.seed-nodes = [n1]
                 synod.cluster.nodes = [
-                  { name = n1, host = h, akka-port = 1, http-port = 2, roles = [acceptor, learner] }
+                  { name = n1, host = h, peer-port = 1, client-port = 2, roles = [acceptor, learner] }
                 ]
                 """))
         .satisfiesExactly(
@@ -267,9 +267,9 @@ class ConfigReaderTest {
                 synod.security.allow-insecure = on
                 synod.cluster.acceptors = [a], synod.cluster.seed-nodes = [a, p]
                 synod.cluster.nodes = [
-                  { name = a, host = h, akka-port = 1, http-port = 2, roles = [acceptor] }
-                  { name = p, host = h, akka-port = 3, http-port = 4, roles = [proposer, learner, gateway] }
-                  { name = l, host = h, akka-port = 5, http-port = 6, roles = [learner] }
+                  { name = a, host = h, peer-port = 1, client-port = 2, roles = [acceptor] }
+                  { name = p, host = h, peer-port = 3, client-port = 4, roles = [proposer, learner, gateway] }
+                  { name = l, host = h, peer-port = 5, client-port = 6, roles = [learner] }
                 ]
                 """),
             "l");
@@ -324,7 +324,7 @@ class ConfigReaderTest {
         """
         synod.listen.host = "%s"
         synod.cluster.acceptors = [n1], synod.cluster.seed-nodes = [n1]
-        synod.cluster.nodes = [ { name = n1, host = "%s", akka-port = 1, http-port = 2,
+        synod.cluster.nodes = [ { name = n1, host = "%s", peer-port = 1, client-port = 2,
           roles = [acceptor, proposer, learner, gateway] } ]
         """
             .formatted(bindHost == null ? "" : bindHost, host);
@@ -356,8 +356,8 @@ class ConfigReaderTest {
     synod.security.allow-insecure = on
     synod.cluster.acceptors = [n1, n2]
     synod.cluster.nodes = [
-      { name = n1, host = %s, akka-port = 11, http-port = 12, roles = [acceptor, proposer, learner, gateway] }
-      { name = n2, host = other, akka-port = %d, http-port = 14, roles = %s }
+      { name = n1, host = %s, peer-port = 11, client-port = 12, roles = [acceptor, proposer, learner, gateway] }
+      { name = n2, host = other, peer-port = %d, client-port = 14, roles = %s }
     ]
     """
         .formatted(host, port, rolesOfN2);

@@ -30,7 +30,7 @@ class AccessKnowledgeTest {
   @TempDir Path directory;
 
   private TestCluster cluster() throws Exception {
-    String node = "{ name = %s, host = 127.0.0.1, akka-port = %d, http-port = %d, roles = [%s] }";
+    String node = "{ name = %s, host = 127.0.0.1, peer-port = %d, client-port = %d, roles = [%s] }";
     List<Integer> ports = FreePorts.find(4);
     return new TestCluster(
         directory,

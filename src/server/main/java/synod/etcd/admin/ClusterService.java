@@ -106,7 +106,7 @@ public final class ClusterService {
     URI url = peerUrl(request.getPeerURLsList());
     String host = Hosts.bare(url.getHost());
     if (present.nodes().stream()
-        .anyMatch(node -> node.host().equals(host) && node.akkaPort() == url.getPort())) {
+        .anyMatch(node -> node.host().equals(host) && node.peerPort() == url.getPort())) {
       throw EtcdError.PEER_URL_EXISTS;
     }
     NodeConfig.Node added =
@@ -189,7 +189,7 @@ public final class ClusterService {
             before.name(),
             Hosts.bare(url.getHost()),
             url.getPort(),
-            before.httpPort(),
+            before.clientPort(),
             before.etcdPort(),
             before.roles());
     return change(call, before, Optional.of(moved), EtcdError.TOO_FEW_STARTED)
@@ -274,7 +274,7 @@ public final class ClusterService {
     NodeConfig.Security security = services.config().security();
     // A node started with etcd's flags publishes its name and URLs, so they are not in the cluster
     // configuration.
-    boolean isKnown = node.httpPort() != 0;
+    boolean isKnown = node.clientPort() != 0;
     Optional<PublishedMembers.Attributes> published =
         node.name().equals(services.config().self().name())
             ? options.attributes()

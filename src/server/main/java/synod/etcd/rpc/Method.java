@@ -138,7 +138,7 @@ public record Method<Q extends Message, A extends Message>(
     }
 
     @Override
-    public boolean isLasting() {
+    public boolean isOpenEnded() {
       return false;
     }
   }

@@ -23,7 +23,7 @@ public interface Requests<Q> {
    * Whether the call may stay open indefinitely. If so, the caller's permissions are rechecked
    * periodically.
    */
-  default boolean isLasting() {
+  default boolean isOpenEnded() {
     return true;
   }
 

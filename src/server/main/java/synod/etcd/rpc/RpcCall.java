@@ -327,7 +327,7 @@ public final class RpcCall<Q extends Message, A extends Message>
   }
 
   private boolean hasLostPermission() {
-    return requests.isLasting() && !exchange.caller().mayContinue(method.least());
+    return requests.isOpenEnded() && !exchange.caller().mayContinue(method.least());
   }
 
   @Override
@@ -382,7 +382,7 @@ public final class RpcCall<Q extends Message, A extends Message>
   }
 
   @Override
-  public boolean isLasting() {
+  public boolean isOpenEnded() {
     return method.kind() != Method.Kind.UNARY;
   }
 

@@ -70,8 +70,8 @@ public final class MembersHandler {
   record MemberJson(
       String name,
       String host,
-      int akkaPort,
-      int httpPort,
+      int peerPort,
+      int clientPort,
       int etcdPort,
       List<String> roles,
       @Nullable String disk,
@@ -187,8 +187,8 @@ public final class MembersHandler {
     return new MemberJson(
         node.name(),
         node.host(),
-        node.akkaPort(),
-        node.httpPort(),
+        node.peerPort(),
+        node.clientPort(),
         node.etcdPort().number(),
         node.roles().stream().sorted().map(Role::label).toList(),
         members.disks().get(node.name()),
@@ -204,7 +204,7 @@ public final class MembersHandler {
 
   private static NodeConfig.Node node(MemberJson member) {
     if (member == null || member.name == null || member.host == null || member.roles == null) {
-      throw Problem.invalid("a member needs name, host, akkaPort, httpPort, etcdPort and roles");
+      throw Problem.invalid("a member needs name, host, peerPort, clientPort, etcdPort and roles");
     }
     Set<Role> roles = EnumSet.noneOf(Role.class);
     for (String label : member.roles) {
@@ -213,8 +213,8 @@ public final class MembersHandler {
     return new NodeConfig.Node(
         member.name,
         member.host,
-        member.akkaPort,
-        member.httpPort,
+        member.peerPort,
+        member.clientPort,
         new NodeConfig.EtcdPort(member.etcdPort, true),
         Set.copyOf(roles));
   }

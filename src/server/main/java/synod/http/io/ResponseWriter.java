@@ -162,7 +162,7 @@ public final class ResponseWriter implements Exchange.Handler {
   }
 
   @Override
-  public boolean isLasting() {
+  public boolean isOpenEnded() {
     return isOpenEnded || exchange.isWaiting();
   }
 

@@ -158,7 +158,7 @@ final class EventJson {
       return "role-failed";
     } else if (event instanceof NodeEvent.RoleFailedForGood failed) {
       json.put("role", failed.role().label()).put("reason", shown(failed.reason()));
-      return "role-failed-for-good";
+      return "role-failed-permanently";
     } else if (event instanceof NodeEvent.RoleResumed resumed) {
       json.put("role", resumed.role().label()).put("life", resumed.incarnation());
       return "role-up";

@@ -170,13 +170,13 @@ public record StatusJson(
       QuorumsJson quorums,
       List<String> seeds) {}
 
-  record NodeJson(String name, String host, int akkaPort, int httpPort, List<String> roles) {
+  record NodeJson(String name, String host, int peerPort, int clientPort, List<String> roles) {
     static NodeJson of(NodeConfig.Node node) {
       return new NodeJson(
           node.name(),
           node.host(),
-          node.akkaPort(),
-          node.httpPort(),
+          node.peerPort(),
+          node.clientPort(),
           node.roles().stream().sorted().map(Role::label).toList());
     }
   }

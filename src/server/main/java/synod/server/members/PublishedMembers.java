@@ -72,8 +72,8 @@ public final class PublishedMembers {
   public Optional<String> httpAddress(NodeConfig.Node node, String scheme) {
     Attributes published = byNode.get(node.name());
     if (published == null) {
-      return Optional.of(Hosts.withPort(node.host(), node.httpPort()))
-          .filter(address -> node.httpPort() != 0);
+      return Optional.of(Hosts.withPort(node.host(), node.clientPort()))
+          .filter(address -> node.clientPort() != 0);
     }
     return published.clientUrls().stream()
         .map(URI::create)

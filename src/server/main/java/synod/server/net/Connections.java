@@ -87,7 +87,7 @@ final class Connections {
     monitors = new Group(limits.monitoringConnections(), 0);
     int few = limits.minorStreams();
     pools.put(Kind.CLIENT, new Pool(limits.streams(), requests));
-    pools.put(Kind.STRANGER, new Pool(few, new RequestMemory(limits.strangerBytes())));
+    pools.put(Kind.UNAUTHENTICATED, new Pool(few, new RequestMemory(limits.strangerBytes())));
     pools.put(Kind.OPERATOR, new Pool(few, new RequestMemory(limits.minorBytes())));
     pools.put(Kind.PROBE, new Pool(few, new RequestMemory(limits.minorBytes())));
   }
@@ -132,8 +132,8 @@ final class Connections {
      * credentials, then an idle or waiting connection, then a connection from the busiest address.
      */
     private Optional<Connection> leavingFor(Connection connection) {
-      String giver = ofAddresses.giverTo(connection.address).orElse("");
-      Predicate<Connection> isOfGiver = other -> other.address.equals(giver);
+      String victim = ofAddresses.giverTo(connection.address).orElse("");
+      Predicate<Connection> isOfGiver = other -> other.address.equals(victim);
       return leastRecent(isOfGiver.and(other -> !other.isKnown))
           .or(() -> leastRecent(other -> !other.isKnown))
           .or(() -> leastRecent(other -> other.exchanges.isEmpty()))
@@ -224,11 +224,11 @@ final class Connections {
       Connection own = exchange.connection;
       while (ofConnections.total() + exchange.weight > limit) {
         String address = ofAddresses.giverTo(own.address).orElse(own.address);
-        Connection giver = ofConnections.largest(each -> each.address.equals(address)).orElse(own);
-        if (giver == own) {
+        Connection victim = ofConnections.largest(each -> each.address.equals(address)).orElse(own);
+        if (victim == own) {
           return false;
         }
-        giver.exchanges.stream()
+        victim.exchanges.stream()
             .filter(other -> other.kind() == exchange.kind())
             .findFirst()
             .orElseThrow()
@@ -297,10 +297,10 @@ final class Connections {
    * Aborts one request of the same kind that holds memory while its client sends nothing. Returns
    * false if there is none.
    */
-  boolean evictStalled(Exchange needy) {
+  boolean evictStalled(Exchange requester) {
     Optional<Exchange> stalled =
         exchanges()
-            .filter(other -> other != needy && other.kind() == needy.kind())
+            .filter(other -> other != requester && other.kind() == requester.kind())
             .filter(other -> other.body().length() > 0 && !other.body().isWaiting())
             .filter(other -> other.isSilentFor(EVICTABLE_AFTER))
             .findFirst();

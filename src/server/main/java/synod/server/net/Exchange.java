@@ -60,7 +60,7 @@ public abstract class Exchange {
     /** A request that has valid credentials, or needs none. */
     CLIENT,
     /** Any other request that an API serves or refuses, such as a login. */
-    STRANGER,
+    UNAUTHENTICATED,
     /** A request for metrics, the status or the log levels. */
     OPERATOR,
     /** A health probe. */
@@ -82,7 +82,7 @@ public abstract class Exchange {
     default void tick() {}
 
     /** Whether the response waits for an event or is open-ended, so that it may take forever. */
-    default boolean isLasting() {
+    default boolean isOpenEnded() {
       return false;
     }
 
@@ -100,7 +100,7 @@ public abstract class Exchange {
   private Handler handler = NO_HANDLER;
 
   private @Nullable Caller caller;
-  private Kind kind = Kind.STRANGER;
+  private Kind kind = Kind.UNAUTHENTICATED;
   private boolean isKnown;
   private RequestMemory.@Nullable Account account;
 
@@ -608,7 +608,7 @@ public abstract class Exchange {
    * stop reading indefinitely; it is disconnected only when other requests need the memory.
    */
   boolean awaitsClient() {
-    return isComplete || (isUnread() && !handler.isLasting());
+    return isComplete || (isUnread() && !handler.isOpenEnded());
   }
 
   /** Ends the exchange immediately, and drops the response that the client has not read. */

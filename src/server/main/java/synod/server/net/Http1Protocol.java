@@ -166,7 +166,7 @@ final class Http1Protocol extends ChannelInboundHandlerAdapter implements Connec
       return;
     }
     isDraining = true;
-    if (current == null || current.handler().isLasting()) {
+    if (current == null || current.handler().isOpenEnded()) {
       connection.abort();
     } else if (!current.body().isComplete()) {
       current.breakOff();

@@ -43,13 +43,13 @@ class PublishedMembersTest {
     assertThat(both.httpAddress(node("n3", 8081), "http")).contains("peer:8081");
   }
 
-  private static NodeConfig.Node node(String name, int httpPort) {
+  private static NodeConfig.Node node(String name, int clientPort) {
     return new NodeConfig.Node(
         name,
         "peer",
         2380,
-        httpPort,
-        new NodeConfig.EtcdPort(httpPort, true),
+        clientPort,
+        new NodeConfig.EtcdPort(clientPort, true),
         Set.of(Role.GATEWAY));
   }
 
