@@ -21,13 +21,15 @@
 
   <modules>
     <module>src/bom</module>
-    <module>src/testkit</module>
     <module>src/paxos</module>
     <module>src/model</module>
     <module>src/store</module>
+    <module>src/testkit</module>
+    <module>src/checker</module>
     <module>src/client</module>
     <module>src/node</module>
     <module>src/akka</module>
+    <module>src/simulation</module>
     <module>src/etcd-messages</module>
     <module>src/server</module>
     <module>src/embedded</module>
@@ -35,7 +37,6 @@
     <module>src/spring</module>
     <module>src/cli</module>
     <module>src/lab</module>
-    <module>src/bench</module>
     <module>src/dist</module>
   </modules>
 
@@ -218,56 +219,13 @@
       </dependency>
       <dependency>
         <groupId>${project.groupId}</groupId>
-        <artifactId>synod-bench</artifactId>
+        <artifactId>synod-checker</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
         <groupId>${project.groupId}</groupId>
         <artifactId>synod-testkit</artifactId>
         <version>${project.version}</version>
-        <type>test-jar</type>
-      </dependency>
-      <dependency>
-        <groupId>${project.groupId}</groupId>
-        <artifactId>synod-paxos</artifactId>
-        <version>${project.version}</version>
-        <type>test-jar</type>
-      </dependency>
-      <dependency>
-        <groupId>${project.groupId}</groupId>
-        <artifactId>synod-store</artifactId>
-        <version>${project.version}</version>
-        <type>test-jar</type>
-      </dependency>
-      <dependency>
-        <groupId>${project.groupId}</groupId>
-        <artifactId>synod-client</artifactId>
-        <version>${project.version}</version>
-        <type>test-jar</type>
-      </dependency>
-      <dependency>
-        <groupId>${project.groupId}</groupId>
-        <artifactId>synod-node</artifactId>
-        <version>${project.version}</version>
-        <type>test-jar</type>
-      </dependency>
-      <dependency>
-        <groupId>${project.groupId}</groupId>
-        <artifactId>synod-server</artifactId>
-        <version>${project.version}</version>
-        <type>test-jar</type>
-      </dependency>
-      <dependency>
-        <groupId>${project.groupId}</groupId>
-        <artifactId>synod-cli</artifactId>
-        <version>${project.version}</version>
-        <type>test-jar</type>
-      </dependency>
-      <dependency>
-        <groupId>${project.groupId}</groupId>
-        <artifactId>synod-lab</artifactId>
-        <version>${project.version}</version>
-        <type>test-jar</type>
       </dependency>
       <dependency>
         <groupId>com.typesafe.akka</groupId>
@@ -568,22 +526,6 @@
               </manifestEntries>
             </archive>
           </configuration>
-          <executions>
-            <!-- Fakes that the tests of other modules use as well. -->
-            <execution>
-              <id>tests</id>
-              <goals>
-                <goal>test-jar</goal>
-              </goals>
-              <configuration>
-                <archive>
-                  <manifestEntries>
-                    <Automatic-Module-Name>${module.name}.tests</Automatic-Module-Name>
-                  </manifestEntries>
-                </archive>
-              </configuration>
-            </execution>
-          </executions>
         </plugin>
         <!-- Not part of the build: scripts/dev/mutation. -->
         <plugin>
@@ -735,7 +677,7 @@ has passed). 2.8.6 is under the BSL until 2027-06-27, and from 2.8.8 on an actor
           <!-- Most tests wait for something now and then, so that two at a time take half the time. -->
           <forkCount>2</forkCount>
           <reuseForks>true</reuseForks>
-          <!-- What lies in no package below synod comes first: the rules of the source tree. -->
+          <!-- The tests in the package synod, which check the whole repository, run first. -->
           <runOrder>alphabetical</runOrder>
           <argLine>-Xmx1g -XX:+UseSerialGC ${short.lived.flags} ${test.jvm.flags} ${test.jvm.agent}</argLine>
           <!-- For nodes that tests start as processes. -->
@@ -745,6 +687,8 @@ has passed). 2.8.6 is under the BSL until 2027-06-27, and from 2.8.8 on an actor
           <systemPropertyVariables>
             <!-- The working directory has no target directory in a fresh clone, and jqwik does not create one. -->
             <jqwik.database>${project.build.directory}/jqwik-database</jqwik.database>
+            <!-- A property reports itself only when it fails, and then with its seed. -->
+            <jqwik.reporting.onlyfailures>true</jqwik.reporting.onlyfailures>
           </systemPropertyVariables>
           <trimStackTrace>false</trimStackTrace>
           <excludedGroups>${test.excluded}</excludedGroups>
@@ -768,7 +712,7 @@ has passed). 2.8.6 is under the BSL until 2027-06-27, and from 2.8.8 on an actor
         </executions>
       </plugin>
 
-      <!-- The order matters: the module dist empties the directories that the next plugin fills. -->
+      <!-- The order matters: the modules dist and lab empty the directories that the next plugin fills. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-clean-plugin</artifactId>

@@ -6,7 +6,9 @@
 #   ensure_package                  build target/synod-VERSION.tar.gz if it is not up to date; package_file prints its path
 #   has_archive                     whether the class data archive of scripts/archive fits this build and this JDK
 #   run_synod JVM_FLAGS... -- ARGS  build if needed, then become `java JVM_FLAGS synod.cli.Main ARGS`
-#   run_test_tool CLASS ARGS...     build the tests too if needed, then become `java CLASS ARGS`
+#   ensure_tool MODULE              like ensure_built, but also build the module lab or simulation, which the package does not contain
+#   run_simulation CLASS ARGS...    build the simulation if needed, then become `java CLASS ARGS`
+#   test_class_path MODULE ARGS...  compile a module's tests with these Maven arguments if needed, and print their class path
 #   show_help FILE                  print FILE's opening comment
 #
 # Environment: JAVA_HOME (else the java on the PATH), SYNOD_JAVA_OPTS (more JVM flags, separated by spaces),
@@ -24,11 +26,8 @@ if [[ -f "$SYNOD_ROOT/synod.jar" ]]; then
   SYNOD_BUILD=never
 fi
 SYNOD_JAR="$SYNOD_BUILT/synod.jar"
-# A node needs only the first. The others add the test and benchmark commands and their libraries (lib-lab isn't in a package).
-SYNOD_CLASS_PATH="$SYNOD_JAR:$SYNOD_BUILT/lib/synod-lab.jar:$SYNOD_BUILT/lib-lab/*"
 # Has the start time of the last successful build, so that sources changed during it are built again.
 SYNOD_STAMP="$SYNOD_ROOT/target/synod.built"
-SYNOD_TESTS_STAMP="$SYNOD_ROOT/target/synod.tests-built"
 # The class data archive, which scripts/archive creates.
 # In a source tree it is part of the build. A package may belong to another user or be read-only: nothing is written there.
 ARCHIVE="$SYNOD_BUILT/synod.jsa"
@@ -103,12 +102,12 @@ find_build_tools() {
     die "$JAVA_HOME has no compiler: install a JDK, 17 or newer (Debian: apt install openjdk-17-jdk-headless)"
 }
 
-# True if a build would change nothing. Directories count too: deleting a file changes its directory's date.
+# is_built [STAMP]: true if a build would change nothing. Directories count too: deleting a file changes its directory's date.
 is_built() {
-  # A build of only some modules, as by mvn -pl, leaves the jar without the laboratory.
-  [[ -f "$SYNOD_JAR" && -f "$SYNOD_BUILT/lib-lab/synod-bench.jar" && -f "$SYNOD_STAMP" ]] || return 1
+  local stamp="${1:-$SYNOD_STAMP}"
+  [[ -f "$SYNOD_JAR" && -f "$stamp" ]] || return 1
   [[ -z "$(find "$SYNOD_ROOT"/{pom.xml,application.conf,cluster.conf,LICENSE,NOTICE,scripts/node.jvmopts,src/*/{pom.xml,main}} \
-    -newer "$SYNOD_STAMP" | head -n 1)" ]]
+    -newer "$stamp" | head -n 1)" ]]
 }
 
 # Runs a command while no other script builds in this tree; the lock is the root directory itself, and ends with the
@@ -127,9 +126,6 @@ with_build_lock() {
 SHORT_LIVED_FLAGS='-XX:TieredStopAtLevel=1 -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote'
 
 run_maven() { MAVEN_OPTS="$SHORT_LIVED_FLAGS ${MAVEN_OPTS:--XX:+UseSerialGC}" "$MAVEN" -B -ntp -f "$SYNOD_ROOT/pom.xml" "$@" 9<&-; }
-
-# The programs do not need the Spring Boot starter, so the scripts neither build it nor download Spring.
-WITHOUT_SPRING='!:synod-spring-boot-starter'
 
 # maven_build MAVEN_ARGUMENTS...: a build that goes as far as the package; notes that it is up to date.
 maven_build() {
@@ -154,7 +150,7 @@ show_modules() {
   done
 }
 
-# build_with_progress WHAT MAVEN_ARGUMENTS...: packages the programs, and shows the progress instead of Maven's output.
+# build_with_progress WHAT MAVEN_ARGUMENTS...: builds the program and the modules that it needs, and shows the progress instead of Maven's output.
 build_with_progress() {
   local what="$1" log="$SYNOD_ROOT/target/build.log"
   shift
@@ -164,7 +160,7 @@ build_with_progress() {
     say "building $what; a first build takes about a minute on two cores, plus the time to download the libraries"
   fi
   mkdir -p "$SYNOD_ROOT/target"
-  if ! (set -o pipefail && maven_build -Dstyle.color=never package -pl "$WITHOUT_SPRING" "$@" 2>&1 | tee "$log" | show_modules); then
+  if ! (set -o pipefail && maven_build -Dstyle.color=never package -Dmaven.test.skip=true -pl src/dist -am "$@" 2>&1 | tee "$log" | show_modules); then
     grep -v '^\[INFO\]' "$log" >&2 || true
     die "the build failed; see the messages above, and $log for all of Maven's output"
   fi
@@ -172,7 +168,7 @@ build_with_progress() {
 
 build_if_needed() {
   if is_built; then return 0; fi
-  build_with_progress Synod -Dmaven.test.skip=true -Dassembly.skipAssembly=true
+  build_with_progress Synod -Dassembly.skipAssembly=true
   say "built"
 }
 
@@ -188,6 +184,22 @@ ensure_built() {
   with_build_lock build_if_needed || exit 1
 }
 
+build_tool_if_needed() {
+  if is_built "$SYNOD_STAMP-$1"; then return 0; fi
+  build_with_progress "Synod and src/$1" -Dassembly.skipAssembly=true -pl "src/$1"
+  cp -p "$SYNOD_STAMP" "$SYNOD_STAMP-$1"
+  say "built"
+}
+
+ensure_tool() {
+  if [[ "${SYNOD_BUILD:-}" != never ]] && ! is_built "$SYNOD_STAMP-$1"; then
+    find_java
+    find_build_tools
+    with_build_lock build_tool_if_needed "$1" || exit 1
+  fi
+  ensure_built
+}
+
 package_file() { find "$SYNOD_ROOT"/target/synod-*.tar.gz -newer "$SYNOD_STAMP" 2>/dev/null | head -n 1; }
 
 build_package_if_needed() {
@@ -196,7 +208,7 @@ build_package_if_needed() {
   # The package also has files that a build doesn't check.
   if is_built && [[ -n "$built" && -z "$(find "$SYNOD_ROOT"/{scripts,docs,README.md,CHANGELOG.md,SECURITY.md} -newer "$built" | head -n 1)" ]]; then return 0; fi
   find_build_tools
-  build_with_progress "the package" -Dmaven.test.skip=true
+  build_with_progress "the package"
 }
 
 ensure_package() {
@@ -217,13 +229,19 @@ has_archive() {
 
 # run_synod JVM_FLAGS... -- ARGS: replaces this shell, so that signals and the exit code are Java's own.
 run_synod() {
-  local flags=()
+  local flags=() class_path="$SYNOD_JAR"
   while [[ $# -gt 0 && "$1" != -- ]]; do
     flags+=("$1")
     shift
   done
   shift
-  ensure_built
+  case "${1-}" in
+    torture | bench)
+      ensure_tool lab
+      class_path+=":$SYNOD_BUILT/lib-lab/*"
+      ;;
+    *) ensure_built ;;
+  esac
   # Java reads arguments as UTF-8 even in an ASCII-only locale.
   case "${LC_ALL:-${LC_CTYPE:-${LANG:-}}}" in
     *[Uu][Tt][Ff]*) ;;
@@ -237,29 +255,31 @@ run_synod() {
   else
     export SYNOD_ARCHIVER="$SYNOD_ROOT/scripts/archive"
   fi
-  # A node starts faster with fewer jars to search.
-  case "${1-}" in node | etcd) SYNOD_CLASS_PATH="$SYNOD_JAR" ;; esac
   # The data directory keeps other users out. With this, its files also stay private when they are copied elsewhere.
   case "${1-}" in node | etcd | restore | cluster) umask 077 ;; esac
-  exec "${JAVA_COMMAND[@]}" "${flags[@]}" ${USER_JVM_FLAGS[@]+"${USER_JVM_FLAGS[@]}"} -cp "$SYNOD_CLASS_PATH" synod.cli.Main "$@"
+  exec "${JAVA_COMMAND[@]}" "${flags[@]}" ${USER_JVM_FLAGS[@]+"${USER_JVM_FLAGS[@]}"} -cp "$class_path" synod.cli.Main "$@"
 }
 
-build_tests_if_needed() {
-  if [[ -f "$SYNOD_TESTS_STAMP" ]] && is_built &&
-    [[ -z "$(find "$SYNOD_ROOT"/{pom.xml,src/*/{pom.xml,main,test}} -newer "$SYNOD_TESTS_STAMP" | head -n 1)" ]]; then
-    return 0
-  fi
-  build_with_progress "Synod and its tests" -DskipTests -Dassembly.skipAssembly=true
-  cp -p "$SYNOD_STAMP" "$SYNOD_TESTS_STAMP"
-  say "built"
-}
-
-# run_test_tool CLASS ARGS...: runs tools that are part of the tests, since they break the production classes on purpose.
-run_test_tool() {
-  find_java
-  find_build_tools
-  with_build_lock build_tests_if_needed || exit 1
-  # Scripts read their reports, so numbers must look the same in every locale.
+run_simulation() {
+  ensure_tool simulation
+  # Scripts read the reports, so numbers must look the same in every locale.
   exec "${JAVA_COMMAND[@]}" -Duser.language=en -XX:+UseSerialGC -XX:-UsePerfData ${USER_JVM_FLAGS[@]+"${USER_JVM_FLAGS[@]}"} \
-    -cp "$(printf '%s:' "$SYNOD_ROOT"/src/{testkit,paxos,store,client,node,server,cli,lab}/target/test-classes)$SYNOD_CLASS_PATH" "$@"
+    -cp "$(printf '%s:' "$SYNOD_ROOT"/src/{simulation,testkit}/target/classes)$SYNOD_JAR" "$@"
+}
+
+# build_tests_if_needed FILE MODULE MAVEN_ARGUMENTS...: also writes the libraries of the module's tests to the file.
+build_tests_if_needed() {
+  [[ ! -f "$1" || -n "$(find "$SYNOD_ROOT"/{pom.xml,src/*/{pom.xml,main,test}} -newer "$1" | head -n 1)" ]] || return 0
+  say "building the tests of src/$2"
+  # Every module writes the file, and the requested module is the last one.
+  run_maven -q -Dstyle.color=never "${@:3}" -pl "src/$2" -am test-compile dependency:build-classpath -Dmdep.outputFile="$1.new" >&2 ||
+    die "the build failed; see the messages above"
+  mv -f "$1.new" "$1"
+}
+
+# Needs find_java and find_build_tools.
+test_class_path() {
+  local built="$SYNOD_ROOT/src/$1/target"
+  [[ "${SYNOD_BUILD:-}" == never ]] || with_build_lock build_tests_if_needed "$built/test-libraries" "$@" || exit 1
+  echo "$built/test-classes:$built/classes:$(<"$built/test-libraries")"
 }

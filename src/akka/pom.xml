@@ -49,7 +49,7 @@
   </dependencies>
 
   <profiles>
-    <!-- Fakes of other modules' tests; -Dmaven.test.skip=true makes none of them. -->
+    <!-- With -Dmaven.test.skip=true, Maven need not build these modules. -->
     <profile>
       <id>tests</id>
       <activation>
@@ -60,8 +60,7 @@
       <dependencies>
         <dependency>
           <groupId>${project.groupId}</groupId>
-          <artifactId>synod-client</artifactId>
-          <type>test-jar</type>
+          <artifactId>synod-testkit</artifactId>
           <scope>test</scope>
         </dependency>
       </dependencies>

@@ -13,7 +13,7 @@
 
   <artifactId>synod-cli</artifactId>
   <name>Synod: command line</name>
-  <description>The synod command: nodes, local clusters, the console and the tools for operators.</description>
+  <description>The synod command: nodes, local clusters, the console, the tools for operators, the demo and the sandbox.</description>
 
   <properties>
     <module.name>synod.cli</module.name>
@@ -32,6 +32,14 @@
     <dependency>
       <groupId>${project.groupId}</groupId>
       <artifactId>synod-akka</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>${project.groupId}</groupId>
+      <artifactId>synod-checker</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.hdrhistogram</groupId>
+      <artifactId>HdrHistogram</artifactId>
     </dependency>
     <dependency>
       <groupId>ch.qos.logback</groupId>
@@ -79,11 +87,6 @@
     <dependency>
       <groupId>com.deque.html.axe-core</groupId>
       <artifactId>selenium</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>com.code-intelligence</groupId>
-      <artifactId>jazzer-api</artifactId>
       <scope>test</scope>
     </dependency>
   </dependencies>
@@ -139,18 +142,7 @@
   </build>
 
   <profiles>
-    <!-- Only scripts/dev/fuzz has Jazzer's agent on its class path, so that it can't instrument other tests. -->
-    <profile>
-      <id>fuzz</id>
-      <dependencies>
-        <dependency>
-          <groupId>com.code-intelligence</groupId>
-          <artifactId>jazzer</artifactId>
-          <scope>test</scope>
-        </dependency>
-      </dependencies>
-    </profile>
-    <!-- Fakes of other modules' tests; -Dmaven.test.skip=true makes none of them. -->
+    <!-- With -Dmaven.test.skip=true, Maven need not build these modules. -->
     <profile>
       <id>tests</id>
       <activation>
@@ -162,37 +154,6 @@
         <dependency>
           <groupId>${project.groupId}</groupId>
           <artifactId>synod-testkit</artifactId>
-          <type>test-jar</type>
-          <scope>test</scope>
-        </dependency>
-        <dependency>
-          <groupId>${project.groupId}</groupId>
-          <artifactId>synod-paxos</artifactId>
-          <type>test-jar</type>
-          <scope>test</scope>
-        </dependency>
-        <dependency>
-          <groupId>${project.groupId}</groupId>
-          <artifactId>synod-store</artifactId>
-          <type>test-jar</type>
-          <scope>test</scope>
-        </dependency>
-        <dependency>
-          <groupId>${project.groupId}</groupId>
-          <artifactId>synod-node</artifactId>
-          <type>test-jar</type>
-          <scope>test</scope>
-        </dependency>
-        <dependency>
-          <groupId>${project.groupId}</groupId>
-          <artifactId>synod-client</artifactId>
-          <type>test-jar</type>
-          <scope>test</scope>
-        </dependency>
-        <dependency>
-          <groupId>${project.groupId}</groupId>
-          <artifactId>synod-server</artifactId>
-          <type>test-jar</type>
           <scope>test</scope>
         </dependency>
       </dependencies>

@@ -13,7 +13,7 @@
 
   <artifactId>synod-client</artifactId>
   <name>Synod: client</name>
-  <description>The client for any Java program. Needs nothing but the data model and SLF4J.</description>
+  <description>The Java client and its recipes. It depends only on the data model and SLF4J.</description>
 
   <properties>
     <module.name>synod.client</module.name>
@@ -98,4 +98,23 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <!-- With -Dmaven.test.skip=true, Maven need not build these modules. -->
+    <profile>
+      <id>tests</id>
+      <activation>
+        <property>
+          <name>!maven.test.skip</name>
+        </property>
+      </activation>
+      <dependencies>
+        <dependency>
+          <groupId>${project.groupId}</groupId>
+          <artifactId>synod-testkit</artifactId>
+          <scope>test</scope>
+        </dependency>
+      </dependencies>
+    </profile>
+  </profiles>
 </project>

@@ -28,42 +28,6 @@
       <groupId>${project.groupId}</groupId>
       <artifactId>synod-cli</artifactId>
     </dependency>
-    <dependency>
-      <groupId>${project.groupId}</groupId>
-      <artifactId>synod-lab</artifactId>
-    </dependency>
-
-    <!-- For scripts/bench, scripts/torture and scripts/dev/screenshots. None of these is in the package. -->
-    <dependency>
-      <groupId>${project.groupId}</groupId>
-      <artifactId>synod-bench</artifactId>
-      <scope>provided</scope>
-    </dependency>
-    <dependency>
-      <groupId>io.etcd</groupId>
-      <artifactId>jetcd-grpc</artifactId>
-      <scope>provided</scope>
-    </dependency>
-    <dependency>
-      <groupId>io.grpc</groupId>
-      <artifactId>grpc-stub</artifactId>
-      <scope>provided</scope>
-    </dependency>
-    <dependency>
-      <groupId>io.grpc</groupId>
-      <artifactId>grpc-protobuf</artifactId>
-      <scope>provided</scope>
-    </dependency>
-    <dependency>
-      <groupId>io.grpc</groupId>
-      <artifactId>grpc-netty-shaded</artifactId>
-      <scope>provided</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.seleniumhq.selenium</groupId>
-      <artifactId>selenium-chrome-driver</artifactId>
-      <scope>provided</scope>
-    </dependency>
   </dependencies>
 
   <build>
@@ -87,7 +51,6 @@
                   <includes>
                     <include>synod.jar</include>
                     <include>lib/*</include>
-                    <include>lib-lab/*</include>
                   </includes>
                 </fileset>
               </filesets>
@@ -110,24 +73,13 @@
             </goals>
             <configuration>
               <includeScope>runtime</includeScope>
-              <excludeArtifactIds>synod-cli,synod-lab</excludeArtifactIds>
+              <excludeArtifactIds>synod-cli</excludeArtifactIds>
               <outputDirectory>${dist.directory}/lib</outputDirectory>
             </configuration>
           </execution>
+          <!-- The scripts refer to this jar without a version. -->
           <execution>
-            <id>lib-lab</id>
-            <phase>prepare-package</phase>
-            <goals>
-              <goal>copy-dependencies</goal>
-            </goals>
-            <configuration>
-              <includeGroupIds>io.etcd,io.grpc,io.perfmark,com.google.code.gson,org.seleniumhq.selenium,com.google.guava,io.opentelemetry,org.jspecify</includeGroupIds>
-              <outputDirectory>${dist.directory}/lib-lab</outputDirectory>
-            </configuration>
-          </execution>
-          <!-- The scripts refer to these jars without a version. -->
-          <execution>
-            <id>programs</id>
+            <id>program</id>
             <phase>prepare-package</phase>
             <goals>
               <goal>copy</goal>
@@ -139,18 +91,6 @@
                   <artifactId>synod-cli</artifactId>
                   <outputDirectory>${dist.directory}</outputDirectory>
                   <destFileName>synod.jar</destFileName>
-                </artifactItem>
-                <artifactItem>
-                  <groupId>${project.groupId}</groupId>
-                  <artifactId>synod-lab</artifactId>
-                  <outputDirectory>${dist.directory}/lib</outputDirectory>
-                  <destFileName>synod-lab.jar</destFileName>
-                </artifactItem>
-                <artifactItem>
-                  <groupId>${project.groupId}</groupId>
-                  <artifactId>synod-bench</artifactId>
-                  <outputDirectory>${dist.directory}/lib-lab</outputDirectory>
-                  <destFileName>synod-bench.jar</destFileName>
                 </artifactItem>
               </artifactItems>
             </configuration>
@@ -200,10 +140,6 @@
             <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-jar-plugin</artifactId>
             <executions>
-              <execution>
-                <id>tests</id>
-                <phase>none</phase>
-              </execution>
               <execution>
                 <id>rocksdb-for-linux</id>
                 <phase>package</phase>

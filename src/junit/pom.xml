@@ -12,7 +12,7 @@
   </parent>
 
   <artifactId>synod-junit</artifactId>
-  <name>Synod: for tests</name>
+  <name>Synod: JUnit extension</name>
   <description>A cluster in the JVM of an application's tests, as a JUnit 5 extension.</description>
 
   <properties>

@@ -12,12 +12,15 @@
   </parent>
 
   <artifactId>synod-lab</artifactId>
-  <name>Synod: laboratory</name>
-  <description>What proves and measures: checker, simulators, explorer, demo, torture.</description>
+  <name>Synod: torture test and benchmarks</name>
+  <description>Injects faults into real clusters, and measures Synod alone or beside etcd. Its tests also check the whole repository. It is not shipped.</description>
 
   <properties>
     <module.name>synod.lab</module.name>
-    <!-- No other project depends on this module. -->
+    <lab.directory>${project.basedir}/../../target/lib-lab</lab.directory>
+    <!-- This module is never published. -->
+    <maven.install.skip>true</maven.install.skip>
+    <maven.deploy.skip>true</maven.deploy.skip>
     <maven.source.skip>true</maven.source.skip>
     <maven.javadoc.skip>true</maven.javadoc.skip>
   </properties>
@@ -31,7 +34,7 @@
       <groupId>org.hdrhistogram</groupId>
       <artifactId>HdrHistogram</artifactId>
     </dependency>
-    <!-- The gRPC interface of etcd, for scripts/bench and scripts/torture: not in the package. -->
+    <!-- The gRPC interface of etcd, for the clients of the benchmarks and the torture test. -->
     <dependency>
       <groupId>io.etcd</groupId>
       <artifactId>jetcd-grpc</artifactId>
@@ -53,18 +56,8 @@
       <scope>provided</scope>
     </dependency>
     <dependency>
-      <groupId>${project.groupId}</groupId>
-      <artifactId>synod-embedded</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>com.typesafe.akka</groupId>
-      <artifactId>akka-actor-testkit-typed_${scala.binary.version}</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.seleniumhq.selenium</groupId>
-      <artifactId>selenium-chrome-driver</artifactId>
+      <groupId>com.tngtech.archunit</groupId>
+      <artifactId>archunit-junit5</artifactId>
       <scope>test</scope>
     </dependency>
   </dependencies>
@@ -75,19 +68,66 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
-          <!-- The simulators take longest and use one core each, so they start first. -->
-          <runOrder>reversealphabetical</runOrder>
           <systemPropertyVariables>
             <!-- EmbeddingTest starts Maven, which is not on the PATH if the wrapper downloaded it. -->
             <maven.command>${maven.home}/bin/mvn</maven.command>
           </systemPropertyVariables>
         </configuration>
       </plugin>
+      <!-- scripts/torture and scripts/bench add target/lib-lab to the class path of the program. -->
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-clean-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>earlier-build</id>
+            <phase>prepare-package</phase>
+            <goals>
+              <goal>clean</goal>
+            </goals>
+            <configuration>
+              <excludeDefaultDirectories>true</excludeDefaultDirectories>
+              <filesets>
+                <fileset>
+                  <directory>${lab.directory}</directory>
+                </fileset>
+              </filesets>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-dependency-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>lib-lab</id>
+            <phase>package</phase>
+            <goals>
+              <goal>copy-dependencies</goal>
+              <goal>copy</goal>
+            </goals>
+            <configuration>
+              <silent>true</silent>
+              <includeScope>compile</includeScope>
+              <includeGroupIds>io.etcd,io.grpc,io.perfmark,com.google.code.gson,com.google.guava</includeGroupIds>
+              <artifactItems>
+                <artifactItem>
+                  <groupId>${project.groupId}</groupId>
+                  <artifactId>${project.artifactId}</artifactId>
+                  <destFileName>synod-lab.jar</destFileName>
+                </artifactItem>
+              </artifactItems>
+              <outputDirectory>${lab.directory}</outputDirectory>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
     </plugins>
   </build>
 
   <profiles>
-    <!-- Fakes of other modules' tests; -Dmaven.test.skip=true makes none of them. -->
+    <!-- With -Dmaven.test.skip=true, Maven need not build these modules. -->
     <profile>
       <id>tests</id>
       <activation>
@@ -99,43 +139,11 @@
         <dependency>
           <groupId>${project.groupId}</groupId>
           <artifactId>synod-testkit</artifactId>
-          <type>test-jar</type>
           <scope>test</scope>
         </dependency>
         <dependency>
           <groupId>${project.groupId}</groupId>
-          <artifactId>synod-paxos</artifactId>
-          <type>test-jar</type>
-          <scope>test</scope>
-        </dependency>
-        <dependency>
-          <groupId>${project.groupId}</groupId>
-          <artifactId>synod-store</artifactId>
-          <type>test-jar</type>
-          <scope>test</scope>
-        </dependency>
-        <dependency>
-          <groupId>${project.groupId}</groupId>
-          <artifactId>synod-node</artifactId>
-          <type>test-jar</type>
-          <scope>test</scope>
-        </dependency>
-        <dependency>
-          <groupId>${project.groupId}</groupId>
-          <artifactId>synod-client</artifactId>
-          <type>test-jar</type>
-          <scope>test</scope>
-        </dependency>
-        <dependency>
-          <groupId>${project.groupId}</groupId>
-          <artifactId>synod-server</artifactId>
-          <type>test-jar</type>
-          <scope>test</scope>
-        </dependency>
-        <dependency>
-          <groupId>${project.groupId}</groupId>
-          <artifactId>synod-cli</artifactId>
-          <type>test-jar</type>
+          <artifactId>synod-junit</artifactId>
           <scope>test</scope>
         </dependency>
       </dependencies>

@@ -18,24 +18,4 @@
   <properties>
     <module.name>synod.model</module.name>
   </properties>
-
-  <profiles>
-    <!-- Fakes of other modules' tests; -Dmaven.test.skip=true makes none of them. -->
-    <profile>
-      <id>tests</id>
-      <activation>
-        <property>
-          <name>!maven.test.skip</name>
-        </property>
-      </activation>
-      <dependencies>
-        <dependency>
-          <groupId>${project.groupId}</groupId>
-          <artifactId>synod-testkit</artifactId>
-          <type>test-jar</type>
-          <scope>test</scope>
-        </dependency>
-      </dependencies>
-    </profile>
-  </profiles>
 </project>

@@ -13,7 +13,7 @@
 
   <artifactId>synod-node</artifactId>
   <name>Synod: node</name>
-  <description>What acts: the roles as supervised actors, the log on disk, configuration.</description>
+  <description>Runs the Paxos roles as supervised actors, with their storage, peer connections and configuration.</description>
 
   <properties>
     <module.name>synod.node</module.name>
@@ -131,7 +131,7 @@
   </build>
 
   <profiles>
-    <!-- Fakes of other modules' tests; -Dmaven.test.skip=true makes none of them. -->
+    <!-- With -Dmaven.test.skip=true, Maven need not build these modules. -->
     <profile>
       <id>tests</id>
       <activation>
@@ -143,19 +143,6 @@
         <dependency>
           <groupId>${project.groupId}</groupId>
           <artifactId>synod-testkit</artifactId>
-          <type>test-jar</type>
-          <scope>test</scope>
-        </dependency>
-        <dependency>
-          <groupId>${project.groupId}</groupId>
-          <artifactId>synod-paxos</artifactId>
-          <type>test-jar</type>
-          <scope>test</scope>
-        </dependency>
-        <dependency>
-          <groupId>${project.groupId}</groupId>
-          <artifactId>synod-store</artifactId>
-          <type>test-jar</type>
           <scope>test</scope>
         </dependency>
       </dependencies>

@@ -13,7 +13,7 @@
 
   <artifactId>synod-server</artifactId>
   <name>Synod: server</name>
-  <description>The network APIs of a node: HTTP with the live page, and etcd's interface.</description>
+  <description>The network APIs of a node: the HTTP API with the live page, and etcd's API.</description>
 
   <properties>
     <module.name>synod.server</module.name>
@@ -65,6 +65,11 @@
       <artifactId>grpc-netty-shaded</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>com.code-intelligence</groupId>
+      <artifactId>jazzer-api</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 
   <build>
@@ -104,7 +109,18 @@
   </build>
 
   <profiles>
-    <!-- Fakes of other modules' tests; -Dmaven.test.skip=true makes none of them. -->
+    <!-- Only scripts/dev/fuzz has Jazzer's agent on its class path, so that it can't instrument other tests. -->
+    <profile>
+      <id>fuzz</id>
+      <dependencies>
+        <dependency>
+          <groupId>com.code-intelligence</groupId>
+          <artifactId>jazzer</artifactId>
+          <scope>test</scope>
+        </dependency>
+      </dependencies>
+    </profile>
+    <!-- With -Dmaven.test.skip=true, Maven need not build these modules. -->
     <profile>
       <id>tests</id>
       <activation>
@@ -116,36 +132,11 @@
         <dependency>
           <groupId>${project.groupId}</groupId>
           <artifactId>synod-testkit</artifactId>
-          <type>test-jar</type>
-          <scope>test</scope>
-        </dependency>
-        <dependency>
-          <groupId>${project.groupId}</groupId>
-          <artifactId>synod-paxos</artifactId>
-          <type>test-jar</type>
-          <scope>test</scope>
-        </dependency>
-        <dependency>
-          <groupId>${project.groupId}</groupId>
-          <artifactId>synod-store</artifactId>
-          <type>test-jar</type>
-          <scope>test</scope>
-        </dependency>
-        <dependency>
-          <groupId>${project.groupId}</groupId>
-          <artifactId>synod-node</artifactId>
-          <type>test-jar</type>
           <scope>test</scope>
         </dependency>
         <dependency>
           <groupId>${project.groupId}</groupId>
           <artifactId>synod-client</artifactId>
-          <scope>test</scope>
-        </dependency>
-        <dependency>
-          <groupId>${project.groupId}</groupId>
-          <artifactId>synod-client</artifactId>
-          <type>test-jar</type>
           <scope>test</scope>
         </dependency>
       </dependencies>

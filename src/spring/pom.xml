@@ -142,7 +142,7 @@
   </build>
 
   <profiles>
-    <!-- -Dmaven.test.skip=true builds no test jars. -->
+    <!-- With -Dmaven.test.skip=true, Maven need not build these modules. -->
     <profile>
       <id>tests</id>
       <activation>
@@ -154,7 +154,6 @@
         <dependency>
           <groupId>${project.groupId}</groupId>
           <artifactId>synod-testkit</artifactId>
-          <type>test-jar</type>
           <scope>test</scope>
         </dependency>
       </dependencies>

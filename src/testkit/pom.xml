@@ -12,10 +12,44 @@
   </parent>
 
   <artifactId>synod-testkit</artifactId>
-  <name>Synod: test support</name>
-  <description>Helpers and JUnit settings that the tests of several modules share.</description>
+  <name>Synod: test kit</name>
+  <description>Fakes, helpers and JUnit settings that the tests of several modules share.</description>
 
   <properties>
     <module.name>synod.testkit</module.name>
+    <nullaway.unchecked>synod</nullaway.unchecked>
+    <!-- This module is never published. -->
+    <maven.install.skip>true</maven.install.skip>
+    <maven.deploy.skip>true</maven.deploy.skip>
+    <maven.source.skip>true</maven.source.skip>
+    <maven.javadoc.skip>true</maven.javadoc.skip>
   </properties>
+
+  <dependencies>
+    <dependency>
+      <groupId>${project.groupId}</groupId>
+      <artifactId>synod-store</artifactId>
+    </dependency>
+    <!-- A module that uses a helper declares the libraries that the helper needs. -->
+    <dependency>
+      <groupId>org.junit.jupiter</groupId>
+      <artifactId>junit-jupiter-api</artifactId>
+      <scope>provided</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.assertj</groupId>
+      <artifactId>assertj-core</artifactId>
+      <scope>provided</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.grpc</groupId>
+      <artifactId>grpc-stub</artifactId>
+      <scope>provided</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.grpc</groupId>
+      <artifactId>grpc-protobuf</artifactId>
+      <scope>provided</scope>
+    </dependency>
+  </dependencies>
 </project>

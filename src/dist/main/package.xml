@@ -59,7 +59,6 @@
         <include>node</include>
         <include>service</include>
         <include>synod</include>
-        <include>torture</include>
       </includes>
     </fileSet>
     <fileSet>

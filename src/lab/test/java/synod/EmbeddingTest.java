@@ -19,12 +19,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import synod.client.RangeQuery;
-import synod.client.RemoteGateway;
 import synod.client.SynodClient;
 import synod.embedded.SynodReplica;
 import synod.model.KeyValue;
 import synod.node.config.Ports;
 import synod.testkit.ForeignBuild;
+import synod.testkit.RemoteGateway;
 
 /**
  * Builds the examples with Maven as external projects, which know only Synod's Maven coordinates

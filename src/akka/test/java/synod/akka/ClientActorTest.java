@@ -11,11 +11,11 @@ import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import synod.client.GetResult;
-import synod.client.RemoteGateway;
 import synod.client.WriteOptions;
 import synod.client.WriteResult;
 import synod.client.config.ClientSettings;
 import synod.client.exception.RefusedException;
+import synod.testkit.RemoteGateway;
 
 /** Tests only the actor wrapper. {@link synod.client.internal.ClientCore} has its own tests. */
 class ClientActorTest {

@@ -20,7 +20,7 @@ import synod.cli.io.CommandFailedException;
 import synod.cli.local.ClusterStatus;
 import synod.cli.local.LocalCluster;
 import synod.cli.local.LocalNode;
-import synod.cli.local.LocalNode.State;
+import synod.cli.local.LocalNode.ProcessState;
 import synod.cli.local.NewClusterOptions;
 import synod.cli.local.NodeLauncher;
 import synod.cli.local.RollingRestart;
@@ -150,17 +150,17 @@ final class ClusterCommand {
 
   @Command(name = "kill", description = "Kill nodes (SIGKILL), without a clean shutdown.")
   void kill(@Parameters(paramLabel = "NODE", arity = "1..*") List<String> names) {
-    signal(names, EnumSet.of(State.RUNNING, State.PAUSED), LocalNode::kill, "killed");
+    signal(names, EnumSet.of(ProcessState.RUNNING, ProcessState.PAUSED), LocalNode::kill, "killed");
   }
 
   @Command(name = "pause", description = "Freeze nodes (SIGSTOP) to simulate a long pause.")
   void pause(@Parameters(paramLabel = "NODE", arity = "1..*") List<String> names) {
-    signal(names, EnumSet.of(State.RUNNING), LocalNode::pause, "paused");
+    signal(names, EnumSet.of(ProcessState.RUNNING), LocalNode::pause, "paused");
   }
 
   @Command(name = "resume", description = "Resume paused nodes (SIGCONT).")
   void resume(@Parameters(paramLabel = "NODE", arity = "1..*") List<String> names) {
-    signal(names, EnumSet.of(State.PAUSED), LocalNode::resume, "resumed");
+    signal(names, EnumSet.of(ProcessState.PAUSED), LocalNode::resume, "resumed");
   }
 
   @Command(
@@ -230,11 +230,11 @@ final class ClusterCommand {
 
   /** Sends a signal to each node, and fails at the first node that is not in an expected state. */
   private void signal(
-      List<String> names, Set<State> expected, Consumer<LocalNode> send, String verb) {
+      List<String> names, Set<ProcessState> expected, Consumer<LocalNode> send, String verb) {
     each(
         names,
         node -> {
-          State state = node.state();
+          ProcessState state = node.state();
           if (!expected.contains(state)) {
             throw new CommandFailedException(node.name() + " is " + state.label());
           }

@@ -148,7 +148,8 @@ class ClusterCommandTest {
     assertThat(err.toString()).contains("n1 is dead");
     assertThat(run("restart", "n1")).isZero();
     assertThat(err.toString()).contains("restarted n1");
-    assertThat(states()).containsExactly(LocalNode.State.RUNNING, LocalNode.State.DEAD);
+    assertThat(states())
+        .containsExactly(LocalNode.ProcessState.RUNNING, LocalNode.ProcessState.DEAD);
     assertThat(run("restart", "n1")).isZero();
   }
 
@@ -158,7 +159,7 @@ class ClusterCommandTest {
 
     assertThat(run("stop")).isZero();
     assertThat(err.toString()).contains("stopping n1, n2");
-    assertThat(states()).containsOnly(LocalNode.State.STOPPED);
+    assertThat(states()).containsOnly(LocalNode.ProcessState.STOPPED);
     assertThat(run("stop")).isZero();
     assertThat(err.toString()).contains("no node is running in " + cluster());
   }
@@ -185,7 +186,7 @@ class ClusterCommandTest {
 
     assertThat(run("kill", "n1", "n7")).isEqualTo(1);
     assertThat(err.toString()).contains("no node is named n7: the nodes are n1");
-    assertThat(states()).containsExactly(LocalNode.State.RUNNING);
+    assertThat(states()).containsExactly(LocalNode.ProcessState.RUNNING);
   }
 
   @Test
@@ -200,7 +201,7 @@ class ClusterCommandTest {
     return directory.resolve("c");
   }
 
-  private List<LocalNode.State> states() {
+  private List<LocalNode.ProcessState> states() {
     return LocalCluster.open(cluster(), FAKE).nodes().stream().map(LocalNode::state).toList();
   }
 

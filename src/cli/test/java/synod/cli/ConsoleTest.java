@@ -37,12 +37,12 @@ import picocli.CommandLine;
 import synod.cli.io.Streams;
 import synod.cli.kv.FakeNode;
 import synod.cli.remote.ClusterAccess;
-import synod.client.RemoteGateway;
 import synod.model.KeyValue;
 import synod.model.internal.Query;
 import synod.model.internal.Result;
 import synod.model.request.Operation;
 import synod.model.request.Outcome;
+import synod.testkit.RemoteGateway;
 
 /** Tests the console against fake nodes, with both piped and terminal input. */
 @Timeout(60)

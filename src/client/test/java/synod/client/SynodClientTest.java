@@ -32,6 +32,7 @@ import synod.client.exception.UnknownOutcomeException;
 import synod.model.KeyValue;
 import synod.model.Reason;
 import synod.model.internal.RequestLimits;
+import synod.testkit.RemoteGateway;
 
 /** Tests the client against simulated nodes over real connections. */
 class SynodClientTest {

@@ -16,6 +16,7 @@ import synod.storage.log.LearnerLog;
 import synod.storage.snapshot.SnapshotStore;
 import synod.store.backend.MemoryStore;
 import synod.store.backend.OrderedStore;
+import synod.testkit.WatchedReads;
 
 /**
  * In-memory storage whose writes complete when the test allows it. Both the test's thread and the

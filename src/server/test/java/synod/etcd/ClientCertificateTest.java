@@ -24,6 +24,7 @@ import synod.node.config.ConfigFiles;
 import synod.node.config.Ports;
 import synod.node.security.Tls;
 import synod.testkit.Certificates;
+import synod.testkit.GrpcProbe;
 
 /** On a node with TLS, a client certificate can identify a user. */
 @Timeout(120)

@@ -22,7 +22,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import synod.node.config.NodeConfig;
-import synod.node.security.TestCredentials;
 import synod.node.security.Tls;
 import synod.node.security.TlsSettings.Identity;
 import synod.testkit.Certificates;

@@ -243,10 +243,14 @@ public final class ServerFixture implements AutoCloseable {
 
   /** Waits until a condition holds, for at most ten seconds. */
   public static void await(BooleanSupplier condition) {
-    long deadline = System.nanoTime() + Duration.ofSeconds(10).toNanos();
+    await(Duration.ofSeconds(10), condition);
+  }
+
+  public static void await(Duration timeout, BooleanSupplier condition) {
+    long deadline = System.nanoTime() + timeout.toNanos();
     while (!condition.getAsBoolean()) {
       if (System.nanoTime() - deadline > 0) {
-        throw new AssertionError("waited for ten seconds");
+        throw new AssertionError("waited for " + timeout.toSeconds() + " seconds");
       }
       LockSupport.parkNanos(100_000);
     }

@@ -157,7 +157,7 @@ class KvStateMachinePropertiesTest {
         crashing.store.flush();
       }
       if (random.nextInt(3) == 0) {
-        crashing.crash(random);
+        crashing.crash(random::nextInt);
       }
     }
     assertThat(crashing.machine.digest()).isEqualTo(steady.machine.digest());
@@ -205,7 +205,7 @@ class KvStateMachinePropertiesTest {
           flaky.flush();
         }
       } catch (IllegalStateException e) {
-        flaky.crash(random);
+        flaky.crash(random::nextInt);
         machine = new KvStateMachine(flaky);
       }
     }

@@ -60,7 +60,7 @@ public final class ClusterStatus {
 
   /** Returns the status that a node reports; empty if the node isn't running or doesn't respond. */
   private static Optional<JsonNode> reported(LocalNode node) {
-    return node.state() == LocalNode.State.RUNNING ? node.status() : Optional.empty();
+    return node.state() == LocalNode.ProcessState.RUNNING ? node.status() : Optional.empty();
   }
 
   private static List<String> cells(LocalNode node) {

@@ -30,7 +30,7 @@ import synod.paxos.Role;
  */
 public final class LocalNode implements HttpNode {
   /** State of a node's process. */
-  public enum State {
+  public enum ProcessState {
     RUNNING,
     /** The process is suspended by SIGSTOP. It keeps its connections open but doesn't respond. */
     PAUSED,
@@ -98,15 +98,15 @@ public final class LocalNode implements HttpNode {
     return files.data().resolve(name());
   }
 
-  public synchronized State state() {
+  public synchronized ProcessState state() {
     Optional<StartedProcess> process = process();
     if (process.isEmpty()) {
-      return State.STOPPED;
+      return ProcessState.STOPPED;
     }
     if (!process.get().isAlive()) {
-      return State.DEAD;
+      return ProcessState.DEAD;
     }
-    return process.get().isPaused() ? State.PAUSED : State.RUNNING;
+    return process.get().isPaused() ? ProcessState.PAUSED : ProcessState.RUNNING;
   }
 
   /** The process id; empty if the node isn't running. */
@@ -152,13 +152,13 @@ public final class LocalNode implements HttpNode {
   /** Suspends the process with SIGSTOP, which simulates a long pause of the whole machine. */
   public synchronized void pause() {
     signal("STOP");
-    await(() -> state() != State.RUNNING, SIGNAL_TIMEOUT);
+    await(() -> state() != ProcessState.RUNNING, SIGNAL_TIMEOUT);
   }
 
   /** Resumes a paused process with SIGCONT. */
   public synchronized void resume() {
     signal("CONT");
-    await(() -> state() != State.PAUSED, SIGNAL_TIMEOUT);
+    await(() -> state() != ProcessState.PAUSED, SIGNAL_TIMEOUT);
   }
 
   /**

@@ -33,7 +33,7 @@ public final class RollingRestart {
       Duration stopTimeout,
       Consumer<String> progress) {
     for (LocalNode node : cluster.nodes()) {
-      if (node.state() != LocalNode.State.RUNNING) {
+      if (node.state() != LocalNode.ProcessState.RUNNING) {
         throw new CommandFailedException(
             "%s is %s: all nodes must be running before one is restarted"
                 .formatted(node.name(), node.state().label()));

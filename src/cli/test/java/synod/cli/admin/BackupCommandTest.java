@@ -19,12 +19,12 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import synod.cli.EmptyBackup;
 import synod.cli.Main;
 import synod.cli.io.Streams;
 import synod.cli.kv.FakeNode;
 import synod.cli.kv.FakeNode.Reply;
 import synod.storage.backup.BackupFile;
-import synod.storage.backup.TestBackups;
 
 /** Tests the files that {@code synod backup} writes, using a fake node. */
 class BackupCommandTest {
@@ -38,7 +38,7 @@ class BackupCommandTest {
 
   @BeforeEach
   void start() {
-    snapshot = TestBackups.empty();
+    snapshot = EmptyBackup.bytes();
     reply = new Reply(200, Map.of(), snapshot);
     node = new FakeNode(request -> reply);
     file = directory.resolve("store.backup");

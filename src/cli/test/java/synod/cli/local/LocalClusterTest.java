@@ -45,14 +45,18 @@ class LocalClusterTest {
   void aClusterServesAfterStartAndHasNoProcessesAfterStop() {
     cluster.start(TIMEOUT, said::add);
 
-    assertThat(cluster.nodes()).extracting(LocalNode::state).containsOnly(LocalNode.State.RUNNING);
+    assertThat(cluster.nodes())
+        .extracting(LocalNode::state)
+        .containsOnly(LocalNode.ProcessState.RUNNING);
     assertThat(said.get(0)).isEqualTo("starting n1, n2 in " + cluster.directory());
     assertThat(said).anySatisfy(line -> assertThat(line).contains("n1 (doesn't answer yet)"));
     List<ProcessHandle> processes = handles();
     assertThat(cluster.stop(TIMEOUT)).isEmpty();
     assertThat(processes)
         .allSatisfy(process -> assertThat(process.onExit()).succeedsWithin(TIMEOUT));
-    assertThat(cluster.nodes()).extracting(LocalNode::state).containsOnly(LocalNode.State.STOPPED);
+    assertThat(cluster.nodes())
+        .extracting(LocalNode::state)
+        .containsOnly(LocalNode.ProcessState.STOPPED);
   }
 
   @Test
@@ -64,8 +68,8 @@ class LocalClusterTest {
     assertThat(again.nodes()).extracting(LocalNode::pid).isEqualTo(pids());
     assertThat(again.node("n1").start()).isFalse();
     again.node("n1").kill();
-    assertThat(cluster.node("n1").state()).isEqualTo(LocalNode.State.DEAD);
-    assertThat(cluster.node("n2").state()).isEqualTo(LocalNode.State.RUNNING);
+    assertThat(cluster.node("n1").state()).isEqualTo(LocalNode.ProcessState.DEAD);
+    assertThat(cluster.node("n2").state()).isEqualTo(LocalNode.ProcessState.RUNNING);
   }
 
   @Test
@@ -86,11 +90,11 @@ class LocalClusterTest {
     LocalNode node = cluster.node("n2");
 
     node.pause();
-    assertThat(node.state()).isEqualTo(LocalNode.State.PAUSED);
+    assertThat(node.state()).isEqualTo(LocalNode.ProcessState.PAUSED);
     assertThat(node.status()).isEmpty();
 
     node.resume();
-    assertThat(node.state()).isEqualTo(LocalNode.State.RUNNING);
+    assertThat(node.state()).isEqualTo(LocalNode.ProcessState.RUNNING);
     assertThat(node.status()).isPresent();
   }
 
@@ -109,7 +113,9 @@ class LocalClusterTest {
     cluster.node("n1").kill();
 
     assertThat(cluster.stop(TIMEOUT)).isEmpty();
-    assertThat(cluster.nodes()).extracting(LocalNode::state).containsOnly(LocalNode.State.STOPPED);
+    assertThat(cluster.nodes())
+        .extracting(LocalNode::state)
+        .containsOnly(LocalNode.ProcessState.STOPPED);
   }
 
   @Test
@@ -149,7 +155,7 @@ class LocalClusterTest {
       StartedProcess older = new StartedProcess(stranger.pid(), "1@another-boot");
       older.write(new LocalFiles(cluster.directory()).pid("n1"));
 
-      assertThat(cluster.node("n1").state()).isEqualTo(LocalNode.State.DEAD);
+      assertThat(cluster.node("n1").state()).isEqualTo(LocalNode.ProcessState.DEAD);
       cluster.node("n1").kill();
       cluster.stop(TIMEOUT);
 

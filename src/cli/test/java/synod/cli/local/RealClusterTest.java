@@ -69,7 +69,7 @@ class RealClusterTest {
 
     leader.kill();
 
-    assertThat(leader.state()).isEqualTo(LocalNode.State.DEAD);
+    assertThat(leader.state()).isEqualTo(LocalNode.ProcessState.DEAD);
     for (LocalNode node : others) {
       put(node, "while-away", node.name());
       assertThat(get(node, "before")).isEqualTo("1");

@@ -27,6 +27,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import synod.cli.EmptyBackup;
 import synod.cli.Main;
 import synod.cli.etcd.EtcdFlags;
 import synod.cli.io.CommandFailedException;
@@ -40,7 +41,6 @@ import synod.node.config.NodeConfig;
 import synod.node.config.Ports;
 import synod.storage.Restore;
 import synod.storage.backup.BackupFile;
-import synod.storage.backup.TestBackups;
 
 /** Tests nodes started with etcd's flags, including a node that joins a running cluster. */
 class EtcdClusterTest {
@@ -281,7 +281,7 @@ class EtcdClusterTest {
   @Test
   void restoredDataIsProtectedFromEtcdBeforeTheFirstStart() throws Exception {
     EtcdSettings settings = settings("a", a, "--initial-cluster=a=http://127.0.0.1:" + a.akka());
-    Path backup = Files.write(directory.resolve("backup"), TestBackups.empty());
+    Path backup = Files.write(directory.resolve("backup"), EmptyBackup.bytes());
     settings.data().restore(BackupFile.verify(backup), Restore.Revisions.KEEP);
     assertThatThrownBy(this::runEtcd).isInstanceOf(IOException.class);
 

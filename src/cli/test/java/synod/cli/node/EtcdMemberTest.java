@@ -29,9 +29,9 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import synod.cli.etcd.EtcdFlags;
-import synod.etcd.GrpcProbe;
 import synod.etcd.messages.PutRequest;
 import synod.node.Synod;
+import synod.testkit.GrpcProbe;
 
 /** Checks CORS, host names and gzip at a running member that was configured with etcd's flags. */
 @Tag("slow")

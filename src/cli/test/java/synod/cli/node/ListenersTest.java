@@ -21,10 +21,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import synod.cli.etcd.EtcdFlags;
-import synod.etcd.GrpcProbe;
 import synod.etcd.messages.AuthenticateRequest;
 import synod.node.Synod;
 import synod.node.config.Ports;
+import synod.testkit.GrpcProbe;
 
 /**
  * Checks that each of etcd's listen flags opens a port that serves only the services for that flag.

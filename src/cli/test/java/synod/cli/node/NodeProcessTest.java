@@ -3,17 +3,26 @@ package synod.cli.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
+import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import synod.cli.local.LocalCluster;
+import synod.cli.local.LocalFiles;
+import synod.cli.local.NodeLauncher;
 import synod.node.Synod;
-import synod.node.TestCluster;
+import synod.node.config.ConfigFiles;
+import synod.node.config.ConfigReader;
 import synod.node.config.NodeConfig;
+import synod.node.config.Ports;
 
 @Tag("slow")
 @Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
@@ -27,10 +36,14 @@ class NodeProcessTest {
 
   @Test
   void aStopDuringTheRestartForARepairStopsTheNewNode(@TempDir Path directory) throws Exception {
-    try (TestCluster cluster = new TestCluster(directory, 3, "").startAll()) {
-      NodeConfig config = cluster.node("n3").services().config();
-      Config akka = cluster.node("n3").services().system().settings().config();
-      cluster.stop("n3");
+    Config settings = threeNodes(directory);
+    try (Synod n1 = Synod.start("n1", settings);
+        Synod n2 = Synod.start("n2", settings)) {
+      try (Synod n3 = Synod.start("n3", settings)) {
+        assertThat(List.of(n1, n2, n3)).allMatch(Synod::awaitReady);
+      }
+      NodeConfig config = ConfigReader.read(settings, "n3");
+      Config akka = ConfigReader.akkaConfig(settings, config);
       NodeProcess process = new NodeProcess(config);
 
       process.serve(
@@ -49,5 +62,25 @@ class NodeProcessTest {
 
       assertThat(started).hasSize(2).allMatch(Synod::hasEnded);
     }
+  }
+
+  private static Config threeNodes(Path directory) throws IOException {
+    LocalCluster cluster =
+        LocalCluster.create(
+            directory.resolve("cluster"),
+            Collections.nCopies(3, "127.0.0.1"),
+            Ports.free(3),
+            "",
+            NodeLauncher.REAL);
+    LocalFiles files = new LocalFiles(cluster.directory());
+    return ConfigFactory.parseMap(
+            Map.of(
+                "synod.data-directory",
+                files.data().toString(),
+                "synod.limits.low-space-bytes",
+                0,
+                "synod.timing.drain-time",
+                "1 ms"))
+        .withFallback(new ConfigFiles(files.settings(), files.cluster(), Map.of()).load());
   }
 }

@@ -11,15 +11,15 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import synod.cli.EmptyBackup;
 import synod.cli.Main;
-import synod.storage.backup.TestBackups;
 
 class RestoreCommandTest {
   @ParameterizedTest
   @CsvSource({"'', true", "--keep-revisions, false"})
   void aJumpOfTheRevisionIsAnnounced(String option, boolean jumps, @TempDir Path directory)
       throws IOException {
-    Path backup = Files.write(directory.resolve("backup"), TestBackups.empty());
+    Path backup = Files.write(directory.resolve("backup"), EmptyBackup.bytes());
     String command =
         "restore %s --data-dir %s %s".formatted(backup, directory.resolve("a"), option);
     StringWriter out = new StringWriter();
@@ -39,7 +39,7 @@ class RestoreCommandTest {
       })
   void aDamagedBackupIsRefusedBeforeAnythingIsWritten(String command, @TempDir Path directory)
       throws IOException {
-    byte[] damaged = TestBackups.empty();
+    byte[] damaged = EmptyBackup.bytes();
     damaged[damaged.length / 2] ^= 1;
     Path backup = Files.write(directory.resolve("backup"), damaged);
     Path target = directory.resolve("target");

@@ -7,10 +7,10 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Tags;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import org.junit.jupiter.api.Test;
-import synod.client.RemoteGateway;
 import synod.client.SynodClient;
 import synod.client.config.ClientSettings;
 import synod.client.exception.RefusedException;
+import synod.testkit.RemoteGateway;
 
 class SynodClientMetricsTest {
   private final MeterRegistry registry = new SimpleMeterRegistry();

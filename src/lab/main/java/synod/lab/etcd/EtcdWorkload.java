@@ -25,12 +25,12 @@ import java.util.Random;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import synod.cli.io.CommandFailedException;
-import synod.lab.machine.Poll;
-import synod.lab.workload.Acknowledged;
-import synod.lab.workload.Pace;
-import synod.lab.workload.RunReport;
-import synod.lab.workload.Tally;
-import synod.lab.workload.TortureLoad;
+import synod.cli.io.Poll;
+import synod.cli.workload.Acknowledged;
+import synod.cli.workload.Pace;
+import synod.cli.workload.RunReport;
+import synod.cli.workload.Tally;
+import synod.lab.load.TortureLoad;
 
 /**
  * The clients of a torture run that uses the etcd API. The store must be empty at the start, and

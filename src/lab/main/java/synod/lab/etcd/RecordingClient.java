@@ -31,9 +31,9 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
+import synod.cli.io.Poll;
 import synod.concurrent.Causes;
 import synod.lab.machine.Lab;
-import synod.lab.machine.Poll;
 
 /**
  * A client with a gRPC connection to each node. It records every response and never retries a

@@ -13,12 +13,12 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.regex.Pattern;
+import synod.cli.io.Poll;
 import synod.cli.local.LocalNode;
+import synod.cli.workload.NodeStatuses;
 import synod.lab.fault.Fault.Effect;
 import synod.lab.machine.Disks;
 import synod.lab.machine.Lab;
-import synod.lab.machine.Poll;
-import synod.lab.workload.NodeStatuses;
 
 /** Faults that simulate power loss or full disks. */
 record DiskFaults(Lab lab, Disks disks) {

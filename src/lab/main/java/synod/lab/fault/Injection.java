@@ -19,10 +19,10 @@ import org.jspecify.annotations.Nullable;
 import synod.cli.io.CommandFailedException;
 import synod.cli.io.Http;
 import synod.cli.io.HttpAnswer;
+import synod.cli.io.Poll;
 import synod.cli.local.LocalNode;
+import synod.cli.workload.NodeStatuses;
 import synod.lab.machine.Lab;
-import synod.lab.machine.Poll;
-import synod.lab.workload.NodeStatuses;
 
 /**
  * A single injection of a fault. Provides the fault's random choices, controls its duration and

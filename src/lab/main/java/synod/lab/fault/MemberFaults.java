@@ -9,11 +9,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import synod.cli.LocalMembers;
 import synod.cli.io.CommandFailedException;
+import synod.cli.io.Poll;
 import synod.cli.local.LocalNode;
+import synod.cli.workload.NodeStatuses;
 import synod.lab.fault.Fault.Effect;
 import synod.lab.machine.Lab;
-import synod.lab.machine.Poll;
-import synod.lab.workload.NodeStatuses;
 
 /**
  * Changes the membership under load. Each fault lasts until the new members are available.

@@ -12,14 +12,14 @@ import java.util.function.Consumer;
 import synod.cli.io.CommandFailedException;
 import synod.cli.io.Http;
 import synod.cli.io.HttpAnswer;
+import synod.cli.io.Poll;
 import synod.cli.local.LocalNode;
+import synod.cli.workload.Availability;
+import synod.cli.workload.NodeStatuses;
+import synod.cli.workload.RunReport;
 import synod.lab.fault.Fault.Effect;
 import synod.lab.fault.FaultSummary.Event;
 import synod.lab.machine.Lab;
-import synod.lab.machine.Poll;
-import synod.lab.workload.Availability;
-import synod.lab.workload.NodeStatuses;
-import synod.lab.workload.RunReport;
 
 /**
  * Injects faults one at a time, each after all nodes have recovered from the previous one. The seed

@@ -14,10 +14,10 @@ import java.util.concurrent.atomic.AtomicReference;
 import synod.cli.io.CommandFailedException;
 import synod.cli.local.LocalNode;
 import synod.cli.local.RollingRestart;
+import synod.cli.workload.NodeStatuses;
 import synod.lab.fault.Fault.Effect;
 import synod.lab.machine.Lab;
 import synod.lab.machine.Shell;
-import synod.lab.workload.NodeStatuses;
 
 /** Faults that kill, pause, restart or limit the nodes' processes. */
 final class ProcessFaults {
@@ -66,7 +66,7 @@ final class ProcessFaults {
               .leader()
               .ifPresent(name -> successor.set(name + " at ballot " + others.ballot(name)));
         });
-    boolean throughout = victim.state() == LocalNode.State.PAUSED;
+    boolean throughout = victim.state() == LocalNode.ProcessState.PAUSED;
     long paused = (System.nanoTime() - start) / 1_000_000;
     victim.resume();
     boolean replaced = successor.get() != null;

@@ -21,6 +21,7 @@ import org.jspecify.annotations.Nullable;
 import synod.cli.LocalMembers;
 import synod.cli.io.CommandFailedException;
 import synod.cli.io.Http;
+import synod.cli.io.Poll;
 import synod.cli.local.LocalCluster;
 import synod.cli.local.LocalNode;
 import synod.cli.local.NodeLauncher;

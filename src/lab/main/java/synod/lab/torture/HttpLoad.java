@@ -6,13 +6,13 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import synod.checker.history.HistoryWriter;
 import synod.cli.io.Http;
-import synod.lab.history.HistoryWriter;
-import synod.lab.workload.Failover;
-import synod.lab.workload.Pace;
-import synod.lab.workload.RunReport;
-import synod.lab.workload.StoreClient;
-import synod.lab.workload.TortureLoad;
+import synod.cli.workload.Failover;
+import synod.cli.workload.Pace;
+import synod.cli.workload.RunReport;
+import synod.cli.workload.StoreClient;
+import synod.lab.load.TortureLoad;
 
 /**
  * The workload that uses Synod's own HTTP API: key-value clients, and Java clients that compete for

@@ -3,7 +3,7 @@ package synod.lab.torture;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import synod.lab.workload.RunReport;
+import synod.cli.workload.RunReport;
 
 /** Checks that a lock had at most one holder at a time. Thread-safe. */
 final class LockTally {

@@ -3,7 +3,7 @@ package synod.lab.torture;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.IntStream;
-import synod.lab.history.Bytes;
+import synod.checker.history.Bytes;
 
 /**
  * The small set of keys shared by all clients. A key is replaced after a fixed number of

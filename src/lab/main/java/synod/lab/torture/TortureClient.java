@@ -1,13 +1,13 @@
 package synod.lab.torture;
 
 import java.util.Random;
-import synod.lab.history.Bytes;
-import synod.lab.history.Invocation;
-import synod.lab.history.Invocation.Condition;
-import synod.lab.history.Response;
-import synod.lab.workload.Pace;
-import synod.lab.workload.StoreClient;
-import synod.lab.workload.TortureLoad;
+import synod.checker.history.Bytes;
+import synod.checker.history.Invocation;
+import synod.checker.history.Invocation.Condition;
+import synod.checker.history.Response;
+import synod.cli.workload.Pace;
+import synod.cli.workload.StoreClient;
+import synod.lab.load.TortureLoad;
 
 /**
  * A client that accesses the shared keys through all nodes. It performs linearizable and stale

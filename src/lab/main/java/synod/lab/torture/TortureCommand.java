@@ -11,9 +11,9 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
 import synod.cli.io.AddedCommand;
 import synod.cli.io.CommandFailedException;
+import synod.cli.workload.RunReport;
 import synod.lab.machine.FaultKind;
 import synod.lab.machine.Lab;
-import synod.lab.workload.RunReport;
 import synod.storage.file.DurableFiles;
 
 /**

@@ -8,9 +8,9 @@ import java.util.Set;
 import picocli.CommandLine.Option;
 import synod.cli.io.CommandFailedException;
 import synod.cli.io.Durations;
+import synod.cli.workload.WorkloadOptions;
 import synod.lab.machine.FaultKind;
 import synod.lab.machine.Shell;
-import synod.lab.workload.WorkloadOptions;
 
 /** The options of {@code synod torture}. */
 final class TortureOptions extends WorkloadOptions {

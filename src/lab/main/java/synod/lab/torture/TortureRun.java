@@ -18,18 +18,18 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import synod.cli.io.CommandFailedException;
 import synod.cli.local.LocalNode;
+import synod.cli.workload.Acknowledged;
+import synod.cli.workload.Availability;
+import synod.cli.workload.NodeStatuses;
+import synod.cli.workload.RunReport;
+import synod.cli.workload.Tally;
 import synod.lab.etcd.EtcdWorkload;
 import synod.lab.fault.Fault;
 import synod.lab.fault.Faults;
 import synod.lab.fault.Nemesis;
+import synod.lab.load.TortureLoad;
 import synod.lab.machine.FaultKind;
 import synod.lab.machine.Lab;
-import synod.lab.workload.Acknowledged;
-import synod.lab.workload.Availability;
-import synod.lab.workload.NodeStatuses;
-import synod.lab.workload.RunReport;
-import synod.lab.workload.Tally;
-import synod.lab.workload.TortureLoad;
 
 /** A single torture run, from starting the nodes to reporting the verdict. */
 final class TortureRun {

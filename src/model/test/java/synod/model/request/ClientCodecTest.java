@@ -3,6 +3,8 @@ package synod.model.request;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.sun.management.ThreadMXBean;
+import java.lang.management.ManagementFactory;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Collections;
@@ -29,7 +31,6 @@ import synod.model.internal.Query;
 import synod.model.internal.RequestLimits;
 import synod.model.internal.Result;
 import synod.model.internal.SessionId;
-import synod.testkit.Allocation;
 
 /**
  * Tests that requests and replies survive an encoding round trip and that malformed input is
@@ -114,7 +115,7 @@ class ClientCodecTest {
     Runnable decode = () -> assertReadOrRefused(nested, ClientCodecTest::decodeRequests);
     decode.run(); // Warm up, so that class loading is not measured.
 
-    assertThat(Allocation.of(decode)).isLessThan(100 * 300 * Integer.BYTES / 2);
+    assertThat(allocatedBytes(decode)).isLessThan(100 * 300 * Integer.BYTES / 2);
   }
 
   @Example
@@ -301,5 +302,12 @@ class ClientCodecTest {
   /** Lone surrogates have no UTF-8 form. */
   private static boolean isText(String text) {
     return StandardCharsets.UTF_8.newEncoder().canEncode(text);
+  }
+
+  private static long allocatedBytes(Runnable task) {
+    ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+    long before = threads.getCurrentThreadAllocatedBytes();
+    task.run();
+    return threads.getCurrentThreadAllocatedBytes() - before;
   }
 }

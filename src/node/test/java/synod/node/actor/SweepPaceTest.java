@@ -15,7 +15,7 @@ import synod.model.request.Operation;
 import synod.model.request.Outcome;
 import synod.model.request.Reply;
 import synod.model.request.Request;
-import synod.node.NodeControls;
+import synod.node.TestViews;
 import synod.node.cluster.HousekeepingActor;
 import synod.node.message.GatewayMessage;
 import synod.node.status.LogTime;
@@ -30,8 +30,7 @@ class SweepPaceTest {
   void theNextStepFollowsAfterThreeTimesTheDurationOfTheLastStep() {
     TestProbe<GatewayMessage> gateway = node.probe(node.roles.gateway());
     int version = node.context.formatVersion();
-    NodeControls.update(
-        node.context.status(), view -> NodeControls.serving(view, new Ballot(1, "n1", 1)));
+    node.context.status().update(view -> TestViews.serving(view, new Ballot(1, "n1", 1)));
     node.context.status().confirmCurrent(true);
     node.context
         .status()

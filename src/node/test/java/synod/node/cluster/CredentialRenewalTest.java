@@ -7,6 +7,7 @@ import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
+import com.typesafe.config.ConfigFactory;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -22,10 +23,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.LoggerFactory;
 import synod.log.LogQueue;
+import synod.node.config.ConfigFiles;
+import synod.node.config.ConfigReader;
 import synod.node.config.NodeConfig;
 import synod.node.security.AccessTokens;
 import synod.node.security.Permission;
-import synod.node.security.TestCredentials;
 import synod.node.security.Tls;
 import synod.testkit.Certificates;
 
@@ -110,7 +112,11 @@ class CredentialRenewalTest {
   @Test
   void aCertificateThatExpiresSoonIsLoggedOnceADay() throws IOException {
     Certificates lab = Certificates.make(directory, "n1=127.0.0.1");
-    NodeConfig.Security security = TestCredentials.read(lab.settings());
+    NodeConfig.Security security =
+        ConfigReader.read(
+                ConfigFactory.parseString(lab.settings()).withFallback(ConfigFiles.DEFAULT.load()),
+                "n1")
+            .security();
     CredentialRenewal renewal = new CredentialRenewal(security);
     Instant early = security.certificateExpiry().orElseThrow().minus(Duration.ofDays(31));
 

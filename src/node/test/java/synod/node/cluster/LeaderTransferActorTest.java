@@ -15,7 +15,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import synod.model.internal.FormatVersion;
 import synod.node.NoTransport;
-import synod.node.NodeControls;
+import synod.node.TestViews;
 import synod.node.actor.RoleActorTest;
 import synod.node.config.ConfigFiles;
 import synod.node.message.LeaderMessage;
@@ -70,7 +70,7 @@ class LeaderTransferActorTest {
   }
 
   private void leaderIs(Ballot leader) {
-    node.status().update(view -> NodeControls.serving(view, leader));
+    node.status().update(view -> TestViews.serving(view, leader));
   }
 
   private void move() {
@@ -135,7 +135,7 @@ class LeaderTransferActorTest {
 
   @Test
   void noNodeIsAskedWhileThereIsNoLeader() {
-    node.status().update(NodeControls::unheard);
+    node.status().update(TestViews::unheard);
     move();
 
     asker.expectMessage(new LeaderMessage.Moved(Result.NO_LEADER, OTHER));

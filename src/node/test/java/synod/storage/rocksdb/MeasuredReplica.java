@@ -9,9 +9,9 @@ import java.util.List;
 import synod.model.internal.Command;
 import synod.model.internal.Result;
 import synod.store.KvStateMachine;
-import synod.store.backend.ForwardingStore;
 import synod.store.log.AppliedCommand;
 import synod.store.mvcc.Keys;
+import synod.testkit.ForwardingStore;
 
 /**
  * A state machine on RocksDB that measures the live heap while it applies an entry. Each sample

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Base64;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -12,7 +13,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import synod.http.OneNode;
-import synod.node.TestCluster;
+import synod.http.ServerFixture;
 
 /** Follows etcd's procedure for a full database. */
 @Timeout(120)
@@ -93,10 +94,11 @@ class FreedSpaceTest {
         post("kv/compaction", "{'physical':true,'revision':" + revision + "}");
       }
 
-      TestCluster.await(() -> status().path("dbSize").asLong() < QUOTA / 4, "the space is free");
+      ServerFixture.await(
+          Duration.ofSeconds(20), () -> status().path("dbSize").asLong() < QUOTA / 4);
       assertThat(post("kv/range", "{'key':'AA==','revision':" + revision + "}").statusCode())
           .isEqualTo(200);
-      TestCluster.await(this::overwrite, "puts resume");
+      ServerFixture.await(Duration.ofSeconds(20), this::overwrite);
     } finally {
       node.close();
     }

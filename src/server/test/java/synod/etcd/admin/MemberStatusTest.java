@@ -11,7 +11,6 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import synod.etcd.GrpcProbe;
 import synod.etcd.messages.StatusRequest;
 import synod.http.OneNode;
 import synod.http.ServerFixture;
@@ -20,6 +19,7 @@ import synod.model.request.Outcome;
 import synod.node.status.InCluster;
 import synod.node.status.NodeStatus;
 import synod.paxos.Role;
+import synod.testkit.GrpcProbe;
 
 /** Checks what etcd's tools see at a member that has lost its data. */
 @Timeout(60)

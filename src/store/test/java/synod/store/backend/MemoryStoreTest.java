@@ -89,7 +89,7 @@ class MemoryStoreTest {
           crashing.flush();
         }
       }
-      crashing.crash(new Random(seed));
+      crashing.crash(new Random(seed)::nextInt);
       seen.add(new String(crashing.get(bytes("a")), UTF_8));
     }
     assertThat(seen).containsExactly("0", "1", "2");

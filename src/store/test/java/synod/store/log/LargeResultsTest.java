@@ -2,6 +2,8 @@ package synod.store.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.sun.management.ThreadMXBean;
+import java.lang.management.ManagementFactory;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
@@ -10,7 +12,6 @@ import org.junit.jupiter.api.Test;
 import synod.model.internal.Command;
 import synod.model.internal.Result;
 import synod.store.Replica;
-import synod.testkit.Allocation;
 
 /**
  * Tests that small retries of commands with large stored results do not exhaust a replica's memory.
@@ -53,7 +54,14 @@ class LargeResultsTest {
   void storedResultsOfOtherNodesAreNotLoaded() {
     List<byte[]> retries = retries(replica);
     assertThat(applyFor("n2", retries)).isEmpty();
-    long loaded = Allocation.of(() -> replica.apply(retries.get(0)));
-    assertThat(Allocation.of(() -> applyFor("n2", retries))).isLessThan(loaded / 8);
+    long loaded = allocatedBytes(() -> replica.apply(retries.get(0)));
+    assertThat(allocatedBytes(() -> applyFor("n2", retries))).isLessThan(loaded / 8);
+  }
+
+  private static long allocatedBytes(Runnable task) {
+    ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+    long before = threads.getCurrentThreadAllocatedBytes();
+    task.run();
+    return threads.getCurrentThreadAllocatedBytes() - before;
   }
 }

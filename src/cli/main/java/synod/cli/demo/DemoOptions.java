@@ -1,0 +1,24 @@
+package synod.cli.demo;
+
+import java.time.Duration;
+import picocli.CommandLine.Option;
+import synod.cli.io.Durations;
+import synod.cli.workload.WorkloadOptions;
+
+/** Workload options shared by the demo and exercise commands. */
+final class DemoOptions extends WorkloadOptions {
+  @Option(
+      names = "--duration",
+      defaultValue = "10s",
+      converter = Durations.class,
+      description = "Minimum duration of the workload, such as 90s or 2m (${DEFAULT-VALUE}).")
+  private Duration duration;
+
+  DemoOptions(int clients, int rate) {
+    super(clients, rate);
+  }
+
+  Duration duration() {
+    return duration;
+  }
+}

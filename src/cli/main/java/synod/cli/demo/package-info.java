@@ -1,0 +1,10 @@
+/**
+ * The demo, which shows from the events of five real nodes how Paxos survives failures, and the
+ * exercise, which runs the demo's workload against an existing cluster.
+ *
+ * <p>Internal API: may change in any release.
+ */
+@NullMarked
+package synod.cli.demo;
+
+import org.jspecify.annotations.NullMarked;

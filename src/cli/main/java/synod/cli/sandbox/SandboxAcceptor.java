@@ -1,0 +1,103 @@
+package synod.cli.sandbox;
+
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import synod.paxos.Ballot;
+import synod.paxos.Configuration;
+import synod.paxos.Effect;
+import synod.paxos.Entry;
+import synod.paxos.Message;
+import synod.paxos.acceptor.Acceptor;
+
+/** Wraps the production acceptor with an in-memory disk, and optionally makes it break a rule. */
+final class SandboxAcceptor {
+  private final String name;
+  private final Configuration configuration;
+  private final @Nullable Rule broken;
+  private MemoryLog disk = new MemoryLog();
+  private Acceptor core;
+  private boolean hasVote = true;
+
+  /**
+   * Creates an acceptor that breaks the given rule, or obeys all rules if {@code broken} is null.
+   */
+  SandboxAcceptor(String name, Configuration configuration, @Nullable Rule broken) {
+    this.name = name;
+    this.configuration = configuration;
+    this.broken = broken;
+    begin();
+  }
+
+  private void begin() {
+    core = new Acceptor(name, false, Sandbox.SETTINGS, disk, 0);
+    core.enter(configuration, hasVote);
+  }
+
+  void restart() {
+    if (broken == Rule.MEMORY) {
+      disk = new MemoryLog();
+    }
+    begin();
+  }
+
+  /** Restarts with an empty disk, which has no vote unless the rule of memory is broken. */
+  void wipe() {
+    disk = new MemoryLog();
+    hasVote = broken == Rule.MEMORY;
+    begin();
+  }
+
+  /** Lets a wiped acceptor answer. This is safe only for a proposer that asks all acceptors. */
+  void admit() {
+    if (!hasVote) {
+      hasVote = true;
+      begin();
+    }
+  }
+
+  boolean hasVote() {
+    return hasVote;
+  }
+
+  Ballot promised() {
+    return core.promised();
+  }
+
+  /** The highest ballot that this acceptor remembers. */
+  Ballot highest() {
+    return accepted().stream()
+        .map(Entry::ballot)
+        .reduce(promised(), (one, other) -> one.isBelow(other) ? other : one);
+  }
+
+  List<Entry> accepted() {
+    return disk.entries(1, Integer.MAX_VALUE);
+  }
+
+  /** Handles a prepare or an accept, and returns the responses. */
+  List<Message> receive(String from, Message message) {
+    if (broken == Rule.PROMISE
+        && message instanceof Message.Accept accept
+        && accept.ballot().isBelow(promised())
+        && disk.entry(accept.slot()).isEmpty()) {
+      disk.forgetPromise();
+      begin();
+    }
+    List<Message> answers = new ArrayList<>();
+    execute(core.receive(from, message, 0), answers);
+    return answers;
+  }
+
+  private void execute(List<? extends Effect> effects, List<Message> answers) {
+    for (Effect effect : effects) {
+      if (effect instanceof Effect.Persist write) {
+        write.records().forEach(disk::write);
+        core.persisted(write.id());
+        execute(write.release(), answers);
+      } else if (effect instanceof Effect.Send send) {
+        answers.add(send.message());
+      }
+    }
+  }
+}

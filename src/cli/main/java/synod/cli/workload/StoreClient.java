@@ -1,0 +1,195 @@
+package synod.cli.workload;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Random;
+import org.jspecify.annotations.Nullable;
+import synod.checker.history.Bytes;
+import synod.checker.history.HistoryWriter;
+import synod.checker.history.Invocation;
+import synod.checker.history.Response;
+import synod.checker.history.Seen;
+import synod.cli.io.CommandFailedException;
+import synod.cli.io.Http;
+import synod.cli.io.HttpAnswer;
+import synod.cli.io.HttpNode;
+import synod.cli.io.JsonOutput;
+import synod.cli.workload.Failover.Timeouts;
+
+/**
+ * A client that sends operations to random nodes, records and counts their outcomes, and retries on
+ * another node after a timeout. A retried write carries the same session and sequence number, so it
+ * takes effect at most once. The client runs one operation at a time and is not thread-safe.
+ */
+public final class StoreClient {
+  private static final Duration SESSION_TTL = Duration.ofMinutes(10);
+  private static final String GAVE_UP = "no answer in time";
+
+  private final String name;
+  private final Http http;
+  private final HistoryWriter history;
+  private final Acknowledged acknowledged;
+  private final Tally tally;
+  private final StoreRequests requests;
+  private final Failover failover;
+
+  private @Nullable String session;
+  private long sequence;
+
+  /**
+   * The number of the logical process that represents this client in the history. An operation with
+   * an unknown outcome may still be running, so after such an operation the client continues as a
+   * new process.
+   */
+  private int incarnation = 1;
+
+  /**
+   * The result of an operation.
+   *
+   * @param succeeded whether the operation received a definite response
+   */
+  public record Done(Response outcome, boolean succeeded, long endNanos) {}
+
+  public StoreClient(
+      String name,
+      Http http,
+      HistoryWriter history,
+      Acknowledged acknowledged,
+      Tally tally,
+      Timeouts timeouts,
+      Random random) {
+    this.name = name;
+    this.http = http;
+    this.history = history;
+    this.acknowledged = acknowledged;
+    this.tally = tally;
+    this.requests = new StoreRequests(timeouts);
+    this.failover = new Failover(http, timeouts, random);
+  }
+
+  public String name() {
+    return name;
+  }
+
+  /**
+   * Performs a put or a delete through one of the given nodes. Every attempt has the same session
+   * and sequence number.
+   */
+  public Done write(Invocation write, List<? extends HttpNode> at) {
+    Tally.Kind kind = write instanceof Invocation.Put ? Tally.Kind.PUT : Tally.Kind.DELETE;
+    sequence = session == null ? 1 : sequence + 1;
+    Failover.Attempt attempt =
+        node -> {
+          if (session == null) {
+            HttpAnswer opened = http.ask(requests.openSession(node, SESSION_TTL)).requireOk();
+            session = JsonOutput.parse(opened.text()).path("session").asText();
+          }
+          return http.ask(
+              requests
+                  .write(node, write)
+                  .header("Synod-Session", session)
+                  .header("Synod-Sequence", Long.toString(sequence))
+                  .header("Synod-Acknowledged", Long.toString(sequence - 1)));
+        };
+    Done done = perform(kind, write, at, attempt);
+    if (done.outcome() instanceof Response.Unknown) {
+      incarnation++;
+      session = null; // Abandon the session: its last write has an unknown outcome.
+    }
+    return done;
+  }
+
+  /** Performs a linearizable or stale read through one of the given nodes. */
+  public Done read(Invocation read, List<? extends HttpNode> at) {
+    return perform(Tally.Kind.GET, read, at, node -> http.ask(requests.read(node, read)));
+  }
+
+  /** Performs a linearizable read of a key through each of the nodes. */
+  public void readEverywhere(Bytes key, List<? extends HttpNode> nodes) {
+    nodes.forEach(node -> read(new Invocation.Get(key), List.of(node)));
+  }
+
+  private Done perform(
+      Tally.Kind kind,
+      Invocation operation,
+      List<? extends HttpNode> at,
+      Failover.Attempt attempt) {
+    long start = System.nanoTime();
+    HttpNode first = failover.choose(at);
+    String process = name + (incarnation > 1 ? "." + incarnation : "");
+    long id = history.invoke(process, first.name(), operation);
+    Failover.FinalResponse answer = failover.ask(first, at, attempt);
+    HttpAnswer response = answer.response();
+    Response outcome =
+        response == null
+            ? withoutResponse(kind)
+            : kind == Tally.Kind.GET ? ofRead(response) : ofWrite(response);
+    history.complete(id, outcome);
+    if (outcome instanceof Response.Applied applied) {
+      acknowledged.add(applied.revision(), operation);
+    }
+    boolean succeeded = response != null && !(outcome instanceof Response.Unknown);
+    long end = System.nanoTime();
+    if (succeeded) {
+      tally.succeeded(kind, start, end);
+    } else {
+      tally.failed(kind);
+    }
+    return new Done(outcome, succeeded, end);
+  }
+
+  private Response withoutResponse(Tally.Kind kind) {
+    if (kind == Tally.Kind.GET) {
+      return new Response.Refused(GAVE_UP);
+    }
+    return session == null
+        ? new Response.Refused("no session could be opened in time")
+        : new Response.Unknown(GAVE_UP);
+  }
+
+  private static Response ofWrite(HttpAnswer answer) {
+    return switch (answer.status()) {
+      case 200, 201 -> new Response.Applied(header(answer, "Synod-Revision"));
+      case 404 -> new Response.NotFound();
+      case 412 -> {
+        JsonNode revision = json(answer).path("currentRevision");
+        yield new Response.ConditionFailed(revision.isNull() ? 0 : revision.asLong());
+      }
+      case 410 -> new Response.Unknown("the session expired");
+      default -> throw unexpected(answer);
+    };
+  }
+
+  private static Response ofRead(HttpAnswer answer) {
+    return switch (answer.status()) {
+      case 200 -> {
+        String tag = answer.headers().firstValue("ETag").orElseThrow();
+        yield new Response.Read(
+            new Seen(Bytes.of(answer.body()), Long.parseLong(tag.replace("\"", ""))),
+            header(answer, "Synod-Store-Revision"));
+      }
+      case 404 -> new Response.Read(Seen.ABSENT, header(answer, "Synod-Store-Revision"));
+      default -> throw unexpected(answer);
+    };
+  }
+
+  /** Parses a body strictly, so that a malformed response is never recorded as an outcome. */
+  private static JsonNode json(HttpAnswer answer) {
+    try {
+      return JsonOutput.parse(answer.text());
+    } catch (IOException e) {
+      throw unexpected(answer);
+    }
+  }
+
+  private static long header(HttpAnswer answer, String name) {
+    return answer.headers().firstValueAsLong(name).orElseThrow();
+  }
+
+  private static CommandFailedException unexpected(HttpAnswer answer) {
+    return new CommandFailedException(
+        answer.uri() + " answered " + answer.status() + ": " + answer.text());
+  }
+}

@@ -1,0 +1,31 @@
+package synod.cli;
+
+import java.io.ByteArrayOutputStream;
+import synod.model.internal.FormatVersion;
+import synod.storage.backup.BackupWriter;
+import synod.store.KvStateMachine;
+import synod.store.ReadView;
+import synod.store.ReadViews;
+import synod.store.backend.MemoryStore;
+
+/** Creates the backup of a store that has never been written. */
+public final class EmptyBackup {
+  private EmptyBackup() {}
+
+  public static byte[] bytes() {
+    try (ReadViews views = new ReadViews()) {
+      new KvStateMachine(new MemoryStore(), FormatVersion.LATEST, views);
+      try (ReadView view = views.pin()) {
+        BackupWriter writer = new BackupWriter(view, 1 << 20);
+        ByteArrayOutputStream file = new ByteArrayOutputStream();
+        do {
+          if (writer.measure()) {
+            writer.plan(1 << 16);
+            file.writeBytes(writer.read());
+          }
+        } while (!writer.isLast());
+        return file.toByteArray();
+      }
+    }
+  }
+}

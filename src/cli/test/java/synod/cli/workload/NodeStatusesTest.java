@@ -1,0 +1,41 @@
+package synod.cli.workload;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import synod.paxos.Quorums;
+
+class NodeStatusesTest {
+  private static final JsonNode UP = acceptor("up", 0);
+  private static final JsonNode STOPPED = acceptor("down", 300);
+  private static final JsonNode FAILED = acceptor("down", 0);
+
+  private static final Quorums THREE = Quorums.majority(List.of("n1", "n2", "n3"));
+  private static final Quorums FOUR = Quorums.majority(List.of("n1", "n2", "n3", "n4"));
+
+  private static JsonNode acceptor(String state, long backInMillis) {
+    return new ObjectMapper()
+        .valueToTree(
+            Map.of(
+                "roles", Map.of("acceptor", Map.of("state", state, "backInMillis", backInMillis))));
+  }
+
+  /**
+   * Downtime is not excused if an acceptor failed without an injected fault, or is slow to restart.
+   */
+  @Test
+  void onlyAcceptorsThatChaosStoppedExcuseTheLackOfAQuorum() {
+    assertThat(new NodeStatuses(Map.of("n1", STOPPED, "n2", STOPPED, "n3", UP)).lacksQuorum(THREE))
+        .isTrue();
+    assertThat(new NodeStatuses(Map.of("n1", STOPPED, "n2", UP, "n3", UP)).lacksQuorum(THREE))
+        .isFalse();
+    assertThat(new NodeStatuses(Map.of("n1", STOPPED, "n2", FAILED, "n3", UP)).lacksQuorum(THREE))
+        .isFalse();
+    assertThat(new NodeStatuses(Map.of("n1", STOPPED)).lacksQuorum(THREE)).isFalse();
+    assertThat(new NodeStatuses(Map.of("n1", STOPPED, "n2", STOPPED)).lacksQuorum(FOUR)).isTrue();
+  }
+}

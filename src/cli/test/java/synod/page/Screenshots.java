@@ -1,0 +1,286 @@
+package synod.page;
+
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpRequest.BodyPublishers;
+import java.net.http.HttpResponse;
+import java.net.http.HttpResponse.BodyHandlers;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.locks.LockSupport;
+import org.openqa.selenium.By;
+import synod.cli.local.LocalCluster;
+import synod.cli.local.LocalNode;
+import synod.cli.local.NodeLauncher;
+import synod.cli.sandbox.PageServer;
+import synod.cli.sandbox.SandboxPage;
+import synod.node.config.Ports;
+
+/**
+ * Takes the screenshots in docs/images. Starts real five-process clusters and follows the steps of
+ * docs/tutorial.md in their web UI. Usage: Screenshots WORK DIRECTORY
+ */
+public final class Screenshots {
+  private static final String PLOTTED =
+      "document.querySelector('.pair').hidden || document.querySelectorAll('.uplot').length === 2";
+
+  private static final Duration TIMEOUT = Duration.ofSeconds(30);
+  private static final Duration START_TIMEOUT = Duration.ofSeconds(100);
+  private static final HttpClient HTTP = HttpClient.newHttpClient();
+
+  /**
+   * Makes the minimum election timeout nearly equal to the maximum, so that several candidates
+   * campaign at once.
+   */
+  private static final String DUEL = "synod.timing.retransmit-interval = 1 ms\n";
+
+  /** Duration of the workload that fills the charts before the page is opened. */
+  private static final Duration LOAD = Duration.ofSeconds(120);
+
+  private static final int MOST_DUELS = 20;
+
+  private final Browser browser;
+  private final LocalCluster cluster;
+  private final Path pictures;
+
+  private Screenshots(Browser browser, LocalCluster cluster, Path pictures) {
+    this.browser = browser;
+    this.cluster = cluster;
+    this.pictures = pictures;
+  }
+
+  public static void main(String[] arguments) throws Exception {
+    Path work = Path.of(arguments[0]);
+    Path pictures = Files.createDirectories(Path.of(arguments[1]));
+    try (Browser browser = new Browser(work.resolve("profile"), 1280, 900)) {
+      with(browser, work.resolve("busy"), "", pictures, Screenshots::overview);
+      with(browser, work.resolve("usual"), "", pictures, Screenshots::walk);
+      with(browser, work.resolve("duel"), DUEL, pictures, Screenshots::duel);
+      sandbox(browser, pictures.resolve("sandbox.png"));
+    }
+  }
+
+  private static void sandbox(Browser browser, Path file) throws Exception {
+    try (PageServer server = SandboxPage.serve()) {
+      browser.driver().get(server.url());
+      browser.await("stepper", "B restarts", TIMEOUT);
+      browser.id("play").click();
+      browser.await("broken", "Lost: w1", TIMEOUT);
+      browser.screenshot(file, "title", "why");
+      System.out.println(file);
+    }
+  }
+
+  private interface Scenes {
+    void play(Screenshots screenshots) throws Exception;
+  }
+
+  private static void with(
+      Browser browser, Path directory, String settings, Path pictures, Scenes scenes)
+      throws Exception {
+    LocalCluster cluster =
+        LocalCluster.create(directory, Ports.free(5), settings, NodeLauncher.BESIDE_OTHERS);
+    try {
+      cluster.start(START_TIMEOUT, System.err::println);
+      scenes.play(new Screenshots(browser, cluster, pictures));
+    } finally {
+      cluster.nodes().forEach(LocalNode::kill);
+    }
+  }
+
+  private void overview() throws Exception {
+    String follower = follower();
+    String leader = leader();
+    CompletableFuture<Void> done = new CompletableFuture<>();
+    CompletableFuture<Void> writer =
+        CompletableFuture.runAsync(
+            () -> {
+              while (!done.isDone()) {
+                HTTP.sendAsync(put(leader, "/v1/kv/counter", "1"), BodyHandlers.ofString()).join();
+                LockSupport.parkNanos(20_000_000);
+              }
+            });
+    try {
+      Thread.sleep(LOAD.toMillis());
+      open(leader);
+      browser.driver().findElement(By.linkText("Cluster")).click();
+      stop(follower, "acceptor", "60s");
+      browser.await("summary", "1 of 5 acceptors is down", TIMEOUT);
+      take("cluster", "summary", "summary", 1000, "light");
+      take("page", "summary", "rate-plot", 1280, "light");
+      take("page-narrow", "summary", "rate-plot", 390, "dark");
+      browser.driver().findElement(By.linkText("Members")).click();
+      take("members", "members", "members", 1280, "light");
+    } finally {
+      done.complete(null);
+      writer.join();
+    }
+  }
+
+  private void walk() throws Exception {
+    open(follower());
+    for (String city : List.of("france Paris", "italy Rome", "norway Oslo", "spain Madrid")) {
+      String[] words = city.split(" ");
+      HTTP.send(put("n1", "/v1/kv/capital/" + words[0], words[1]), BodyHandlers.ofString());
+    }
+    browser.await("summary", "all 5 acceptors are up", TIMEOUT);
+    follow();
+    take("start", "summary", "strip", 1000, "light");
+    take("phase-2", "diagram", "diagram", 1000, "light");
+
+    String first = leader();
+    stop(first, "proposer", "5s");
+    browser.await(
+        "!document.getElementById('summary').textContent.match(/" + first + " leads|new leader/)",
+        TIMEOUT);
+    follow();
+    take("phase-1", "diagram", "diagram", 1000, "light");
+
+    browser.await("document.querySelectorAll('.role[data-state=up]').length === 20", TIMEOUT);
+    String leader = leader();
+    List<String> others = names().stream().filter(name -> !name.equals(leader)).toList();
+    stop(others.get(0), "acceptor", "60s");
+    stop(others.get(2), "acceptor", "60s");
+    browser.await("summary", "2 of 5 acceptors are down", TIMEOUT);
+    follow();
+    take("two-down", "summary", "strip", 1280, "dark");
+    browser.driver().findElement(By.linkText("Keys")).click();
+    browser.await("keys", "capital", TIMEOUT);
+    browser.driver().findElement(By.cssSelector("[aria-label='capital/']")).click();
+    browser.await("keys", "norway", TIMEOUT);
+    browser.driver().findElement(By.cssSelector("[aria-label='capital/norway']")).click();
+    browser.await("past-note", "No earlier", TIMEOUT);
+    take("keys", 1000, "light");
+    browser.driver().findElement(By.linkText("Paxos")).click();
+
+    stop(others.get(3), "acceptor", "20s");
+    browser.await("summary", "no quorum of 3", TIMEOUT);
+    CompletableFuture<HttpResponse<String>> waiting =
+        HTTP.sendAsync(put("n1", "/v1/kv/pending?timeout=60s", "written"), BodyHandlers.ofString());
+    take("no-quorum", "summary", "strip", 1000, "light");
+    expect(waiting.join());
+    browser.await("document.querySelectorAll('.role[data-state=up]').length === 20", START_TIMEOUT);
+
+    String cutOff = leader();
+    open(follower());
+    browser.await("summary", cutOff + " leads", TIMEOUT);
+    cluster.node(cutOff).pause();
+    browser.await("summary", "n. leads, .* down .n.", TIMEOUT);
+    follow();
+    take("cut-off", "summary", "strip", 1000, "light");
+    browser.await(
+        "a prepare",
+        () -> {
+          browser.id("back").click();
+          return browser.text("step").contains("prepares");
+        },
+        TIMEOUT);
+    take("rewind", "player", "summary", 1000, "light");
+    browser.id("live").click();
+    cluster.node(cutOff).resume();
+    browser.await("news", cutOff + " steps down", TIMEOUT);
+    take("cut-off-returns", "timeline", "timeline", 1000, "light");
+  }
+
+  private void duel() throws Exception {
+    open("n1");
+    for (int i = 0; i < MOST_DUELS && !isDuel(); i++) {
+      browser.await("summary", "leads, and all 5 acceptors are up", TIMEOUT);
+      browser.await("document.querySelectorAll('.role[data-state=up]').length === 20", TIMEOUT);
+      stop(leader(), "proposer", "2s");
+      browser.await("document.querySelectorAll('.role[data-state=down]').length === 1", TIMEOUT);
+      browser.await("summary", "n. leads", TIMEOUT);
+    }
+    take("duel", "timeline", "timeline", 1000, "light");
+  }
+
+  /** Whether two candidates campaigned at the same time, other than in the first election. */
+  private boolean isDuel() {
+    Object news =
+        browser.driver().executeScript("return document.getElementById('news').textContent");
+    return ((String) news)
+        .matches("(?s).*prepares ballot (?!1\\.)(\\d+)\\..*prepares ballot \\1\\..*");
+  }
+
+  private void open(String node) {
+    // This call also requests reduced motion, so that the page shows a traced write without
+    // animation.
+    browser.colours("light");
+    browser.driver().get(cluster.node(node).url() + "/#/paxos");
+    browser.await("connection", "live, from " + node, TIMEOUT);
+  }
+
+  /** Performs a write and shows the sequence of messages that the write causes. */
+  private void follow() {
+    browser.driver().executeScript("document.getElementById('motion-note').textContent = ''");
+    browser.id("follow").click();
+    browser.await("motion-note", "Slot .* steps", TIMEOUT);
+  }
+
+  private void take(String name, String first, String last, int width, String scheme) {
+    show(width, scheme);
+    Path file = pictures.resolve(name + ".png");
+    browser.screenshot(file, first, last);
+    System.out.println(file);
+  }
+
+  private void take(String name, int width, String scheme) {
+    show(width, scheme);
+    Path file = pictures.resolve(name + ".png");
+    browser.screenshot(file);
+    System.out.println(file);
+  }
+
+  /**
+   * Makes the window tall enough for any page. Also moves the mouse away, because hovering pauses
+   * the log view.
+   */
+  private void show(int width, String scheme) {
+    browser.colours(scheme);
+    browser.size(width, 4500);
+    browser.leave();
+    // After a change of colours or width, plots are rebuilt at the next redraw.
+    browser.await(PLOTTED, TIMEOUT);
+    browser.driver().executeAsyncScript("const done = arguments[0]; setTimeout(done, 600)");
+    browser.await(PLOTTED, TIMEOUT);
+  }
+
+  private String leader() {
+    return cluster.leader().orElseThrow().name();
+  }
+
+  private String follower() {
+    String leader = leader();
+    return names().stream().filter(name -> !name.equals(leader)).findFirst().orElseThrow();
+  }
+
+  private List<String> names() {
+    return cluster.nodes().stream().map(LocalNode::name).toList();
+  }
+
+  private void stop(String node, String role, String downtime) throws Exception {
+    String body = "{\"role\":\"%s\",\"downtime\":\"%s\"}".formatted(role, downtime);
+    HttpRequest request =
+        HttpRequest.newBuilder(URI.create(cluster.node(node).url() + "/v1/chaos/kill"))
+            .header("Content-Type", "application/json")
+            .POST(BodyPublishers.ofString(body))
+            .build();
+    expect(HTTP.send(request, BodyHandlers.ofString()));
+  }
+
+  private HttpRequest put(String node, String path, String value) {
+    return HttpRequest.newBuilder(URI.create(cluster.node(node).url() + path))
+        .PUT(BodyPublishers.ofString(value))
+        .build();
+  }
+
+  private static void expect(HttpResponse<String> response) {
+    if (response.statusCode() >= 300) {
+      throw new IllegalStateException(response.uri() + ": " + response.body());
+    }
+  }
+}

@@ -1,0 +1,170 @@
+package synod.bench;
+
+import static synod.bench.Checks.atLeast;
+import static synod.bench.Checks.inRange;
+import static synod.bench.Checks.oneOf;
+import static synod.bench.Checks.require;
+import static synod.bench.cluster.TargetName.SYNOD;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.BiFunction;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import synod.bench.cluster.IsolatedSynodServers;
+import synod.bench.cluster.ReplacementFault;
+import synod.bench.cluster.ServerFault;
+import synod.bench.cluster.Servers;
+import synod.bench.report.FigureReport;
+import synod.bench.scenario.FailoverRun;
+import synod.cli.io.CommandFailedException;
+import synod.cli.io.Durations;
+
+/**
+ * {@code synod bench failover}: measures how long a cluster is unavailable for writes after its
+ * leader fails.
+ */
+@Command(
+    name = "failover",
+    description = {
+      "Measure how long a cluster is unavailable for writes after its leader fails.",
+      "Fails the leader repeatedly while clients write at the other nodes, and prints how long no"
+          + " write succeeded.",
+      "Faults: kill (kill -9 of its process), chaos (its proposer is stopped while its node keeps"
+          + " running; Synod only),",
+      "cut (its machine is isolated from all others and the clients, in network namespaces; Synod"
+          + " only; needs root),",
+      "replace and replace-follower (a spare node replaces the leader or a follower as a voter;"
+          + " Synod only).",
+      "The faults other than kill need the target synod.",
+      ""
+    })
+final class FailoverCommand extends BenchmarkCommand<FigureReport> {
+  private static final String KILL = "kill";
+  private static final String CHAOS = "chaos";
+  private static final String CUT = "cut";
+  private static final String REPLACE = "replace";
+  private static final String REPLACE_FOLLOWER = "replace-follower";
+  private final BiFunction<Path, Integer, IsolatedSynodServers> isolated;
+
+  @Mixin private StoreOptions stores;
+
+  @Option(
+      names = "--how",
+      split = ",",
+      paramLabel = "WAY",
+      defaultValue = "kill,chaos,cut",
+      description =
+          "Faults: kill, chaos, cut, replace, replace-follower (if not given, ${DEFAULT-VALUE}).")
+  private List<String> ways;
+
+  @Option(
+      names = "--trials",
+      paramLabel = "N",
+      defaultValue = "20",
+      description = "Number of trials for each fault (${DEFAULT-VALUE}).")
+  private int trials;
+
+  @Option(
+      names = "--clients",
+      paramLabel = "N",
+      defaultValue = "4",
+      description =
+          "Number of clients. Each writes without a pause, one write at a time (${DEFAULT-VALUE}).")
+  private int clients;
+
+  @Option(
+      names = "--attempt",
+      paramLabel = "TIME",
+      converter = Durations.class,
+      defaultValue = "250ms",
+      description =
+          "Time without an answer after which a client tries another write (${DEFAULT-VALUE}).")
+  private Duration attempt;
+
+  @Option(
+      names = "--warm-up",
+      paramLabel = "TIME",
+      converter = Durations.class,
+      defaultValue = "5s",
+      description = "Duration of the load before the first trial (${DEFAULT-VALUE}).")
+  private Duration warmUp;
+
+  FailoverCommand() {
+    this(IsolatedSynodServers::create);
+  }
+
+  /**
+   * @param isolated replaces {@link IsolatedSynodServers#create} in tests
+   */
+  FailoverCommand(BiFunction<Path, Integer, IsolatedSynodServers> isolated) {
+    super(new FigureReport(), Map.of());
+    this.isolated = isolated;
+  }
+
+  @Override
+  void check() {
+    ways.forEach(way -> oneOf("--how", way, KILL, CHAOS, CUT, REPLACE, REPLACE_FOLLOWER));
+    require(
+        stores.names().contains(SYNOD) || ways.contains(KILL),
+        "--how: the faults other than kill need the target synod");
+    atLeast("--trials", trials, 1);
+    checkNodes(3);
+    inRange("--clients", clients, 1, Checks.CLIENTS_MAX);
+    stores.check(false);
+  }
+
+  @Override
+  void play() throws InterruptedException {
+    boolean cuts = ways.contains(CUT) && stores.names().contains(SYNOD);
+    Optional<IsolatedSynodServers> network = cuts ? network() : Optional.empty();
+    for (String way : new LinkedHashSet<>(ways)) {
+      for (String target : stores.names()) {
+        if (way.equals(KILL)
+            || (target.equals(SYNOD) && (!way.equals(CUT) || network.isPresent()))) {
+          attempt(target + ", " + way + ": ", () -> measure(target, way, network));
+        }
+      }
+    }
+  }
+
+  /**
+   * Creates the network namespaces for the network partition fault. If they cannot be created,
+   * reports the problem before the first trial.
+   */
+  private Optional<IsolatedSynodServers> network() {
+    try {
+      return Optional.of(directory.hold(isolated.apply(directory.next(), nodes())));
+    } catch (CommandFailedException e) {
+      String why = "without " + SYNOD + ", " + CUT + ": " + e.getMessage();
+      report.note(why);
+      say(why);
+      return Optional.empty();
+    }
+  }
+
+  private void measure(String target, String way, Optional<IsolatedSynodServers> network)
+      throws InterruptedException {
+    say("%s, %s: %d trials".formatted(target, way, trials));
+    int size = way.startsWith(REPLACE) ? nodes() + 1 : nodes();
+    try (Servers servers =
+        way.equals(CUT) ? network.orElseThrow() : stores.servers(target, size, directory)) {
+      servers.start();
+      report.addVersion(servers.version());
+      ServerFault fault =
+          switch (way) {
+            case KILL -> servers::kill;
+            case CHAOS -> ServerFault.CHAOS;
+            case CUT -> network.orElseThrow();
+            default -> new ReplacementFault(servers, way.equals(REPLACE));
+          };
+      new FailoverRun(clients, attempt, trials, warmUp)
+          .run(target, servers, fault, figures -> report.add(way, target, figures));
+    }
+  }
+}

@@ -1,0 +1,96 @@
+package synod.bench;
+
+import static synod.bench.Checks.inRange;
+import static synod.bench.Checks.oneOf;
+
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import synod.bench.cluster.Servers;
+import synod.bench.cluster.Target;
+import synod.bench.cluster.TargetName;
+import synod.bench.kubernetes.KubernetesDriver;
+import synod.bench.kubernetes.KubernetesLoad;
+import synod.bench.load.Load;
+import synod.bench.report.BenchReport;
+import synod.bench.scenario.BenchRun;
+
+/** {@code synod bench kubernetes}: measures the kinds of requests that Kubernetes sends. */
+@Command(
+    name = "kubernetes",
+    description = {
+      "Measure guarded updates, lists and counts of objects of 2 to 6 KiB, as Kubernetes uses them.",
+      "Uses the same gRPC client for every store, and prints the ratios to etcd.",
+      ""
+    })
+final class KubernetesCommand extends BenchmarkCommand<BenchReport> {
+  private static final int OBJECTS_MAX = 100_000;
+
+  @Mixin private StoreOptions stores;
+
+  @Option(
+      names = "--loads",
+      split = ",",
+      paramLabel = "LOAD",
+      defaultValue = "update,update-watched,update-paging,pages,list,count",
+      description = "Loads to measure (${DEFAULT-VALUE}).")
+  private List<String> loads;
+
+  @Option(
+      names = "--objects",
+      paramLabel = "N",
+      defaultValue = "10000",
+      description = "Number of objects (${DEFAULT-VALUE}).")
+  private int objects;
+
+  @Option(
+      names = "--outstanding",
+      split = ",",
+      paramLabel = "N",
+      defaultValue = "32",
+      description = "Updates in flight; each number is a separate load (${DEFAULT-VALUE}).")
+  private List<Integer> outstanding;
+
+  @Mixin private WarmRoundOptions rounds;
+
+  KubernetesCommand() {
+    super(new BenchReport(), Map.of("--targets", "grpc,etcd"));
+  }
+
+  @Override
+  void check() {
+    String[] known =
+        Stream.of(KubernetesLoad.values()).map(KubernetesLoad::label).toArray(String[]::new);
+    loads.forEach(load -> oneOf("--loads", load, known));
+    inRange("--objects", objects, 1, OBJECTS_MAX);
+    outstanding.forEach(count -> inRange("--outstanding", count, 1, Checks.OUTSTANDING_MAX));
+    rounds.check();
+    checkNodes(1);
+    stores.check(true);
+  }
+
+  @Override
+  void play() throws InterruptedException {
+    List<Load> all =
+        loads.stream()
+            .flatMap(label -> outstanding.stream().map(KubernetesLoad.of(label)::load))
+            .distinct()
+            .toList();
+    report.compareWith(TargetName.ETCD);
+    List<Target> targets = stores.names().stream().map(this::target).toList();
+    new BenchRun(targets, all, KubernetesDriver.workload(objects), report, this::say)
+        .play(rounds.rounds(), rounds.passes);
+  }
+
+  private Target target(String name) {
+    Servers servers = stores.servers(name, nodes(), directory);
+    return new Target(
+        name,
+        servers,
+        number ->
+            new KubernetesDriver(servers.members().stream().map(Servers.Member::grpc).toList()));
+  }
+}

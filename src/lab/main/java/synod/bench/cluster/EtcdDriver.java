@@ -1,0 +1,152 @@
+package synod.bench.cluster;
+
+import static com.google.protobuf.UnsafeByteOperations.unsafeWrap;
+
+import com.google.protobuf.ByteString;
+import io.etcd.jetcd.api.Compare;
+import io.etcd.jetcd.api.DeleteRangeRequest;
+import io.etcd.jetcd.api.KVGrpc;
+import io.etcd.jetcd.api.PutRequest;
+import io.etcd.jetcd.api.RangeRequest;
+import io.etcd.jetcd.api.RequestOp;
+import io.etcd.jetcd.api.TxnRequest;
+import io.etcd.jetcd.api.WatchGrpc;
+import io.etcd.jetcd.api.WatchRequest;
+import io.etcd.jetcd.api.WatchResponse;
+import io.grpc.ManagedChannel;
+import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
+import io.grpc.stub.StreamObserver;
+import java.net.InetSocketAddress;
+import java.util.function.Consumer;
+import synod.bench.load.Driver;
+import synod.bench.load.KeyAccess;
+
+/**
+ * Driver for etcd's gRPC API, as served by etcd or Synod. It uses the generated stubs on one
+ * connection and handles replies on the network thread, which is the most CPU-efficient approach in
+ * Java.
+ */
+public final class EtcdDriver implements Driver {
+  private final ManagedChannel channel;
+  private final KVGrpc.KVStub stub;
+  private final boolean stale;
+
+  /**
+   * @param server the address of the server to use
+   * @param stale whether reads may be stale ("serializable" in etcd's terms)
+   */
+  public EtcdDriver(InetSocketAddress server, boolean stale) {
+    channel = connect(server);
+    stub = KVGrpc.newStub(channel);
+    this.stale = stale;
+  }
+
+  /** Opens a connection that accepts responses of any size. */
+  public static ManagedChannel connect(InetSocketAddress server) {
+    return NettyChannelBuilder.forAddress(server)
+        .usePlaintext()
+        .directExecutor()
+        .maxInboundMessageSize(Integer.MAX_VALUE)
+        .build();
+  }
+
+  @Override
+  public void send(KeyAccess operation, Reply reply) {
+    ByteString key = unsafeWrap(operation.key());
+    switch (operation.kind()) {
+      case PUT -> stub.put(put(operation.key(), operation.value()), observer(reply));
+      case GET ->
+          stub.range(
+              RangeRequest.newBuilder().setKey(key).setSerializable(stale).build(),
+              observer(reply));
+      case DELETE ->
+          stub.deleteRange(DeleteRangeRequest.newBuilder().setKey(key).build(), observer(reply));
+      case TXN -> stub.txn(transaction(operation), observer(reply));
+    }
+  }
+
+  private static TxnRequest transaction(KeyAccess operation) {
+    ByteString key = unsafeWrap(operation.key());
+    return TxnRequest.newBuilder()
+        .addCompare(
+            Compare.newBuilder()
+                .setKey(key)
+                .setTarget(Compare.CompareTarget.VERSION)
+                .setResult(Compare.CompareResult.GREATER)
+                .setVersion(0))
+        .addSuccess(RequestOp.newBuilder().setRequestPut(put(operation.key(), operation.value())))
+        .addSuccess(RequestOp.newBuilder().setRequestPut(put(operation.other(), operation.value())))
+        .addSuccess(RequestOp.newBuilder().setRequestRange(RangeRequest.newBuilder().setKey(key)))
+        .build();
+  }
+
+  public static PutRequest put(byte[] key, byte[] value) {
+    return PutRequest.newBuilder().setKey(unsafeWrap(key)).setValue(unsafeWrap(value)).build();
+  }
+
+  private static <T> StreamObserver<T> observer(Reply reply) {
+    return observer(reply, response -> reply.succeeded());
+  }
+
+  /**
+   * Returns an observer for a unary call. It passes a successful response to {@code then}, and
+   * reports a failure to {@code reply}.
+   */
+  public static <T> StreamObserver<T> observer(Reply reply, Consumer<T> then) {
+    return new StreamObserver<>() {
+      private T response;
+
+      @Override
+      public void onNext(T answer) {
+        // Store the response, because the call's status is not known until the call completes.
+        response = answer;
+      }
+
+      @Override
+      public void onError(Throwable failure) {
+        reply.failed(failure.getMessage());
+      }
+
+      @Override
+      public void onCompleted() {
+        then.accept(response);
+      }
+    };
+  }
+
+  /**
+   * Opens a stream of watches.
+   *
+   * @param onFailure receives the reason if a watch is canceled or the stream ends
+   */
+  public static StreamObserver<WatchRequest> watch(
+      ManagedChannel channel, Consumer<WatchResponse> onResponse, Consumer<String> onFailure) {
+    return WatchGrpc.newStub(channel)
+        .watch(
+            new StreamObserver<>() {
+              @Override
+              public void onNext(WatchResponse response) {
+                if (response.getCanceled()) {
+                  onFailure.accept("a watch was canceled: " + response.getCancelReason());
+                } else {
+                  onResponse.accept(response);
+                }
+              }
+
+              @Override
+              public void onError(Throwable failure) {
+                onFailure.accept("a watch ended: " + failure.getMessage());
+              }
+
+              @Override
+              public void onCompleted() {
+                onFailure.accept("a watch ended");
+              }
+            });
+  }
+
+  @Override
+  public void close() {
+    channel.shutdownNow();
+  }
+}

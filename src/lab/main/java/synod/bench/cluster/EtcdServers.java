@@ -1,0 +1,225 @@
+package synod.bench.cluster;
+
+import java.io.File;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import synod.bench.cluster.Servers.Member;
+import synod.cli.io.CancelledException;
+import synod.cli.io.CommandFailedException;
+import synod.node.config.Ports;
+
+/**
+ * An etcd cluster on free ports. Each member is a process with its own data directory. The cluster
+ * uses etcd's defaults, so every write is synced. The only exception is the storage quota, which is
+ * raised because a long run would exceed the default.
+ */
+public final class EtcdServers implements Servers {
+  private static final Duration START_TIMEOUT = Duration.ofSeconds(60);
+  private static final Duration ELECTION_TIMEOUT = Duration.ofSeconds(5);
+  private static final long QUOTA_BYTES = 8L << 30;
+  private static final String LOOPBACK = "127.0.0.1";
+  private static final Path SETSID = Path.of("/usr/bin/setsid");
+  private static final int TAIL_LINES = 5;
+
+  private final String program;
+  private final Path directory;
+  private final Map<String, Ports> ports = new LinkedHashMap<>();
+  private final Map<String, Process> processes = new HashMap<>();
+  private boolean closed;
+  private volatile String version = "etcd";
+
+  /**
+   * Prepares a cluster without starting it.
+   *
+   * @param directory the directory to create
+   * @param program as for {@link #find}
+   */
+  public EtcdServers(Path directory, int members, Path program) {
+    this.program = find(program);
+    this.directory = directory;
+    Ports.free(members).forEach(free -> ports.put("m" + (ports.size() + 1), free));
+  }
+
+  /**
+   * Returns the path of the etcd executable.
+   *
+   * @param chosen the path that the user specified; null to search the PATH
+   * @throws CommandFailedException if the executable doesn't exist; the message says how to install
+   *     etcd
+   */
+  public static String find(Path chosen) {
+    if (chosen != null && !Files.isExecutable(chosen)) {
+      throw new CommandFailedException("--etcd: no such program: " + chosen);
+    }
+    Optional<Path> found = Optional.ofNullable(chosen).or(EtcdServers::installed);
+    if (found.isEmpty()) {
+      throw new CommandFailedException(
+          "etcd is not installed (Debian: apt install etcd-server); use --etcd FILE if it is not on the PATH");
+    }
+    return found.get().toAbsolutePath().toString();
+  }
+
+  /** The etcd program on the PATH. */
+  public static Optional<Path> installed() {
+    return Stream.of(System.getenv().getOrDefault("PATH", "").split(File.pathSeparator))
+        .filter(place -> !place.isEmpty())
+        .map(place -> Path.of(place, "etcd"))
+        .filter(Files::isExecutable)
+        .findFirst();
+  }
+
+  @Override
+  public void launch() {
+    members().stream().filter(member -> member.pid().isEmpty()).forEach(this::start);
+  }
+
+  @Override
+  public void start() {
+    launch();
+    try {
+      Retry.await(START_TIMEOUT, "etcd isn't available", this::isHealthy);
+      version = "etcd " + leader().get("/version").path("etcdserver").asText();
+    } catch (IOException | CommandFailedException e) {
+      throw new CommandFailedException(e.getMessage() + logTails(), e);
+    }
+  }
+
+  private boolean isHealthy() throws IOException {
+    requireRunning();
+    for (Member member : members()) {
+      if (!member.get("/health").path("health").asText().equals("true")) {
+        return false;
+      }
+    }
+    return findLeader() != null;
+  }
+
+  private synchronized void start(Member member) {
+    if (closed) {
+      throw new CommandFailedException("stopped");
+    }
+    try {
+      Files.createDirectories(directory);
+      processes.put(
+          member.name(),
+          new ProcessBuilder(command(member))
+              .redirectInput(new File("/dev/null"))
+              .redirectOutput(ProcessBuilder.Redirect.appendTo(log(member).toFile()))
+              .redirectErrorStream(true)
+              .start());
+    } catch (IOException e) {
+      throw new CommandFailedException("etcd can't be started: " + e.getMessage(), e);
+    }
+  }
+
+  private List<String> command(Member member) {
+    List<String> command = new ArrayList<>();
+    // Without setsid, Ctrl-C in the terminal would stop the member too.
+    if (Files.isExecutable(SETSID)) {
+      command.add(SETSID.toString());
+    }
+    String peers =
+        members().stream().map(m -> m.name() + "=" + peerUrl(m)).collect(Collectors.joining(","));
+    command.addAll(List.of(program, "--name", member.name()));
+    command.addAll(List.of("--data-dir", directory.resolve(member.name()).toString()));
+    command.addAll(List.of("--listen-client-urls", member.url()));
+    command.addAll(List.of("--advertise-client-urls", member.url()));
+    command.addAll(List.of("--listen-peer-urls", peerUrl(member)));
+    command.addAll(List.of("--initial-advertise-peer-urls", peerUrl(member)));
+    command.addAll(List.of("--initial-cluster", peers, "--initial-cluster-state", "new"));
+    command.addAll(List.of("--initial-cluster-token", directory.toString()));
+    command.addAll(List.of("--quota-backend-bytes", Long.toString(QUOTA_BYTES)));
+    command.addAll(List.of("--logger", "zap", "--log-level", "warn"));
+    return command;
+  }
+
+  private Path log(Member member) {
+    return directory.resolve(member.name() + ".log");
+  }
+
+  private String peerUrl(Member member) {
+    return "http://" + LOOPBACK + ":" + ports.get(member.name()).akka();
+  }
+
+  @Override
+  public synchronized List<Member> members() {
+    return ports.keySet().stream().map(this::member).toList();
+  }
+
+  private Member member(String name) {
+    InetSocketAddress address = new InetSocketAddress(LOOPBACK, ports.get(name).http());
+    Process process = processes.get(name);
+    boolean running = process != null && process.isAlive();
+    return new Member(
+        name, address, address, running ? OptionalLong.of(process.pid()) : OptionalLong.empty());
+  }
+
+  @Override
+  public Member leader() {
+    return Retry.until(ELECTION_TIMEOUT, "etcd has no leader", this::findLeader);
+  }
+
+  private Member findLeader() throws IOException {
+    for (Member member : members()) {
+      if (member.pid().isPresent() && member.metrics().get("etcd_server_is_leader") == 1) {
+        return member;
+      }
+    }
+    return null;
+  }
+
+  @Override
+  public synchronized void kill(Member member) {
+    try {
+      processes.get(member.name()).destroyForcibly().waitFor();
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new CancelledException(e);
+    }
+  }
+
+  @Override
+  public String version() {
+    return version;
+  }
+
+  @Override
+  public Counters counters() {
+    // Every member counts every leader change, so take the maximum.
+    return Counters.read(members(), "etcd_server_leader_changes_seen_total", Math::max);
+  }
+
+  private String logTails() {
+    StringBuilder tails = new StringBuilder();
+    for (Member member : members()) {
+      try {
+        List<String> lines = Files.readAllLines(log(member));
+        tails.append("%n  the last lines of %s:".formatted(log(member)));
+        for (String line : lines.subList(Math.max(0, lines.size() - TAIL_LINES), lines.size())) {
+          tails.append("%n    %s".formatted(line));
+        }
+      } catch (IOException e) {
+        tails.append("%n  no log: %s".formatted(e.getMessage()));
+      }
+    }
+    return tails.toString();
+  }
+
+  @Override
+  public synchronized void close() {
+    closed = true;
+    members().stream().filter(member -> member.pid().isPresent()).forEach(this::kill);
+  }
+}

@@ -1,0 +1,98 @@
+package synod.bench.cluster;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.OptionalLong;
+import synod.bench.cluster.Servers.Member;
+import synod.cli.io.CommandFailedException;
+import synod.cli.local.LocalCluster;
+import synod.cli.local.LocalNode;
+import synod.cli.local.NodeLauncher;
+import synod.node.config.Ports;
+
+/** A Synod cluster whose processes this program starts and stops. */
+public class LocalSynodServers extends SynodServers {
+  private static final Duration START_TIMEOUT = Duration.ofSeconds(120);
+
+  private final LocalCluster cluster;
+  private final Path build;
+  private boolean closed;
+
+  LocalSynodServers(LocalCluster cluster, Path build) {
+    super(cluster.nodes().stream().map(LocalNode::config).toList());
+    this.cluster = cluster;
+    this.build = build;
+  }
+
+  /**
+   * Prepares a cluster on free ports, with the usual JVM flags; starts nothing.
+   *
+   * @param directory the directory to create
+   * @param build the synod.jar of another build; null for this build
+   * @throws CommandFailedException if that file is not a Synod build
+   */
+  public static LocalSynodServers create(Path directory, int nodes, Path build) {
+    NodeLauncher launcher = build == null ? NodeLauncher.REAL : NodeLauncher.ofBuild(build);
+    return new LocalSynodServers(
+        LocalCluster.create(directory, Ports.free(nodes), "", launcher), build);
+  }
+
+  @Override
+  public void launch() {
+    members().forEach(this::start);
+  }
+
+  @Override
+  public void start() {
+    launch();
+    cluster.awaitServing(cluster.nodes(), START_TIMEOUT, waiting -> {});
+  }
+
+  /** Starts a node unless it is running; doesn't wait until it is available. */
+  private synchronized void start(Member member) {
+    // Don't start a process after close(), because it would never be stopped.
+    if (closed) {
+      throw new CommandFailedException("stopped");
+    }
+    cluster.node(member.name()).start();
+  }
+
+  /** Starts the stopped nodes, and waits until every node is ready and all its roles are up. */
+  @Override
+  public void recover() {
+    start();
+    for (Member member : members()) {
+      Retry.await(START_TIMEOUT, "not all roles are up again", () -> isHealthy(member));
+    }
+  }
+
+  private static boolean isHealthy(Member member) throws IOException {
+    JsonNode status = member.get("/v1/status");
+    return status.path("ready").asBoolean()
+        && status.path("roles").findValuesAsText("state").stream().allMatch("up"::equals);
+  }
+
+  @Override
+  public void kill(Member member) {
+    cluster.node(member.name()).kill();
+  }
+
+  @Override
+  OptionalLong pid(String name) {
+    return cluster.node(name).pid();
+  }
+
+  @Override
+  public String version() {
+    return build == null ? super.version() : "synod in " + build;
+  }
+
+  @Override
+  public synchronized void close() {
+    closed = true;
+    // The measurements are complete, so a clean shutdown isn't needed.
+    cluster.nodes().forEach(LocalNode::kill);
+  }
+}

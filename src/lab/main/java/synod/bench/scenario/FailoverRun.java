@@ -1,0 +1,92 @@
+package synod.bench.scenario;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
+import synod.bench.cluster.Retry;
+import synod.bench.cluster.ServerFault;
+import synod.bench.cluster.Servers;
+import synod.bench.cluster.Servers.Member;
+import synod.bench.cluster.Target;
+import synod.bench.cluster.TargetName;
+import synod.bench.load.Driver;
+import synod.bench.load.LostException;
+import synod.bench.load.Workload;
+import synod.bench.report.Figure;
+import synod.cli.io.Waiting;
+
+/**
+ * Repeatedly injects a fault into a cluster's leader while clients write to the other nodes, and
+ * measures how long no write succeeds.
+ *
+ * @param attempt the timeout after which a client abandons a write and sends the next one
+ * @param warmUp the duration of the load before the first trial
+ */
+public record FailoverRun(int clients, Duration attempt, int trials, Duration warmUp) {
+  /** Time limit for the election of a new leader. */
+  private static final Duration TIMEOUT = Duration.ofSeconds(60);
+
+  /** How long clients write without faults, before and after each fault. */
+  private static final Duration CALM = Duration.ofSeconds(1);
+
+  /** Number of successful writes per client after which the cluster counts as recovered. */
+  private static final int RECOVERED = 20;
+
+  /**
+   * Runs all trials on a healthy cluster, and restores the cluster after each.
+   *
+   * @param name the name of the target, which selects the client
+   * @throws LostException if writes don't succeed during the warm-up
+   */
+  public void run(
+      String name, Servers servers, ServerFault fault, Consumer<Map<Figure, Double>> results)
+      throws InterruptedException {
+    TargetName client = TargetName.of(name);
+    try (Target target = Target.atLeader(name, servers)) {
+      Meter.warmUp(target, warmUp);
+    }
+    fault.prepare();
+    for (int trial = 1; trial <= trials; trial++) {
+      Member victim = fault.pick(servers);
+      List<Driver> others =
+          servers.without(victim).stream().map(node -> client.connect(List.of(node))).toList();
+      try {
+        results.accept(trial(others, () -> fault.strike(victim)));
+      } finally {
+        others.forEach(Driver::close);
+      }
+      fault.undo(victim);
+      servers.recover();
+    }
+  }
+
+  private Map<Figure, Double> trial(List<Driver> others, Runnable strike) {
+    List<Driver> drivers =
+        IntStream.range(0, clients).mapToObj(i -> others.get(i % others.size())).toList();
+    Gaps gaps = new Gaps(clients, System.nanoTime());
+    Writers writers = new Writers(drivers, Workload.small(), gaps, attempt);
+    try {
+      await(gaps, "not all nodes accept writes");
+      gaps.restart();
+      strike.run();
+      await(gaps, "the remaining nodes don't accept writes after the fault");
+      return Map.of(
+          Figure.GAP,
+          gaps.longestNanos() / 1e6,
+          Figure.CLIENT_GAP,
+          gaps.longestOfClientNanos() / 1e6);
+    } finally {
+      writers.stop();
+    }
+  }
+
+  /**
+   * Waits until all clients write successfully, and then lets them write for a fault-free period.
+   */
+  private static void await(Gaps gaps, String otherwise) {
+    Retry.await(TIMEOUT, otherwise, () -> gaps.fewest() >= RECOVERED);
+    Waiting.pause(CALM);
+  }
+}

@@ -1,9 +1,0 @@
-/**
- * Recorded operations and their file format.
- *
- * <p>Internal API: may change in any release.
- */
-@NullMarked
-package synod.lab.history;
-
-import org.jspecify.annotations.NullMarked;

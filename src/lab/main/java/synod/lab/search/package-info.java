@@ -1,9 +1,0 @@
-/**
- * The search for a linearization of a history, independent of any particular model.
- *
- * <p>Internal API: may change in any release.
- */
-@NullMarked
-package synod.lab.search;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,74 @@
+package synod.storage.snapshot;
+
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.LongConsumer;
+import synod.paxos.Snapshot;
+
+/** An in-memory snapshot store. Subclasses supply the state and simulate the duration of tasks. */
+public abstract class MemorySnapshotStore implements SnapshotStore {
+  public final MemorySnapshots disk = new MemorySnapshots();
+
+  /** Runs an action that would take some time on a real disk. */
+  protected abstract void later(Runnable action);
+
+  @Override
+  public boolean isTaking() {
+    return false;
+  }
+
+  @Override
+  public void dropDeleted() {
+    // Nothing to do: deleted data is not retained in memory.
+  }
+
+  @Override
+  public long oldestSlot() {
+    return disk.oldestSlot();
+  }
+
+  @Override
+  public Optional<Snapshot> newest() {
+    return disk.newest();
+  }
+
+  @Override
+  public Optional<byte[]> read(Snapshot snapshot, long offset, int length) {
+    return disk.read(snapshot, offset, length);
+  }
+
+  @Override
+  public long kept(Snapshot snapshot) {
+    return disk.kept(snapshot);
+  }
+
+  @Override
+  public void keep(
+      Snapshot snapshot,
+      long offset,
+      byte[] bytes,
+      LongConsumer onKept,
+      Consumer<String> onFailed) {
+    later(
+        () -> {
+          long kept = disk.keep(snapshot, offset, bytes);
+          if (kept < offset) {
+            onFailed.accept("to be fetched again");
+          } else {
+            onKept.accept(kept);
+          }
+        });
+  }
+
+  @Override
+  public void verify(Snapshot snapshot, Runnable onVerified, Consumer<String> onFailed) {
+    later(
+        () -> {
+          if (disk.verify(snapshot)) {
+            onVerified.run();
+          } else {
+            onFailed.accept("not what its name says");
+          }
+        });
+  }
+}

@@ -1,0 +1,45 @@
+package synod.explore.world;
+
+import synod.explore.Mutant;
+
+/**
+ * The proposers and acceptors of the model being explored, with all the states and messages
+ * discovered so far.
+ */
+public final class Cast {
+  public static final int PROPOSER_BITS = 14;
+
+  public final World world;
+  public final boolean alike;
+  public final Messages messages = new Messages();
+  public final Machine acceptors;
+  public final Machine[] proposers = new Machine[2];
+
+  /**
+   * @param alike whether states that differ only by the acceptors' names count as one
+   */
+  public Cast(World world, Mutant mutant, boolean alike) {
+    this.world = world;
+    // If the epochs have different members, the acceptors are not interchangeable.
+    this.alike = alike && !world.has(World.Option.CHANGE);
+    acceptors = new Machine(Integer.MAX_VALUE, () -> new AcceptorRole(world, mutant, messages));
+    for (int place = 0; place < 2; place++) {
+      int p = place;
+      proposers[p] =
+          new Machine(1 << PROPOSER_BITS, () -> new ProposerRole(p, world, mutant, messages));
+    }
+  }
+
+  /** Whether neither proposer's state refers to a specific acceptor. */
+  public boolean isBlind(Situation at) {
+    return proposers[0].isBlind(at.proposers[0]) && proposers[1].isBlind(at.proposers[1]);
+  }
+
+  Machine.ReachedState acceptor(Block block) {
+    return acceptors.state(block.local());
+  }
+
+  Machine.ReachedState proposer(Situation at, int place) {
+    return proposers[place].state(at.proposers[place]);
+  }
+}

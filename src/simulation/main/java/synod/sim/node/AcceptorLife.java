@@ -1,0 +1,102 @@
+package synod.sim.node;
+
+import java.util.List;
+import synod.paxos.Ballot;
+import synod.paxos.Configuration;
+import synod.paxos.Effect;
+import synod.paxos.Invariant;
+import synod.paxos.Message;
+import synod.paxos.Role;
+import synod.paxos.acceptor.Acceptor;
+import synod.testkit.WatchedReads;
+
+/** One incarnation of an acceptor, from its start until it stops. */
+public final class AcceptorLife extends RoleLife {
+  private Acceptor acceptor;
+
+  /**
+   * Whether the acceptor has declared that it may read its log while handling the current message.
+   */
+  private boolean mayRead;
+
+  AcceptorLife(SimNode node, int number) {
+    super(node, Role.ACCEPTOR, number);
+    recover();
+  }
+
+  /** Recovers the acceptor's state from disk. */
+  public void recover() {
+    acceptor =
+        new Acceptor(
+            node.name(),
+            node.has(Role.LEARNER),
+            sim.swarm().settings(),
+            new WatchedReads(
+                node.disk().acceptorLog(),
+                () -> Invariant.check(mayRead, "the log was read unannounced")),
+            node.now());
+    acceptor.setLowSpace(node.isSpaceLow());
+    if (node.hasState()) {
+      enter(node.configuration());
+    }
+  }
+
+  /** Called when the node enters an epoch. */
+  void enter(Configuration configuration) {
+    enter(configuration, sim.mutant().admits(configuration, node));
+  }
+
+  void enter(Configuration configuration, boolean isAdmitted) {
+    acceptor.enter(configuration, isAdmitted).ifPresent(early -> node.here(() -> again(early)));
+  }
+
+  private void again(Message.Prepare early) {
+    String from = early.ballot().proposer();
+    node.acceptor()
+        .ifPresent(
+            life -> {
+              sim.watch().received(node, Role.ACCEPTOR, from, early);
+              life.deliver(from, early);
+            });
+  }
+
+  /** The highest ballot promised, even if the promise isn't durable yet. */
+  public Ballot promised() {
+    return acceptor.promised();
+  }
+
+  void setLowSpace(boolean low) {
+    acceptor.setLowSpace(low);
+  }
+
+  @Override
+  List<Effect> receive(String from, Message message, long now) {
+    mayRead = acceptor.readsLog(message);
+    return acceptor.receive(from, message, now);
+  }
+
+  @Override
+  boolean wantsFlush() {
+    return acceptor.wantsFlush();
+  }
+
+  @Override
+  List<Effect> flush(long now) {
+    return acceptor.flush(now);
+  }
+
+  @Override
+  List<Effect> tick(long now) {
+    return List.of();
+  }
+
+  @Override
+  long wakeUpAt() {
+    return Long.MAX_VALUE;
+  }
+
+  @Override
+  void persisted(long id) {
+    acceptor.persisted(id);
+  }
+}

@@ -1,0 +1,410 @@
+package synod.sim.node;
+
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Deque;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalLong;
+import synod.paxos.DiskHistory;
+import synod.paxos.DurableRecord;
+import synod.paxos.acceptor.AcceptorLog;
+import synod.paxos.acceptor.Formation;
+import synod.paxos.acceptor.MemoryAcceptorLog;
+import synod.sim.Schedule;
+import synod.sim.SimulationFailure;
+import synod.storage.NodeStorage;
+import synod.storage.file.DiskUse;
+import synod.storage.log.LearnerLog;
+import synod.store.Epoch;
+import synod.store.StoredPosition;
+import synod.store.backend.MemoryStore;
+import synod.store.backend.OrderedStore;
+
+/**
+ * An in-memory simulation of a node's disk. Log writes that are queued during a write form the next
+ * batch, which becomes durable after a delay. After a failed write, no further writes complete
+ * until the process restarts.
+ *
+ * <p>A crash loses all queued writes, as well as any unwritten records of chosen slots. A random
+ * prefix of the batch in flight survives; each write is atomic. Any unflushed suffix of the writes
+ * to the learner's state may be lost.
+ */
+public final class SimDisk implements NodeStorage {
+
+  private final Schedule sim;
+  private final Computer computer;
+  private final MemoryStore state = new MemoryStore();
+  private final SimSnapshots snapshots;
+  private MemoryAcceptorLog log = new MemoryAcceptorLog();
+  private LearnerLog learnerLog = openLearnerLog();
+  private Formation.Report standing = new Formation.Report(Formation.Standing.MEMBER, "cluster");
+
+  /** The current process's view of the learner's state; null until first requested. */
+  private OrderedStore opened;
+
+  private final Deque<Write> queue = new ArrayDeque<>();
+  private List<Write> inFlight = List.of();
+
+  /** Counts crashes, so that completions scheduled before the last crash are ignored. */
+  private int epoch;
+
+  /** The number of disks that this computer had before it first used the current disk. */
+  private int number;
+
+  private int highestNumber;
+
+  /** The IDs under which this disk's log was written before the disk was rolled back. */
+  private List<String> formerIds = List.of();
+
+  /** The intact disk that is mounted late; null if there is none. */
+  private Image unmounted;
+
+  private boolean setBack;
+  private boolean spaceLow;
+  private boolean failed;
+  private boolean failNext;
+  private Runnable duringNextWrite;
+
+  private record Write(List<DurableRecord> records, Runnable onDurable) {}
+
+  SimDisk(Schedule sim, Computer computer) {
+    this.sim = sim;
+    this.computer = computer;
+    this.snapshots = new SimSnapshots(sim, computer);
+  }
+
+  @Override
+  public Formation.Report standing() {
+    return standing;
+  }
+
+  @Override
+  public void advance(Formation.Report step) {
+    standing = step;
+  }
+
+  // The acceptor's log
+
+  @Override
+  public AcceptorLog acceptorLog() {
+    return log;
+  }
+
+  @Override
+  public LearnerLog learnerLog() {
+    return learnerLog;
+  }
+
+  private LearnerLog openLearnerLog() {
+    return new LearnerLog(log.chosen(), log, this::enqueue);
+  }
+
+  @Override
+  public long round() {
+    return log.round();
+  }
+
+  @Override
+  public Map<String, DiskHistory> histories() {
+    return log.histories();
+  }
+
+  @Override
+  public void write(List<DurableRecord> records, Runnable onDurable) {
+    learnerLog.write(records, onDurable);
+  }
+
+  private void enqueue(List<DurableRecord> records, Runnable onDurable) {
+    if (!failed) {
+      queue.add(new Write(records, onDurable));
+      begin();
+    }
+  }
+
+  @Override
+  public void barrier(Runnable onEnd) {
+    enqueue(List.of(), onEnd);
+  }
+
+  private void begin() {
+    if (inFlight.isEmpty() && !queue.isEmpty()) {
+      inFlight = new ArrayList<>(queue);
+      queue.clear();
+      int planned = epoch;
+      long latency = sim.diskLatency();
+      if (duringNextWrite != null) {
+        latency += computer.interruption();
+        sim.queue().after(latency / 2, duringNextWrite);
+        duringNextWrite = null;
+      }
+      sim.queue()
+          .after(
+              latency,
+              () -> {
+                if (planned == epoch) {
+                  complete();
+                }
+              });
+    }
+  }
+
+  private void complete() {
+    List<Write> done = inFlight;
+    inFlight = List.of();
+    sim.trace().add(1, computer.index() * 1000L + done.size());
+    if (failNext) {
+      failNext = false;
+      fail(done);
+      return;
+    }
+    done.forEach(this::makeDurable);
+    done.forEach(write -> computer.here(write.onDurable()));
+    begin();
+  }
+
+  private void fail(List<Write> batch) {
+    sim.trace().say("%s  a write fails", computer);
+    if (sim.mutant().ignoresFailedWrites()) {
+      batch.forEach(write -> computer.here(write.onDurable()));
+      begin();
+      return;
+    }
+    leaveSome(batch);
+    if (sim.mutant().hidesFailedWrites()) {
+      begin();
+      return;
+    }
+    failed = true;
+    learnerLog.writesFailed();
+    queue.clear();
+    computer.here(computer::storageLost);
+  }
+
+  private void makeDurable(Write write) {
+    if (!write.records().isEmpty()) {
+      log.write(write.records());
+      sim.watch().written(computer, write.records());
+    }
+  }
+
+  /** Makes a random prefix of an interrupted batch durable. */
+  private void leaveSome(List<Write> batch) {
+    int left = sim.random().nextInt(batch.size() + 1);
+    batch.subList(0, left).forEach(this::makeDurable);
+  }
+
+  /** Erases the acceptor's log. */
+  public void wipe() {
+    log = new MemoryAcceptorLog();
+    learnerLog = openLearnerLog();
+  }
+
+  @Override
+  public String disk() {
+    return id();
+  }
+
+  /** The id of this disk, which distinguishes it from the computer's earlier disks. */
+  public String id() {
+    return id(computer.name(), number);
+  }
+
+  private static String id(String computer, int number) {
+    return computer + "." + number;
+  }
+
+  public List<String> formerIds() {
+    return formerIds;
+  }
+
+  /** Whether this is the computer's original disk. */
+  public boolean isFirst() {
+    return number == 0;
+  }
+
+  public static String firstOf(String computer) {
+    return id(computer, 0);
+  }
+
+  /** Replaces this disk with an empty one. No process may be running. */
+  public void replace() {
+    number = ++highestNumber;
+    formerIds = List.of();
+    wipe();
+    state.become(new MemoryStore());
+    snapshots.wipe(0);
+  }
+
+  /** The log and the state of a disk at one time. */
+  public record Image(
+      int number, List<String> formerIds, MemoryAcceptorLog log, MemoryStore state, long held) {}
+
+  /** Returns a copy of this disk. No process may be running. */
+  public Image image() {
+    return new Image(number, formerIds, log.copy(), state.copy(), snapshots.held());
+  }
+
+  /**
+   * Replaces this disk with an image, which must not be used again. No process may be running.
+   *
+   * @param keepsId whether the disk has the ID of the image instead of a new ID
+   */
+  public void mount(Image image, boolean keepsId) {
+    number = image.number();
+    formerIds = new ArrayList<>(image.formerIds());
+    if (!keepsId) {
+      formerIds.add(id());
+      number = ++highestNumber;
+    }
+    log = image.log();
+    learnerLog = openLearnerLog();
+    state.become(image.state());
+    snapshots.wipe(image.held());
+  }
+
+  /**
+   * Sets this disk aside and uses an empty one, or returns to the disk that was set aside. No
+   * process may be running.
+   */
+  public void toggleMount() {
+    if (unmounted == null) {
+      unmounted = image();
+      replace();
+    } else {
+      mount(unmounted, true);
+      unmounted = null;
+    }
+  }
+
+  /**
+   * Returns the slot up to which this computer's disk with one of the given IDs holds the state,
+   * even if it is not mounted. The result is empty if that disk is gone.
+   */
+  public OptionalLong heldBy(List<String> ids) {
+    if (ids.contains(id())) {
+      return OptionalLong.of(snapshots.held());
+    }
+    return unmounted != null && ids.contains(id(computer.name(), unmounted.number()))
+        ? OptionalLong.of(unmounted.held())
+        : OptionalLong.empty();
+  }
+
+  /** Returns a copy of the acceptor's current log. */
+  public MemoryAcceptorLog copyOfLog() {
+    return log.copy();
+  }
+
+  /** Replaces the acceptor's log with an earlier copy. No process may be running. */
+  public void setBack(MemoryAcceptorLog copy) {
+    log = copy;
+    learnerLog = openLearnerLog();
+    setBack = true;
+  }
+
+  public boolean isSetBack() {
+    return setBack;
+  }
+
+  // The learner's state
+
+  /**
+   * Returns the store with the learner's state. After a failed commit, the store is reopened and
+   * may lack unflushed writes.
+   */
+  @Override
+  public OrderedStore state() {
+    if (state.hasStaged()) {
+      state.crash(sim.random()::nextInt);
+      opened = null;
+    }
+    if (opened == null) {
+      state.wantWriteAfter(sim.swarm().commitBytes());
+      opened = computer.opened(state);
+    }
+    return opened;
+  }
+
+  @Override
+  public SimSnapshots snapshots() {
+    return snapshots;
+  }
+
+  /** Flushes all committed state and returns a copy for a snapshot. */
+  MemoryStore freeze() {
+    state(); // Discards the staged changes of any failed commit.
+    state.flush();
+    return state.copy();
+  }
+
+  /** Replaces the state with the state of a snapshot. */
+  void become(MemoryStore other) {
+    sim.mutant().installing(state, other);
+    state.become(other);
+    opened = null;
+  }
+
+  // Disk usage and faults
+
+  @Override
+  public DiskUse diskUse() {
+    return new DiskUse(spaceLow, false, 0, Collections.emptySortedMap());
+  }
+
+  @Override
+  public void close() {}
+
+  /** Simulates the effect of a process crash on the disk. */
+  void crash() {
+    epoch++;
+    leaveSome(inFlight);
+    inFlight = List.of();
+    queue.clear();
+    failed = false;
+    failNext = false;
+    state.crash(sim.random()::nextInt);
+    snapshots.crash();
+    learnerLog = openLearnerLog();
+    opened = null;
+  }
+
+  /**
+   * Checks the disk after a crash. No slots may be missing between the learner's state and the log.
+   * The state must also have reached the epoch that the crashed process had entered.
+   */
+  void checkAfterCrash(long enteredEpoch) {
+    long applied = StoredPosition.read(state).applied();
+    long epoch = Epoch.load(state).number();
+    if (log.chosen().from() > applied + 1 || epoch < enteredEpoch) {
+      sim.watch()
+          .broken(
+              new SimulationFailure(
+                  "a crash leaves enough state",
+                  "%s was in epoch %d, and has the state of slot %d (epoch %d) and a log from %d",
+                  computer,
+                  enteredEpoch,
+                  applied,
+                  epoch,
+                  log.chosen().from()));
+    }
+  }
+
+  /** Runs an action halfway through the next write. */
+  public void duringNextWrite(Runnable action) {
+    duringNextWrite = action;
+  }
+
+  /** Sets whether the next write fails. */
+  public void failNextWrite(boolean fails) {
+    failNext = fails;
+  }
+
+  public boolean hasFailed() {
+    return failed;
+  }
+
+  public void setSpaceLow(boolean low) {
+    spaceLow = low;
+  }
+}

@@ -1,0 +1,376 @@
+package synod.sim.node;
+
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+import synod.model.request.Outcome;
+import synod.model.request.Request;
+import synod.paxos.Configuration;
+import synod.paxos.Effect;
+import synod.paxos.Message;
+import synod.paxos.ProtocolEvent;
+import synod.paxos.Role;
+import synod.paxos.Snapshot;
+import synod.sim.Lines;
+import synod.sim.Simulation;
+import synod.sim.SimulationFailure;
+import synod.store.Epoch;
+import synod.store.backend.MemoryStore;
+import synod.store.backend.OrderedStore;
+import synod.store.backend.StoreKeys;
+import synod.testkit.ForwardingStore;
+
+/**
+ * A simulated node built from the production protocol cores. A single role or the whole process can
+ * be stopped, and only durable state survives the restart.
+ */
+public final class SimNode extends Computer {
+  private static final long HERE = 5_000;
+
+  private final Simulation sim;
+  private final Set<Role> roles;
+  private final RoleLife[] lives = new RoleLife[Role.values().length];
+  private final int[] livesBegun = new int[Role.values().length];
+  private boolean up;
+  private long incarnation;
+  private long effectsUntilCrash = -1;
+  private boolean lowSpace;
+  private long logTime;
+
+  /** The current configuration, or null until the current process has read its state. */
+  private Configuration configuration;
+
+  public SimNode(Simulation sim, String name, int index, Set<Role> roles) {
+    super(sim, name, index);
+    this.sim = sim;
+    this.roles = roles;
+  }
+
+  @Override
+  public Simulation sim() {
+    return sim;
+  }
+
+  boolean has(Role role) {
+    return roles.contains(role);
+  }
+
+  /** Replaces this node's state with a snapshot, and restarts the learner from the new state. */
+  void install(Snapshot snapshot) {
+    disk().snapshots().install(snapshot);
+    note("installs a snapshot of slot " + snapshot.slot());
+    sim.published(this, new ProtocolEvent.SnapshotInstalled(snapshot.slot()));
+    LearnerLife life = new LearnerLife(this, ++livesBegun[Role.LEARNER.ordinal()]);
+    lives[Role.LEARNER.ordinal()] = life;
+    life.proceed();
+  }
+
+  long incarnation() {
+    return incarnation;
+  }
+
+  @Override
+  public boolean isUp() {
+    return up;
+  }
+
+  /** Returns the current incarnation of a role, or null if the role is down. */
+  public RoleLife life(Role role) {
+    return lives[role.ordinal()];
+  }
+
+  public Optional<LearnerLife> learner() {
+    return Optional.ofNullable((LearnerLife) life(Role.LEARNER));
+  }
+
+  Optional<GatewayLife> gateway() {
+    return Optional.ofNullable((GatewayLife) life(Role.GATEWAY));
+  }
+
+  public Optional<ProposerLife> proposer() {
+    return Optional.ofNullable((ProposerLife) life(Role.PROPOSER));
+  }
+
+  public Optional<AcceptorLife> acceptor() {
+    return Optional.ofNullable((AcceptorLife) life(Role.ACCEPTOR));
+  }
+
+  @Override
+  public long proposerIncarnation() {
+    return process() * 1_000_000L + livesBegun[Role.PROPOSER.ordinal()];
+  }
+
+  @Override
+  public boolean isLeading() {
+    return proposer().filter(ProposerLife::leads).isPresent();
+  }
+
+  @Override
+  public void handOver() {
+    proposer().ifPresent(ProposerLife::handOver);
+  }
+
+  @Override
+  public long servesUpTo() {
+    return learner().map(learner -> learner.machine().applied()).orElse(-1L);
+  }
+
+  /** Compares this node's state with the other replicas' states. */
+  public void compare() {
+    sim.watch().compared(this, learner().orElseThrow().machine());
+  }
+
+  @Override
+  protected OrderedStore opened(MemoryStore state) {
+    return sim.mutant().store(this, checkingCommits(state));
+  }
+
+  /**
+   * Checks that every commit records the applied slot. Otherwise, a crash could keep part of an
+   * entry, which would then be applied again. Few schedules crash at exactly that point.
+   */
+  private OrderedStore checkingCommits(OrderedStore state) {
+    return new ForwardingStore(state) {
+      @Override
+      public void commit(List<Change> changes) {
+        if (changes.stream().noneMatch(change -> Arrays.equals(change.key(), StoreKeys.state()))) {
+          throw new SimulationFailure(
+              "entries are committed whole", "%s commits without the applied slot", name());
+        }
+        state.commit(changes);
+      }
+    };
+  }
+
+  // Epochs
+
+  /** Makes the replica's state durable, and then enters the epoch that the state has reached. */
+  void enter(Epoch epoch) {
+    if (sim.mutant().syncsEpochs()) {
+      disk().state().flush();
+    }
+    configuration = sim.mutant().configuration(this, sim.watch().epochs().reached(epoch));
+    acceptor().ifPresent(life -> life.enter(configuration));
+  }
+
+  boolean hasState() {
+    return configuration != null;
+  }
+
+  /** The configuration of the node's current epoch, or of epoch 0 until the state has been read. */
+  public Configuration configuration() {
+    return hasState()
+        ? configuration
+        : sim.mutant().configuration(this, sim.watch().epochs().of(0));
+  }
+
+  @Override
+  public long epoch() {
+    return configuration().epoch();
+  }
+
+  /** The log time that this replica has reached. */
+  public long logTime() {
+    return logTime;
+  }
+
+  void logTime(long millis) {
+    logTime = millis;
+  }
+
+  @Override
+  public void here(Runnable action) {
+    later(HERE, action);
+  }
+
+  // Messages
+
+  public void send(Effect.Send send) {
+    if (send.message() instanceof Message.Durable
+        && hasLostDisk()
+        && !sim.mutant().reportsForALostDisk()) {
+      return; // like LearnerActor
+    }
+    sim.watch().sent(this, send);
+    SimNode to = sim.node(send.node());
+    if (to == this) {
+      sim.queue().after(1_000 + sim.random().nextInt(30_000), () -> receive(this, send));
+    } else {
+      sim.network().carry(this, to, send.message(), () -> to.receive(this, send));
+    }
+  }
+
+  private boolean hasLostDisk() {
+    Configuration members = configuration();
+    return members.quorums().acceptors().contains(name()) && !sim.mutant().admits(members, this);
+  }
+
+  void receive(SimNode from, Effect.Send send) {
+    if (!up) {
+      return;
+    }
+    if (isPaused()) {
+      sim.queue().at(pausedUntil(), () -> receive(from, send));
+      return;
+    }
+    RoleLife life = life(send.role());
+    sim.trace().add(from.index() * 100L + index(), send.message().getClass().getName().hashCode());
+    if (sim.trace().isReadable()) {
+      sim.trace()
+          .say(
+              "%s -> %s %s  %s%s",
+              from,
+              this,
+              send.role().label(),
+              Lines.of(send.message()),
+              life == null ? "  (down)" : "");
+    }
+    if (life != null) {
+      sim.watch().received(this, send.role(), from.name(), send.message());
+      life.deliver(from.name(), send.message());
+    }
+  }
+
+  /** Delivers a client's request; returns false if the node or its gateway is down. */
+  public boolean request(Request request, Consumer<Outcome> asker) {
+    if (up && isPaused()) {
+      sim.queue().at(pausedUntil(), () -> request(request, asker));
+      return true;
+    }
+    if (!up || gateway().isEmpty()) {
+      return false;
+    }
+    sim.trace().add(2, index() * 1000L + request.id());
+    gateway().get().request(request, asker);
+    return true;
+  }
+
+  /** Called when a write issued by the given incarnation of a role becomes durable. */
+  void written(RoleLife life, long id) {
+    RoleLife present = life(life.role);
+    if (present == life || (present != null && sim.mutant().mixesLives())) {
+      life(life.role).durable(id);
+    }
+  }
+
+  // Starts and stops
+
+  @Override
+  protected void started() {
+    up = true;
+    configuration = null;
+    logTime = 0;
+    incarnation = sim.random().nextLong();
+    sim.mutant().starting(this);
+    roles.forEach(this::begin);
+  }
+
+  /**
+   * Starts a new incarnation of a role as soon as all writes of its earlier incarnations have
+   * completed.
+   */
+  private void begin(Role role) {
+    int number = ++livesBegun[role.ordinal()];
+    Runnable resume =
+        () -> {
+          if (number == livesBegun[role.ordinal()]) {
+            note(role.label() + " resumes");
+            RoleLife life = newLife(role, number);
+            lives[role.ordinal()] = life;
+            life.proceed();
+          }
+        };
+    if (sim.mutant().mixesLives()) {
+      here(resume);
+    } else {
+      disk().barrier(resume);
+    }
+  }
+
+  private RoleLife newLife(Role role, int number) {
+    return switch (role) {
+      case ACCEPTOR -> new AcceptorLife(this, number);
+      case PROPOSER -> new ProposerLife(this, number);
+      case LEARNER -> new LearnerLife(this, number);
+      case GATEWAY -> new GatewayLife(this, number);
+    };
+  }
+
+  @Override
+  public void stop(Role role, long downtime) {
+    if (up && life(role) != null) {
+      note(role.label() + " stops");
+      if (role == Role.PROPOSER) {
+        proposer().ifPresent(ProposerLife::resign);
+      }
+      lives[role.ordinal()] = null;
+      later(downtime, () -> begin(role));
+    }
+  }
+
+  @Override
+  protected void storageFailed() {
+    lives[Role.ACCEPTOR.ordinal()] = null;
+    lives[Role.PROPOSER.ordinal()] = null;
+    livesBegun[Role.ACCEPTOR.ordinal()]++;
+    livesBegun[Role.PROPOSER.ordinal()]++;
+  }
+
+  @Override
+  protected void ended() {
+    up = false;
+    effectsUntilCrash = -1;
+    Arrays.fill(lives, null);
+    if (sim.random().nextBoolean()) {
+      // The machine is still up although the process has exited, so connection attempts are
+      // refused.
+      for (Computer other : sim.nodes()) {
+        seemDownTo(other);
+      }
+    }
+  }
+
+  @Override
+  public void seemDownTo(Computer observer) {
+    SimNode other = (SimNode) observer;
+    for (Role role : List.of(Role.ACCEPTOR, Role.PROPOSER)) {
+      Effect.Send evidence = new Effect.Send(other.name(), role, new Message.ProposerDown());
+      sim.network().carry(this, other, evidence.message(), () -> other.receive(this, evidence));
+    }
+  }
+
+  @Override
+  public void crashAfter(long effects) {
+    effectsUntilCrash = effects;
+  }
+
+  /** Counts down to the crash that {@link #crashAfter} requested. */
+  boolean crashesBeforeNextEffect() {
+    if (!up) {
+      return true;
+    }
+    if (effectsUntilCrash < 0 || effectsUntilCrash-- > 0) {
+      return false;
+    }
+    crash();
+    return true;
+  }
+
+  @Override
+  public void recoverFully() {
+    effectsUntilCrash = -1;
+    super.recoverFully();
+  }
+
+  boolean isSpaceLow() {
+    return lowSpace;
+  }
+
+  @Override
+  public void setLowSpace(boolean low) {
+    lowSpace = low;
+    acceptor().ifPresent(acceptor -> acceptor.setLowSpace(low));
+  }
+}

@@ -1,0 +1,159 @@
+package synod.sim;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.function.Predicate;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
+import synod.client.recipe.SimulatedWaiter.Mode;
+import synod.sim.client.ClientProcess;
+import synod.sim.client.RecipeUser;
+import synod.sim.mutant.Mutant;
+import synod.sim.mutant.RecipeMistake;
+import synod.sim.rule.RecipeRules;
+
+/**
+ * Tests applications that use the production client, leases and recipes, by running them in a
+ * {@link Simulation}. {@code -Dsynod.sim.recipes.seed} sets the first seed, and {@code
+ * -Dsynod.sim.recipes.schedules} sets the number of schedules.
+ */
+class RecipeSimulationTest {
+  /** A single ordinary client is enough to modify the keys that the applications cache. */
+  private static final Reduction ONE_CLIENT = new Reduction(false, Set.of(), Integer.MAX_VALUE, 1);
+
+  /**
+   * Time allowed after the fault phase for requests to time out and for abandoned leases to expire.
+   */
+  private static final long TO_FINISH = 20_000 * Swarm.MILLI;
+
+  private record RecipeStatistics(long hash, int grants, int losses, Set<Mode> shared) {}
+
+  @Test
+  void noRuleIsBroken() throws IOException {
+    long first = Long.getLong("synod.sim.recipes.seed", 1);
+    int schedules = Integer.getInteger("synod.sim.recipes.schedules", 12);
+    int grants = 0;
+    int losses = 0;
+    Set<Mode> shared = new HashSet<>();
+    for (long seed = first; seed < first + schedules; seed++) {
+      try {
+        RecipeStatistics report = run(seed, RecipeMistake.NONE, false);
+        grants += report.grants();
+        losses += report.losses();
+        shared.addAll(report.shared());
+      } catch (SimulationFailure failure) {
+        throw new AssertionError("seed " + seed + " breaks a rule: see " + trace(seed), failure);
+      }
+    }
+    System.out.printf("%,d schedules: %,d locks granted, %,d lost%n", schedules, grants, losses);
+    // Verify that the injected faults had an effect.
+    assertThat(losses).isGreaterThanOrEqualTo(schedules / 10);
+    if (schedules >= 10) {
+      assertThat(shared).containsExactlyInAnyOrder(Mode.READ, Mode.PERMIT);
+    }
+  }
+
+  @Test
+  void theSameSeedGivesTheSameRun() {
+    assertThat(run(1, RecipeMistake.NONE, true)).isEqualTo(run(1, RecipeMistake.NONE, false));
+  }
+
+  @Test
+  void mistakesAreCaught() {
+    assertCaught(RecipeMistake.PAUSES_NOT_COUNTED, RecipeRules.ONE_HOLDER);
+    assertCaught(RecipeMistake.PAUSES_NOT_COUNTED, RecipeRules.MEMBER_KNOWS);
+    assertCaught(RecipeMistake.PREDECESSOR_MISSED, RecipeRules.PERMITS_SUFFICE);
+    assertCaught(RecipeMistake.PREDECESSOR_MISSED, RecipeRules.FAIR);
+    assertCaught(RecipeMistake.DELETIONS_MISSED, RecipeRules.CACHE_IS_STORE);
+    assertCaught(RecipeMistake.CONDITION_DROPPED, RecipeRules.COUNTED_ONCE);
+    assertCaught(RecipeMistake.REQUEST_ABANDONED, RecipeRules.NOTHING_ABANDONED);
+    assertCaught(RecipeMistake.CANDIDATE_LEAVES, RecipeRules.SOMEONE_LEADS);
+  }
+
+  private static void assertCaught(RecipeMistake mistake, String rule) {
+    assertThat(LongStream.rangeClosed(1, 100).anyMatch(seed -> breaks(seed, mistake, rule)))
+        .as("%s breaks \"%s\"", mistake, rule)
+        .isTrue();
+  }
+
+  private static boolean breaks(long seed, RecipeMistake mistake, String rule) {
+    try {
+      run(seed, mistake, false, rule::equals);
+      return false;
+    } catch (SimulationFailure failure) {
+      return failure.rule().equals(rule);
+    }
+  }
+
+  private static Path trace(long seed) throws IOException {
+    Path file =
+        Files.createDirectories(Path.of("target/simulation")).resolve("recipes-" + seed + ".txt");
+    try {
+      run(seed, RecipeMistake.NONE, true);
+    } catch (SimulationFailure failure) {
+      Files.writeString(file, failure.trace() + failure.getMessage() + "\n");
+    }
+    return file;
+  }
+
+  private static RecipeStatistics run(long seed, RecipeMistake mistake, boolean readable) {
+    return run(seed, mistake, readable, rule -> true);
+  }
+
+  private static RecipeStatistics run(
+      long seed, RecipeMistake mistake, boolean readable, Predicate<String> isChecked) {
+    SplittableRandom random = new SplittableRandom(seed);
+    Simulation sim =
+        new Simulation(random, ONE_CLIENT.of(Swarm.draw(random)), Mutant.NONE, readable);
+    RecipeRules rules = new RecipeRules(sim.watch(), isChecked);
+    sim.watch().add(rules);
+    List<RecipeUser> users = new ArrayList<>();
+    for (int i = random.nextInt(2, 5); i > 0; i--) {
+      users.add(new RecipeUser(sim, new ClientProcess(sim, "app" + i, mistake), rules));
+    }
+    users.forEach(RecipeUser::start);
+    try {
+      sim.run();
+      awaitRecovery(sim, rules, users);
+    } catch (SimulationFailure failure) {
+      throw failure.in(sim.trace());
+    }
+    return new RecipeStatistics(sim.trace().hash(), rules.grants(), rules.losses(), rules.shared());
+  }
+
+  /** Runs the simulation until all liveness conditions hold at the same time. */
+  private static void awaitRecovery(Simulation sim, RecipeRules rules, List<RecipeUser> users) {
+    long deadline = sim.queue().now() + TO_FINISH;
+    while (!users.stream().allMatch(RecipeUser::isFinished) || unmetRule(rules, users) != null) {
+      if (!sim.queue().step() || sim.queue().now() >= deadline) {
+        String unmet = unmetRule(rules, users);
+        throw new SimulationFailure(
+            unmet != null ? unmet : "recipes work again after the faults", "%s", users);
+      }
+      sim.watch().check();
+    }
+  }
+
+  /** Returns the first liveness rule that does not hold now, or null. */
+  private static String unmetRule(RecipeRules rules, List<RecipeUser> users) {
+    if (!rules.stored(RecipeUser.LOCK + "/", rules.revision()).isEmpty()
+        || !rules.stored(RecipeUser.SEMAPHORE + "/", rules.revision()).isEmpty()) {
+      return RecipeRules.NOTHING_ABANDONED;
+    }
+    if (users.stream().noneMatch(RecipeUser::isLeader)) {
+      return RecipeRules.SOMEONE_LEADS;
+    }
+    if (!users.stream().allMatch(user -> user.isInGroupOf(users.size()))) {
+      return "all members return to their group";
+    }
+    return users.stream().allMatch(RecipeUser::isRegistered) ? null : "ephemeral keys return";
+  }
+}

@@ -1,0 +1,121 @@
+package synod.sim;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.fail;
+
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.SplittableRandom;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import synod.sim.mutant.Mutant;
+
+/**
+ * Simulates whole clusters under faults, with new random seeds in each run. Use
+ * scripts/dev/simulate to run more seeds or to trace a single seed.
+ */
+class SimulationTest {
+  @Test
+  @Tag("slow")
+  void noRuleIsBrokenOnFreshSchedules() {
+    simulate(250);
+  }
+
+  @Test
+  @Tag("nightly")
+  void noRuleIsBrokenOnManyFreshSchedules() {
+    simulate(500);
+  }
+
+  @Test
+  void noRuleIsBrokenOnFreshSmallSchedules() {
+    Schedules schedules = run(600, Reduction.SMALL);
+
+    // Every third schedule requests membership changes.
+    assertThat(schedules.changed()).isGreaterThan(100);
+  }
+
+  private static Schedules run(int count, Reduction size) {
+    long seed = new SplittableRandom().nextLong(1L << 40);
+    System.out.printf("Simulating %,d schedules from seed %d on%n", count, seed);
+
+    Schedules schedules = Schedules.ofCores(size);
+    try {
+      schedules.run(seed, count);
+    } catch (Schedules.Failed failed) {
+      fail(Shrinker.explain(failed, size), failed);
+    }
+
+    System.out.println(schedules);
+    return schedules;
+  }
+
+  private static void simulate(int count) {
+    Schedules schedules = run(count, Reduction.NONE);
+
+    // Verify that the injected faults had an effect, and that the clients still made progress.
+    assertThat(schedules.elections()).isGreaterThan(3);
+    assertThat(schedules.installed()).isGreaterThan(schedules.run());
+    assertThat(schedules.operations()).isGreaterThan(100);
+    assertThat(schedules.unknown()).isBetween(0.01, 0.4);
+    assertThat(schedules.undecided()).isLessThanOrEqualTo(count / 50);
+  }
+
+  @Test
+  void theSameSeedGivesTheSameRun() {
+    for (long seed = 1; seed <= 20; seed++) {
+      Simulation.RunStatistics first = Simulation.run(seed, Mutant.NONE, false);
+      Simulation.RunStatistics readable = Simulation.run(seed, Mutant.NONE, true);
+
+      assertThat(readable.hash()).isEqualTo(first.hash());
+      assertThat(readable.events()).isEqualTo(first.events());
+    }
+  }
+
+  @Test
+  void differentSeedsGiveDifferentRuns() {
+    assertThat(hash(1)).isNotEqualTo(hash(2));
+  }
+
+  @Test
+  @Tag("slow")
+  void theSameSeedGivesTheSameRunInAnotherProcess() throws Exception {
+    List<Long> seeds = List.of(11L, 12L, 13L, 14L, 15L);
+
+    Process other =
+        new ProcessBuilder(
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "-XX:TieredStopAtLevel=1",
+                "-cp",
+                System.getProperty("java.class.path"),
+                SimulationTest.class.getName(),
+                "11",
+                "15")
+            .redirectErrorStream(true)
+            .start();
+    String printed = new String(other.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+    assertThat(other.waitFor(60, TimeUnit.SECONDS)).isTrue();
+
+    assertThat(printed.lines())
+        .containsExactlyElementsOf(seeds.stream().map(SimulationTest::fingerprint).toList());
+  }
+
+  /** Prints the hashes of the schedules for a range of seeds. */
+  public static void main(String[] seeds) {
+    for (long seed = Long.parseLong(seeds[0]); seed <= Long.parseLong(seeds[1]); seed++) {
+      System.out.println(fingerprint(seed));
+    }
+  }
+
+  /** The hash of a run, and the hash of its printed trace. */
+  private static String fingerprint(long seed) {
+    Simulation.RunStatistics run = Simulation.run(seed, Mutant.NONE, true);
+    return run.hash() + " " + run.trace().hashCode();
+  }
+
+  private static long hash(long seed) {
+    return Simulation.run(seed, Mutant.NONE, false).hash();
+  }
+}
