@@ -3,6 +3,9 @@ package synod;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 
+import com.tngtech.archunit.base.DescribedPredicate;
+import com.tngtech.archunit.core.domain.AccessTarget;
+import com.tngtech.archunit.core.domain.JavaAccess;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
@@ -121,7 +124,7 @@ class ArchitectureTest {
   @ArchTest
   static final ArchRule theChannelUsesNoActor =
       usesOnly(
-          "synod.wire..",
+          "synod.node.peer.channel..",
           "javax.net.ssl..",
           "synod.concurrent..",
           "synod.paxos..",
@@ -130,6 +133,41 @@ class ArchitectureTest {
           "synod.model..",
           "io.netty..",
           "synod.log..");
+
+  /**
+   * Safety and admission must not depend on what is displayed. The roles may write to the displayed
+   * status and publish events, but may not call anything there that returns a value. The exception
+   * only asks whether anybody listens to an expensive event.
+   */
+  @ArchTest
+  static final ArchRule theRolesNeverReadTheDisplayedStatus =
+      noClasses()
+          .that()
+          .resideInAnyPackage(
+              "synod.node.role..",
+              "synod.node.request..",
+              "synod.node.state..",
+              "synod.node.runtime..")
+          .and()
+          .doNotHaveSimpleName("NodeContext")
+          .should()
+          .accessTargetWhere(
+              DescribedPredicate.describe(
+                  "a displayed value is read", ArchitectureTest::readsDisplay));
+
+  /** A request that bypassed the entrance would skip its admission checks. */
+  @ArchTest
+  static final ArchRule theGatewayHasOneEntrance =
+      noClasses()
+          .that()
+          .doNotHaveFullyQualifiedName("synod.node.request.Requests")
+          .should()
+          .accessTargetWhere(
+              DescribedPredicate.<JavaAccess<?>>describe(
+                  "a request is queued",
+                  access ->
+                      access.getTargetOwner().getName().equals("synod.node.state.RequestQueue")
+                          && access.getName().equals("offer")));
 
   /** An appender may block, so a node logs only through {@code synod.log}. */
   @ArchTest
@@ -162,6 +200,14 @@ class ArchitectureTest {
   @ArchTest
   static final ArchRule theServerUsesNoApi =
       doesNotUse("synod.server..", "synod.etcd..", "synod.http..", "synod.endpoint..");
+
+  private static boolean readsDisplay(JavaAccess<?> access) {
+    return access.getTargetOwner().getPackageName().equals("synod.node.health")
+        && access.getTarget() instanceof AccessTarget.CodeUnitAccessTarget called
+        && !called.getName().equals("<init>")
+        && !called.getName().equals("entriesWanted")
+        && !called.getRawReturnType().isEquivalentTo(void.class);
+  }
 
   private static ArchRule doesNotUse(String own, String... forbidden) {
     return noClasses()

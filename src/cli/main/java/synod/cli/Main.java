@@ -31,7 +31,7 @@ import synod.cli.node.RestoreCommand;
 import synod.cli.node.VerifyCommand;
 import synod.cli.remote.StoreCommand;
 import synod.concurrent.Causes;
-import synod.node.service.Endpoint;
+import synod.node.Endpoint;
 
 /**
  * The entry point and root command of Synod's command line. Exit codes follow picocli: 0 for

@@ -42,7 +42,7 @@ import synod.node.Synod;
 import synod.node.config.ConfigReader;
 import synod.node.config.NodeConfig;
 import synod.node.config.Ports;
-import synod.node.status.NodeStatus;
+import synod.node.health.NodeStatus;
 import synod.storage.file.DurableFiles;
 
 /**
@@ -110,7 +110,14 @@ final class RehearseCommand implements Runnable {
       putOverGrpc(etcdPort);
       // Nodes join the Akka cluster only after they have become ready.
       NodeStatus status = running.get(0).services().status();
-      status.waiters().until(() -> status.view().members().size() == NODES, START_TIMEOUT).join();
+      running
+          .get(0)
+          .services()
+          .state()
+          .facts()
+          .waiters()
+          .until(() -> status.akka().up().size() == NODES, START_TIMEOUT)
+          .join();
     } finally {
       running.forEach(Synod::stop);
       running.forEach(Synod::awaitEnd);

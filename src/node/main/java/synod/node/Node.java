@@ -5,8 +5,6 @@ import akka.actor.BootstrapSetup;
 import akka.actor.CoordinatedShutdown;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
-import akka.actor.typed.Behavior;
-import akka.actor.typed.Props;
 import akka.actor.typed.javadsl.AskPattern;
 import akka.cluster.Cluster;
 import com.typesafe.config.Config;
@@ -23,36 +21,30 @@ import org.jspecify.annotations.Nullable;
 import scala.concurrent.ExecutionContext;
 import synod.log.Log;
 import synod.model.internal.FormatVersion;
-import synod.node.cluster.AkkaMembershipListener;
-import synod.node.cluster.CredentialRenewal;
-import synod.node.cluster.LeaderTransferActor;
-import synod.node.cluster.ReconfigurationActor;
-import synod.node.cluster.RelayActor;
-import synod.node.cluster.RunningCluster;
-import synod.node.cluster.ScheduledBackups;
 import synod.node.config.ConfigReader;
 import synod.node.config.NodeConfig;
-import synod.node.message.ChaosMessage;
+import synod.node.health.EventLogger;
+import synod.node.health.NodeEvent;
+import synod.node.health.NodeEvents;
+import synod.node.maintenance.CredentialRenewal;
+import synod.node.maintenance.ScheduledBackups;
+import synod.node.membership.DiskRepair;
+import synod.node.membership.RunningCluster;
 import synod.node.message.GatewayMessage;
 import synod.node.message.ProposerMessage;
-import synod.node.runtime.ChannelTransport;
+import synod.node.peer.ChannelTransport;
+import synod.node.peer.NetworkFaults;
+import synod.node.peer.Peers;
+import synod.node.peer.channel.NodeLoop;
 import synod.node.runtime.LocalRoles;
-import synod.node.runtime.NetworkFaults;
 import synod.node.runtime.NodeContext;
 import synod.node.runtime.Participation;
-import synod.node.runtime.Peers;
-import synod.node.runtime.Supervision;
-import synod.node.service.NodeServices;
-import synod.node.status.EventLogger;
-import synod.node.status.NodeEvent;
-import synod.node.status.NodeEvents;
-import synod.node.status.NodeStatus;
+import synod.node.state.NodeFacts;
 import synod.storage.DiskStorage;
 import synod.storage.file.FailedStart;
 import synod.storage.file.StorageFailure;
 import synod.storage.log.AcceptorLogWriter;
 import synod.store.StoredPosition;
-import synod.wire.NodeLoop;
 
 /**
  * A running node. Each node has its own actor system, so several nodes may run in one process.
@@ -88,16 +80,14 @@ public final class Node {
     peers = new Peers(node, roles, participation, transport);
     system = createSystem(akka, loop, spawned);
     transport.attach(system);
-    spawn(
-        AkkaMembershipListener.create(node, participation::members, akka.getStringList(SEED_NODES)),
-        "membership");
+
     storage.onFailure(cause -> system.tell(new NodeGuardian.StorageFailed(storageFailure(cause))));
     NodeGuardian.Started started = spawned.join();
 
     addShutdownTasks();
     CredentialRenewal.begin(system, node.config().security());
-    services = startServices(loop, started.chaos());
-    Runnable stopBackups = ScheduledBackups.begin(node.config(), node.status());
+    services = startServices(loop, akka.getStringList(SEED_NODES));
+    Runnable stopBackups = ScheduledBackups.begin(node.config(), node.state(), node.status());
     terminated =
         ended(started.rolesEnded())
             .whenComplete((done, error) -> stopBackups.run())
@@ -108,8 +98,7 @@ public final class Node {
 
   /**
    * Opens the data directory and starts the actors. Blocks while the disk is read. The node serves
-   * requests once its cluster has formed and a leader is known: see {@link
-   * NodeStatus.View#ready()}.
+   * requests once its cluster has formed and a leader is known: see {@link NodeFacts.View#ready()}.
    *
    * @param akka the actor system's complete configuration, from {@link ConfigReader}
    * @param listener receives every event from startup; see {@link NodeEvents}
@@ -188,16 +177,16 @@ public final class Node {
             roles.votingDelayed(reason);
           }
         });
-    node.status().load().log(storage::writesQueued);
+    node.load().log(storage::writesQueued);
     showStorage(node, storage);
   }
 
   private static void showStorage(NodeContext node, DiskStorage storage) {
     // Set the disk usage before the first response; NodeGuardian refreshes it every second.
-    node.status().diskUse(storage.diskUse());
+    node.state().space().diskUse(storage.diskUse());
     // Response headers and watches need the revision even before the learner has started.
     long revision = StoredPosition.read(storage.state()).revision();
-    node.status().update(view -> view.withLearner(view.leader(), false, 0, 0, revision));
+    node.facts().update(view -> view.withLearner(view.leader(), false, 0, 0, revision));
   }
 
   private ActorSystem<NodeGuardian.Command> createSystem(
@@ -211,31 +200,16 @@ public final class Node {
             .withDefaultExecutionContext(ExecutionContext.fromExecutor(loop)));
   }
 
-  private NodeServices startServices(NodeLoop loop, ActorRef<ChaosMessage> chaos) {
-    return new NodeServices(
-        system,
-        loop,
-        node.config(),
-        participation::members,
-        node.status(),
-        node.events(),
-        roles.gateway().actor(),
-        chaos,
-        roles.learner().actor(),
-        spawn(
-            ReconfigurationActor.create(node, participation, peers, roles.gateway()),
-            ReconfigurationActor.NAME),
-        spawn(LeaderTransferActor.create(node, peers), LeaderTransferActor.NAME),
-        spawn(
-            RelayActor.create(
-                node.config(),
-                participation::members,
-                relay -> peers.connect(RelayActor.NAME, relay)),
-            RelayActor.NAME));
-  }
-
-  private <M> ActorRef<M> spawn(Behavior<M> behavior, String name) {
-    return system.systemActorOf(Supervision.resuming(behavior), name, Props.empty());
+  private NodeServices startServices(NodeLoop loop, List<String> seeds) {
+    CompletableFuture<NodeServices> started = new CompletableFuture<>();
+    system
+        .getWhenTerminated()
+        .thenRun(
+            () ->
+                started.completeExceptionally(
+                    new IllegalStateException("the node has stopped during its start")));
+    system.tell(new NodeGuardian.StartServices(loop, seeds, started));
+    return started.join();
   }
 
   /**
@@ -283,7 +257,7 @@ public final class Node {
   }
 
   private CompletionStage<Done> drain() {
-    node.status().update(NodeStatus.View::withStopping);
+    node.facts().update(NodeFacts.View::withStopping);
     // The shutdown does not wait for Akka's gossip, so the departure spreads during the drain time.
     Cluster cluster = Cluster.get(system);
     cluster.leave(cluster.selfAddress());

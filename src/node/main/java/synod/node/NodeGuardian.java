@@ -13,36 +13,45 @@ import akka.actor.typed.javadsl.Behaviors;
 import akka.actor.typed.javadsl.Receive;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicReference;
-import synod.node.actor.AcceptorActor;
-import synod.node.actor.ChaosActor;
-import synod.node.actor.GatewayActor;
-import synod.node.actor.LearnerActor;
-import synod.node.actor.ProposerActor;
-import synod.node.cluster.FormationActor;
-import synod.node.cluster.HousekeepingActor;
+import synod.node.health.NodeEvent;
+import synod.node.maintenance.HousekeepingActor;
+import synod.node.membership.FormationActor;
+import synod.node.membership.LeaderTransferActor;
+import synod.node.membership.ReconfigurationActor;
 import synod.node.message.AcceptorMessage;
 import synod.node.message.ChaosMessage;
+import synod.node.message.MembersMessage;
+import synod.node.peer.AkkaMembershipListener;
+import synod.node.peer.Peers;
+import synod.node.peer.RelayActor;
+import synod.node.peer.channel.NodeLoop;
+import synod.node.request.Requests;
+import synod.node.role.AcceptorActor;
+import synod.node.role.ChaosActor;
+import synod.node.role.GatewayActor;
+import synod.node.role.LearnerActor;
+import synod.node.role.ProposerActor;
+import synod.node.role.RoleEnvironment;
 import synod.node.runtime.LocalRoles;
 import synod.node.runtime.NodeContext;
 import synod.node.runtime.NodeDispatchers;
 import synod.node.runtime.Participation;
-import synod.node.runtime.Peers;
-import synod.node.runtime.RoleEnvironment;
+import synod.node.runtime.ReaderThreads;
 import synod.node.runtime.RoleRef;
 import synod.node.runtime.Supervision;
-import synod.node.status.LogTime;
-import synod.node.status.NodeEvent;
+import synod.node.state.LogTime;
 import synod.paxos.Role;
 import synod.storage.file.DiskUse;
 
 /**
- * The root of a node's actors. It starts the configured roles and the formation, housekeeping and
- * chaos actors, and monitors disk usage. A role that has stopped permanently is not restarted. If
- * the learner stops permanently, the proposer is stopped too.
+ * The root of a node's actors. It spawns all other actors, and monitors disk usage. A role that has
+ * stopped permanently is not restarted. If the learner stops permanently, the proposer is stopped
+ * too.
  */
 final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
 
@@ -53,6 +62,15 @@ final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
   /** Stable storage failed. */
   record StorageFailed(RuntimeException cause) implements Command {}
 
+  /**
+   * Spawns the actors that need the real network. The peer port must already forward Akka's
+   * connections.
+   *
+   * @param seeds the addresses of the configured seed nodes
+   */
+  record StartServices(NodeLoop loop, List<String> seeds, CompletableFuture<NodeServices> services)
+      implements Command {}
+
   private record SpaceChecked(DiskUse use) implements Command {}
 
   private enum Timer implements Command {
@@ -60,10 +78,16 @@ final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
   }
 
   /** The objects that the guardian creates for use by non-actor code. */
-  record Started(ActorRef<ChaosMessage> chaos, CompletionStage<Done> rolesEnded) {}
+  record Started(
+      Requests requests, ActorRef<ChaosMessage> chaos, CompletionStage<Done> rolesEnded) {}
 
   private final NodeContext node;
   private final LocalRoles roles;
+  private final Participation participation;
+  private final Peers peers;
+  private final RoleRef<MembersMessage> membership = new RoleRef<>();
+  private final Requests requests;
+  private final ActorRef<ChaosMessage> chaos;
   private final Map<ActorRef<?>, Role> roleOf = new HashMap<>();
 
   /**
@@ -71,10 +95,28 @@ final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
    */
   private final CompletableFuture<Done> rolesEnded = new CompletableFuture<>();
 
-  private NodeGuardian(ActorContext<Command> context, NodeContext node, LocalRoles roles) {
+  private NodeGuardian(
+      ActorContext<Command> context,
+      NodeContext node,
+      LocalRoles roles,
+      Participation participation,
+      Peers peers) {
     super(context);
     this.node = node;
     this.roles = roles;
+    this.participation = participation;
+    this.peers = peers;
+    requests =
+        new Requests(
+            node.config(),
+            node.state(),
+            node.events(),
+            node.nanoClock(),
+            ReaderThreads.of(context.getSystem()).shortReads(),
+            new ClusterQueries(
+                node, participation::members, membership, context.getSystem().scheduler()));
+    spawnRolesAndHelpers();
+    chaos = spawnResuming(ChaosActor.create(node, roles), "chaos");
   }
 
   /**
@@ -90,14 +132,16 @@ final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
         context ->
             Behaviors.withTimers(
                 timers -> {
-                  NodeGuardian guardian = new NodeGuardian(context, node, roles);
-                  started.complete(guardian.spawnAll(participation, peers));
+                  NodeGuardian guardian =
+                      new NodeGuardian(context, node, roles, participation, peers);
+                  started.complete(
+                      new Started(guardian.requests, guardian.chaos, guardian.rolesEnded));
                   timers.startTimerWithFixedDelay(Timer.CHECK_SPACE, SPACE_INTERVAL);
                   return guardian;
                 }));
   }
 
-  private Started spawnAll(Participation participation, Peers peers) {
+  private void spawnRolesAndHelpers() {
     ActorContext<Command> context = getContext();
 
     RoleEnvironment env = new RoleEnvironment(node, roles, participation, peers);
@@ -112,11 +156,50 @@ final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
         FormationActor.NAME,
         NodeDispatchers.STORAGE);
     context.spawn(
-        Supervision.restarting(HousekeepingActor.create(env, logTime::get)),
+        Supervision.restarting(HousekeepingActor.create(env, requests, logTime::get)),
         HousekeepingActor.NAME);
-    ActorRef<ChaosMessage> chaos =
-        context.spawn(Supervision.resuming(ChaosActor.create(node, roles)), "chaos");
-    return new Started(chaos, rolesEnded);
+  }
+
+  private Behavior<Command> onStartServices(StartServices start) {
+    try {
+      start.services().complete(startServices(start));
+    } catch (RuntimeException e) {
+      start.services().completeExceptionally(e);
+    }
+    return this;
+  }
+
+  private NodeServices startServices(StartServices start) {
+    spawnResuming(
+        AkkaMembershipListener.create(node, participation::members, start.seeds()), "membership");
+    ActorRef<MembersMessage> members =
+        spawnResuming(
+            ReconfigurationActor.create(node, participation, peers, requests),
+            ReconfigurationActor.NAME);
+    membership.bind(members);
+    return new NodeServices(
+        getContext().getSystem(),
+        start.loop(),
+        node.config(),
+        participation::members,
+        node.state(),
+        node.status(),
+        node.events(),
+        requests,
+        chaos,
+        roles.learner().actor(),
+        members,
+        spawnResuming(LeaderTransferActor.create(node, peers), LeaderTransferActor.NAME),
+        spawnResuming(
+            RelayActor.create(
+                node.config(),
+                participation::members,
+                relay -> peers.connect(RelayActor.NAME, relay)),
+            RelayActor.NAME));
+  }
+
+  private <M> ActorRef<M> spawnResuming(Behavior<M> behavior, String name) {
+    return getContext().spawn(Supervision.resuming(behavior), name);
   }
 
   private <M> void spawn(Role role, Behavior<M> behavior, RoleRef<M> address) {
@@ -131,6 +214,7 @@ final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
   @Override
   public Receive<Command> createReceive() {
     return newReceiveBuilder()
+        .onMessage(StartServices.class, this::onStartServices)
         .onMessage(StorageFailed.class, this::onStorageFailed)
         .onMessageEquals(Timer.CHECK_SPACE, this::onCheckSpace)
         .onMessage(SpaceChecked.class, this::onSpaceChecked)
@@ -153,7 +237,7 @@ final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
     if (role == Role.LEARNER && roles.proposer().actor() != null) {
       // A leader needs the local learner to supply chosen values to the other nodes.
       getContext().stop(roles.proposer().actor());
-      String why = node.status().view().role(Role.LEARNER).detail();
+      String why = node.facts().view().role(Role.LEARNER).detail();
       roles
           .lifecycle(Role.PROPOSER)
           .ended("it can't lead without this node's learner, which failed: " + why);
@@ -183,9 +267,9 @@ final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
 
   private Behavior<Command> onSpaceChecked(SpaceChecked checked) {
     boolean low = checked.use().low();
-    node.status().diskUse(checked.use());
-    if (low != node.status().view().lowSpace()) {
-      node.status().update(view -> view.withLowSpace(low));
+    node.state().space().diskUse(checked.use());
+    if (low != node.facts().view().lowSpace()) {
+      node.facts().update(view -> view.withLowSpace(low));
       node.events().publish(new NodeEvent.SpaceChanged(node.name(), low));
       roles.acceptor().send(new AcceptorMessage.SpaceChanged(low));
     }

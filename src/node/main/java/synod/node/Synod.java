@@ -12,11 +12,9 @@ import synod.node.config.ConfigReader;
 import synod.node.config.ConfigurationException;
 import synod.node.config.NodeConfig;
 import synod.node.config.StartException;
-import synod.node.runtime.NetworkFaults;
-import synod.node.service.Endpoint;
-import synod.node.service.NodeServices;
-import synod.node.status.NodeStatus;
-import synod.node.status.StatusWaiters;
+import synod.node.peer.NetworkFaults;
+import synod.node.state.FactWaiters;
+import synod.node.state.NodeState;
 import synod.paxos.Role;
 import synod.storage.DataDirectory;
 import synod.storage.file.FailedStart;
@@ -32,7 +30,8 @@ public final class Synod implements AutoCloseable {
 
   private Synod(Node node) {
     this.node = node;
-    node.whenTerminated().whenComplete((done, error) -> node.services().status().waiters().wake());
+    node.whenTerminated()
+        .whenComplete((done, error) -> node.services().state().facts().waiters().wake());
   }
 
   /**
@@ -102,16 +101,16 @@ public final class Synod implements AutoCloseable {
 
   /** Waits until the replica is ready. Returns false if it stops or the timeout elapses first. */
   public boolean awaitReady(Duration timeout) throws InterruptedException {
-    StatusWaiters waiters = services().status().waiters();
+    FactWaiters waiters = services().state().facts().waiters();
     return waiters.await(() -> hasEnded() || isReady(), timeout) && !hasEnded();
   }
 
   /** Returns whether the replica serves requests; a replica without a gateway only has to run. */
   public boolean isReady() {
-    NodeStatus status = services().status();
+    NodeState state = services().state();
     return !hasEnded()
         && (!services().config().has(Role.GATEWAY)
-            || (status.view().ready() && status.knowsAccess()));
+            || (state.facts().view().ready() && state.access().isKnown()));
   }
 
   /** Completes when the replica has stopped and its data directory is closed. */

@@ -16,7 +16,7 @@ import synod.model.Transaction;
 import synod.model.internal.Command;
 import synod.model.request.Operation;
 import synod.model.request.Outcome;
-import synod.node.status.MemberHeaps;
+import synod.node.state.MemberHeaps;
 import synod.paxos.Role;
 
 @Tag("slow")
@@ -70,7 +70,7 @@ class AdmissionClusterTest {
       assertThat(cluster.ask("n1", many)).isInstanceOf(Outcome.Written.class);
       TestCluster.await(() -> cluster.status("n2").revision() == 2, "n2 has applied the put");
 
-      MemberHeaps heaps = cluster.node("n1").services().status().load().heaps();
+      MemberHeaps heaps = cluster.node("n1").services().state().heaps();
       TestCluster.await(() -> heaps.smallest().member().equals("n2"), "n1 knows the heap of n2");
       assertThat(cluster.put("n1", "k", large + large)).isInstanceOf(Outcome.Refused.class);
     }

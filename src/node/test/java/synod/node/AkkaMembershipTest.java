@@ -38,6 +38,7 @@ class AkkaMembershipTest {
 
   private static void awaitView(TestCluster cluster, String node, Set<String> members) {
     TestCluster.await(
-        () -> cluster.status(node).members().equals(members), node + " sees " + members);
+        () -> cluster.node(node).services().status().akka().up().equals(members),
+        node + " sees " + members);
   }
 }

@@ -12,7 +12,7 @@ import synod.model.KeyChange;
 import synod.model.internal.Query;
 import synod.model.request.Operation;
 import synod.model.request.Outcome;
-import synod.node.status.ReplicaView;
+import synod.node.state.ReplicaView;
 
 /** Tests that a cluster compacts its history automatically. */
 @Tag("slow")

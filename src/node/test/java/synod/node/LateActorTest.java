@@ -13,9 +13,9 @@ import com.typesafe.config.ConfigFactory;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
-import synod.node.cluster.HousekeepingActor;
 import synod.node.config.ConfigFiles;
 import synod.node.config.FreePorts;
+import synod.node.maintenance.HousekeepingActor;
 import synod.node.message.CborSerializable;
 
 /**

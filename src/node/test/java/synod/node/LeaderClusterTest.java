@@ -12,7 +12,6 @@ import org.junit.jupiter.api.io.TempDir;
 import synod.model.internal.Result;
 import synod.model.request.Outcome;
 import synod.node.message.LeaderMessage;
-import synod.node.service.NodeServices;
 
 /** Tests leadership transfers in clusters of real nodes. */
 class LeaderClusterTest {

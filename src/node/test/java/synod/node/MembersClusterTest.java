@@ -24,12 +24,12 @@ import org.junit.jupiter.params.provider.ValueSource;
 import synod.model.internal.Result;
 import synod.model.request.Outcome;
 import synod.node.config.NodeConfig;
+import synod.node.health.MemberStates;
+import synod.node.health.NodeEvent;
+import synod.node.health.NodeStatus;
 import synod.node.message.LearnerMessage;
 import synod.node.message.MembersMessage;
-import synod.node.service.NodeServices;
-import synod.node.status.MemberStates;
-import synod.node.status.NodeEvent;
-import synod.node.status.NodeStatus;
+import synod.node.state.NodeFacts;
 import synod.paxos.ProtocolEvent;
 import synod.paxos.Role;
 
@@ -78,12 +78,12 @@ class MembersClusterTest {
       // The removed node learns of its removal, and refuses requests.
       cluster.start("n3");
       TestCluster.await(
-          () -> cluster.status("n3").membership() == NodeStatus.Membership.REMOVED, "n3 is out");
+          () -> cluster.status("n3").membership() == NodeFacts.Membership.REMOVED, "n3 is out");
       assertThat(cluster.status("n3").ready()).isFalse();
       // The removed node can no longer serve reads, but must still report its status to the
       // operator.
       TestCluster.await(
-          () -> cluster.node("n3").services().status().knowsAccess(), "n3 knows of no users");
+          () -> cluster.node("n3").services().state().access().isKnown(), "n3 knows of no users");
 
       // The node that receives the request may be the node that is removed.
       assertDone(cluster.change("n2", List.of(n4)));
@@ -114,7 +114,7 @@ class MembersClusterTest {
       TestCluster.delete(cluster.dataDirectory("n3"));
       cluster.start("n3");
       TestCluster.await(
-          () -> cluster.status("n3").membership() == NodeStatus.Membership.DATA_LOST,
+          () -> cluster.status("n3").membership() == NodeFacts.Membership.DATA_LOST,
           "n3 has no vote");
       TestCluster.await(
           () -> cluster.status("n3").cluster().waitingFor().contains("member replace n3"),
@@ -132,7 +132,7 @@ class MembersClusterTest {
 
       assertDone(cluster.change("n1", cluster.members("n1").nodes()));
       TestCluster.await(
-          () -> cluster.status("n3").membership() == NodeStatus.Membership.MEMBER, "n3 votes");
+          () -> cluster.status("n3").membership() == NodeFacts.Membership.MEMBER, "n3 votes");
       cluster.stop("n1");
       put(cluster, "n3", "after");
 

@@ -3,7 +3,7 @@ package synod.node;
 import akka.actor.typed.ActorRef;
 import synod.node.config.Members;
 import synod.node.message.CborSerializable;
-import synod.node.runtime.PeerTransport;
+import synod.node.peer.PeerTransport;
 import synod.paxos.Message;
 import synod.paxos.Role;
 

@@ -30,7 +30,7 @@ import synod.model.request.Outcome;
 import synod.model.request.Request;
 import synod.node.message.LearnerMessage;
 import synod.node.message.RoleMessage;
-import synod.node.status.NodeStatus;
+import synod.node.state.NodeFacts;
 import synod.paxos.Message;
 import synod.paxos.Role;
 import synod.store.log.CommandCodec;
@@ -181,7 +181,7 @@ class NodeClusterTest {
       Files.move(cluster.dataDirectory("n3"), aside);
       cluster.start("n3");
       TestCluster.await(
-          () -> cluster.status("n3").membership() == NodeStatus.Membership.DATA_LOST,
+          () -> cluster.status("n3").membership() == NodeFacts.Membership.DATA_LOST,
           "n3 knows that it has lost its data");
       assertThat(cluster.status("n3").ready()).isFalse();
       assertApplied(cluster.put("n1", "a", "2"));
@@ -191,7 +191,7 @@ class NodeClusterTest {
       Files.move(aside, cluster.dataDirectory("n3"));
       cluster.start("n3");
       TestCluster.await(() -> cluster.status("n3").ready(), "n3 is back with its old directory");
-      assertThat(cluster.status("n3").membership()).isEqualTo(NodeStatus.Membership.MEMBER);
+      assertThat(cluster.status("n3").membership()).isEqualTo(NodeFacts.Membership.MEMBER);
       cluster.stop("n2");
       assertApplied(cluster.put("n3", "a", "3"));
     }
@@ -206,7 +206,7 @@ class NodeClusterTest {
       cluster.start("n3");
 
       TestCluster.await(
-          () -> cluster.status("n3").membership() == NodeStatus.Membership.DATA_LOST,
+          () -> cluster.status("n3").membership() == NodeFacts.Membership.DATA_LOST,
           "n3 knows that it has forgotten");
       TestCluster.await(
           () -> cluster.status("n3").leadership().isHeard(), "n3 serves clients all the same");
@@ -249,7 +249,7 @@ class NodeClusterTest {
       putBackAnOlderCopy(cluster, directory.resolve("latest"));
 
       TestCluster.await(
-          () -> cluster.status("n3").membership() == NodeStatus.Membership.DATA_LOST,
+          () -> cluster.status("n3").membership() == NodeFacts.Membership.DATA_LOST,
           "n3 knows that it has forgotten");
       TestCluster.await(
           () -> cluster.status("n3").leadership().isHeard(), "n3 serves clients all the same");

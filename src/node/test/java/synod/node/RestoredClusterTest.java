@@ -17,7 +17,6 @@ import synod.model.request.Outcome;
 import synod.model.request.Request;
 import synod.node.config.NodeConfig;
 import synod.node.message.LearnerMessage;
-import synod.node.service.NodeServices;
 import synod.storage.Restore;
 import synod.storage.backup.BackupFile;
 import synod.storage.backup.TestBackups;

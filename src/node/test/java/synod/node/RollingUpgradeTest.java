@@ -45,7 +45,9 @@ class RollingUpgradeTest {
           () -> {
             String leader = cluster.leader();
             return leader.equals("n2")
-                || NAMES.stream().allMatch(cluster.replica(leader).announced()::containsKey);
+                || NAMES.stream()
+                    .allMatch(
+                        cluster.node(leader).services().status().announcedVersions()::containsKey);
           },
           "a leader that knows more has asked all");
       NAMES.forEach(name -> assertThat(cluster.replica(name).clusterVersion()).isEqualTo(1));

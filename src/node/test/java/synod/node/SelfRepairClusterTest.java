@@ -11,9 +11,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import synod.model.request.Outcome;
+import synod.node.health.NotReady;
 import synod.node.message.MembersMessage;
-import synod.node.status.NodeStatus;
-import synod.node.status.NotReady;
+import synod.node.state.NodeFacts;
 import synod.paxos.Role;
 import synod.storage.file.AcknowledgedMark;
 import synod.storage.file.Identity;
@@ -92,7 +92,8 @@ class SelfRepairClusterTest {
       assertThat(cluster.change("n3", rest).result()).isEqualTo(MembersMessage.Result.DONE);
       long epoch = cluster.members("n3").epoch();
       TestCluster.delete(cluster.dataDirectory("n5"));
-      var released = cluster.start("n5").services().status().whenReleased().toCompletableFuture();
+      var released =
+          cluster.start("n5").services().state().stopReasons().whenReleased().toCompletableFuture();
       TestCluster.await(released::isDone, "n5 learns that it was removed");
       assertThat(cluster.members("n3").epoch()).isEqualTo(epoch);
     }
@@ -135,7 +136,7 @@ class SelfRepairClusterTest {
           () -> cluster.status("n1").cluster().waitingFor().contains("synod backup --stale"),
           "n1 names the recovery");
       assertThat(cluster.status("n1").clusterId()).isEqualTo(id);
-      assertThat(cluster.status("n1").membership()).isEqualTo(NodeStatus.Membership.DATA_LOST);
+      assertThat(cluster.status("n1").membership()).isEqualTo(NodeFacts.Membership.DATA_LOST);
       THREE.forEach(name -> assertThat(NotReady.reason(cluster.status(name))).isNotNull());
     }
   }

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import synod.model.internal.Command;
-import synod.node.status.NodeEvent;
+import synod.node.health.NodeEvent;
 import synod.storage.file.DirectoryLock;
 
 @Tag("nightly")

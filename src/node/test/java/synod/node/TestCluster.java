@@ -1,7 +1,6 @@
 package synod.node;
 
 import akka.actor.ExtendedActorSystem;
-import akka.actor.typed.ActorRef;
 import akka.actor.typed.javadsl.Adapter;
 import akka.actor.typed.javadsl.AskPattern;
 import akka.remote.RemoteActorRefProvider;
@@ -38,12 +37,10 @@ import synod.node.config.FreePorts;
 import synod.node.config.Members;
 import synod.node.config.NodeConfig;
 import synod.node.message.ChaosMessage;
-import synod.node.message.GatewayMessage;
 import synod.node.message.LearnerMessage;
 import synod.node.message.MembersMessage;
-import synod.node.service.NodeServices;
-import synod.node.status.NodeStatus;
-import synod.node.status.ReplicaView;
+import synod.node.state.NodeFacts;
+import synod.node.state.ReplicaView;
 import synod.paxos.Role;
 
 /**
@@ -218,7 +215,7 @@ public final class TestCluster implements AutoCloseable {
     return node(name).services().status().replica();
   }
 
-  public NodeStatus.View status(String name) {
+  public NodeFacts.View status(String name) {
     return node(name).services().status().view();
   }
 
@@ -247,15 +244,12 @@ public final class TestCluster implements AutoCloseable {
   }
 
   private CompletableFuture<Outcome> send(String name, Request request) {
-    NodeServices services = node(name).services();
-    return AskPattern.<GatewayMessage, GatewayMessage.Replies>ask(
-            services.gateway(),
-            (ActorRef<GatewayMessage.Replies> replyTo) ->
-                new GatewayMessage.Requests(List.of(request), replyTo),
-            TIMEOUT,
-            services.system().scheduler())
-        .toCompletableFuture()
-        .thenApply(answer -> answer.replies().get(0).outcome());
+    return node(name)
+        .services()
+        .requests()
+        .submitAsNode(
+            request.operation(), request.session(), Duration.ofMillis(request.timeoutMillis()))
+        .toCompletableFuture();
   }
 
   Outcome put(String name, String key, String value) {
@@ -278,8 +272,8 @@ public final class TestCluster implements AutoCloseable {
 
   void kill(String name, Role role, Duration downtime) {
     NodeServices services = node(name).services();
-    ChaosMessage.Answer answer =
-        AskPattern.<ChaosMessage, ChaosMessage.Answer>ask(
+    ChaosMessage.Acknowledgement answer =
+        AskPattern.<ChaosMessage, ChaosMessage.Acknowledgement>ask(
                 services.chaos(),
                 replyTo -> new ChaosMessage.Kill(role, downtime, replyTo),
                 TIMEOUT,
@@ -337,7 +331,7 @@ public final class TestCluster implements AutoCloseable {
 
   /** Makes Akka's remoting on one node drop all messages to and from another node's process. */
   public void quarantine(String by, String victim) {
-    await(() -> status(by).members().contains(victim), victim + " has joined");
+    await(() -> node(by).services().status().akka().up().contains(victim), victim + " has joined");
     ExtendedActorSystem other = classicSystem(victim);
     ((RemoteActorRefProvider) classicSystem(by).provider())
         .quarantine(other.provider().getDefaultAddress(), Option.apply(other.uid()), "a test");

@@ -5,9 +5,9 @@ import java.util.concurrent.CompletionStage;
 import synod.etcd.admin.EtcdOptions;
 import synod.etcd.messages.PutRequest;
 import synod.http.admin.Metrics;
-import synod.node.service.Endpoint;
-import synod.node.service.NodeServices;
-import synod.node.status.NodeEvent;
+import synod.node.Endpoint;
+import synod.node.NodeServices;
+import synod.node.health.NodeEvent;
 
 /** A replica's server for clients. Each replica has its own instance. */
 public final class ClientEndpoint implements Endpoint {

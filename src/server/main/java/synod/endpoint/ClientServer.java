@@ -16,10 +16,10 @@ import synod.http.admin.LocalChaos;
 import synod.http.admin.Metrics;
 import synod.http.live.ClusterView;
 import synod.log.Log;
+import synod.node.NodeServices;
 import synod.node.config.Hosts;
 import synod.node.config.NodeConfig;
 import synod.node.security.ClientTls;
-import synod.node.service.NodeServices;
 import synod.paxos.Role;
 import synod.server.AuditLog;
 import synod.server.Caller;
@@ -60,7 +60,10 @@ public final class ClientServer {
     http = new HttpApi(resources, metrics, view, etcd.watches());
     server =
         new Server(
-            loop, ClientLimits.of(services.config()), resources.requests(), options.maxStreams());
+            loop,
+            ClientLimits.of(services.config()),
+            resources.requestMemory(),
+            options.maxStreams());
     CoordinatedShutdown shutdown = CoordinatedShutdown.get(services.system());
     CompletableFuture<Done> drained = new CompletableFuture<>();
     shutdown.addTask(

@@ -59,14 +59,14 @@ import synod.etcd.messages.UnlockRequest;
 import synod.etcd.messages.WatchRequest;
 import synod.etcd.messages.WatchResponse;
 import synod.etcd.rpc.Answers;
+import synod.etcd.rpc.CallHandler;
 import synod.etcd.rpc.Method;
-import synod.etcd.rpc.Method.Answer;
+import synod.etcd.rpc.Method.ReservedResponse;
 import synod.etcd.rpc.MethodTable;
-import synod.etcd.rpc.Requests;
 import synod.etcd.watch.ReplicaChanges;
 import synod.etcd.watch.WatchCall;
 import synod.etcd.watch.Watches;
-import synod.node.status.NodeStatus;
+import synod.node.health.NodeStatus;
 import synod.server.SharedResources;
 
 /** Lists each RPC method with its required permission and its handler. */
@@ -80,7 +80,7 @@ final class Methods {
     KvService keys = new KvService(resources, views, ids);
     LeaseService leases = new LeaseService(resources, keys, views, ids);
     ReplicaChanges changes = new ReplicaChanges(resources);
-    Function<Answers<WatchResponse>, Requests<WatchRequest>> watching =
+    Function<Answers<WatchResponse>, CallHandler<WatchRequest>> watching =
         answers ->
             new WatchCall(watches, resources.answers(), ids::header, changes::access, answers);
 
@@ -154,7 +154,7 @@ final class Methods {
         Method.single(
             AlarmRequest.getDefaultInstance(),
             request -> request.getAction() == AlarmRequest.AlarmAction.GET ? DISCOVER : ADMIN,
-            (request, call) -> node.alarm(request, call).thenApply(Answer::new)));
+            (request, call) -> node.alarm(request, call).thenApply(ReservedResponse::new)));
     table.unary(
         "maintenance/defragment", DefragmentRequest.getDefaultInstance(), ADMIN, node::defragment);
     table.unary("maintenance/hashkv", HashKVRequest.getDefaultInstance(), INSPECT, node::hashAt);

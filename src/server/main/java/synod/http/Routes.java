@@ -47,8 +47,8 @@ import synod.http.live.EventsHandler;
 import synod.http.live.PageHandler;
 import synod.http.live.RecentSlots;
 import synod.http.live.StatusHandler;
+import synod.node.NodeServices;
 import synod.node.config.HeapBudget;
-import synod.node.service.NodeServices;
 import synod.server.MemoryBudget;
 import synod.server.PrefixWatches;
 import synod.server.Requirement;
@@ -135,7 +135,7 @@ final class Routes {
     options = new RequestOptions(services.config().timing());
     bodies = new Bodies(shared.loop(), Exchange.STALLED_AFTER, shared.limits());
     Reads reads = new Reads(shared, options);
-    Writes writes = new Writes(shared.gateway(), memory(HeapBudget.PREVIOUS_VALUES));
+    Writes writes = new Writes(shared.requests(), memory(HeapBudget.PREVIOUS_VALUES));
     keys = new KeyHandler(reads, writes, bodies, options);
     addStore(reads, writes, watches);
     addSessions(reads, writes);

@@ -13,10 +13,10 @@ import synod.model.internal.Command;
 import synod.model.internal.Principal;
 import synod.model.request.Operation;
 import synod.model.request.Outcome;
+import synod.node.NodeServices;
+import synod.node.request.Requests;
 import synod.node.security.AccessTokens;
-import synod.node.service.ClientGateway;
-import synod.node.service.NodeServices;
-import synod.node.status.NodeStatus;
+import synod.node.state.AccessKnowledge;
 
 /**
  * Authenticates callers for all APIs. Confined to the event loop.
@@ -30,10 +30,10 @@ public final class Authenticator {
   private static final Duration TOKEN_KEY_TIMEOUT = Duration.ofSeconds(5);
   private static final SecureRandom RANDOM = new SecureRandom();
 
-  private final ClientGateway gateway;
+  private final Requests requests;
   private final Executor loop;
   private final Optional<AccessTokens> tokens;
-  private final NodeStatus status;
+  private final AccessKnowledge knowledge;
   private final UserTokens userTokens;
   private final Passwords passwords;
   private final AuditLog audit;
@@ -41,19 +41,18 @@ public final class Authenticator {
   /**
    * @param loop queues a task on the event loop
    */
-  public Authenticator(
-      NodeServices services, ClientGateway gateway, Executor loop, AuditLog audit) {
-    this.gateway = gateway;
+  public Authenticator(NodeServices services, Requests requests, Executor loop, AuditLog audit) {
+    this.requests = requests;
     this.loop = loop;
     this.audit = audit;
     passwords = new Passwords(loop);
     tokens = services.config().security().tokens();
-    status = services.status();
+    knowledge = services.state().access();
     userTokens =
         new UserTokens(
             services.config().security().userTokenTtl(),
             System::currentTimeMillis,
-            () -> status.view().clusterId());
+            () -> services.state().facts().view().clusterId());
   }
 
   /**
@@ -64,14 +63,14 @@ public final class Authenticator {
    *     string. It is used only if there is no token
    */
   public Caller identify(String token, Supplier<String> certificateName) {
-    AccessControl access = status.access();
+    AccessControl access = knowledge.control();
     Principal owner = Principal.NOBODY;
     if (!token.isEmpty() && tokens.isPresent() && !tokens.get().of(token).isEmpty()) {
       owner = Principal.NODE;
     } else if (!token.isEmpty() && access.isEnabled()) {
       owner = userTokens.of(token, access);
     }
-    return new Caller(status, access, tokens, token, owner, certificateName);
+    return new Caller(knowledge, access, tokens, token, owner, certificateName);
   }
 
   /**
@@ -107,12 +106,12 @@ public final class Authenticator {
    * several logins do this at once, only the first change is applied.
    */
   private CompletionStage<Outcome> createTokenKey() {
-    AccessControl old = status.access();
+    AccessControl old = knowledge.control();
     byte[] key = old.tokenKey().length == 0 ? newTokenKey() : old.tokenKey();
     AccessControl next =
         new AccessControl(old.revision() + 1, old.isEnabled(), key, old.users(), old.roles());
     Operation write = new Operation.Write(new Command.SetAccess(next));
-    return gateway.submit(Principal.NODE, write, null, TOKEN_KEY_TIMEOUT);
+    return requests.submit(Principal.NODE, write, null, TOKEN_KEY_TIMEOUT);
   }
 
   /**
@@ -122,7 +121,7 @@ public final class Authenticator {
    * @param client the client's IP address
    */
   public CompletionStage<Login> login(String name, String password, String client) {
-    AccessControl before = status.access();
+    AccessControl before = knowledge.control();
     if (!before.isEnabled()) {
       return CompletableFuture.completedFuture(Login.failed(Login.Result.NO_USERS));
     }
@@ -132,12 +131,12 @@ public final class Authenticator {
         .matches(password, claimed, user == null ? "" : user.passwordHash(), client)
         .thenCompose(
             matches ->
-                matches.orElse(false) && status.access().tokenKey().length == 0
+                matches.orElse(false) && knowledge.control().tokenKey().length == 0
                     ? createTokenKey().thenApplyAsync(outcome -> matches, loop)
                     : CompletableFuture.completedFuture(matches))
         .thenApply(
             matches -> {
-              AccessControl access = status.access();
+              AccessControl access = knowledge.control();
               if (matches.orElse(false) && access.judge(claimed) == AccessControl.Verdict.ALLOWED) {
                 return access.tokenKey().length == 0
                     ? Login.failed(Login.Result.BUSY)

@@ -8,7 +8,7 @@ import synod.model.internal.AccessControl;
 import synod.model.internal.Principal;
 import synod.node.security.AccessTokens;
 import synod.node.security.Permission;
-import synod.node.status.NodeStatus;
+import synod.node.state.AccessKnowledge;
 
 /**
  * The sender of one request or stream. Every check uses the current tokens and users, so that a
@@ -28,7 +28,7 @@ public final class Caller {
     NOT_KNOWN
   }
 
-  private final NodeStatus status;
+  private final AccessKnowledge knowledge;
   private final Optional<AccessTokens> tokens;
   private final String token;
   private final Principal owner;
@@ -43,13 +43,13 @@ public final class Caller {
    *     configuration, or {@link Principal#NOBODY}
    */
   Caller(
-      NodeStatus status,
+      AccessKnowledge knowledge,
       AccessControl initial,
       Optional<AccessTokens> tokens,
       String token,
       Principal owner,
       Supplier<String> certificateName) {
-    this.status = status;
+    this.knowledge = knowledge;
     this.tokens = tokens;
     this.token = token;
     this.owner = owner;
@@ -59,7 +59,7 @@ public final class Caller {
 
   /** The identity used to check key permissions against users and roles. */
   public Principal principal() {
-    AccessControl access = status.access();
+    AccessControl access = knowledge.control();
     if (!token.isEmpty() || !access.isEnabled()) {
       return owner;
     }
@@ -90,8 +90,8 @@ public final class Caller {
     }
     // The order of these two reads matters, because the replica publishes its users before it is
     // marked as up to date.
-    boolean isKnown = status.knowsAccess();
-    AccessControl access = status.access();
+    boolean isKnown = knowledge.isKnown();
+    AccessControl access = knowledge.control();
     if (access.isEnabled()) {
       return checkUser(needed.level(), access);
     }
@@ -108,7 +108,8 @@ public final class Caller {
   /** Whether a stream that was admitted earlier may continue. */
   public boolean mayContinue(Requirement needed) {
     boolean hasBecomeStranger =
-        !initial.isEnabled() && status.access().judge(principal()) != AccessControl.Verdict.ALLOWED;
+        !initial.isEnabled()
+            && knowledge.control().judge(principal()) != AccessControl.Verdict.ALLOWED;
     return !hasBecomeStranger && check(needed) == Decision.ALLOWED;
   }
 

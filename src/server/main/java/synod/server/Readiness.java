@@ -10,8 +10,8 @@ import synod.model.Reason;
 import synod.model.internal.Query;
 import synod.model.request.Operation;
 import synod.model.request.Outcome;
-import synod.node.status.NodeStatus;
-import synod.node.status.NotReady;
+import synod.node.health.NodeStatus;
+import synod.node.health.NotReady;
 
 /**
  * Determines whether this node can currently serve linearizable requests. Local state is not
@@ -27,14 +27,14 @@ public final class Readiness {
   public static final Duration DEADLINE = Duration.ofSeconds(1);
 
   /** Sends requests to the node's gateway. */
-  public interface Requests {
+  public interface Submitter {
     CompletionStage<Outcome> submit(Operation operation, Duration timeout);
   }
 
   private static final Operation READ = new Operation.LinearizableRead(new Query.Revisions());
 
   private final NodeStatus status;
-  private final Requests requests;
+  private final Submitter requests;
   private final LongSupplier nanoTime;
 
   /** Why the latest read failed, or empty if it succeeded; null before the first read. */
@@ -42,7 +42,7 @@ public final class Readiness {
 
   private long startedAt;
 
-  public Readiness(NodeStatus status, Requests requests, LongSupplier nanoTime) {
+  public Readiness(NodeStatus status, Submitter requests, LongSupplier nanoTime) {
     this.status = status;
     this.requests = requests;
     this.nanoTime = nanoTime;

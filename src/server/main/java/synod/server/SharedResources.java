@@ -2,12 +2,11 @@ package synod.server;
 
 import synod.model.internal.Principal;
 import synod.model.internal.RequestLimits;
+import synod.node.NodeServices;
 import synod.node.config.HeapBudget;
 import synod.node.config.NodeConfig;
+import synod.node.request.Requests;
 import synod.node.runtime.ReaderThreads;
-import synod.node.service.ClientGateway;
-import synod.node.service.LocalGateway;
-import synod.node.service.NodeServices;
 import synod.server.metrics.ClientTraffic;
 
 /**
@@ -15,9 +14,10 @@ import synod.server.metrics.ClientTraffic;
  * memory.
  *
  * @param loop the thread that serves all connections
+ * @param requests the node's entrance, whose outcomes complete on the loop
  * @param authenticator identifies the sender of a request
  * @param origins decides which web pages may send requests
- * @param requests the memory for requests
+ * @param requestMemory the memory for requests
  * @param parsers parses large and compressed requests
  * @param answers the memory for large responses
  * @param reader reads responses from views
@@ -28,10 +28,10 @@ import synod.server.metrics.ClientTraffic;
 public record SharedResources(
     NodeServices services,
     EventLoop loop,
-    ClientGateway gateway,
+    Requests requests,
     Authenticator authenticator,
     Origins origins,
-    RequestMemory requests,
+    RequestMemory requestMemory,
     ParserQueue parsers,
     MemoryBudget answers,
     ViewReader reader,
@@ -43,23 +43,28 @@ public record SharedResources(
       NodeServices services, EventLoop loop, AuditLog audit, ClientTraffic traffic) {
     NodeConfig config = services.config();
     MemoryBudget answers = new MemoryBudget(loop, config.budget(HeapBudget.RESPONSES));
-    ClientGateway gateway = new ClientGateway(new LocalGateway(services, loop), services.status());
+    Requests requests = services.requests().answeringOn(loop);
     ReaderThreads threads = ReaderThreads.of(services.system());
     return new SharedResources(
         services,
         loop,
-        gateway,
-        new Authenticator(services, gateway, loop::next, audit),
+        requests,
+        new Authenticator(services, requests, loop::next, audit),
         new Origins(config, services.members()),
         new RequestMemory(config.budget(HeapBudget.REQUESTS)),
         new ParserQueue(loop::next, threads.longReads()),
         answers,
         new ViewReader(
-            loop, services.views(), threads, answers, config.budget(HeapBudget.KEY_INDEX_COPY)),
+            loop,
+            services.views(),
+            requests::whyNotServing,
+            threads,
+            answers,
+            config.budget(HeapBudget.KEY_INDEX_COPY)),
         new RequestMemory(config.budget(HeapBudget.WATCHES)),
         new Readiness(
             services.status(),
-            (read, timeout) -> gateway.submit(Principal.NODE, read, null, timeout),
+            (read, timeout) -> requests.submit(Principal.NODE, read, null, timeout),
             System::nanoTime),
         traffic);
   }

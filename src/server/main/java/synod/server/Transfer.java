@@ -19,7 +19,7 @@ import synod.store.backend.NotInMemoryException;
  */
 final class Transfer<T> {
   /** What a transfer is waiting for. */
-  enum State {
+  enum WaitingFor {
     PLACE,
     READER,
     MEMORY,
@@ -39,7 +39,7 @@ final class Transfer<T> {
   private @Nullable ReadView view;
   private @Nullable Slices<T> slices;
 
-  State state = State.PLACE;
+  WaitingFor state = WaitingFor.PLACE;
 
   /**
    * Whether the response must release its view because of the view's age. Confined to the event

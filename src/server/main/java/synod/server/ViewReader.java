@@ -20,9 +20,9 @@ import synod.model.internal.Query;
 import synod.model.internal.Result;
 import synod.model.internal.TransactionAnalysis;
 import synod.model.request.Outcome;
+import synod.node.request.NotPermittedException;
 import synod.node.runtime.ReaderThreads;
-import synod.node.service.NotPermittedException;
-import synod.server.Transfer.State;
+import synod.server.Transfer.WaitingFor;
 import synod.server.read.Slices;
 import synod.server.read.ViewLostException;
 import synod.storage.file.StorageFailure;
@@ -64,6 +64,7 @@ public final class ViewReader {
 
   private final EventLoop loop;
   private final ReadViews views;
+  private final Supplier<@Nullable String> whyNotServing;
   private final ReaderThreads threads;
   private final MemoryBudget budget;
   private final PinnedViews pinned;
@@ -78,11 +79,20 @@ public final class ViewReader {
 
   private record Waiter(String client, long since, CompletableFuture<Void> place) {}
 
+  /**
+   * @param whyNotServing returns the reason why reads must end now, or null if they may continue
+   */
   public ViewReader(
-      EventLoop loop, ReadViews views, ReaderThreads threads, MemoryBudget budget, long viewBytes) {
+      EventLoop loop,
+      ReadViews views,
+      Supplier<@Nullable String> whyNotServing,
+      ReaderThreads threads,
+      MemoryBudget budget,
+      long viewBytes) {
     pinned = new PinnedViews(PLACES, viewBytes);
     this.loop = loop;
     this.views = views;
+    this.whyNotServing = whyNotServing;
     this.threads = threads;
     this.budget = budget;
   }
@@ -225,7 +235,7 @@ public final class ViewReader {
   // Steps
 
   private void schedule(Transfer<?> transfer) {
-    transfer.state = State.READER;
+    transfer.state = WaitingFor.READER;
     if (!transfer.isShort) {
       threads.longReads().execute(() -> step(List.of(transfer)));
       return;
@@ -255,15 +265,19 @@ public final class ViewReader {
   }
 
   private void stepped(Transfer<?> transfer) {
+    // The response to a write is always delivered, because the write has been applied.
+    String obstacle = transfer.pin == null ? null : whyNotServing.get();
     if (transfer.failure != null || transfer.receiver.isOver()) {
       end(transfer, transfer.failure);
+    } else if (obstacle != null) {
+      end(transfer, new ViewLostException(obstacle));
     } else if (transfer.isComplete) {
       release(transfer);
       transfer.deliver().whenComplete((taken, failure) -> end(transfer, failure));
     } else if (!keepsView(transfer)) {
       restartLater(transfer);
     } else if (transfer.hasSlice) {
-      transfer.state = State.CLIENT;
+      transfer.state = WaitingFor.CLIENT;
       transfer.deliver().whenComplete((taken, failure) -> proceed(transfer, failure));
     } else {
       proceed(transfer, null);
@@ -271,7 +285,7 @@ public final class ViewReader {
   }
 
   private void proceed(Transfer<?> transfer, @Nullable Throwable failure) {
-    if (transfer.state == State.ENDED) {
+    if (transfer.state == WaitingFor.ENDED) {
       return;
     }
     if (failure != null || transfer.receiver.isOver()) {
@@ -281,7 +295,7 @@ public final class ViewReader {
     } else if (transfer.needed == Slices.UNPLANNED) {
       schedule(transfer);
     } else {
-      transfer.state = State.MEMORY;
+      transfer.state = WaitingFor.MEMORY;
       transfer.awaitedMemory = budget.reserve(transfer.needed);
       transfer.awaitedMemory.thenAccept(
           memory -> {
@@ -293,10 +307,10 @@ public final class ViewReader {
 
   /** Ends a transfer and releases its resources. Must not be called during a step. */
   private void end(Transfer<?> transfer, @Nullable Throwable failure) {
-    if (transfer.state == State.MEMORY) {
+    if (transfer.state == WaitingFor.MEMORY) {
       requireNonNull(transfer.awaitedMemory).cancel(false);
     }
-    transfer.state = State.ENDED;
+    transfer.state = WaitingFor.ENDED;
     if (transfer.memory != null) {
       transfer.memory.release();
     }
@@ -325,7 +339,7 @@ public final class ViewReader {
   }
 
   private void restartLater(Transfer<?> transfer) {
-    transfer.state = State.PLACE;
+    transfer.state = WaitingFor.PLACE;
     transfer.unpin();
     Supplier<ReadView> pin = requireNonNull(transfer.pin);
     awaitPlace(transfer.receiver.client())
@@ -385,13 +399,14 @@ public final class ViewReader {
     }
     for (Transfer<?> transfer : pinned.holders()) {
       transfer.isTooOld |= isOlder(transfer.startedAt, transfer.receiver.maxAge());
-      if (transfer.state == State.READER || transfer.state == State.ENDED) {
+      if (transfer.state == WaitingFor.READER || transfer.state == WaitingFor.ENDED) {
         continue;
       }
       if (transfer.receiver.isOver()) {
         end(transfer, null);
       } else if (transfer.isTooOld
-          || (transfer.state == State.CLIENT && isOlder(transfer.receiver.progressAt(), timeout))) {
+          || (transfer.state == WaitingFor.CLIENT
+              && isOlder(transfer.receiver.progressAt(), timeout))) {
         end(transfer, new ViewLostException("the client read its response too slowly"));
       }
     }

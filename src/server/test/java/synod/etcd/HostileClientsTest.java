@@ -225,7 +225,7 @@ class HostileClientsTest {
    * address. Returns a task that releases the reservation.
    */
   private static Runnable leaveRequestMemory(long bytes) throws Exception {
-    RequestMemory memory = resources.requests();
+    RequestMemory memory = resources.requestMemory();
     long taken =
         onLoop(
             () -> {
@@ -355,7 +355,7 @@ class HostileClientsTest {
   }
 
   private static long heldBytes() {
-    return CompletableFuture.supplyAsync(resources.requests()::held, resources.loop()).join();
+    return CompletableFuture.supplyAsync(resources.requestMemory()::held, resources.loop()).join();
   }
 
   @Test

@@ -11,13 +11,13 @@ import java.util.List;
 import java.util.stream.Stream;
 import synod.etcd.rpc.EtcdFuzzTargets;
 import synod.http.io.HttpFuzzTargets;
-import synod.node.cluster.AkkaFuzzTargets;
+import synod.node.maintenance.AkkaFuzzTargets;
+import synod.node.peer.channel.ChannelFuzzTargets;
 import synod.server.net.ServerFuzzTargets;
 import synod.storage.backup.BackupFuzzTargets;
 import synod.storage.snapshot.SnapshotFuzzTargets;
 import synod.store.expiry.StoreFuzzTargets;
 import synod.testkit.FuzzTarget;
-import synod.wire.ChannelFuzzTargets;
 
 /**
  * The fuzz targets and their checked-in inputs. A target has one file with one percent-encoded

@@ -5,7 +5,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import synod.node.cluster.AkkaFuzzTargets;
+import synod.node.maintenance.AkkaFuzzTargets;
 import synod.testkit.FuzzTarget;
 
 /** The entry points of {@code scripts/dev/fuzz}. Jazzer finds and calls these methods by name. */

@@ -6,7 +6,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import synod.http.ServerFixture.Answer;
 import synod.node.NodeControls;
-import synod.node.status.NodeStatus.RoleState;
+import synod.node.state.NodeFacts.RoleState;
 import synod.paxos.Role;
 
 /** Every request gets a correct response even if the gateway is stopped or faulty. */
@@ -56,6 +56,6 @@ class BrokenGatewayHttpTest {
 
   private void gatewayIs(RoleState state) {
     NodeControls.update(
-        server.status, view -> NodeControls.with(view, Role.GATEWAY, NodeControls.role(state)));
+        server.state, view -> NodeControls.with(view, Role.GATEWAY, NodeControls.role(state)));
   }
 }

@@ -48,7 +48,7 @@ import synod.client.recipe.ValueCodec;
 import synod.model.KeyChange;
 import synod.model.KeyValue;
 import synod.model.Selection.SortTarget;
-import synod.node.service.LocalWorker;
+import synod.node.LocalWorker;
 
 /** Tests the Java client against a real node. Each test uses its own keys. */
 class ClientHttpTest {

@@ -17,8 +17,8 @@ import synod.model.request.Operation;
 import synod.model.request.Outcome;
 import synod.model.request.Request;
 import synod.node.message.GatewayMessage;
-import synod.node.status.NodeStatus;
-import synod.node.status.RequestQueue;
+import synod.node.state.NodeState;
+import synod.node.state.RequestQueue;
 import synod.store.KvStateMachine;
 import synod.store.backend.MemoryStore;
 import synod.store.log.AppliedCommand;
@@ -46,15 +46,15 @@ public final class FakeGateway {
   private long sequence;
   private long tag;
 
-  FakeGateway(NodeStatus status) {
-    queue = status.requests();
-    machine = new KvStateMachine(new MemoryStore(), FormatVersion.LATEST, status.views());
+  FakeGateway(NodeState state) {
+    queue = state.queue();
+    machine = new KvStateMachine(new MemoryStore(), FormatVersion.LATEST, state.views());
     Command open = new Command.OpenSession(60_000);
     own = ((Result.SessionOpened) apply(new SessionCommand(++tag, null, 0, 0, open))).session();
   }
 
   /** Starts the gateway's actor. */
-  ActorRef<GatewayMessage> start(ActorSystem<?> system) {
+  void start(ActorSystem<?> system) {
     Behavior<GatewayMessage> behavior =
         Behaviors.receiveMessage(
             queued -> {
@@ -63,7 +63,6 @@ public final class FakeGateway {
             });
     ActorRef<GatewayMessage> actor = system.systemActorOf(behavior, "gateway", Props.empty());
     queue.open(() -> actor.tell(new GatewayMessage.RequestsQueued()));
-    return actor;
   }
 
   @SuppressWarnings("NonAtomicOperationOnVolatileField") // the actor is the only writer

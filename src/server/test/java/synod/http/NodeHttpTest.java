@@ -27,11 +27,12 @@ import synod.http.ServerFixture.Answer;
 import synod.http.admin.Metrics;
 import synod.model.Reason;
 import synod.node.NodeControls;
+import synod.node.NodeServices;
+import synod.node.config.NodeConfig;
+import synod.node.health.NodeEvent;
 import synod.node.message.ChaosMessage;
-import synod.node.service.NodeServices;
-import synod.node.status.NodeEvent;
-import synod.node.status.NodeStatus.RoleState;
-import synod.node.status.NodeStatus.RoleView;
+import synod.node.state.NodeFacts.RoleState;
+import synod.node.state.NodeFacts.RoleView;
 import synod.paxos.Ballot;
 import synod.paxos.ProtocolEvent;
 import synod.paxos.Role;
@@ -52,14 +53,14 @@ class NodeHttpTest {
 
   @Test
   void aNodeThatWaitsForItsClusterNamesTheMissingMembers() {
-    NodeControls.update(server.status, NodeControls::forming);
+    NodeControls.update(server.state, NodeControls::forming);
 
     assertNotReady("the cluster has not formed yet, or has not been found: waiting for n3");
   }
 
   @Test
   void aRemovedNodeServesNoRequests() {
-    NodeControls.update(server.status, NodeControls::removed);
+    NodeControls.update(server.state, NodeControls::removed);
 
     Answer stale = server.get("/v1/kv/a?consistency=stale");
 
@@ -109,13 +110,13 @@ class NodeHttpTest {
     set(Role.LEARNER, NodeControls.role(RoleState.RECOVERING));
     assertNotReady("the learner is recovering");
     set(Role.LEARNER, NodeControls.role(RoleState.UP));
-    NodeControls.update(server.status, view -> NodeControls.serving(view, Ballot.NONE));
+    NodeControls.update(server.state, view -> NodeControls.serving(view, Ballot.NONE));
     assertNotReady("no leader is known");
   }
 
   @Test
   void aNodeWithoutAQuorumIsLiveButNotReady() {
-    NodeControls.update(server.status, NodeControls::unheard);
+    NodeControls.update(server.state, NodeControls::unheard);
 
     assertNotReady("no leader with a quorum is heard");
     assertThat(server.get("/health/live").status()).isEqualTo(200);
@@ -124,7 +125,7 @@ class NodeHttpTest {
   @Test
   void aStoppingNodeIsLiveButNotReadyAndClosesConnectionsAfterTheNextAnswer() {
     assertThat(server.get("/health/live").header("Connection")).isNull();
-    NodeControls.update(server.status, NodeControls::stopping);
+    NodeControls.update(server.state, NodeControls::stopping);
 
     assertNotReady("the node is stopping");
     Answer answer = server.get("/health/live");
@@ -167,15 +168,18 @@ class NodeHttpTest {
 
   @Test
   void aNodeWithoutGatewayAndLearnerSaysSo() throws Exception {
+    NodeConfig acceptor =
+        ServerFixture.config(0, server.services.config().security(), Set.of(Role.ACCEPTOR));
     NodeServices bare =
         new NodeServices(
             server.system,
             server.services.loop(),
             ServerFixture.config(0),
             server.services.members(),
+            server.state,
             server.status,
             server.events,
-            null,
+            NodeControls.requests(acceptor, server.state, server.events),
             server.services.chaos(),
             null,
             server.services.membership(),
@@ -276,7 +280,7 @@ class NodeHttpTest {
     assertThat(kill.role()).isEqualTo(Role.ACCEPTOR);
     assertThat(kill.downtime()).isEqualTo(Duration.ofSeconds(2));
 
-    server.chaosAnswer = new ChaosMessage.Answer(false, "the learner is down already");
+    server.chaosAnswer = new ChaosMessage.Acknowledgement(false, "the learner is down already");
     Answer refused = server.json("POST", "/v1/chaos/kill", "{\"role\":\"learner\"}");
     assertThat(refused.status()).isEqualTo(409);
     assertThat(refused.detail()).isEqualTo("the learner is down already");
@@ -319,9 +323,10 @@ class NodeHttpTest {
             server.services.loop(),
             ServerFixture.config(server.port),
             server.services.members(),
+            server.state,
             server.status,
             server.events,
-            server.services.gateway(),
+            server.services.requests(),
             server.services.chaos(),
             server.services.learner(),
             server.services.membership(),
@@ -348,7 +353,7 @@ class NodeHttpTest {
   }
 
   private void set(Role role, RoleView state) {
-    NodeControls.update(server.status, view -> NodeControls.with(view, role, state));
+    NodeControls.update(server.state, view -> NodeControls.with(view, role, state));
   }
 
   private void step(ProtocolEvent event) {

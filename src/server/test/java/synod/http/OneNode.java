@@ -21,12 +21,12 @@ import synod.etcd.admin.EtcdOptions;
 import synod.http.admin.Metrics;
 import synod.http.io.Json;
 import synod.node.Node;
+import synod.node.NodeServices;
 import synod.node.config.ConfigFiles;
 import synod.node.config.ConfigReader;
 import synod.node.config.FreePorts;
 import synod.node.config.HeapBudget;
 import synod.node.config.NodeConfig;
-import synod.node.service.NodeServices;
 import synod.server.SharedResources;
 
 /** A real single-node cluster with its HTTP API. It is ready when the constructor returns. */

@@ -34,28 +34,30 @@ import synod.http.admin.Metrics;
 import synod.http.io.Json;
 import synod.model.internal.AccessControl;
 import synod.node.NodeControls;
+import synod.node.NodeServices;
 import synod.node.config.ConfigFiles;
 import synod.node.config.NodeConfig;
+import synod.node.health.NodeEvents;
+import synod.node.health.NodeStatus;
+import synod.node.health.Reachability;
 import synod.node.message.ChaosMessage;
-import synod.node.message.GatewayMessage;
 import synod.node.message.LeaderMessage;
 import synod.node.message.LearnerMessage;
 import synod.node.message.RelayMessage;
-import synod.node.service.NodeServices;
-import synod.node.status.NodeEvents;
-import synod.node.status.NodeStatus;
+import synod.node.peer.channel.NodeLoop;
+import synod.node.state.NodeState;
 import synod.paxos.Ballot;
 import synod.paxos.Quorums;
 import synod.paxos.Role;
-import synod.wire.NodeLoop;
 
 /** An HTTP server on a free port, for a node whose actors are faked by the test. */
 public final class ServerFixture implements AutoCloseable {
   static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(5);
 
   public final NodeEvents events = new NodeEvents();
-  public final NodeStatus status = new NodeStatus("n1", Set.of(Role.values()));
-  public final FakeGateway gateway = new FakeGateway(status);
+  public final NodeState state = NodeState.initial(config(0));
+  public final NodeStatus status = new NodeStatus(state);
+  public final FakeGateway gateway = new FakeGateway(state);
   final ActorSystem<Void> system;
   final NodeServices services;
   public final int port;
@@ -69,7 +71,8 @@ public final class ServerFixture implements AutoCloseable {
 
   public volatile LeaderMessage.Result moveResult = LeaderMessage.Result.MOVED;
 
-  volatile ChaosMessage.Answer chaosAnswer = new ChaosMessage.Answer(true, "as you wish");
+  volatile ChaosMessage.Acknowledgement chaosAnswer =
+      new ChaosMessage.Acknowledgement(true, "as you wish");
 
   public final ClientServer binding;
   private final HttpClient client = HttpClient.newHttpClient();
@@ -87,7 +90,7 @@ public final class ServerFixture implements AutoCloseable {
                     "akka.actor.provider = local,"
                         + " akka.coordinated-shutdown.run-by-jvm-shutdown-hook = off")
                 .withFallback(ConfigFiles.DEFAULT.load()));
-    ActorRef<GatewayMessage> gatewayRef = gateway.start(system);
+    gateway.start(system);
     ActorRef<ChaosMessage> chaos = system.systemActorOf(chaos(config), "chaos", Props.empty());
     ActorRef<LearnerMessage> learner = system.systemActorOf(learner(), "learner", Props.empty());
     ActorRef<RelayMessage> relay =
@@ -100,16 +103,18 @@ public final class ServerFixture implements AutoCloseable {
             new NodeLoop("http-test"),
             config,
             () -> NodeControls.members(config),
+            state,
             status,
             events,
-            gatewayRef,
+            NodeControls.requests(config, state, events),
             chaos,
             learner,
             null,
             leadership,
             relay);
-    NodeControls.update(status, view -> NodeControls.serving(view, new Ballot(3, "n2", -1)));
-    NodeControls.access(status, AccessControl.NONE);
+    NodeControls.update(state, view -> NodeControls.serving(view, new Ballot(3, "n2", -1)));
+    NodeControls.access(state, AccessControl.NONE);
+    status.akka(new Reachability(Set.of("n1", "n2"), Set.of("n3")));
     Metrics metrics = new Metrics();
     events.listen(metrics::count);
     try {
@@ -129,14 +134,13 @@ public final class ServerFixture implements AutoCloseable {
   }
 
   static NodeConfig config(int clientPort, NodeConfig.Security security) {
+    return config(clientPort, security, Set.of(Role.values()));
+  }
+
+  static NodeConfig config(int clientPort, NodeConfig.Security security, Set<Role> roles) {
     NodeConfig.Node self =
         new NodeConfig.Node(
-            "n1",
-            "127.0.0.1",
-            25521,
-            clientPort,
-            new NodeConfig.EtcdPort(clientPort, true),
-            Set.of(Role.values()));
+            "n1", "127.0.0.1", 25521, clientPort, new NodeConfig.EtcdPort(clientPort, true), roles);
     NodeConfig.Node other =
         new NodeConfig.Node("n2", "127.0.0.1", 25522, 8082, ETCD_PORT, EnumSet.of(Role.LEARNER));
     return new NodeConfig(

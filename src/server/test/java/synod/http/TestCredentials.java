@@ -2,10 +2,10 @@ package synod.http;
 
 import com.typesafe.config.ConfigFactory;
 import java.time.Instant;
-import synod.node.cluster.CredentialRenewal;
 import synod.node.config.ConfigFiles;
 import synod.node.config.ConfigReader;
 import synod.node.config.NodeConfig;
+import synod.node.maintenance.CredentialRenewal;
 
 /** Reads and renews the credentials of a node without starting it. */
 public final class TestCredentials {

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
@@ -23,9 +22,6 @@ import synod.model.internal.Principal;
 import synod.model.request.Operation;
 import synod.model.request.Outcome;
 import synod.node.NodeControls;
-import synod.node.service.ClientGateway;
-import synod.node.service.LocalGateway;
-import synod.node.status.NodeStatus;
 import synod.server.Requirement;
 import synod.server.SharedResources;
 import synod.server.UserTokens;
@@ -47,7 +43,7 @@ class UsersHttpTest {
   }
 
   private void enableUsers() {
-    NodeControls.access(server.status, access());
+    NodeControls.access(server.state, access());
   }
 
   @Test
@@ -118,7 +114,7 @@ class UsersHttpTest {
   @Test
   @Timeout(60)
   void aNodeThatDoesNotKnowWhetherUsersAreEnabledServesOnlyProbes() {
-    NodeControls.access(server.status, null);
+    NodeControls.access(server.state, null);
     routes()
         .forEach(
             (route, needed) -> {
@@ -141,7 +137,7 @@ class UsersHttpTest {
     assertThat(status("GET /v1/status")).isEqualTo(200);
   }
 
-  /** Authentication may become enabled between two reads of the users and roles. */
+  /** A second authorization would use the name of the node. */
   @Test
   void aClientsWriteIsNeverSentInTheNodesName() throws Exception {
     CompletableFuture<Operation> sent = new CompletableFuture<>();
@@ -150,11 +146,13 @@ class UsersHttpTest {
           sent.complete(request.operation());
           return server.gateway.serve(request);
         };
-    NodeStatus before = new NodeStatus("n1", Set.of());
     enableUsers();
+    var user = access().users().entrySet().iterator().next();
+    Principal client = new Principal(user.getKey(), user.getValue().since());
     Operation write = new Operation.Write(new Command.KeepAlive());
-    new ClientGateway(new LocalGateway(server.services, Runnable::run), before)
-        .submit(Principal.NOBODY, write, null, Duration.ofSeconds(5));
-    assertThat(sent.get(10, TimeUnit.SECONDS)).isEqualTo(write);
+    server.services.requests().submit(client, write, null, Duration.ofSeconds(5));
+    assertThat(sent.get(10, TimeUnit.SECONDS))
+        .isEqualTo(
+            new Operation.Write(new Command.Authorized(client, false, new Command.KeepAlive())));
   }
 }

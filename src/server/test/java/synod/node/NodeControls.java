@@ -3,25 +3,28 @@ package synod.node;
 import akka.actor.typed.Behavior;
 import java.util.EnumMap;
 import java.util.Map;
-import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
+import synod.model.Reason;
 import synod.model.internal.AccessControl;
-import synod.node.cluster.RelayActor;
+import synod.model.request.Outcome;
 import synod.node.config.Members;
 import synod.node.config.NodeConfig;
+import synod.node.health.NodeEvent;
+import synod.node.health.NodeEvents;
 import synod.node.message.RelayMessage;
-import synod.node.runtime.PeerActors;
-import synod.node.status.InCluster;
-import synod.node.status.NodeEvent;
-import synod.node.status.NodeEvents;
-import synod.node.status.NodeStatus;
-import synod.node.status.NodeStatus.Leadership;
-import synod.node.status.NodeStatus.Membership;
-import synod.node.status.NodeStatus.Progress;
-import synod.node.status.NodeStatus.RoleState;
-import synod.node.status.NodeStatus.RoleView;
-import synod.node.status.NodeStatus.View;
-import synod.node.status.Reachability;
+import synod.node.peer.PeerActors;
+import synod.node.peer.RelayActor;
+import synod.node.request.Requests;
+import synod.node.runtime.NodeContext;
+import synod.node.state.InCluster;
+import synod.node.state.NodeFacts.Leadership;
+import synod.node.state.NodeFacts.Membership;
+import synod.node.state.NodeFacts.Progress;
+import synod.node.state.NodeFacts.RoleState;
+import synod.node.state.NodeFacts.RoleView;
+import synod.node.state.NodeFacts.View;
+import synod.node.state.NodeState;
 import synod.paxos.Ballot;
 import synod.paxos.Role;
 
@@ -41,14 +44,34 @@ public final class NodeControls {
         relay -> new PeerActors(config.self().name(), () -> Members.of(config), (to, lost) -> {}));
   }
 
-  public static void update(NodeStatus status, UnaryOperator<View> change) {
-    status.update(change);
+  /**
+   * Returns the entrance of a node that has no reader threads and answers no queries about the
+   * cluster.
+   */
+  public static Requests requests(NodeConfig config, NodeState state, NodeEvents events) {
+    return new Requests(
+        config,
+        state,
+        events,
+        System::nanoTime,
+        Runnable::run,
+        (query, timeout) ->
+            CompletableFuture.completedFuture(
+                new Outcome.Refused(Reason.UNAVAILABLE, "there is no cluster")));
+  }
+
+  public static Requests requests(NodeContext node) {
+    return requests(node.config(), node.state(), node.events());
+  }
+
+  public static void update(NodeState state, UnaryOperator<View> change) {
+    state.facts().update(change);
   }
 
   /** Sets the replica's users and roles; null if they are not known yet. */
-  public static void access(NodeStatus status, AccessControl present) {
-    status.access(present);
-    status.confirmCurrent(present != null);
+  public static void access(NodeState state, AccessControl present) {
+    state.access().control(present);
+    state.access().confirmCurrent(present != null);
   }
 
   /** Returns the view of a member that knows a leader and whose roles are all up. */
@@ -62,8 +85,7 @@ public final class NodeControls {
         new Leadership(
             leader, leader.proposer().equals(view.node()), !leader.equals(Ballot.NONE), 1),
         leader,
-        new Progress(12, 11, 10, 9),
-        new Reachability(Set.of("n1", "n2"), Set.of("n3")),
+        new Progress(1, 12, 11, 10, 9),
         false,
         false);
   }

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
 import synod.http.io.HttpResponse;
 import synod.http.io.Problem;
-import synod.wire.NodeLoop;
+import synod.node.peer.channel.NodeLoop;
 
 /** Large responses share a memory budget, and slow readers can't monopolize it. */
 class MemoryBudgetTest {

@@ -6,24 +6,25 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import synod.http.ServerFixture;
 import synod.model.Reason;
 import synod.model.internal.Query;
 import synod.model.request.Operation;
 import synod.model.request.Outcome;
 import synod.node.NodeControls;
-import synod.node.status.NodeStatus;
+import synod.node.health.NodeStatus;
+import synod.node.state.NodeState;
 import synod.paxos.Ballot;
-import synod.paxos.Role;
 
 class ReadinessTest {
   private static final Outcome ANSWER = new Outcome.Answered(new Query.KeyAnswer(null, 3), 5);
 
-  private final NodeStatus status = new NodeStatus("n1", Set.of(Role.values()));
+  private final NodeState state = NodeState.initial(ServerFixture.config(0));
+  private final NodeStatus status = new NodeStatus(state);
 
   /** The reads sent so far, in order; the test answers them. */
   private final List<CompletableFuture<Outcome>> reads = new ArrayList<>();
@@ -33,7 +34,7 @@ class ReadinessTest {
 
   @BeforeEach
   void serving() {
-    NodeControls.update(status, view -> NodeControls.serving(view, new Ballot(3, "n2", 1)));
+    NodeControls.update(state, view -> NodeControls.serving(view, new Ballot(3, "n2", 1)));
   }
 
   private CompletionStage<Outcome> submit(Operation operation, Duration timeout) {
@@ -107,7 +108,7 @@ class ReadinessTest {
 
   @Test
   void aNodeThatKnowsThatItIsNotReadySendsNoRead() {
-    NodeControls.update(status, NodeControls::stopping);
+    NodeControls.update(state, NodeControls::stopping);
     assertThat(ask().join()).contains("the node is stopping");
     assertThat(reads).isEmpty();
   }

@@ -21,12 +21,12 @@ import synod.model.internal.Principal;
 import synod.model.internal.Query;
 import synod.model.internal.Result;
 import synod.model.request.Outcome;
+import synod.node.peer.channel.NodeLoop;
 import synod.node.runtime.ReaderThreads;
 import synod.server.read.Slices;
 import synod.server.read.ViewLostException;
 import synod.store.ReadViews;
 import synod.store.Replica;
-import synod.wire.NodeLoop;
 
 /** Tests how reads are scheduled, and the limits on the views that reads may pin. */
 class ViewReaderTest {
@@ -42,10 +42,12 @@ class ViewReaderTest {
         tasks.incrementAndGet();
         task.run();
       };
+  private volatile String whyNotServing;
   private final ViewReader reader =
       new ViewReader(
           loop,
           views,
+          () -> whyNotServing,
           new ReaderThreads(threads, threads),
           new MemoryBudget(loop, 1 << 20),
           40_000);
@@ -86,6 +88,26 @@ class ViewReaderTest {
         .send(0, Principal.NODE, query, view -> Slices.single(0, () -> view.read(query)), answer)
         .thenApply(done -> ((Query.KeyAnswer) answer.last()).found().text())
         .toCompletableFuture();
+  }
+
+  @Test
+  void aStreamEndsAndNoReadIsAnsweredOnceTheNodeMustNotServe() {
+    replica.client().put("k", "v");
+    Collector<String> eager = new Collector<>("a", () -> false);
+    CompletableFuture<Void> stream =
+        onLoop(
+            () ->
+                reader
+                    .send(0, Principal.NODE, GET, view -> endless(), eager)
+                    .toCompletableFuture());
+
+    whyNotServing = "removed";
+
+    assertThat(stream).failsWithin(SOON).withThrowableThat().withMessageContaining("removed");
+    assertThat(onLoop(() -> get("k")))
+        .failsWithin(SOON)
+        .withThrowableThat()
+        .withMessageContaining("removed");
   }
 
   @Test

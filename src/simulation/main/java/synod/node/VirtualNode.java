@@ -7,7 +7,6 @@ import akka.actor.typed.ActorSystem;
 import akka.actor.typed.javadsl.Adapter;
 import com.typesafe.config.Config;
 import java.time.Duration;
-import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -15,21 +14,20 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
 import synod.model.internal.FormatVersion;
+import synod.model.request.Reply;
 import synod.model.request.Request;
 import synod.node.config.Members;
 import synod.node.config.NodeConfig;
+import synod.node.health.NodeEvent;
 import synod.node.message.CborSerializable;
 import synod.node.message.ChaosMessage;
-import synod.node.message.GatewayMessage;
 import synod.node.message.ProposerMessage;
 import synod.node.message.RoleMessage;
+import synod.node.peer.Peers;
 import synod.node.runtime.LocalRoles;
 import synod.node.runtime.NodeContext;
 import synod.node.runtime.Participation;
-import synod.node.runtime.PeerTransport;
-import synod.node.runtime.Peers;
-import synod.node.status.NodeEvent;
-import synod.node.status.NodeStatus;
+import synod.node.state.NodeFacts;
 import synod.paxos.Message;
 import synod.paxos.Role;
 import synod.storage.NodeStorage;
@@ -107,7 +105,7 @@ public final class VirtualNode {
     }
   }
 
-  public NodeStatus.View view() {
+  public NodeFacts.View view() {
     return node.status().view();
   }
 
@@ -123,14 +121,19 @@ public final class VirtualNode {
   /**
    * Sends a request to the gateway, as the node's HTTP server does.
    *
-   * @param replyTo the path of the actor that receives the {@link GatewayMessage.Replies}
+   * @param replyTo the path of the actor that receives the {@link Reply}
    */
   public void ask(String replyTo, Request request) {
-    roles
-        .gateway()
-        .send(
-            new GatewayMessage.Requests(
-                List.of(request), ActorRefResolver.get(system).resolveActorRef(replyTo)));
+    ActorRef<Reply> client = ActorRefResolver.get(system).resolveActorRef(replyTo);
+    Duration timeout = Duration.ofMillis(request.timeoutMillis());
+    // A node whose guardian has not run yet has no open port, so the request is lost.
+    if (started.isDone()) {
+      started
+          .join()
+          .requests()
+          .submitAsNode(request.operation(), request.session(), timeout)
+          .thenAccept(outcome -> client.tell(new Reply(request.id(), outcome)));
+    }
   }
 
   /** Makes the chaos scheduler stop a role once. */

@@ -12,9 +12,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import synod.cli.Main;
 import synod.cli.io.Waiting;
-import synod.node.service.Endpoint;
-import synod.node.service.NodeServices;
-import synod.node.status.NodeEvent;
+import synod.node.Endpoint;
+import synod.node.NodeServices;
+import synod.node.health.NodeEvent;
 
 /**
  * The main class of the demo's node processes. It runs {@code synod node} and writes the node's

@@ -18,7 +18,7 @@ import java.util.stream.Stream;
 import synod.cli.demo.Screen.Tone;
 import synod.cli.io.Text;
 import synod.model.internal.Command;
-import synod.node.status.NodeEvent;
+import synod.node.health.NodeEvent;
 import synod.paxos.Ballot;
 import synod.paxos.Entry;
 import synod.paxos.ProtocolEvent;

@@ -11,7 +11,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.Optional;
-import synod.node.status.NodeEvent;
+import synod.node.health.NodeEvent;
 import synod.paxos.ProtocolEvent;
 import synod.paxos.Role;
 

@@ -15,8 +15,8 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import synod.cli.io.CommandFailedException;
-import synod.node.cluster.CredentialRenewal;
 import synod.node.config.Hosts;
+import synod.node.maintenance.CredentialRenewal;
 import synod.storage.file.DurableFiles;
 
 /**

@@ -6,7 +6,7 @@ import java.util.List;
 import picocli.CommandLine.Command;
 import synod.cli.io.Table;
 import synod.cli.remote.StoreCommand;
-import synod.node.status.MemberStates;
+import synod.node.health.MemberStates;
 
 @Command(
     name = "list",

@@ -21,13 +21,13 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import synod.cli.io.CommandFailedException;
-import synod.node.cluster.RunningCluster;
 import synod.node.config.ConfigFiles;
 import synod.node.config.ConfigReader;
 import synod.node.config.Hosts;
 import synod.node.config.NodeConfig;
-import synod.node.runtime.Introduction;
-import synod.node.runtime.Introduction.Member;
+import synod.node.membership.RunningCluster;
+import synod.node.peer.Introduction;
+import synod.node.peer.Introduction.Member;
 import synod.storage.file.DurableFiles;
 
 /**

@@ -9,9 +9,9 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 import synod.endpoint.ClientEndpoint;
+import synod.node.Endpoint;
 import synod.node.config.ConfigReader;
 import synod.node.config.NodeConfig;
-import synod.node.service.Endpoint;
 
 /**
  * {@code synod node}: runs a node in this process until the node is stopped. Apart from log

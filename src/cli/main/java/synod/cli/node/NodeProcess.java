@@ -11,11 +11,11 @@ import synod.cli.io.Waiting;
 import synod.endpoint.ClientEndpoint;
 import synod.log.Log;
 import synod.log.LogQueue;
-import synod.node.DiskRepair;
+import synod.node.Endpoint;
 import synod.node.Synod;
 import synod.node.config.NodeConfig;
-import synod.node.service.Endpoint;
-import synod.node.status.NodeStatus;
+import synod.node.membership.DiskRepair;
+import synod.node.state.StopReasons;
 
 /**
  * Runs a node as this process's only task, until Ctrl-C or SIGTERM. Like etcd, a node also stops
@@ -95,9 +95,9 @@ final class NodeProcess {
   }
 
   private void awaitEnd(Synod node, Runnable whenReady) {
-    NodeStatus status = node.services().status();
-    status.whenReleased().thenRun(this::stopAfterRemoval);
-    status.whenDamaged().thenRun(() -> runAsDaemon("repair", () -> restartForRepair(node)));
+    StopReasons reasons = node.services().state().stopReasons();
+    reasons.whenReleased().thenRun(this::stopAfterRemoval);
+    reasons.whenDamaged().thenRun(() -> runAsDaemon("repair", () -> restartForRepair(node)));
     if (node.awaitReady()) {
       whenReady.run();
       Systemd.notifyReady(config.libraryDirectory().orElse(config.dataDirectory()));

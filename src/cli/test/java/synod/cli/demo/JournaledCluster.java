@@ -14,7 +14,7 @@ import java.util.SplittableRandom;
 import java.util.function.LongConsumer;
 import synod.model.internal.Command;
 import synod.model.internal.SessionId;
-import synod.node.status.NodeEvent;
+import synod.node.health.NodeEvent;
 import synod.paxos.Configuration;
 import synod.paxos.DurableRecord;
 import synod.paxos.Effect;

@@ -6,7 +6,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
-import synod.node.status.NodeEvent;
+import synod.node.health.NodeEvent;
 import synod.paxos.Ballot;
 import synod.paxos.ProtocolEvent;
 import synod.paxos.Quorums;

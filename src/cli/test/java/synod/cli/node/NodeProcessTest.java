@@ -52,7 +52,7 @@ class NodeProcessTest {
             Synod node = Synod.start(config, akka);
             started.add(node);
             if (started.size() == 1) {
-              node.services().status().reportDamage();
+              node.services().state().stopReasons().reportDamage();
             } else {
               process.requestStop();
             }

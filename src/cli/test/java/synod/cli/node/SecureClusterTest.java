@@ -187,7 +187,7 @@ class SecureClusterTest {
   }
 
   private static Set<String> members(Synod node) {
-    return node.services().status().view().members();
+    return node.services().status().akka().up();
   }
 
   /**

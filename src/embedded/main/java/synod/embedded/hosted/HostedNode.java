@@ -12,10 +12,10 @@ import synod.client.SynodClient;
 import synod.embedded.internal.NodeHandle;
 import synod.log.LogQueue;
 import synod.model.internal.AccessControl;
+import synod.node.LocalWorker;
 import synod.node.Synod;
-import synod.node.service.LocalWorker;
-import synod.node.status.NodeStatus;
-import synod.node.status.NotReady;
+import synod.node.health.NotReady;
+import synod.node.state.NodeFacts;
 import synod.paxos.Ballot;
 
 /** Exposes a node to the classes outside the private class loader. */
@@ -37,7 +37,7 @@ final class HostedNode implements NodeHandle {
 
   @Override
   public State state() {
-    NodeStatus.View view = node.services().status().view();
+    NodeFacts.View view = node.services().status().view();
     Ballot ballot = view.leader();
     return new State(
         notReady(view),
@@ -49,7 +49,7 @@ final class HostedNode implements NodeHandle {
         view.leading());
   }
 
-  private Optional<String> notReady(NodeStatus.View view) {
+  private Optional<String> notReady(NodeFacts.View view) {
     if (node.hasEnded()) {
       return Optional.of("the replica has stopped");
     } else if (!node.isReady()) {
@@ -61,7 +61,7 @@ final class HostedNode implements NodeHandle {
         : Optional.of("the replica's thread is stuck");
   }
 
-  private Optional<String> failure(NodeStatus.View view) {
+  private Optional<String> failure(NodeFacts.View view) {
     if (isStopRequested) {
       return Optional.empty();
     }
@@ -80,7 +80,7 @@ final class HostedNode implements NodeHandle {
 
   @Override
   public boolean isReconfigured() {
-    AccessControl access = node.services().status().access();
+    AccessControl access = node.services().state().access().control();
     return node.services().members().get().epoch() > 0
         || !access.users().isEmpty()
         || !access.roles().isEmpty();

@@ -14,7 +14,7 @@ public interface ChaosMessage {
    *
    * @param downtime how long the role stays down; null for a random time in the configured range
    */
-  record Kill(Role role, @Nullable Duration downtime, ActorRef<Answer> replyTo)
+  record Kill(Role role, @Nullable Duration downtime, ActorRef<Acknowledgement> replyTo)
       implements ChaosMessage {}
 
   /**
@@ -22,11 +22,11 @@ public interface ChaosMessage {
    *
    * @param downtime as for {@link Kill}
    */
-  record KillAfterProposing(@Nullable Duration downtime, ActorRef<Answer> replyTo)
+  record KillAfterProposing(@Nullable Duration downtime, ActorRef<Acknowledgement> replyTo)
       implements ChaosMessage {}
 
   /** Restarts a stopped role of this node before its downtime is over. */
-  record Restart(Role role, ActorRef<Answer> replyTo) implements ChaosMessage {}
+  record Restart(Role role, ActorRef<Acknowledgement> replyTo) implements ChaosMessage {}
 
   /**
    * Replaces the current chaos schedule.
@@ -38,7 +38,7 @@ public interface ChaosMessage {
       Duration meanTimeBetweenFailures,
       Duration downtimeMin,
       Duration downtimeMax,
-      ActorRef<Answer> replyTo)
+      ActorRef<Acknowledgement> replyTo)
       implements ChaosMessage {}
 
   /** Asks for the current chaos schedule. */
@@ -51,5 +51,5 @@ public interface ChaosMessage {
    *     in the wrong state
    * @param detail a one-sentence explanation for the operator
    */
-  record Answer(boolean accepted, String detail) {}
+  record Acknowledgement(boolean accepted, String detail) {}
 }

@@ -5,14 +5,11 @@ import akka.actor.typed.ActorRef;
 import java.util.List;
 import synod.gateway.Gateway;
 import synod.model.internal.Query;
-import synod.model.request.Reply;
-import synod.model.request.Request;
 import synod.store.log.AppliedCommand;
 
 /** The protocol of the gateway actor. Paxos messages arrive as a {@link RoleMessage}. */
 public sealed interface GatewayMessage extends RoleProtocol
     permits RoleMessage,
-        GatewayMessage.Requests,
         GatewayMessage.RequestsQueued,
         GatewayMessage.Drain,
         GatewayMessage.ReadAnswers,
@@ -22,22 +19,9 @@ public sealed interface GatewayMessage extends RoleProtocol
         GatewayMessage.ResultsHere,
         GatewayMessage.LearnerResumed,
         GatewayMessage.ResultsLost {
-  /** Requests from an actor. Each one is answered once, within its timeout. */
-  record Requests(List<Request> requests, ActorRef<Replies> replyTo) implements GatewayMessage {
-    public Requests {
-      requests = List.copyOf(requests);
-    }
-  }
 
-  /** Requests from non-actor code are waiting in the node's request queue. */
+  /** Requests are waiting in the node's request queue. */
   record RequestsQueued() implements GatewayMessage {}
-
-  /** Replies to one or more requests, not necessarily from the same {@link Requests}. */
-  record Replies(List<Reply> replies) {
-    public Replies {
-      replies = List.copyOf(replies);
-    }
-  }
 
   /**
    * Announces that the node is stopping. The gateway refuses new requests and replies once no

@@ -43,10 +43,10 @@ public sealed interface LearnerMessage extends RoleProtocol
   record Scrub(int steps) implements LearnerMessage {}
 
   /** Asks for the report that the other replicas compare with their own state. */
-  record ReportQuery(ActorRef<Report> replyTo) implements LearnerMessage {}
+  record ReportQuery(ActorRef<ReplicaReport> replyTo) implements LearnerMessage {}
 
   /** The replica's report and the store's current revision. */
-  record Report(Command.ReportState report, long revision) {}
+  record ReplicaReport(Command.ReportState report, long revision) {}
 
   /** Asks for the digest of the replicated state. */
   record DigestQuery(ActorRef<StateDigest> replyTo) implements LearnerMessage {}

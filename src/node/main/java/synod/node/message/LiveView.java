@@ -5,7 +5,7 @@ import java.util.concurrent.CompletionStage;
 /**
  * The live view of the cluster. It produces this node's reports for watchers and consumes the
  * reports of other nodes. Only the server module knows the format of the bytes. Only the {@link
- * synod.node.cluster.RelayActor} calls these methods, one call at a time, and no method blocks.
+ * synod.node.peer.RelayActor} calls these methods, one call at a time, and no method blocks.
  */
 public interface LiveView {
   /**

@@ -1,12 +1,14 @@
 package synod.node.runtime;
 
-import java.util.List;
 import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
 import synod.model.internal.FormatVersion;
 import synod.node.config.NodeConfig;
-import synod.node.status.NodeEvents;
-import synod.node.status.NodeStatus;
+import synod.node.health.NodeEvents;
+import synod.node.health.NodeLoad;
+import synod.node.health.NodeStatus;
+import synod.node.state.NodeFacts;
+import synod.node.state.NodeState;
 import synod.paxos.PaxosSettings;
 import synod.storage.NodeStorage;
 import synod.store.ReadViews;
@@ -14,7 +16,7 @@ import synod.store.ReadViews;
 /**
  * The fixed dependencies of a node's actors. Actors get time and randomness from this context, so
  * that a whole node can run on virtual time. Immutable; state that outlives an actor's restart is
- * in {@link LocalRoles}, {@link Participation} and {@link Peers}.
+ * in {@link NodeState}, {@link LocalRoles} and {@link Participation}.
  *
  * @param nanoClock a monotonic clock; see {@link #now}
  * @param wallClock see {@link #wallMillis}
@@ -30,6 +32,7 @@ public record NodeContext(
     LongSupplier wallClock,
     RandomGenerator random,
     int formatVersion,
+    NodeState state,
     NodeStatus status,
     NodeEvents events,
     long incarnation) {
@@ -41,6 +44,17 @@ public record NodeContext(
       LongSupplier wallClock,
       RandomGenerator random,
       int formatVersion) {
+    this(config, storage, nanoClock, wallClock, random, formatVersion, NodeState.initial(config));
+  }
+
+  private NodeContext(
+      NodeConfig config,
+      NodeStorage storage,
+      LongSupplier nanoClock,
+      LongSupplier wallClock,
+      RandomGenerator random,
+      int formatVersion,
+      NodeState state) {
     this(
         config,
         storage,
@@ -48,11 +62,10 @@ public record NodeContext(
         wallClock,
         random,
         formatVersion,
-        new NodeStatus(config.self().name(), config.self().roles()),
+        state,
+        new NodeStatus(state),
         new NodeEvents(),
         positive(random));
-    // The node's own heap must limit its first request, which can precede all reports of heaps.
-    status.load().heaps().reported(name(), config.admission().heap(), List.of(name()));
   }
 
   public String name() {
@@ -61,7 +74,17 @@ public record NodeContext(
 
   /** The read views of this node's replica. */
   public ReadViews views() {
-    return status.views();
+    return state.views();
+  }
+
+  /** The facts that the roles publish. */
+  public NodeFacts facts() {
+    return state.facts();
+  }
+
+  /** The load that is displayed. The roles only write to it. */
+  public NodeLoad load() {
+    return status.load();
   }
 
   /** The settings of the Paxos cores. */

@@ -8,10 +8,10 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import synod.node.config.Members;
+import synod.node.health.NodeEvent;
 import synod.node.message.RoleMessage;
-import synod.node.status.InCluster;
-import synod.node.status.NodeEvent;
-import synod.node.status.NodeStatus;
+import synod.node.state.InCluster;
+import synod.node.state.NodeFacts;
 import synod.paxos.Quorums;
 import synod.paxos.Role;
 import synod.paxos.acceptor.Formation;
@@ -68,7 +68,7 @@ public final class Participation {
   }
 
   /** Sets the action that runs when the members change, before any actor is notified. */
-  void onMembersChanged(Runnable action) {
+  public void onMembersChanged(Runnable action) {
     onMembersChanged = action;
   }
 
@@ -137,7 +137,7 @@ public final class Participation {
    * has no gateway, on the first node that has a gateway.
    */
   public boolean isCoordinator() {
-    NodeStatus.View view = node.status().view();
+    NodeFacts.View view = node.facts().view();
     if (view.leading()) {
       return node.config().has(Role.GATEWAY);
     }
@@ -179,7 +179,7 @@ public final class Participation {
       onMembersChanged.run();
     }
     standing = report;
-    NodeStatus.Membership membership = showMembership();
+    NodeFacts.Membership membership = showMembership();
     if (report.standing().isFormed()) {
       node.events()
           .publish(
@@ -187,23 +187,23 @@ public final class Participation {
     }
   }
 
-  private synchronized NodeStatus.Membership showMembership() {
-    NodeStatus.Membership membership = membership();
+  private synchronized NodeFacts.Membership showMembership() {
+    NodeFacts.Membership membership = membership();
     String reason = standing.standing().isFormed() ? whyNoVote() : waitingFor;
-    node.status()
+    node.facts()
         .update(view -> view.withCluster(new InCluster(membership, standing.clusterId(), reason)));
     return membership;
   }
 
-  private NodeStatus.Membership membership() {
+  private NodeFacts.Membership membership() {
     if (!standing.standing().isFormed()) {
-      return NodeStatus.Membership.FORMING;
+      return NodeFacts.Membership.FORMING;
     } else if (members.hasRemoved(node.name())) {
-      return NodeStatus.Membership.REMOVED;
+      return NodeFacts.Membership.REMOVED;
     } else if (members.node(node.name()).isEmpty()) {
-      return NodeStatus.Membership.FORMING;
+      return NodeFacts.Membership.FORMING;
     }
-    return hasLostDisk() ? NodeStatus.Membership.DATA_LOST : NodeStatus.Membership.MEMBER;
+    return hasLostDisk() ? NodeFacts.Membership.DATA_LOST : NodeFacts.Membership.MEMBER;
   }
 
   /** Returns why this node does not vote although it should; empty if there is no such reason. */

@@ -5,15 +5,15 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 import synod.concurrent.Causes;
+import synod.node.health.NodeEvent;
 import synod.node.message.RoleMessage;
-import synod.node.status.NodeEvent;
-import synod.node.status.NodeStatus;
+import synod.node.state.NodeFacts;
 import synod.paxos.Role;
 import synod.storage.file.TransientStorageFailure;
 
 /**
  * The state of a role that is preserved across restarts of its actor. This class also reports in
- * the node's status and events whether the role is up. Thread-safe.
+ * the node's facts and events whether the role is up. Thread-safe.
  */
 public final class RoleLifecycle {
   private final NodeContext node;
@@ -99,11 +99,11 @@ public final class RoleLifecycle {
     return storageFailure;
   }
 
-  // Status and events
+  // Facts and events
 
   public void stopped(Duration downtime) {
     long back = stayDown(downtime);
-    node.status().update(view -> view.withRole(role, old -> old.stopped(back)));
+    node.facts().update(view -> view.withRole(role, old -> old.stopped(back)));
     node.events().publish(new NodeEvent.RoleStopped(node.name(), role, downtime));
   }
 
@@ -119,18 +119,18 @@ public final class RoleLifecycle {
   }
 
   private void failed(long back, String reason) {
-    node.status().update(view -> view.withRole(role, old -> old.failed(back, reason)));
+    node.facts().update(view -> view.withRole(role, old -> old.failed(back, reason)));
     node.events().publish(new NodeEvent.RoleFailed(node.name(), role, reason));
   }
 
   public void failedPermanently(String reason) {
-    node.status().update(view -> view.withRole(role, old -> old.failedPermanently(reason)));
+    node.facts().update(view -> view.withRole(role, old -> old.failedPermanently(reason)));
     node.events().publish(new NodeEvent.RoleFailedForGood(node.name(), role, reason));
   }
 
   /** Reports that the role's actor has ended, unless the actor has already reported a failure. */
   public void ended(String reason) {
-    if (node.status().view().role(role).state() != NodeStatus.RoleState.FAILED) {
+    if (node.facts().view().role(role).state() != NodeFacts.RoleState.FAILED) {
       failedPermanently(reason);
     }
   }
@@ -141,16 +141,15 @@ public final class RoleLifecycle {
    * @param reason the cause of the delay; empty when the delay is over
    */
   void delayed(String reason) {
-    node.status().update(view -> view.withRole(role, old -> old.with(reason)));
+    node.facts().update(view -> view.withRole(role, old -> old.with(reason)));
   }
 
   public void recovering() {
-    node.status()
-        .update(view -> view.withRole(role, old -> old.in(NodeStatus.RoleState.RECOVERING)));
+    node.facts().update(view -> view.withRole(role, old -> old.in(NodeFacts.RoleState.RECOVERING)));
   }
 
   public void resumed(long incarnation) {
-    node.status().update(view -> view.withRole(role, old -> old.in(NodeStatus.RoleState.UP)));
+    node.facts().update(view -> view.withRole(role, old -> old.in(NodeFacts.RoleState.UP)));
     node.events().publish(new NodeEvent.RoleResumed(node.name(), role, incarnation));
   }
 }

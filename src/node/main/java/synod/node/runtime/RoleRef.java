@@ -4,7 +4,8 @@ import akka.actor.typed.ActorRef;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The address of one role of this node, usable before its actor is spawned. Thread-safe.
+ * The address of a role or another actor of this node, usable before its actor is spawned.
+ * Thread-safe.
  *
  * @param <M> the role's protocol
  */

@@ -1,5 +1,5 @@
 /**
- * Supervision, scheduling and messaging that a node's actors share.
+ * The context, supervision and scheduling that a node's actors share.
  *
  * <p>Internal API: may change in any release.
  */

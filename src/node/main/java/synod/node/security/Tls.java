@@ -26,10 +26,10 @@ import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509ExtendedTrustManager;
 import org.jspecify.annotations.Nullable;
 import scala.Option;
+import synod.node.peer.channel.Encryption;
 import synod.node.security.TlsSettings.AddressCheck;
 import synod.node.security.TlsSettings.Identity;
 import synod.node.security.TlsSettings.Peers;
-import synod.wire.Encryption;
 
 /**
  * Mutual TLS between nodes: a certificate, its private key, and the trusted CAs, all in PEM files.

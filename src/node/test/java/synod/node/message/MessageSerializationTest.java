@@ -17,9 +17,9 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
-import synod.node.cluster.FormationActor;
-import synod.node.cluster.HousekeepingActor;
 import synod.node.config.ConfigFiles;
+import synod.node.maintenance.HousekeepingActor;
+import synod.node.membership.FormationActor;
 import synod.paxos.DiskHistory;
 import synod.paxos.acceptor.Formation.Standing;
 

@@ -11,11 +11,11 @@ import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import synod.node.NodeServices;
 import synod.node.TestCluster;
 import synod.node.config.NodeConfig;
 import synod.node.message.ChaosMessage;
 import synod.node.message.LeaderMessage;
-import synod.node.service.NodeServices;
 
 /** Sends each actor of a real node a message that makes the actor fail. */
 @Timeout(60)

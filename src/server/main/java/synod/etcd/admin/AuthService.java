@@ -68,14 +68,14 @@ public final class AuthService {
   /** Reads the users and roles, including every change that was acknowledged before the call. */
   private CompletionStage<AccessControl> present(Answers<?> call) {
     return resources
-        .gateway()
+        .requests()
         .submit(
             Principal.NODE,
             new Operation.LinearizableRead(new Query.Revisions()),
             null,
             call.timeout())
         .thenApply(Outcomes::answer)
-        .thenApply(ignored -> resources.services().status().access());
+        .thenApply(ignored -> resources.services().state().access().control());
   }
 
   /**
@@ -131,7 +131,7 @@ public final class AuthService {
     String user = call.principal().user();
     Operation write = new Operation.Write(new Command.SetAccess(draft.toAccess()));
     return resources
-        .gateway()
+        .requests()
         .submit(Principal.NODE, write, null, call.timeout())
         .thenApply(
             outcome -> {

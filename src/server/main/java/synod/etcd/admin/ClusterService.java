@@ -26,11 +26,11 @@ import synod.etcd.messages.MemberUpdateResponse;
 import synod.etcd.messages.ResponseHeader;
 import synod.etcd.rpc.Answers;
 import synod.etcd.rpc.EtcdError;
+import synod.node.NodeServices;
 import synod.node.config.Hosts;
 import synod.node.config.Members;
 import synod.node.config.NodeConfig;
 import synod.node.message.MembersMessage;
-import synod.node.service.NodeServices;
 import synod.paxos.Role;
 import synod.server.EventLoop;
 import synod.server.SharedResources;
@@ -71,7 +71,7 @@ public final class ClusterService {
   public CompletionStage<MemberListResponse> list(MemberListRequest request, Answers<?> call) {
     Duration left = PUBLISHED_WITHIN.minusNanos(System.nanoTime() - startedAt);
     if (published.isDone() && !left.isNegative()) {
-      published = services.status().waiters().until(this::knowsVoters, left);
+      published = services.state().facts().waiters().until(this::knowsVoters, left);
     }
     return published
         .copy()

@@ -9,8 +9,8 @@ import synod.etcd.rpc.EtcdError;
 import synod.model.internal.Principal;
 import synod.model.internal.Query;
 import synod.model.request.Operation;
-import synod.node.status.NodeStatus;
-import synod.node.status.ReplicaView;
+import synod.node.health.NodeStatus;
+import synod.node.state.ReplicaView;
 import synod.server.SharedResources;
 
 /**
@@ -63,7 +63,7 @@ final class FreedSpace {
     }
     Operation read = new Operation.LinearizableRead(new Query.Revisions());
     return resources
-        .gateway()
+        .requests()
         .submit(Principal.NODE, read, null, call.timeout())
         .thenApply(Outcomes::answer);
   }

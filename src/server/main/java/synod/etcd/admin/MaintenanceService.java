@@ -29,18 +29,18 @@ import synod.etcd.messages.SnapshotResponse;
 import synod.etcd.messages.StatusRequest;
 import synod.etcd.messages.StatusResponse;
 import synod.etcd.rpc.Answers;
+import synod.etcd.rpc.CallHandler;
 import synod.etcd.rpc.EtcdError;
-import synod.etcd.rpc.Method.Answer;
-import synod.etcd.rpc.Requests;
+import synod.etcd.rpc.Method.ReservedResponse;
 import synod.model.KeyRange;
 import synod.model.Selection;
 import synod.model.internal.Query;
 import synod.model.request.Operation;
+import synod.node.NodeServices;
 import synod.node.config.NodeConfig;
+import synod.node.health.NotReady;
 import synod.node.message.LeaderMessage;
-import synod.node.service.NodeServices;
-import synod.node.status.NodeStatus;
-import synod.node.status.NotReady;
+import synod.node.state.NodeFacts;
 import synod.server.SharedResources;
 import synod.server.backup.Backups;
 import synod.server.members.EtcdMembers;
@@ -71,7 +71,7 @@ public final class MaintenanceService {
   }
 
   public CompletionStage<StatusResponse> status(StatusRequest request, Answers<?> call) {
-    NodeStatus.View view = services.status().view();
+    NodeFacts.View view = services.status().view();
     long bytes = services.status().replica().dataBytes();
     return completedFuture(
         StatusResponse.newBuilder()
@@ -90,7 +90,7 @@ public final class MaintenanceService {
             .build());
   }
 
-  private List<String> errors(NodeStatus.View view) {
+  private List<String> errors(NodeFacts.View view) {
     List<String> errors = new ArrayList<>();
     for (String node : services.status().overQuota()) {
       errors.add("memberID:" + EtcdMembers.id(node) + " alarm:NOSPACE ");
@@ -100,7 +100,7 @@ public final class MaintenanceService {
     }
     if (!view.live()) {
       errors.add(NotReady.failedRole(view));
-    } else if (view.membership() == NodeStatus.Membership.DATA_LOST) {
+    } else if (view.membership() == NodeFacts.Membership.DATA_LOST) {
       errors.add(
           "this member lost its data and has no vote; run \"scripts/client member replace "
               + view.node()
@@ -143,7 +143,7 @@ public final class MaintenanceService {
         : compacted;
   }
 
-  public Requests<SnapshotRequest> snapshot(Answers<SnapshotResponse> call) {
+  public CallHandler<SnapshotRequest> snapshot(Answers<SnapshotResponse> call) {
     return new SnapshotCall(resources, backups, ids, call);
   }
 
@@ -172,7 +172,7 @@ public final class MaintenanceService {
                         .setHeader(ids.header(view.revision()))
                         .setHashRevision(revision > 0 ? revision : view.revision())
                         .setCompactRevision(KvService.compacted(view.compacted()))))
-        .thenApply(Answer::release);
+        .thenApply(ReservedResponse::release);
   }
 
   private MoveLeaderResponse answer(LeaderMessage.Result result) {

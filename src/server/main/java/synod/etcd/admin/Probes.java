@@ -10,8 +10,10 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.function.Consumer;
 import synod.etcd.rpc.JsonFormat;
-import synod.node.status.NodeStatus;
-import synod.node.status.NotReady;
+import synod.node.health.NodeStatus;
+import synod.node.health.NotReady;
+import synod.node.state.AccessKnowledge;
+import synod.node.state.NodeFacts;
 import synod.paxos.Role;
 import synod.server.Readiness;
 import synod.server.SharedResources;
@@ -41,10 +43,12 @@ public final class Probes {
 
   private final SharedResources resources;
   private final NodeStatus status;
+  private final AccessKnowledge access;
 
   public Probes(SharedResources resources) {
     this.resources = resources;
     status = resources.services().status();
+    access = resources.services().state().access();
   }
 
   private static Map<String, List<Check>> checksByPath() {
@@ -140,21 +144,21 @@ public final class Probes {
   }
 
   private String whyNoLocalReads() {
-    NodeStatus.View view = status.view();
+    NodeFacts.View view = status.view();
     if (!view.live()) {
       return NotReady.failedRole(view);
     }
     if (view.stopping()) {
       return "the node is stopping";
     }
-    return status.hasBeenCurrent() && view.hasCaughtUp() ? "" : "the replica has not caught up";
+    return access.hasBeenCurrent() && view.hasCaughtUp() ? "" : "the replica has not caught up";
   }
 
   /** Whether this node's learner has stopped because its replica differs from the others. */
   private boolean isCorrupt() {
-    NodeStatus.RoleView learner = status.view().roles().get(Role.LEARNER);
+    NodeFacts.RoleView learner = status.view().roles().get(Role.LEARNER);
     return learner != null
-        && learner.state() == NodeStatus.RoleState.FAILED
+        && learner.state() == NodeFacts.RoleState.FAILED
         && !status.replica().differing().isEmpty();
   }
 

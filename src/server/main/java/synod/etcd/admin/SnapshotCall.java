@@ -10,7 +10,7 @@ import synod.etcd.messages.ResponseHeader;
 import synod.etcd.messages.SnapshotRequest;
 import synod.etcd.messages.SnapshotResponse;
 import synod.etcd.rpc.Answers;
-import synod.etcd.rpc.Requests;
+import synod.etcd.rpc.CallHandler;
 import synod.log.Log;
 import synod.model.Reason;
 import synod.model.internal.AccessControl;
@@ -19,7 +19,7 @@ import synod.model.internal.Principal;
 import synod.model.internal.Query;
 import synod.model.request.Operation;
 import synod.model.request.Outcome;
-import synod.node.status.NodeStatus;
+import synod.node.state.NodeFacts;
 import synod.server.MemoryBudget;
 import synod.server.Receiver;
 import synod.server.SharedResources;
@@ -31,7 +31,7 @@ import synod.storage.backup.BackupWriter;
  * write that was acknowledged before the call. As in etcd, a member without a leader sends the data
  * that it has, which is the first step of a disaster recovery. Confined to the event loop.
  */
-final class SnapshotCall implements Requests<SnapshotRequest>, Receiver<SnapshotResponse> {
+final class SnapshotCall implements CallHandler<SnapshotRequest>, Receiver<SnapshotResponse> {
   private static final Log LOG = Log.of(SnapshotCall.class);
 
   private final SharedResources resources;
@@ -59,7 +59,7 @@ final class SnapshotCall implements Requests<SnapshotRequest>, Receiver<Snapshot
             resources.services().config().timing().requestTimeout().toMillis());
     Duration timeout = Duration.ofMillis(millis);
     return resources
-        .gateway()
+        .requests()
         .submit(caller, new Operation.LinearizableRead(new Query.Revisions()), null, timeout)
         .thenComposeAsync(
             outcome ->
@@ -69,11 +69,11 @@ final class SnapshotCall implements Requests<SnapshotRequest>, Receiver<Snapshot
 
   /** Returns the slot that the backup must contain. */
   private long slot(Outcome read) {
-    NodeStatus.View view = resources.services().status().view();
+    NodeFacts.View view = resources.services().status().view();
     if (read instanceof Outcome.Refused refused
         && refused.reason() == Reason.UNAVAILABLE
         && !view.leadership().isHeard()
-        && view.membership() != NodeStatus.Membership.REMOVED) {
+        && view.membership() != NodeFacts.Membership.REMOVED) {
       LOG.warn(
           "there is no leader, so the snapshot for {} may lack writes after revision {}",
           call.client(),

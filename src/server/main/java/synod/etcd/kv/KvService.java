@@ -22,7 +22,7 @@ import synod.etcd.messages.TxnRequest;
 import synod.etcd.messages.TxnResponse;
 import synod.etcd.rpc.Answers;
 import synod.etcd.rpc.EtcdError;
-import synod.etcd.rpc.Method.Answer;
+import synod.etcd.rpc.Method.ReservedResponse;
 import synod.etcd.stream.StreamedMessage;
 import synod.model.KeyRange;
 import synod.model.Transaction;
@@ -60,7 +60,8 @@ public final class KvService {
 
   // Reads
 
-  public CompletionStage<Answer<RangeResponse>> range(RangeRequest request, Answers<?> call) {
+  public CompletionStage<ReservedResponse<RangeResponse>> range(
+      RangeRequest request, Answers<?> call) {
     Query.Range query = query(request);
     return views.send(read(query, request.getSerializable()), call, view -> range(view, query));
   }
@@ -69,7 +70,8 @@ public final class KvService {
    * Like {@link #range}, but returns the response instead of sending it. The request must have a
    * small limit.
    */
-  public CompletionStage<Answer<RangeResponse>> rangeWhole(RangeRequest request, Answers<?> call) {
+  public CompletionStage<ReservedResponse<RangeResponse>> rangeWhole(
+      RangeRequest request, Answers<?> call) {
     Query.Range query = query(request);
     return views.collect(
         read(query, request.getSerializable()),
@@ -82,7 +84,7 @@ public final class KvService {
   }
 
   /** Streams the keys of a range in several messages. */
-  public CompletionStage<Answer<RangeStreamResponse>> rangeStream(
+  public CompletionStage<ReservedResponse<RangeStreamResponse>> rangeStream(
       RangeRequest request, Answers<?> call) {
     Query.Range query = query(request);
     return views
@@ -93,7 +95,7 @@ public final class KvService {
                 FoundRange.requested(view.keys(), query)
                     .responseStream(ids.header(view.revision())),
             call.receiver(true))
-        .thenApply(sent -> Answer.sent());
+        .thenApply(sent -> ReservedResponse.sent());
   }
 
   private static Query.Range query(RangeRequest request) {
@@ -123,7 +125,7 @@ public final class KvService {
 
   // Writes
 
-  public CompletionStage<Answer<PutResponse>> put(PutRequest request, Answers<?> call) {
+  public CompletionStage<ReservedResponse<PutResponse>> put(PutRequest request, Answers<?> call) {
     checkSize(request);
     Transaction.Put put = TransactionRequest.put(request);
     if (put.keepsValue() || put.keepsLease() || put.wantPrevious()) {
@@ -137,14 +139,14 @@ public final class KvService {
         .thenApply(
             result -> {
               if (result instanceof Result.Applied applied) {
-                return new Answer<>(
+                return new ReservedResponse<>(
                     PutResponse.newBuilder().setHeader(ids.header(applied.revision())).build());
               }
               throw Outcomes.error(result);
             });
   }
 
-  public CompletionStage<Answer<DeleteRangeResponse>> delete(
+  public CompletionStage<ReservedResponse<DeleteRangeResponse>> delete(
       DeleteRangeRequest request, Answers<?> call) {
     KeyRange range = Conversion.range(request.getKey(), request.getRangeEnd());
     if (!range.isOneKey() || request.getPrevKv()) {
@@ -174,14 +176,14 @@ public final class KvService {
             });
   }
 
-  private Answer<DeleteRangeResponse> deleted(int keys, long revision) {
-    return new Answer<>(
+  private ReservedResponse<DeleteRangeResponse> deleted(int keys, long revision) {
+    return new ReservedResponse<>(
         DeleteRangeResponse.newBuilder().setHeader(ids.header(revision)).setDeleted(keys).build());
   }
 
   public CompletionStage<CompactionResponse> compact(CompactionRequest request, Answers<?> call) {
     return resources
-        .gateway()
+        .requests()
         .submit(Principal.NODE, read(new Query.Revisions(), false), null, call.timeout())
         .thenApply(Outcomes::answer)
         .thenCompose(
@@ -203,7 +205,7 @@ public final class KvService {
               // puts are refused, there may be no later revision whose compaction could free them.
               boolean freesAll =
                   request.getRevision() == now.revision()
-                      && !resources.services().status().overQuota().isEmpty();
+                      && !resources.services().state().space().overQuota().isEmpty();
               long last = freesAll ? request.getRevision() : request.getRevision() - 1;
               return write(new Command.Compact(last), call, Result.Compacted.class)
                   .thenApply(compacted -> done);
@@ -222,7 +224,7 @@ public final class KvService {
 
   CompletionStage<Result> write(Command command, Principal client, Duration timeout) {
     return resources
-        .gateway()
+        .requests()
         .submit(client, new Operation.Write(command), null, timeout)
         .thenApply(Outcomes::result);
   }
@@ -238,7 +240,7 @@ public final class KvService {
 
   private CompletionStage<Outcome> submit(Command command, Answers<?> call) {
     return resources
-        .gateway()
+        .requests()
         .submit(call.principal(), new Operation.Write(command), null, call.timeout());
   }
 
@@ -252,7 +254,8 @@ public final class KvService {
     return TxnRequest.newBuilder().addSuccess(operation).build();
   }
 
-  public CompletionStage<Answer<TxnResponse>> transact(TxnRequest request, Answers<?> call) {
+  public CompletionStage<ReservedResponse<TxnResponse>> transact(
+      TxnRequest request, Answers<?> call) {
     return transact(request, call, response -> response.toTransaction(request));
   }
 
@@ -260,7 +263,8 @@ public final class KvService {
    * Like {@link #transact}, but returns the response instead of sending it. The transaction's
    * ranges must have small limits.
    */
-  public CompletionStage<Answer<TxnResponse>> transactWhole(TxnRequest request, Answers<?> call) {
+  public CompletionStage<ReservedResponse<TxnResponse>> transactWhole(
+      TxnRequest request, Answers<?> call) {
     // Collect the outcome even if the client disconnects: the caller needs it to clean up.
     Collector<TxnResponse> collector = new Collector<>(call.client(), () -> false);
     return transact(
@@ -268,15 +272,15 @@ public final class KvService {
             call,
             response -> response.toTransaction(request).whole(TxnResponse.getDefaultInstance()),
             collector)
-        .thenApply(done -> new Answer<>(collector.last(), collector.memory()));
+        .thenApply(done -> new ReservedResponse<>(collector.last(), collector.memory()));
   }
 
-  private <A> CompletionStage<Answer<A>> transact(
+  private <A> CompletionStage<ReservedResponse<A>> transact(
       TxnRequest request, Answers<?> call, Function<TransactionResponse, StreamedMessage> message) {
     Answers.Encoding encoding = call.encoding();
     return transact(
             request, call, response -> message.apply(response).slices(encoding), call.slices())
-        .thenApply(sent -> Answer.sent());
+        .thenApply(sent -> ReservedResponse.sent());
   }
 
   private <T> CompletionStage<Void> transact(

@@ -17,9 +17,9 @@ import synod.etcd.messages.LeaseRevokeResponse;
 import synod.etcd.messages.LeaseTimeToLiveRequest;
 import synod.etcd.messages.LeaseTimeToLiveResponse;
 import synod.etcd.rpc.Answers;
+import synod.etcd.rpc.CallHandler;
 import synod.etcd.rpc.EtcdError;
-import synod.etcd.rpc.Method.Answer;
-import synod.etcd.rpc.Requests;
+import synod.etcd.rpc.Method.ReservedResponse;
 import synod.etcd.stream.StreamedMessage;
 import synod.model.internal.Command;
 import synod.model.internal.KvLimits;
@@ -27,7 +27,7 @@ import synod.model.internal.Principal;
 import synod.model.internal.Query;
 import synod.model.internal.Result;
 import synod.model.request.Operation;
-import synod.node.status.NodeStatus;
+import synod.node.state.AccessKnowledge;
 import synod.server.SharedResources;
 
 /** The Lease service. A lease's keys are deleted when it expires. Confined to the event loop. */
@@ -96,8 +96,8 @@ public final class LeaseService {
    * Handles a keep-alive stream, on which a client renews all its leases. Responses are sent in
    * request order.
    */
-  public Requests<LeaseKeepAliveRequest> renew(Answers<LeaseKeepAliveResponse> answers) {
-    return new Requests<>() {
+  public CallHandler<LeaseKeepAliveRequest> renew(Answers<LeaseKeepAliveResponse> answers) {
+    return new CallHandler<>() {
       private CompletionStage<Void> last = DONE;
       private int waiting;
 
@@ -139,8 +139,8 @@ public final class LeaseService {
 
   /** Renews a lease. Renewals are batched unless the caller's permissions must be checked. */
   private CompletionStage<Long> renewed(long lease, Answers<?> call) {
-    NodeStatus status = resources.services().status();
-    if (status.knowsAccess() && status.access().isUnrestricted(call.principal())) {
+    AccessKnowledge access = resources.services().state().access();
+    if (access.isKnown() && access.control().isUnrestricted(call.principal())) {
       return renewals.renew(lease);
     }
     return keys.write(new Command.RenewLeases(List.of(lease)), call, Result.LeasesRenewed.class)
@@ -156,19 +156,19 @@ public final class LeaseService {
         .build();
   }
 
-  public CompletionStage<Answer<LeaseTimeToLiveResponse>> timeToLive(
+  public CompletionStage<ReservedResponse<LeaseTimeToLiveResponse>> timeToLive(
       LeaseTimeToLiveRequest request, Answers<?> call) {
     Query query =
         new Query.GetLease(request.getID(), LeaseResponses.FIRST, request.getKeys() ? 1 : 0);
     return send(query, call, leases -> leases.timeToLive(request.getID(), request.getKeys()));
   }
 
-  public CompletionStage<Answer<LeaseLeasesResponse>> list(
+  public CompletionStage<ReservedResponse<LeaseLeasesResponse>> list(
       LeaseLeasesRequest request, Answers<?> call) {
     return send(new Query.ListLeases(0, 1), call, LeaseResponses::leases);
   }
 
-  private <A extends Message> CompletionStage<Answer<A>> send(
+  private <A extends Message> CompletionStage<ReservedResponse<A>> send(
       Query query, Answers<?> call, Function<LeaseResponses, StreamedMessage> message) {
     Principal client = call.principal();
     return views.send(

@@ -2,7 +2,7 @@ package synod.etcd.kv;
 
 import synod.etcd.messages.ResponseHeader;
 import synod.etcd.rpc.EtcdError;
-import synod.node.status.NodeStatus;
+import synod.node.health.NodeStatus;
 import synod.server.members.EtcdMembers;
 
 /**

@@ -4,7 +4,7 @@ import com.google.protobuf.Message;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import synod.etcd.rpc.Answers;
-import synod.etcd.rpc.Method.Answer;
+import synod.etcd.rpc.Method.ReservedResponse;
 import synod.etcd.stream.StreamedMessage;
 import synod.model.internal.Command;
 import synod.model.internal.Principal;
@@ -35,19 +35,19 @@ public final class ViewResponses {
    *     read
    * @param message builds the message, on any thread
    */
-  <A extends Message> CompletionStage<Answer<A>> send(
+  <A extends Message> CompletionStage<ReservedResponse<A>> send(
       Operation.Read read, Answers<?> call, Function<ReadView, StreamedMessage> message) {
     Answers.Encoding encoding = call.encoding();
     return read(read, call, view -> message.apply(view).slices(encoding), call.slices())
-        .thenApply(sent -> Answer.sent());
+        .thenApply(sent -> ReservedResponse.sent());
   }
 
   /** Like {@link #send}, but returns the last slice of the response instead of sending it. */
-  public <A> CompletionStage<Answer<A>> collect(
+  public <A> CompletionStage<ReservedResponse<A>> collect(
       Operation.Read read, Answers<?> call, Function<ReadView, Slices<A>> open) {
     Collector<A> collector = new Collector<>(call.client(), call::isOver);
     return read(read, call, open, collector)
-        .thenApply(done -> new Answer<>(collector.last(), collector.memory()));
+        .thenApply(done -> new ReservedResponse<>(collector.last(), collector.memory()));
   }
 
   /** Waits until the replica is recent enough for the read, and then reads from the latest view. */
@@ -58,7 +58,7 @@ public final class ViewResponses {
       Receiver<T> receiver) {
     Query query = read.query();
     return resources
-        .gateway()
+        .requests()
         .awaitView(call.principal(), read, call.timeout())
         .thenCompose(
             outcome ->
@@ -74,7 +74,7 @@ public final class ViewResponses {
     Principal client = call.principal();
     Command.Transact command = new Command.Transact(readOnly.transaction());
     return resources
-        .gateway()
+        .requests()
         .awaitView(client, command, readOnly.isSerializable(), call.timeout())
         .thenCompose(
             outcome ->

@@ -16,9 +16,9 @@ import synod.etcd.messages.ResignRequest;
 import synod.etcd.messages.ResignResponse;
 import synod.etcd.messages.TxnResponse;
 import synod.etcd.rpc.Answers;
+import synod.etcd.rpc.CallHandler;
 import synod.etcd.rpc.EtcdError;
-import synod.etcd.rpc.Method.Answer;
-import synod.etcd.rpc.Requests;
+import synod.etcd.rpc.Method.ReservedResponse;
 
 /**
  * The Election service. The first candidate in the queue is the leader; see {@link LockCandidate}.
@@ -40,7 +40,7 @@ public final class ElectionService {
   }
 
   /** Waits until the client is elected or cancels the call. */
-  public Requests<CampaignRequest> campaign(Answers<CampaignResponse> answers) {
+  public CallHandler<CampaignRequest> campaign(Answers<CampaignResponse> answers) {
     LockCandidate candidate = new LockCandidate(locks, answers, NOT_LEADER);
     return candidate.handling(
         request ->
@@ -87,7 +87,8 @@ public final class ElectionService {
             done -> ResignResponse.newBuilder().setHeader(done.message().getHeader()).build());
   }
 
-  public CompletionStage<Answer<LeaderResponse>> leader(LeaderRequest request, Answers<?> call) {
+  public CompletionStage<ReservedResponse<LeaderResponse>> leader(
+      LeaderRequest request, Answers<?> call) {
     return first(request.getName(), call)
         .thenApply(
             found -> {
@@ -100,20 +101,20 @@ public final class ElectionService {
   }
 
   /** Reads the first key in an election's queue, if there is one. */
-  CompletionStage<Answer<RangeResponse>> first(ByteString name, Answers<?> call) {
+  CompletionStage<ReservedResponse<RangeResponse>> first(ByteString name, Answers<?> call) {
     return keys.rangeWhole(LockCandidate.firstOf(name).build(), call);
   }
 
   /** Builds the response. The leader's value may be large, so the memory reservation is kept. */
-  static Answer<LeaderResponse> response(Answer<RangeResponse> found) {
+  static ReservedResponse<LeaderResponse> response(ReservedResponse<RangeResponse> found) {
     RangeResponse range = found.message();
-    return new Answer<>(
+    return new ReservedResponse<>(
         LeaderResponse.newBuilder().setHeader(range.getHeader()).setKv(range.getKvs(0)).build(),
         found.memory());
   }
 
   /** Streams the current leader, and then every change of leader. */
-  public Requests<LeaderRequest> observe(Answers<LeaderResponse> answers) {
+  public CallHandler<LeaderRequest> observe(Answers<LeaderResponse> answers) {
     return new Observer(this, locks, answers);
   }
 }

@@ -22,9 +22,9 @@ import synod.etcd.messages.TxnResponse;
 import synod.etcd.messages.WatchCreateRequest;
 import synod.etcd.messages.WatchCreateRequest.FilterType;
 import synod.etcd.rpc.Answers;
+import synod.etcd.rpc.CallHandler;
 import synod.etcd.rpc.EtcdError;
-import synod.etcd.rpc.Method.Answer;
-import synod.etcd.rpc.Requests;
+import synod.etcd.rpc.Method.ReservedResponse;
 import synod.model.KeyRange;
 
 /**
@@ -96,8 +96,8 @@ final class LockCandidate {
   /**
    * Handles the call's request, and leaves the queue if the call ends while the candidate waits.
    */
-  <Q> Requests<Q> handling(Function<Q, CompletionStage<Void>> handler) {
-    return new Requests<>() {
+  <Q> CallHandler<Q> handling(Function<Q, CompletionStage<Void>> handler) {
+    return new CallHandler<>() {
       @Override
       public CompletionStage<Void> take(Q request) {
         return handler.apply(request);
@@ -189,7 +189,7 @@ final class LockCandidate {
   }
 
   private CompletionStage<TxnResponse> transact(TxnRequest request) {
-    return keys.transactWhole(request, call).thenApply(Answer::release);
+    return keys.transactWhole(request, call).thenApply(ReservedResponse::release);
   }
 
   private CompletionStage<ResponseHeader> awaitFirst() {

@@ -13,8 +13,8 @@ import synod.etcd.messages.UnlockResponse;
 import synod.etcd.messages.WatchRequest;
 import synod.etcd.messages.WatchResponse;
 import synod.etcd.rpc.Answers;
+import synod.etcd.rpc.CallHandler;
 import synod.etcd.rpc.EtcdError;
-import synod.etcd.rpc.Requests;
 
 /**
  * The Lock service. The first candidate in the queue holds the lock; see {@link LockCandidate}.
@@ -24,7 +24,7 @@ import synod.etcd.rpc.Requests;
 public record LockService(
     KvService keys,
     LeaseService leases,
-    Function<Answers<WatchResponse>, Requests<WatchRequest>> watching) {
+    Function<Answers<WatchResponse>, CallHandler<WatchRequest>> watching) {
   /** TTL of the lease that is granted when a client supplies no lease. It is never renewed. */
   private static final long DEFAULT_TTL_MILLIS = 60_000;
 
@@ -32,7 +32,7 @@ public record LockService(
       new EtcdError(EtcdError.Code.UNKNOWN, "mutex: session is expired");
 
   /** Waits until the client holds the lock or cancels the call. */
-  public Requests<LockRequest> lock(Answers<LockResponse> answers) {
+  public CallHandler<LockRequest> lock(Answers<LockResponse> answers) {
     LockCandidate candidate = new LockCandidate(this, answers, EXPIRED);
     return candidate.handling(
         request ->

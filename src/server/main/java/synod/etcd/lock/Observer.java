@@ -11,15 +11,15 @@ import synod.etcd.messages.RangeResponse;
 import synod.etcd.messages.WatchCreateRequest;
 import synod.etcd.messages.WatchResponse;
 import synod.etcd.rpc.Answers;
+import synod.etcd.rpc.CallHandler;
 import synod.etcd.rpc.EtcdError;
-import synod.etcd.rpc.Method.Answer;
-import synod.etcd.rpc.Requests;
+import synod.etcd.rpc.Method.ReservedResponse;
 
 /**
  * Streams the leader of an election to a client. Reads the leader again whenever the queue changes,
  * but only after the previous response has been sent. Confined to the event loop.
  */
-final class Observer implements Requests<LeaderRequest> {
+final class Observer implements CallHandler<LeaderRequest> {
   private final ElectionService elections;
   private final QueueWatch watch;
   private final Answers<LeaderResponse> answers;
@@ -86,14 +86,14 @@ final class Observer implements Requests<LeaderRequest> {
         });
   }
 
-  private CompletionStage<Void> sendLeader(Answer<RangeResponse> found) {
+  private CompletionStage<Void> sendLeader(ReservedResponse<RangeResponse> found) {
     RangeResponse queue = found.message();
     if (queue.getKvsCount() == 0 || queue.getKvs(0).getModRevision() == lastSent) {
       found.release();
       return DONE;
     }
     lastSent = queue.getKvs(0).getModRevision();
-    Answer<LeaderResponse> answer = ElectionService.response(found);
+    ReservedResponse<LeaderResponse> answer = ElectionService.response(found);
     return answers.send(answer.message(), answer.memory());
   }
 

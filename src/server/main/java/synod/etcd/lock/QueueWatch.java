@@ -8,8 +8,8 @@ import synod.etcd.messages.WatchCreateRequest;
 import synod.etcd.messages.WatchRequest;
 import synod.etcd.messages.WatchResponse;
 import synod.etcd.rpc.Answers;
+import synod.etcd.rpc.CallHandler;
 import synod.etcd.rpc.EtcdError;
-import synod.etcd.rpc.Requests;
 import synod.model.internal.Principal;
 import synod.server.MemoryBudget;
 
@@ -22,7 +22,7 @@ final class QueueWatch implements Answers<WatchResponse> {
   private final Answers<?> call;
   private final Consumer<WatchResponse> onChange;
   private final Consumer<Throwable> onFailure;
-  private final Requests<WatchRequest> watch;
+  private final CallHandler<WatchRequest> watch;
 
   /**
    * @param onChange receives each response that has events or cancels the watch
@@ -60,7 +60,7 @@ final class QueueWatch implements Answers<WatchResponse> {
     } else if (answer.getEventsCount() > 0 || answer.getCanceled()) {
       onChange.accept(answer);
     }
-    return Requests.DONE;
+    return CallHandler.DONE;
   }
 
   @Override

@@ -32,7 +32,7 @@ public interface Answers<A extends Message> {
    * @return a stage for the last response, as described in {@link #send}
    */
   default CompletionStage<Void> sendEach(CommonFields<A> common, List<A> own) {
-    CompletionStage<Void> last = Requests.DONE;
+    CompletionStage<Void> last = CallHandler.DONE;
     for (A each : own) {
       last = send(common.with(each), null);
     }

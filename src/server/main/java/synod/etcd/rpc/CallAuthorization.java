@@ -8,9 +8,10 @@ import java.util.regex.Pattern;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
+import synod.node.health.NodeStatus;
+import synod.node.health.NotReady;
 import synod.node.security.AllowedNames;
-import synod.node.status.NodeStatus;
-import synod.node.status.NotReady;
+import synod.node.state.NodeFacts;
 import synod.paxos.Role;
 import synod.server.Authenticator;
 import synod.server.Caller;
@@ -101,8 +102,8 @@ public final class CallAuthorization {
 
   /** Whether this node's replica has stopped permanently. */
   private boolean hasFailed() {
-    NodeStatus.RoleView learner = status.view().roles().get(Role.LEARNER);
-    return learner != null && learner.state() == NodeStatus.RoleState.FAILED;
+    NodeFacts.RoleView learner = status.view().roles().get(Role.LEARNER);
+    return learner != null && learner.state() == NodeFacts.RoleState.FAILED;
   }
 
   /**

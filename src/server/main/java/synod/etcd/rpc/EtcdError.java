@@ -5,7 +5,7 @@ import static java.util.Objects.requireNonNull;
 import synod.concurrent.Causes;
 import synod.log.Log;
 import synod.model.internal.AccessControl;
-import synod.node.service.NotPermittedException;
+import synod.node.request.NotPermittedException;
 import synod.server.read.ViewLostException;
 
 /**

@@ -28,7 +28,7 @@ public record Method<Q extends Message, A extends Message>(
     Function<Q, Requirement> needed,
     Requirement least,
     Kind kind,
-    Function<Answers<A>, Requests<Q>> service,
+    Function<Answers<A>, CallHandler<Q>> service,
     RpcCounts counts) {
   /** How a method responds. */
   public enum Kind {
@@ -48,7 +48,7 @@ public record Method<Q extends Message, A extends Message>(
       Q example,
       Function<Q, Requirement> needed,
       Kind kind,
-      Function<Answers<A>, Requests<Q>> service) {
+      Function<Answers<A>, CallHandler<Q>> service) {
     this(example, needed, needed.apply(example), kind, service, new RpcCounts());
   }
 
@@ -73,13 +73,13 @@ public record Method<Q extends Message, A extends Message>(
    * @param unsent null if the response has already been sent
    * @param memory null if the response is small
    */
-  public record Answer<A>(@Nullable A unsent, MemoryBudget.@Nullable Reservation memory) {
+  public record ReservedResponse<A>(@Nullable A unsent, MemoryBudget.@Nullable Reservation memory) {
     /** Returns the response, which must not have been sent. */
     public A message() {
       return requireNonNull(unsent, "the response has already been sent");
     }
 
-    public Answer(A message) {
+    public ReservedResponse(A message) {
       this(message, null);
     }
 
@@ -92,8 +92,8 @@ public record Method<Q extends Message, A extends Message>(
     }
 
     /** A placeholder for a response that has already been sent in slices. */
-    public static <A> Answer<A> sent() {
-      return new Answer<>(null, null);
+    public static <A> ReservedResponse<A> sent() {
+      return new ReservedResponse<>(null, null);
     }
   }
 
@@ -105,7 +105,7 @@ public record Method<Q extends Message, A extends Message>(
   public static <Q extends Message, A extends Message> Method<Q, A> single(
       Q example,
       Function<Q, Requirement> needed,
-      BiFunction<Q, Answers<?>, CompletionStage<Answer<A>>> service) {
+      BiFunction<Q, Answers<?>, CompletionStage<ReservedResponse<A>>> service) {
     return new Method<Q, A>(
         example, needed, Kind.UNARY, answers -> new SingleRequest<>(service, answers));
   }
@@ -114,15 +114,15 @@ public record Method<Q extends Message, A extends Message>(
   public static <Q extends Message, A extends Message> Method<Q, A> streamed(
       Q example,
       Requirement needed,
-      BiFunction<Q, Answers<?>, CompletionStage<Answer<A>>> service) {
+      BiFunction<Q, Answers<?>, CompletionStage<ReservedResponse<A>>> service) {
     return new Method<Q, A>(
         example, request -> needed, Kind.STREAM, answers -> new SingleRequest<>(service, answers));
   }
 
   /** Answers the first request and ends the call. */
   private record SingleRequest<Q, A extends Message>(
-      BiFunction<Q, Answers<?>, CompletionStage<Answer<A>>> service, Answers<A> answers)
-      implements Requests<Q> {
+      BiFunction<Q, Answers<?>, CompletionStage<ReservedResponse<A>>> service, Answers<A> answers)
+      implements CallHandler<Q> {
     @Override
     public CompletionStage<Void> take(Q request) {
       return service

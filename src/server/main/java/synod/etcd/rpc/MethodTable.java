@@ -13,7 +13,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
-import synod.etcd.rpc.Method.Answer;
+import synod.etcd.rpc.Method.ReservedResponse;
 import synod.server.Requirement;
 import synod.server.metrics.ClientTraffic;
 
@@ -58,7 +58,7 @@ public final class MethodTable {
       Q example,
       Requirement needed,
       BiFunction<Q, Answers<?>, CompletionStage<A>> handler) {
-    large(path, example, needed, handler.andThen(small -> small.thenApply(Answer::new)));
+    large(path, example, needed, handler.andThen(small -> small.thenApply(ReservedResponse::new)));
   }
 
   /** Adds a unary method that may reserve memory for its response. */
@@ -66,19 +66,19 @@ public final class MethodTable {
       @Nullable String path,
       Q example,
       Requirement needed,
-      BiFunction<Q, Answers<?>, CompletionStage<Answer<A>>> handler) {
+      BiFunction<Q, Answers<?>, CompletionStage<ReservedResponse<A>>> handler) {
     add(path, Method.single(example, request -> needed, handler));
   }
 
   /** Adds a unary method that may wait indefinitely. */
   public <Q extends Message, A extends Message> void waiting(
-      String path, Q example, Requirement needed, Function<Answers<A>, Requests<Q>> handler) {
+      String path, Q example, Requirement needed, Function<Answers<A>, CallHandler<Q>> handler) {
     add(path, new Method<>(example, request -> needed, Method.Kind.WAITING, handler));
   }
 
   /** Adds a method that streams its responses. */
   public <Q extends Message, A extends Message> void streaming(
-      String path, Q example, Requirement needed, Function<Answers<A>, Requests<Q>> handler) {
+      String path, Q example, Requirement needed, Function<Answers<A>, CallHandler<Q>> handler) {
     add(path, new Method<>(example, request -> needed, Method.Kind.STREAM, handler));
   }
 

@@ -41,7 +41,7 @@ public final class RpcCall<Q extends Message, A extends Message>
   private final Format format;
   private final Method<Q, A> method;
   private final Duration timeout;
-  private final Requests<Q> requests;
+  private final CallHandler<Q> requests;
   private final long startedAt = System.nanoTime();
 
   private boolean isFirst = true;
@@ -281,7 +281,7 @@ public final class RpcCall<Q extends Message, A extends Message>
   @Override
   public Receiver<byte[]> receiver(boolean areMessages) {
     return new Receiver<>() {
-      private CompletionStage<Void> previous = Requests.DONE;
+      private CompletionStage<Void> previous = CallHandler.DONE;
 
       @Override
       public CompletionStage<Void> take(
@@ -298,7 +298,7 @@ public final class RpcCall<Q extends Message, A extends Message>
         if (areMessages || !method.isStream()) {
           end();
         }
-        return method.isStream() ? previous : Requests.DONE;
+        return method.isStream() ? previous : CallHandler.DONE;
       }
 
       @Override

@@ -13,7 +13,7 @@ import synod.etcd.messages.WatchProgressRequest;
 import synod.etcd.messages.WatchRequest;
 import synod.etcd.messages.WatchResponse;
 import synod.etcd.rpc.Answers;
-import synod.etcd.rpc.Requests;
+import synod.etcd.rpc.CallHandler;
 import synod.model.KeyChange;
 import synod.model.KeyRange;
 import synod.model.internal.Principal;
@@ -95,7 +95,7 @@ public final class PrefixWatch implements PrefixWatches.Watch, Answers<WatchResp
           new PrefixWatches.Batch(changes, !response.getFragment(), response.getSerializedSize()),
           memory);
     }
-    return Requests.DONE;
+    return CallHandler.DONE;
   }
 
   private static KeyChange change(Event event) {

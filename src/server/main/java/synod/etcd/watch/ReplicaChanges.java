@@ -31,7 +31,7 @@ public record ReplicaChanges(SharedResources resources) implements ChangeSource 
   @Override
   public CompletionStage<Query.RevisionsAnswer> revisions() {
     return resources
-        .gateway()
+        .requests()
         .submit(
             Principal.NODE,
             new Operation.StaleRead(new Query.Revisions(), 0),
@@ -42,11 +42,11 @@ public record ReplicaChanges(SharedResources resources) implements ChangeSource 
 
   /**
    * Returns users and roles that are at least as recent as every change that has been read. The
-   * node's status alone may be too old, because the learner publishes a view before it updates the
-   * status.
+   * node's access knowledge alone may be too old, because the learner publishes a view before it
+   * updates that knowledge.
    */
   public AccessControl access() {
-    AccessControl reported = resources.services().status().access();
+    AccessControl reported = resources.services().state().access().control();
     try (ReadView view = resources.services().views().pin()) {
       return view != null && view.access().revision() > reported.revision()
           ? view.access()
@@ -58,7 +58,8 @@ public record ReplicaChanges(SharedResources resources) implements ChangeSource 
   public CompletionStage<?> reached(long revision) {
     return resources
         .services()
-        .status()
+        .state()
+        .facts()
         .waiters()
         .reached(revision)
         .thenApplyAsync(isThere -> isThere, resources.loop());

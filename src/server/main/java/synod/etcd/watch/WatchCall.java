@@ -16,14 +16,14 @@ import synod.etcd.messages.WatchCreateRequest;
 import synod.etcd.messages.WatchRequest;
 import synod.etcd.messages.WatchResponse;
 import synod.etcd.rpc.Answers;
+import synod.etcd.rpc.CallHandler;
 import synod.etcd.rpc.EtcdError;
-import synod.etcd.rpc.Requests;
 import synod.model.KeyRange;
 import synod.model.internal.AccessControl;
 import synod.server.MemoryBudget;
 
 /** A watch stream, which carries any number of one client's watches. Confined to the event loop. */
-public final class WatchCall implements Requests<WatchRequest> {
+public final class WatchCall implements CallHandler<WatchRequest> {
   /** The watch ID used in a response that applies to no watch, or to all watches of the call. */
   static final long ALL = -1;
 

@@ -11,8 +11,8 @@ import synod.concurrent.Causes;
 import synod.etcd.messages.ResponseHeader;
 import synod.etcd.messages.WatchResponse;
 import synod.etcd.rpc.Answers;
+import synod.etcd.rpc.CallHandler;
 import synod.etcd.rpc.EtcdError;
-import synod.etcd.rpc.Requests;
 import synod.server.MemoryBudget;
 import synod.server.Receiver;
 import synod.server.read.Slices;
@@ -40,7 +40,7 @@ final class WatchOutbox {
   /** Size of the queued events that have reserved memory. */
   private long backlog;
 
-  private CompletionStage<Void> drained = Requests.DONE;
+  private CompletionStage<Void> drained = CallHandler.DONE;
 
   /** Responses deferred until a large revision has been sent; null if none is being sent. */
   private @Nullable List<Runnable> deferred;
@@ -113,7 +113,7 @@ final class WatchOutbox {
   /** Sends a response without events. Completes when it has been written or dropped. */
   CompletionStage<Void> send(WatchResponse notice) {
     if (isClosed) {
-      return Requests.DONE;
+      return CallHandler.DONE;
     }
     if (deferred == null) {
       return answers.send(notice, null);

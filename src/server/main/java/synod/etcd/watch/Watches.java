@@ -11,7 +11,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicLong;
 import synod.etcd.messages.Event;
-import synod.etcd.rpc.Requests;
+import synod.etcd.rpc.CallHandler;
 import synod.model.internal.Query;
 import synod.server.RequestMemory;
 
@@ -199,7 +199,7 @@ public final class Watches {
     if (from <= page.compacted()) {
       // Treat all watches as lagging, so that each checks whether it has missed compacted changes.
       fallBehind(current.all(), from);
-      return Requests.DONE;
+      return CallHandler.DONE;
     }
     if (page.isAtLargeRevision()) {
       return passLarge(page.from());
@@ -229,7 +229,7 @@ public final class Watches {
                             ? alike
                             : call.offer(alike, each, page.next() - 1))));
     fallBehind(slow, from);
-    return Requests.DONE;
+    return CallHandler.DONE;
   }
 
   /**
@@ -279,7 +279,7 @@ public final class Watches {
    */
   CompletionStage<Void> reportProgress(WatchCall call) {
     if (!isCurrent(call)) {
-      return Requests.DONE;
+      return CallHandler.DONE;
     }
     return now()
         .thenAccept(

@@ -14,7 +14,7 @@ import synod.http.io.Json;
 import synod.http.io.Problem;
 import synod.http.io.RequestTarget;
 import synod.http.live.ClusterView;
-import synod.node.service.NodeServices;
+import synod.node.NodeServices;
 
 /**
  * Handles {@code /v1/chaos}, which controls the chaos scheduler of this node or forwards the
@@ -74,7 +74,7 @@ public final class ChaosHandler {
               if (failure != null) {
                 throw new Problem(Problem.Type.UNAVAILABLE, node + " did not answer in time");
               }
-              ChaosOrder.Answer answer = Json.parse(bytes, ChaosOrder.Answer.class);
+              ChaosOrder.RelayedResult answer = Json.parse(bytes, ChaosOrder.RelayedResult.class);
               if (answer.problem() != null) {
                 throw new Problem(answer.problem(), requireNonNull(answer.detail()));
               }

@@ -49,6 +49,6 @@ public record ChaosOrder(
    * @param detail describes the problem
    * @param result null if the command was refused
    */
-  record Answer(
+  record RelayedResult(
       Problem.@Nullable Type problem, @Nullable String detail, @Nullable JsonNode result) {}
 }

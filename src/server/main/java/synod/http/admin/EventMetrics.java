@@ -18,7 +18,7 @@ import java.util.stream.Collectors;
 import synod.concurrent.Histogram;
 import synod.concurrent.LatencyHistogram;
 import synod.model.Reason;
-import synod.node.status.NodeEvent;
+import synod.node.health.NodeEvent;
 import synod.paxos.Ballot;
 import synod.paxos.ProtocolEvent;
 import synod.paxos.Role;

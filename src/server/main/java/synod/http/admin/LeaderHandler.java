@@ -13,10 +13,10 @@ import synod.http.io.Json;
 import synod.http.io.Problem;
 import synod.http.io.RequestOptions;
 import synod.http.io.RequestTarget;
+import synod.node.NodeServices;
 import synod.node.config.NodeConfig;
+import synod.node.health.Reachability;
 import synod.node.message.LeaderMessage;
-import synod.node.service.NodeServices;
-import synod.node.status.NodeStatus;
 import synod.paxos.Role;
 
 /** Moves leadership to a node: {@code POST /v1/leader}. */
@@ -96,9 +96,9 @@ public final class LeaderHandler {
    * transfer is always attempted first.
    */
   private String hint(String node) {
-    NodeStatus.View view = services.status().view();
-    return view.unreachable().contains(node)
+    Reachability akka = services.status().akka();
+    return akka.unreachable().contains(node)
         ? ", it can't be reached"
-        : view.members().contains(node) ? "" : ", it is not up";
+        : akka.up().contains(node) ? "" : ", it is not up";
   }
 }

@@ -11,8 +11,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import synod.concurrent.Causes;
-import synod.http.admin.ChaosOrder.Answer;
 import synod.http.admin.ChaosOrder.Kill;
+import synod.http.admin.ChaosOrder.RelayedResult;
 import synod.http.admin.ChaosOrder.Schedule;
 import synod.http.io.Actors;
 import synod.http.io.Authorization;
@@ -20,9 +20,9 @@ import synod.http.io.Json;
 import synod.http.io.Parameters;
 import synod.http.io.Problem;
 import synod.log.Log;
+import synod.node.NodeServices;
 import synod.node.config.NodeConfig;
 import synod.node.message.ChaosMessage;
-import synod.node.service.NodeServices;
 import synod.paxos.Role;
 
 /** Passes chaos commands from HTTP clients and from other nodes to this node's chaos scheduler. */
@@ -52,16 +52,16 @@ public final class LocalChaos {
     return result.handle((done, failure) -> Json.bytes(answer(done, failure)));
   }
 
-  private static Answer answer(Object done, Throwable failure) {
+  private static RelayedResult answer(Object done, Throwable failure) {
     if (failure == null) {
-      return new Answer(null, null, Json.mapper().valueToTree(done));
+      return new RelayedResult(null, null, Json.mapper().valueToTree(done));
     }
     Throwable cause = Causes.unwrap(failure);
     if (cause instanceof Problem problem) {
-      return new Answer(problem.type(), problem.getMessage(), null);
+      return new RelayedResult(problem.type(), problem.getMessage(), null);
     }
     LOG.error("a chaos order from another node failed: its client gets 500", cause);
-    return new Answer(
+    return new RelayedResult(
         Problem.Type.INTERNAL, "the request failed on the other node; see its log", null);
   }
 
@@ -132,7 +132,7 @@ public final class LocalChaos {
   }
 
   private CompletionStage<Done> done(
-      Function<ActorRef<ChaosMessage.Answer>, ChaosMessage> message) {
+      Function<ActorRef<ChaosMessage.Acknowledgement>, ChaosMessage> message) {
     return ask(message)
         .thenApply(
             answer -> {

@@ -20,12 +20,12 @@ import synod.http.io.RequestOptions;
 import synod.http.io.RequestTarget;
 import synod.http.live.HealthJson;
 import synod.http.live.StatusJson;
+import synod.node.NodeServices;
 import synod.node.config.Members;
 import synod.node.config.NodeConfig;
+import synod.node.health.ClusterHealth;
+import synod.node.health.MemberStates;
 import synod.node.message.MembersMessage;
-import synod.node.service.NodeServices;
-import synod.node.status.ClusterHealth;
-import synod.node.status.MemberStates;
 import synod.paxos.Role;
 
 /** Handles {@code /v1/members}, whose ETag is the membership epoch, and {@code /v1/health}. */

@@ -10,8 +10,8 @@ import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import io.prometheus.metrics.model.registry.MultiCollector;
 import io.prometheus.metrics.model.snapshots.MetricSnapshots;
 import org.jspecify.annotations.Nullable;
-import synod.node.service.NodeServices;
-import synod.node.status.NodeEvent;
+import synod.node.NodeServices;
+import synod.node.health.NodeEvent;
 import synod.server.AuditLog;
 import synod.server.SharedResources;
 

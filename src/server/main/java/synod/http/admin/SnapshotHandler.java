@@ -14,8 +14,7 @@ import synod.model.internal.Principal;
 import synod.model.internal.Query;
 import synod.model.request.Operation;
 import synod.model.request.Outcome;
-import synod.node.service.NodeServices;
-import synod.node.status.NodeStatus;
+import synod.node.NodeServices;
 import synod.server.SharedResources;
 import synod.server.backup.Backups;
 
@@ -63,13 +62,13 @@ public final class SnapshotHandler {
    */
   private CompletionStage<Long> awaitState(Operation read, Duration timeout) {
     if (read instanceof Operation.StaleRead stale
-        && !services.status().hasBeenCurrent()
-        && services.status().view().membership() != NodeStatus.Membership.REMOVED
-        && services.status().view().revision() >= stale.minRevision()) {
+        && !services.state().access().hasBeenCurrent()
+        && shared.requests().whyNotServing() == null
+        && services.state().facts().view().revision() >= stale.minRevision()) {
       return CompletableFuture.completedFuture(0L);
     }
     return shared
-        .gateway()
+        .requests()
         .submit(Principal.NODE, read, null, timeout)
         .thenApply(
             outcome -> {

@@ -8,13 +8,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
+import synod.node.NodeServices;
 import synod.node.config.NodeConfig;
-import synod.node.service.NodeServices;
-import synod.node.status.ClusterHealth;
-import synod.node.status.MemberStates;
-import synod.node.status.NodeLoad;
-import synod.node.status.NodeStatus;
-import synod.node.status.NodeStatus.Membership;
+import synod.node.health.ClusterHealth;
+import synod.node.health.MemberStates;
+import synod.node.health.NodeLoad;
+import synod.node.health.NodeStatus;
+import synod.node.state.MemberHeaps;
+import synod.node.state.NodeFacts;
+import synod.node.state.NodeFacts.Membership;
 import synod.paxos.Role;
 import synod.paxos.proposer.Proposer;
 import synod.server.members.EtcdMembers;
@@ -25,7 +27,8 @@ final class StatusMetrics {
   private final NodeServices services;
   private final NodeConfig config;
   private final NodeStatus status;
-  private final NodeStatus.View view;
+  private final MemberHeaps heaps;
+  private final NodeFacts.View view;
   private final NodeLoad load;
 
   private StatusMetrics(Scrape scrape, NodeServices services) {
@@ -33,6 +36,7 @@ final class StatusMetrics {
     this.services = services;
     config = services.config();
     status = services.status();
+    heaps = services.state().heaps();
     view = status.view();
     load = status.load();
   }
@@ -125,7 +129,7 @@ final class StatusMetrics {
     scrape.gauge(
         "synod_unreachable",
         "Members that the Akka cluster can't reach",
-        view.unreachable().size());
+        status.akka().unreachable().size());
     scrape.gauge(
         "synod_replicas_differing",
         "Nodes whose replica was found to differ from this node's",
@@ -219,11 +223,11 @@ final class StatusMetrics {
     scrape.gauge(
         "synod_index_bytes",
         "Estimated heap use of the key index, leases and sessions",
-        load.heaps().indexBytes());
+        heaps.indexBytes());
     scrape.gauge(
         "synod_index_limit_bytes",
         "Size of the key index at which new keys are refused",
-        load.heaps().smallest().indexLimit());
+        heaps.smallest().indexLimit());
     scrape.histogram(
         "etcd_disk_backend_commit_duration_seconds",
         "Time to apply a batch of slots and commit it to RocksDB, including any wait for a flush. A commit needs no fsync",

@@ -7,11 +7,11 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.function.Function;
 import synod.concurrent.LatencyHistogram;
+import synod.node.peer.channel.PeerTraffic;
 import synod.server.members.EtcdMembers;
 import synod.server.metrics.ClientTraffic;
 import synod.server.metrics.HttpCounts;
 import synod.server.metrics.RpcCounts;
-import synod.wire.PeerTraffic;
 
 /** The metrics of a node's traffic with clients and peers. */
 final class TrafficMetrics {

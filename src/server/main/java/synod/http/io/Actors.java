@@ -8,7 +8,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
-import synod.node.service.NodeServices;
+import synod.node.NodeServices;
 
 /**
  * Sends infrequent requests to the node's actors. Key-value requests do not use this class, because

@@ -34,8 +34,8 @@ import synod.model.request.Operation;
 import synod.model.request.Outcome;
 import synod.model.request.Reply;
 import synod.model.request.Request;
-import synod.node.service.NodeServices;
-import synod.node.service.NotPermittedException;
+import synod.node.NodeServices;
+import synod.node.request.NotPermittedException;
 import synod.paxos.Role;
 import synod.server.Requirement;
 import synod.server.SharedResources;
@@ -199,7 +199,7 @@ public final class BatchHandler {
     }
     Operation write = withClient((Operation.Write) each.operation(), request);
     Supplier<CompletionStage<Outcome>> submit =
-        () -> shared.gateway().submit(request.principal(), write, each.session(), timeout(each));
+        () -> shared.requests().submit(request.principal(), write, each.session(), timeout(each));
     Transaction reading = reading(each);
     return (reading == null ? submit.get() : transactions.execute(each.id(), reading, submit))
         .thenApply(Optional::of);
@@ -365,7 +365,7 @@ public final class BatchHandler {
       Supplier<CompletionStage<HttpResponse>> submit =
           () ->
               shared
-                  .gateway()
+                  .requests()
                   .submit(request.principal(), operation, each.session(), timeout)
                   .thenApply(outcome -> response(each, outcome));
       if (operation instanceof Operation.Write) {

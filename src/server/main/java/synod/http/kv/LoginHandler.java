@@ -38,7 +38,7 @@ public final class LoginHandler {
     Authorization.Credentials shown = authorization.credentials(request);
     Operation read = new Operation.LinearizableRead(new Query.Revisions());
     return shared
-        .gateway()
+        .requests()
         .submit(Principal.NODE, read, null, options.timeout(request, target))
         .thenApply(outcome -> Problems.answer(outcome, Query.Answer.class))
         .thenCompose(

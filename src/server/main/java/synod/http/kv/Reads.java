@@ -17,8 +17,8 @@ import synod.model.internal.Principal;
 import synod.model.internal.Query;
 import synod.model.request.Operation;
 import synod.model.request.Outcome;
-import synod.node.service.ClientGateway;
-import synod.node.status.NodeStatus;
+import synod.node.request.Requests;
+import synod.node.state.NodeFacts;
 import synod.paxos.Role;
 import synod.server.Collector;
 import synod.server.MemoryBudget;
@@ -41,18 +41,18 @@ public final class Reads {
   /** Maximum number of reads that wait in the gateway for a revision. */
   private static final int MAX_EARLY_READS = 64;
 
-  private final ClientGateway gateway;
+  private final Requests requests;
   private final ViewReader reader;
-  private final NodeStatus status;
+  private final NodeFacts facts;
   private final MemoryBudget budget;
   private final RequestOptions options;
   private int earlyReads;
 
   public Reads(SharedResources shared, RequestOptions options) {
     this.options = options;
-    gateway = shared.gateway();
+    requests = shared.requests();
     reader = shared.reader();
-    status = shared.services().status();
+    facts = shared.services().state().facts();
     budget = shared.answers();
   }
 
@@ -93,7 +93,7 @@ public final class Reads {
             valueBytes(view, query) > ViewReader.SMALL_BYTES
                 ? Optional.empty()
                 : Optional.of(answer(view, query));
-    return gateway
+    return requests
         .awaitView(request.principal(), read, timeout)
         .thenCompose(
             outcome -> {
@@ -134,14 +134,14 @@ public final class Reads {
   private CompletionStage<Outcome> awaitView(
       HttpRequest request, Principal client, Operation.Read read, Duration timeout) {
     if (!(read instanceof Operation.StaleRead stale)
-        || status.view().revision() >= stale.minRevision()) {
-      return gateway.awaitView(client, read, timeout);
+        || facts.view().revision() >= stale.minRevision()) {
+      return requests.awaitView(client, read, timeout);
     }
     if (earlyReads >= MAX_EARLY_READS) {
       return awaitRevision(request, client, stale, timeout);
     }
     earlyReads++;
-    return gateway
+    return requests
         .awaitView(client, read, timeout.compareTo(EARLY_TIMEOUT) < 0 ? timeout : EARLY_TIMEOUT)
         .whenComplete((outcome, failure) -> earlyReads--)
         .thenCompose(
@@ -154,7 +154,7 @@ public final class Reads {
   /** Waits for the revision outside the gateway. */
   private CompletionStage<Outcome> awaitRevision(
       HttpRequest request, Principal client, Operation.StaleRead read, Duration timeout) {
-    CompletableFuture<Boolean> reached = status.waiters().reached(read.minRevision());
+    CompletableFuture<Boolean> reached = facts.waiters().reached(read.minRevision());
     request.onDisconnect(() -> reached.complete(false));
     request.setWaiting(true);
     return reached
@@ -164,7 +164,7 @@ public final class Reads {
               request.setWaiting(false);
               request.checkAccess();
               return isThere
-                  ? gateway.awaitView(client, read, timeout)
+                  ? requests.awaitView(client, read, timeout)
                   : CompletableFuture.completedFuture(
                       new Outcome.Refused(
                           Reason.UNAVAILABLE,
@@ -173,7 +173,7 @@ public final class Reads {
   }
 
   private boolean isServing() {
-    NodeStatus.View view = status.view();
+    NodeFacts.View view = facts.view();
     return view.isUp(Role.GATEWAY) && view.isUp(Role.LEARNER);
   }
 
@@ -226,6 +226,6 @@ public final class Reads {
         request,
         bytes,
         timeout,
-        () -> gateway.submit(request.principal(), read, null, timeout).thenCompose(answer));
+        () -> requests.submit(request.principal(), read, null, timeout).thenCompose(answer));
   }
 }

@@ -57,7 +57,7 @@ public final class WatchHandler {
         from == 0 ? new Operation.LinearizableRead(where) : new Operation.StaleRead(where, 0);
     Duration timeout = shared.services().config().timing().requestTimeout();
     return shared
-        .gateway()
+        .requests()
         .submit(request.principal(), first, null, timeout)
         .thenApply(
             outcome -> {

@@ -18,20 +18,20 @@ import synod.model.internal.TransactionAnalysis;
 import synod.model.request.Operation;
 import synod.model.request.Outcome;
 import synod.model.request.Request;
-import synod.node.service.ClientGateway;
+import synod.node.request.Requests;
 import synod.server.MemoryBudget;
 
 /** Submits the commands of HTTP clients to the gateway. Confined to the event loop. */
 public final class Writes {
-  private final ClientGateway gateway;
+  private final Requests requests;
   private final MemoryBudget previous;
 
   /**
    * @param previous the memory budget for the previous values that writes return. It is separate
    *     from the budget for reads, because these values cannot be evicted and read again
    */
-  public Writes(ClientGateway gateway, MemoryBudget previous) {
-    this.gateway = gateway;
+  public Writes(Requests requests, MemoryBudget previous) {
+    this.requests = requests;
     this.previous = previous;
   }
 
@@ -62,7 +62,7 @@ public final class Writes {
       Duration timeout,
       Class<R> success) {
     RequestOptions.check(KvLimits.check(command));
-    return gateway
+    return requests
         .submit(request.principal(), new Operation.Write(command), session, timeout)
         .thenApply(outcome -> written(outcome, success));
   }

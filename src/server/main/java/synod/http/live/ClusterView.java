@@ -18,13 +18,14 @@ import org.jspecify.annotations.Nullable;
 import synod.bytes.CodecException;
 import synod.http.io.Json;
 import synod.log.Log;
+import synod.node.NodeServices;
+import synod.node.health.ClusterHealth;
+import synod.node.health.Reachability;
 import synod.node.message.LiveView;
 import synod.node.message.RelayMessage;
-import synod.node.service.NodeServices;
-import synod.node.status.ClusterHealth;
-import synod.node.status.NodeStatus;
+import synod.node.peer.channel.PeerTraffic;
+import synod.node.state.NodeFacts;
 import synod.paxos.proposer.Proposer;
-import synod.wire.PeerTraffic;
 
 /**
  * A live view of the whole cluster for this node's event readers. The view reports this node's
@@ -73,7 +74,8 @@ public final class ClusterView implements LiveView, AutoCloseable {
   private final Set<String> silent = new HashSet<>();
   private final Set<String> unreadable = new HashSet<>();
   private final List<StreamEvent> progress = new ArrayList<>();
-  private NodeStatus.@Nullable View lastStatus;
+  private NodeFacts.@Nullable View lastStatus;
+  private @Nullable Reachability lastAkka;
   private Optional<ClusterHealth> lastHealth = Optional.empty();
   private long lastStatusAt;
   private long ratesAt;
@@ -153,7 +155,7 @@ public final class ClusterView implements LiveView, AutoCloseable {
 
   @Override
   public void askedForProgress(long moment) {
-    NodeStatus.View view = services.status().view();
+    NodeFacts.View view = services.status().view();
     ObjectNode json = EventJson.head("progress", name());
     json.putPOJO("slots", StatusJson.Slots.of(view)).put("revision", view.revision());
     ObjectNode heartbeats = json.putObject("heartbeats");
@@ -173,13 +175,16 @@ public final class ClusterView implements LiveView, AutoCloseable {
   public byte[] report() {
     List<StreamEvent> news = collector.drain();
     long now = System.nanoTime();
-    NodeStatus.View view = services.status().view();
+    NodeFacts.View view = services.status().view();
+    Reachability akka = services.status().akka();
     Optional<ClusterHealth> health = services.status().health();
     if (lastStatus == null
         || !view.isLikeButForProgress(lastStatus)
+        || !akka.equals(lastAkka)
         || !health.equals(lastHealth)
         || now - lastStatusAt >= STATUS_NANOS) {
       lastStatus = view;
+      lastAkka = akka;
       lastHealth = health;
       lastStatusAt = now;
       news.add(status());

@@ -8,8 +8,8 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.LongAdder;
-import synod.node.status.NodeEvent;
-import synod.node.status.NodeEvents;
+import synod.node.health.NodeEvent;
+import synod.node.health.NodeEvents;
 import synod.paxos.ProtocolEvent;
 
 /**

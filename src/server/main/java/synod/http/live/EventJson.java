@@ -13,7 +13,7 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import synod.http.io.Json;
 import synod.model.internal.Command;
-import synod.node.status.NodeEvent;
+import synod.node.health.NodeEvent;
 import synod.paxos.Ballot;
 import synod.paxos.Entry;
 import synod.paxos.ProtocolEvent;

@@ -4,8 +4,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
-import synod.node.service.NodeServices;
-import synod.node.status.ClusterHealth;
+import synod.node.NodeServices;
+import synod.node.health.ClusterHealth;
 import synod.server.members.PublishedMembers;
 
 /**

@@ -3,8 +3,8 @@ package synod.http.live;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
-import synod.node.status.NodeEvent;
-import synod.node.status.NodeEvents;
+import synod.node.health.NodeEvent;
+import synod.node.health.NodeEvents;
 import synod.paxos.ProtocolEvent;
 
 /**

@@ -12,8 +12,8 @@ import synod.http.io.HttpResponse;
 import synod.http.io.Json;
 import synod.http.io.RequestOptions;
 import synod.http.io.RequestTarget;
+import synod.node.NodeServices;
 import synod.node.message.LearnerMessage;
-import synod.node.service.NodeServices;
 
 /** Reports the state of this node: {@code /v1/status} and {@code /v1/digest}. */
 public final class StatusHandler {

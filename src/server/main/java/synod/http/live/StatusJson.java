@@ -10,14 +10,15 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
-import synod.node.cluster.CredentialRenewal;
+import synod.node.NodeServices;
 import synod.node.config.Members;
 import synod.node.config.NodeConfig;
-import synod.node.service.NodeServices;
-import synod.node.status.NodeStatus;
-import synod.node.status.NodeStatus.RoleView;
-import synod.node.status.NotReady;
-import synod.node.status.ReplicaView;
+import synod.node.health.NodeStatus;
+import synod.node.health.NotReady;
+import synod.node.maintenance.CredentialRenewal;
+import synod.node.state.NodeFacts;
+import synod.node.state.NodeFacts.RoleView;
+import synod.node.state.ReplicaView;
 import synod.paxos.Ballot;
 import synod.paxos.Quorums;
 import synod.paxos.Role;
@@ -128,7 +129,7 @@ public record StatusJson(
   }
 
   record Slots(long accepted, long chosen, long applied) {
-    static Slots of(NodeStatus.View view) {
+    static Slots of(NodeFacts.View view) {
       return new Slots(
           view.progress().acceptedSlot(), view.progress().chosenSlot(), view.appliedSlot());
     }
@@ -187,7 +188,7 @@ public record StatusJson(
     NodeStatus status = services.status();
     NodeConfig config = services.config();
     long nowMillis = System.currentTimeMillis();
-    NodeStatus.View view = status.view();
+    NodeFacts.View view = status.view();
     ReplicaView replica = status.replica();
     Map<String, RoleJson> roles = new LinkedHashMap<>();
     for (Role role : Role.values()) {
@@ -211,7 +212,7 @@ public record StatusJson(
             StatusJson.class.getPackage().getImplementationVersion(),
             replica.programVersion(),
             replica.clusterVersion(),
-            new TreeMap<>(replica.announced())),
+            new TreeMap<>(status.announcedVersions())),
         new TreeSet<>(replica.differing()),
         view.leadership().elections(),
         view.lowSpace(),
@@ -225,8 +226,8 @@ public record StatusJson(
         status.health().map(health -> HealthJson.of(services, health)).orElse(null),
         recentSlots,
         roles,
-        new TreeSet<>(view.members()),
-        new TreeSet<>(view.unreachable()),
+        new TreeSet<>(status.akka().up()),
+        new TreeSet<>(status.akka().unreachable()),
         configuration(config, services.members().get()));
   }
 

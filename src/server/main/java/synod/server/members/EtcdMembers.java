@@ -5,9 +5,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
+import synod.node.NodeServices;
 import synod.node.config.NodeConfig;
-import synod.node.service.NodeServices;
-import synod.node.status.NodeStatus;
+import synod.node.state.NodeFacts;
 import synod.paxos.Role;
 
 /** Describes nodes in etcd's terms, which both the etcd API and the metrics use. Thread-safe. */
@@ -46,7 +46,7 @@ public final class EtcdMembers {
    */
   public static boolean isLearner(NodeServices services) {
     String self = services.config().self().name();
-    return services.status().view().membership() == NodeStatus.Membership.DATA_LOST
+    return services.status().view().membership() == NodeFacts.Membership.DATA_LOST
         || services.members().get().node(self).filter(EtcdMembers::isLearner).isPresent();
   }
 

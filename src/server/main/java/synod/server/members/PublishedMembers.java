@@ -15,10 +15,10 @@ import synod.model.internal.Command;
 import synod.model.internal.Principal;
 import synod.model.request.Operation;
 import synod.model.request.Outcome;
+import synod.node.NodeServices;
 import synod.node.config.Hosts;
 import synod.node.config.NodeConfig;
-import synod.node.service.NodeServices;
-import synod.node.status.NodeStatus;
+import synod.node.state.NodeState;
 import synod.server.SharedResources;
 import synod.store.MemberAttributes;
 
@@ -104,10 +104,11 @@ public final class PublishedMembers {
    * the local replica. Thread-safe.
    */
   public static void publish(SharedResources resources, Attributes attributes) {
-    NodeStatus status = resources.services().status();
-    status
+    NodeState state = resources.services().state();
+    state
+        .facts()
         .waiters()
-        .until(() -> status.view().ready() && status.hasBeenCurrent())
+        .until(() -> state.facts().view().ready() && state.access().hasBeenCurrent())
         .thenRunAsync(() -> submitIfMissing(resources, attributes), resources.loop()::next);
   }
 
@@ -120,7 +121,7 @@ public final class PublishedMembers {
           services.members().get().former().stream().map(NodeConfig.Node::name).toList();
       Command publish = present.with(self, attributes, removed);
       resources
-          .gateway()
+          .requests()
           .submit(Principal.NODE, new Operation.Write(publish), null, TIMEOUT)
           .whenComplete(
               (outcome, failure) -> {

@@ -16,8 +16,8 @@ import synod.http.OneNode;
 import synod.http.ServerFixture;
 import synod.model.Reason;
 import synod.model.request.Outcome;
-import synod.node.status.InCluster;
-import synod.node.status.NodeStatus;
+import synod.node.state.InCluster;
+import synod.node.state.NodeFacts;
 import synod.paxos.Role;
 import synod.testkit.GrpcProbe;
 
@@ -62,31 +62,33 @@ class MemberStatusTest {
   void aMemberWithoutAVoteReportsItselfAsALearner() throws Exception {
     assertThat(status()).contains("version").doesNotContain("isLearner", "errors");
 
-    InCluster dataLost = new InCluster(NodeStatus.Membership.DATA_LOST, "id", "");
-    node.status.update(view -> view.withCluster(dataLost));
+    InCluster dataLost = new InCluster(NodeFacts.Membership.DATA_LOST, "id", "");
+    node.state.facts().update(view -> view.withCluster(dataLost));
 
     assertThat(status()).contains("\"isLearner\":true", "has no vote", "member replace n1");
   }
 
   @Test
   void aMemberWithoutALeaderReportsAnError() throws Exception {
-    node.status.update(view -> view.withLearner(view.leader(), false, 0, 0, 0));
+    node.state.facts().update(view -> view.withLearner(view.leader(), false, 0, 0, 0));
     assertThat(status()).contains("\"errors\":[\"etcdserver: no leader\"]");
   }
 
   @Test
   void aMemberThatHasFailedSaysWhy() throws Exception {
-    node.status.confirmCurrent(false);
+    node.state.access().confirmCurrent(false);
     assertThat(statusCode()).isEqualTo(Status.Code.UNAVAILABLE);
 
-    node.status.update(view -> view.withRole(Role.LEARNER, role -> role.failedPermanently("EIO")));
+    node.state
+        .facts()
+        .update(view -> view.withRole(Role.LEARNER, role -> role.failedPermanently("EIO")));
 
     String why = "this node cannot serve requests: the learner has failed: EIO";
     assertThat(status()).contains(why);
     assertThat(post("/v3/kv/put", "{\"key\":\"aw==\"}")).contains(why);
     assertThat(statusCode()).isEqualTo(Status.Code.FAILED_PRECONDITION);
 
-    node.status.confirmCurrent(true);
+    node.state.access().confirmCurrent(true);
     assertThat(status()).contains("\"errors\":[\"the learner failed: EIO\"]");
   }
 }

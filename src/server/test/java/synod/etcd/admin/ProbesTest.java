@@ -53,7 +53,7 @@ class ProbesTest {
 
   @Test
   void aNodeWithoutSpaceIsLive() throws Exception {
-    node.status.overQuota(new TreeSet<>(Set.of("n1")));
+    node.state.space().overQuota(new TreeSet<>(Set.of("n1")));
 
     assertThat(probe("/livez")).startsWith("200 ");
     assertThat(probe(OLD_LIVENESS)).startsWith("200 ");
@@ -62,7 +62,9 @@ class ProbesTest {
 
   @Test
   void aNodeWithAFailedRoleIsNotLive() throws Exception {
-    node.status.update(view -> view.withRole(Role.ACCEPTOR, role -> role.failedPermanently("EIO")));
+    node.state
+        .facts()
+        .update(view -> view.withRole(Role.ACCEPTOR, role -> role.failedPermanently("EIO")));
 
     assertThat(probe("/livez")).startsWith("503 ").contains("the acceptor failed: EIO");
     assertThat(probe(OLD_LIVENESS)).startsWith("503 ");

@@ -9,8 +9,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import synod.http.OneNode;
 import synod.http.ServerFixture;
+import synod.node.NodeServices;
 import synod.node.message.ChaosMessage;
-import synod.node.service.NodeServices;
 import synod.paxos.Role;
 
 @Timeout(60)

@@ -32,18 +32,18 @@ import synod.etcd.messages.WatchProgressRequest;
 import synod.etcd.messages.WatchRequest;
 import synod.etcd.messages.WatchResponse;
 import synod.etcd.rpc.Answers;
-import synod.etcd.rpc.Requests;
+import synod.etcd.rpc.CallHandler;
 import synod.model.KeyRange;
 import synod.model.Transaction;
 import synod.model.internal.AccessControl;
 import synod.model.internal.Command;
 import synod.model.internal.Principal;
 import synod.model.internal.RequestLimits;
+import synod.node.peer.channel.NodeLoop;
 import synod.server.EventLoop;
 import synod.server.MemoryBudget;
 import synod.server.Receiver;
 import synod.server.RequestMemory;
-import synod.wire.NodeLoop;
 
 /** Each watch gets all matching changes, once and in order, however slow its client is. */
 class WatchesTest {
@@ -129,7 +129,7 @@ class WatchesTest {
             byte[] slice, MemoryBudget.Reservation reserved, boolean isLast) {
           assertThat(received).as("responses within another response").hasSize(before);
           message.writeBytes(slice);
-          return isLast ? send(parse(message.toByteArray()), reserved) : Requests.DONE;
+          return isLast ? send(parse(message.toByteArray()), reserved) : CallHandler.DONE;
         }
 
         @Override

@@ -25,7 +25,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import synod.http.OneNode;
 import synod.http.ServerFixture;
 import synod.http.io.Json;
-import synod.wire.PeerTraffic;
+import synod.node.peer.channel.PeerTraffic;
 
 /**
  * Checks that docs/metrics.md documents exactly the metrics that a node exposes. The alert rules

@@ -159,7 +159,7 @@ class BatchHttpTest {
 
   private long heldBytes() {
     SharedResources shared = server.binding.resources();
-    return CompletableFuture.supplyAsync(shared.requests()::held, shared.loop()).join();
+    return CompletableFuture.supplyAsync(shared.requestMemory()::held, shared.loop()).join();
   }
 
   @Test
@@ -213,7 +213,7 @@ class BatchHttpTest {
 
   @Test
   void theLongestBatchOfImmediateRefusalsIsAnsweredInFull() {
-    NodeControls.update(server.status, NodeControls::removed);
+    NodeControls.update(server.state, NodeControls::removed);
     Request late = new Request(1, new Operation.StaleRead(new Query.ListLeases(0, 1), 0), null, 1);
     assertThat(outcomes(Collections.nCopies(ClientCodec.MAX_REQUESTS, late)))
         .hasSize(ClientCodec.MAX_REQUESTS);

@@ -310,14 +310,14 @@ class KeyHttpTest {
 
   @Test
   void anUnknownOutcomeExplainsWhyTheNodeIsNotReady() {
-    NodeControls.update(server.status, NodeControls::unheard);
+    NodeControls.update(server.state, NodeControls::unheard);
     try {
       server.gateway.answer = request -> new Outcome.Unknown("who knows");
       assertThat(server.put("/v1/kv/outcome", "x").detail())
           .isEqualTo("who knows: no leader with a quorum is heard");
     } finally {
       NodeControls.update(
-          server.status, view -> NodeControls.serving(view, new Ballot(3, "n2", -1)));
+          server.state, view -> NodeControls.serving(view, new Ballot(3, "n2", -1)));
     }
   }
 

@@ -17,7 +17,7 @@ import synod.client.SynodClient;
 import synod.client.TxnResult;
 import synod.client.config.ClientSettings;
 import synod.http.OneNode;
-import synod.node.service.LocalWorker;
+import synod.node.LocalWorker;
 
 /**
  * Tests that the Java clients get a transaction's entries from the view that was pinned when the

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Timeout;
 import synod.http.ServerFixture;
 import synod.http.io.Json;
 import synod.node.NodeControls;
-import synod.node.status.NodeEvent;
+import synod.node.health.NodeEvent;
 import synod.paxos.Ballot;
 import synod.paxos.Entry;
 import synod.paxos.ProtocolEvent;

@@ -22,9 +22,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import synod.http.ServerFixture;
+import synod.node.peer.channel.NodeLoop;
 import synod.server.EventLoop;
 import synod.server.RequestMemory;
-import synod.wire.NodeLoop;
 
 /** No number of connections can use up the memory or the time of the event loop. */
 class SocketsTest implements Dispatcher {

@@ -13,7 +13,6 @@ import synod.model.request.Reply;
 import synod.model.request.Request;
 import synod.node.VirtualNode;
 import synod.node.config.NodeConfig;
-import synod.node.message.GatewayMessage;
 import synod.paxos.DiskHistory;
 import synod.paxos.Effect;
 import synod.paxos.Message;
@@ -223,9 +222,8 @@ final class ActorSimulation extends Schedule {
   }
 
   private static void answer(Client client, Object message) {
-    for (Reply reply : ((GatewayMessage.Replies) message).replies()) {
-      client.answered(reply.id(), reply.outcome());
-    }
+    Reply reply = (Reply) message;
+    client.answered(reply.id(), reply.outcome());
   }
 
   // Configuration

@@ -5,8 +5,8 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
 import synod.model.request.Request;
-import synod.node.status.NodeEvent;
-import synod.node.status.NodeStatus;
+import synod.node.health.NodeEvent;
+import synod.node.state.NodeFacts;
 import synod.paxos.Role;
 import synod.sim.SimulationFailure;
 import synod.sim.node.Computer;
@@ -68,7 +68,7 @@ final class Host extends Computer {
   }
 
   /** The status that the node reports. The node must be running. */
-  private NodeStatus.View view() {
+  private NodeFacts.View view() {
     return machine.node().view();
   }
 
@@ -156,7 +156,7 @@ final class Host extends Computer {
       return;
     }
     for (Role role : List.of(Role.ACCEPTOR, Role.PROPOSER)) {
-      if (roles.contains(role) && view().roles().get(role).state() != NodeStatus.RoleState.FAILED) {
+      if (roles.contains(role) && view().roles().get(role).state() != NodeFacts.RoleState.FAILED) {
         sim.watch()
             .broken(
                 new SimulationFailure(

@@ -1,0 +1,108 @@
+package synod.node;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import synod.concurrent.Worker;
+import synod.model.Transaction;
+import synod.model.internal.Command;
+import synod.model.internal.Query;
+import synod.model.internal.ReadPart;
+import synod.model.internal.Result;
+import synod.model.internal.TransactionAnalysis;
+import synod.model.request.Operation;
+import synod.model.request.Outcome;
+import synod.node.request.Requests;
+import synod.node.runtime.ReaderThreads;
+import synod.storage.file.StorageFailure;
+import synod.storage.file.TransientStorageFailure;
+import synod.store.ReadView;
+import synod.store.ReadViews;
+import synod.store.mvcc.TransactionReads;
+
+/**
+ * Executes a client's operations through the gateway of a replica in the same JVM. It stops when it
+ * is closed or the replica stops.
+ */
+public final class LocalWorker implements Worker {
+  private final Requests requests;
+  private final ReadViews views;
+  private final ReaderThreads readers;
+  private final Duration defaultTimeout;
+  private final CompletableFuture<Object> stopped = new CompletableFuture<>();
+
+  public LocalWorker(NodeServices services) {
+    requests = services.requests();
+    views = services.views();
+    readers = ReaderThreads.of(services.system());
+    defaultTimeout = services.config().timing().requestTimeout();
+    services.system().getWhenTerminated().thenAccept(stopped::complete);
+  }
+
+  @Override
+  public void submit(Operation operation, @Nullable Duration timeout, Consumer<Outcome> whenDone) {
+    Duration limit = timeout == null ? defaultTimeout : timeout;
+    CompletionStage<Outcome> outcome;
+    if (operation instanceof Operation.Write write
+        && write.command() instanceof Command.Transact transact
+        && TransactionAnalysis.mayRead(transact.transaction())) {
+      ReadViews.Reservation reservation = views.reserve();
+      outcome =
+          requests
+              .submitAsNode(operation, null, limit)
+              .thenCompose(done -> withReads(done, transact.transaction(), reservation))
+              .whenComplete((done, failure) -> reservation.close());
+    } else {
+      outcome = requests.submitAsNode(operation, null, limit);
+    }
+    outcome.whenComplete(
+        (done, failure) ->
+            whenDone.accept(
+                failure == null
+                    ? done
+                    : new Outcome.Unknown("the reply can't be read: " + failure)));
+  }
+
+  private CompletionStage<Outcome> withReads(
+      Outcome outcome, Transaction transaction, ReadViews.Reservation reservation) {
+    if (!(outcome instanceof Outcome.Written written
+        && written.result() instanceof Result.Transacted done)) {
+      return CompletableFuture.completedFuture(outcome);
+    }
+    List<Query.Range> queries = TransactionAnalysis.reads(transaction, done);
+    boolean isShort = queries.stream().allMatch(ReaderThreads::isShort);
+    return CompletableFuture.supplyAsync(
+        () -> written.with(read(queries, reservation, written.slot())),
+        isShort ? readers.shortReads() : readers.longReads());
+  }
+
+  /**
+   * Returns an empty result if the replica is being reopened; the client then queries the ranges.
+   */
+  private static List<ReadPart> read(
+      List<Query.Range> queries, ReadViews.Reservation reservation, long slot) {
+    try (ReadView view = reservation.pin(slot)) {
+      if (view == null) {
+        return List.of();
+      }
+      TransactionReads reads = new TransactionReads(view.keys(), queries);
+      reads.plan(Long.MAX_VALUE);
+      return reads.read();
+    } catch (StorageFailure | TransientStorageFailure unreadable) {
+      return List.of();
+    }
+  }
+
+  @Override
+  public void close() {
+    stopped.complete(null);
+  }
+
+  @Override
+  public CompletionStage<?> stopped() {
+    return stopped;
+  }
+}

@@ -1,0 +1,143 @@
+package synod.node.health;
+
+import synod.log.Log;
+import synod.paxos.ProtocolEvent;
+
+/** Logs a node's events, one line each: rare events at INFO or above, per-slot events at TRACE. */
+public final class EventLogger {
+  private static final Log LOG = Log.of("synod.events");
+
+  private EventLogger() {}
+
+  public static void write(NodeEvent event) {
+    if (event instanceof NodeEvent.Protocol step) {
+      write(step);
+    } else if (event instanceof NodeEvent.RoleChange change) {
+      write(change);
+    } else if (event instanceof NodeEvent.Formed formed) {
+      LOG.info(
+          "{} belongs to cluster {} as {}", formed.node(), formed.clusterId(), formed.membership());
+    } else if (event instanceof NodeEvent.Repaired repaired) {
+      LOG.info(
+          repaired.kind() == NodeEvent.Repair.DISK_REPLACED
+              ? "{} is repaired: its new disk has replaced the lost one, and it votes again"
+              : "{} has joined the cluster, and votes",
+          repaired.node());
+    } else if (event instanceof NodeEvent.MembershipChanged changed) {
+      LOG.info(
+          "{} sees members {}, unreachable {}",
+          changed.node(),
+          changed.members(),
+          changed.unreachable());
+    } else if (event instanceof NodeEvent.LongTurn turn) {
+      LOG.debug(
+          "{}: the event loop was busy or paused for {} ms", turn.node(), turn.nanos() / 1_000_000);
+    } else if (event instanceof NodeEvent.EpochBegan began) {
+      LOG.info(
+          "{}: epoch {} begins, with the acceptors {}",
+          began.node(),
+          began.members().epoch(),
+          began.members().quorums());
+    } else if (event instanceof NodeEvent.VersionRaised raised) {
+      LOG.info("{}: the cluster has format version {}", raised.node(), raised.version());
+    } else if (event instanceof NodeEvent.StateDiffers differs) {
+      LOG.error(
+          "{} has a different state from {} at the same slot: reads at these nodes may differ until the wrong replica stops (docs/versions.md says what to do)",
+          differs.node(),
+          differs.from());
+    } else if (event instanceof NodeEvent.QuotaExceeded quota) {
+      if (quota.at().isEmpty()) {
+        LOG.warn(
+            "{}: no node is over its disk quota any more: puts are accepted again", quota.node());
+      } else {
+        LOG.warn("{}: the disk quota of {} is used up: puts are refused", quota.node(), quota.at());
+      }
+    } else if (event instanceof NodeEvent.SnapshotFailed failed) {
+      LOG.warn(
+          "{} failed to take a snapshot: {}. It keeps serving, but the log may grow until one succeeds",
+          failed.node(),
+          failed.reason());
+    } else if (event instanceof NodeEvent.SpaceChanged space) {
+      LOG.warn(
+          space.low()
+              ? "{}: the disk is nearly full: new values are not accepted"
+              : "{}: the disk has free space again: new values are accepted",
+          space.node());
+    }
+  }
+
+  private static void write(NodeEvent.RoleChange event) {
+    String role = event.node() + " " + event.role().label();
+    if (event instanceof NodeEvent.RoleStopped stopped) {
+      LOG.info("{} stopped by chaos, back in {} ms", role, stopped.downtime().toMillis());
+    } else if (event instanceof NodeEvent.RoleFailed failed) {
+      LOG.warn("{} failed and will restart automatically: {}", role, failed.reason());
+    } else if (event instanceof NodeEvent.RoleFailedForGood failed) {
+      LOG.error(
+          "{} stopped permanently: {}. The cluster runs without it until the cause is fixed and the node is restarted",
+          role,
+          failed.reason());
+    } else if (event instanceof NodeEvent.RoleResumed resumed) {
+      LOG.info("{} is up (incarnation {})", role, resumed.incarnation());
+    }
+  }
+
+  private static void write(NodeEvent.Protocol step) {
+    ProtocolEvent event = step.event();
+    if (event instanceof ProtocolEvent.LeaderElected elected) {
+      LOG.info(
+          "{} leads at ballot {}: promised by {}, slots from {}, re-proposes {}",
+          step.node(),
+          elected.ballot(),
+          elected.promisedBy(),
+          elected.from(),
+          elected.recoverUpTo() < elected.from() ? "nothing" : "up to " + elected.recoverUpTo());
+    } else if (event instanceof ProtocolEvent.SteppedDown down) {
+      LOG.info("{} steps down from ballot {}: {}", step.node(), down.ballot(), down.reason());
+    } else if (event instanceof ProtocolEvent.CampaignStarted campaign) {
+      LOG.info(
+          "{} prepares ballot {} from slot {}: {}",
+          step.node(),
+          campaign.ballot(),
+          campaign.from(),
+          campaign.cause());
+    } else if (event instanceof ProtocolEvent.LeaderDiskStalled) {
+      LOG.warn("{} hands over leadership because its disk does not complete writes", step.node());
+    } else if (event instanceof ProtocolEvent.LeaderObserved leader) {
+      LOG.info("{} follows the leader of ballot {}", step.node(), leader.ballot());
+    } else if (event instanceof ProtocolEvent.SnapshotTaken taken) {
+      LOG.info(
+          "{} has taken a snapshot of slot {} ({} bytes)",
+          step.node(),
+          taken.slot(),
+          taken.bytes());
+    } else if (event instanceof ProtocolEvent.EntriesTrimmed trimmed) {
+      LOG.info("{} trims its log below slot {}", step.node(), trimmed.below());
+    } else if (event instanceof ProtocolEvent.SnapshotFetched fetched) {
+      LOG.info(
+          "{} fetches the snapshot of slot {} ({} bytes, {} of them stored already) from {}",
+          step.node(),
+          fetched.slot(),
+          fetched.bytes(),
+          fetched.kept(),
+          fetched.peer());
+    } else if (event instanceof ProtocolEvent.SnapshotDropped dropped) {
+      LOG.info(
+          "{} abandons the snapshot of slot {} from {}: {}",
+          step.node(),
+          dropped.slot(),
+          dropped.peer(),
+          dropped.reason());
+    } else if (event instanceof ProtocolEvent.SnapshotInstalled installed) {
+      LOG.info("{} has installed a snapshot of slot {}", step.node(), installed.slot());
+    } else if (event instanceof ProtocolEvent.PreCampaignStarted) {
+      LOG.debug("{} has lost contact with the leader and polls the acceptors", step.node());
+    } else if (event instanceof ProtocolEvent.BallotRejected
+        || event instanceof ProtocolEvent.CatchingUp
+        || event instanceof ProtocolEvent.PromiseSent) {
+      LOG.debug("{} {}", step.node(), event);
+    } else if (LOG.isTraceEnabled()) {
+      LOG.trace("{} {}", step.node(), event);
+    }
+  }
+}

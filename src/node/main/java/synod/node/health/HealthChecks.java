@@ -1,0 +1,183 @@
+package synod.node.health;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import synod.node.health.ClusterHealth.Finding;
+import synod.node.health.ClusterHealth.Polled;
+import synod.node.message.NodeCondition;
+
+/**
+ * The checks of {@link ClusterHealth}. The advice must hold for every launcher, so it names no
+ * command that works with only one of them.
+ */
+final class HealthChecks {
+  private static final double QUOTA_WARNING = 0.9;
+
+  private final Polled member;
+  private final List<Finding> findings;
+
+  private HealthChecks(Polled member, List<Finding> findings) {
+    this.member = member;
+    this.findings = findings;
+  }
+
+  /** Explains why the cluster is unavailable. */
+  static Finding outage(List<Polled> all, int acceptors, int voting, int quorum) {
+    long lost = all.stream().filter(Polled::hasLostDisk).count();
+    if (acceptors - lost < quorum) {
+      return new Finding(
+          "quorum",
+          null,
+          lost + " of " + acceptors + " acceptors have lost their disks, too many for a repair.",
+          "Bring a disk back, or see \"Recover from the loss of a majority\" in docs/operations.md.");
+    } else if (voting < quorum) {
+      return new Finding(
+          "quorum",
+          null,
+          "There is no quorum, which needs " + quorum + " acceptors.",
+          "Bring the members below back. Do not delete any data directory.");
+    }
+    return new Finding(
+        "leader",
+        null,
+        "There is no leader.",
+        "Wait for the election. If it does not end, check the network between the members.");
+  }
+
+  /** Returns the problems of the members, in the order of the members. */
+  static List<Finding> of(List<Polled> all, boolean isAvailable) {
+    List<Finding> findings = new ArrayList<>();
+    all.forEach(member -> new HealthChecks(member, findings).check(isAvailable));
+    checkVersions(all, findings);
+    return findings;
+  }
+
+  private void check(boolean isAvailable) {
+    NodeCondition condition = member.condition().orElse(null);
+    if (condition == null) {
+      add("silent", "does not answer", "Check its process, its machine and the network.");
+      return;
+    }
+    checkService(condition.service(), isAvailable);
+    checkSpace(condition.space());
+    if (!condition.differing().isEmpty()) {
+      add(
+          "replica",
+          "has a replica that differs from that of " + String.join(", ", condition.differing()),
+          "See \"Divergent replicas\" in docs/versions.md.");
+    }
+    Long valid = condition.certificateSeconds();
+    if (valid != null && valid < NodeCondition.CERTIFICATE_WARNING.toSeconds()) {
+      add(
+          "certificate",
+          "has a certificate that " + (valid < 0 ? "has expired" : "expires in " + text(valid)),
+          "Replace the certificate and key files. No restart is needed.");
+    }
+    NodeCondition.Backup backup = condition.backup();
+    if (backup != null) {
+      checkBackup(backup);
+    }
+  }
+
+  /** Reports only the first cause, because each of these problems implies the following ones. */
+  private void checkService(NodeCondition.Service service, boolean isAvailable) {
+    if (!service.failure().isEmpty()) {
+      add(
+          "failed",
+          "has stopped permanently: " + service.failure(),
+          "Fix the cause, and restart the node.");
+    } else if (member.hasLostDisk()) {
+      add(
+          "data_lost",
+          "has lost its data and does not vote",
+          "It repairs itself while the other members have a quorum, unless synod.auto-join is off."
+              + (service.trouble().isEmpty() || !isAvailable
+                  ? ""
+                  : " It reports: " + sentence(service.trouble())));
+    } else if (!service.trouble().isEmpty() && (isAvailable || !member.votes())) {
+      // During an outage, every voter would repeat that it has no leader.
+      add("not_ready", "is not ready: " + service.trouble(), "If this lasts, read its log.");
+    } else if (member.state() == MemberStates.State.JOINING) {
+      add("not_ready", "has not learned of its vote yet", "If this lasts, read its log.");
+    } else if (member.lags()) {
+      add(
+          "lag",
+          "is " + member.slotsBehind().orElseThrow() + " slots behind",
+          "If the lag does not shrink, check its disk, CPU and network.");
+    }
+  }
+
+  private void checkSpace(NodeCondition.Space space) {
+    if (space.nearlyFull()) {
+      add(
+          "disk",
+          "has only " + (space.freeBytes() >> 20) + " MiB of free disk space, so puts are refused",
+          "Free space on the disk, but never delete files from the data directory.");
+    }
+    if (space.quotaBytes() > 0 && space.dataBytes() >= QUOTA_WARNING * space.quotaBytes()) {
+      add(
+          "quota",
+          "uses " + (long) (100.0 * space.dataBytes() / space.quotaBytes()) + "% of its quota",
+          "Delete keys, compact the history or raise the quota. Puts are refused above 100%.");
+    }
+  }
+
+  private void checkBackup(NodeCondition.Backup backup) {
+    Long age = backup.ageSeconds();
+    String last = age == null ? "has no backup" : "has had no backup for " + text(age);
+    String action = "Check its backup directory and its log.";
+    if (!backup.problem().isEmpty()) {
+      add("backup", last + ", and the latest attempt failed: " + backup.problem(), action);
+    } else if (age != null && age > 2 * backup.intervalSeconds()) {
+      add("backup", last + ", although one is due every " + text(backup.intervalSeconds()), action);
+    }
+  }
+
+  private static void checkVersions(List<Polled> all, List<Finding> findings) {
+    Map<String, List<String>> byVersion = new TreeMap<>();
+    for (Polled member : all) {
+      member
+          .condition()
+          .map(NodeCondition::software)
+          .map(software -> (software.release() + " with format " + software.format()).strip())
+          .ifPresent(
+              version ->
+                  byVersion.computeIfAbsent(version, any -> new ArrayList<>()).add(member.name()));
+    }
+    if (byVersion.size() > 1) {
+      String versions =
+          byVersion.entrySet().stream()
+              .map(each -> String.join(", ", each.getValue()) + ": Synod " + each.getKey())
+              .collect(Collectors.joining("; "));
+      findings.add(
+          new Finding(
+              "version",
+              null,
+              "The members run different versions (" + versions + ").",
+              "Finish the upgrade, one member at a time."));
+    }
+  }
+
+  private void add(String check, String problem, String action) {
+    findings.add(
+        new Finding(check, member.name(), sentence(member.name() + " " + problem), action));
+  }
+
+  private static String sentence(String text) {
+    return text.endsWith(".") ? text : text + ".";
+  }
+
+  private static String text(long seconds) {
+    Duration time = Duration.ofSeconds(seconds);
+    if (time.toDays() >= 2) {
+      return time.toDays() + " days";
+    } else if (time.toHours() >= 2) {
+      return time.toHours() + " hours";
+    }
+    return time.toMinutes() >= 2 ? time.toMinutes() + " minutes" : time.toSeconds() + " s";
+  }
+}

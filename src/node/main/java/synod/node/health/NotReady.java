@@ -1,0 +1,76 @@
+package synod.node.health;
+
+import java.util.List;
+import java.util.Locale;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+import synod.node.state.NodeFacts;
+import synod.paxos.Ballot;
+import synod.paxos.Role;
+
+/** Explains to clients and operators why a node does not serve requests. */
+public final class NotReady {
+  private NotReady() {}
+
+  /** Names a role that has failed permanently, with the cause; empty if there is no such role. */
+  public static String failedRole(NodeFacts.View view) {
+    return view.roles().entrySet().stream()
+        .filter(role -> role.getValue().state() == NodeFacts.RoleState.FAILED)
+        .map(role -> "the " + role.getKey().label() + " failed: " + role.getValue().detail())
+        .findFirst()
+        .orElse("");
+  }
+
+  /**
+   * Returns the error for clients while {@link synod.node.state.AccessKnowledge#isKnown} is false.
+   */
+  public static String refusal(NodeFacts.View view) {
+    return "this node cannot serve requests: "
+        + Objects.requireNonNullElse(reason(view), "the replica has not caught up");
+  }
+
+  /** Returns the reason why the node cannot serve linearizable requests, or null if it can. */
+  public static @Nullable String reason(NodeFacts.View view) {
+    if (view.ready()) {
+      return null;
+    }
+    if (view.cluster().isForming() && view.live()) {
+      return view.cluster().whyForming();
+    }
+    if (view.membership() == NodeFacts.Membership.REMOVED) {
+      return "this node is no longer a member and can be shut down";
+    }
+    for (Role role : List.of(Role.GATEWAY, Role.LEARNER)) {
+      if (!view.roles().containsKey(role)) {
+        return "this node runs no " + role.label();
+      }
+      if (!view.isUp(role)) {
+        NodeFacts.RoleView down = view.role(role);
+        String why = down.detail().isEmpty() ? "" : ": " + down.detail();
+        String verb = down.state() == NodeFacts.RoleState.FAILED ? " has " : " is ";
+        return "the " + role.label() + verb + down.state().name().toLowerCase(Locale.ROOT) + why;
+      }
+    }
+    for (Role role : List.of(Role.ACCEPTOR, Role.PROPOSER)) {
+      NodeFacts.RoleView state = view.roles().get(role);
+      if (state != null && state.state() == NodeFacts.RoleState.FAILED) {
+        return "the " + role.label() + " has failed: " + state.detail();
+      }
+    }
+    if (!view.cluster().waitingFor().isEmpty()) {
+      return view.cluster().waitingFor();
+    }
+    if (view.stopping()) {
+      return "the node is stopping";
+    }
+    if (view.leader().equals(Ballot.NONE)) {
+      return "no leader is known";
+    }
+    return view.leadership().isHeard()
+        ? "the replica is catching up: it has applied slot "
+            + view.appliedSlot()
+            + " of "
+            + view.progress().chosenSlot()
+        : "no leader with a quorum is heard";
+  }
+}

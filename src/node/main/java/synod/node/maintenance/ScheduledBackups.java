@@ -1,0 +1,160 @@
+package synod.node.maintenance;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.locks.LockSupport;
+import synod.concurrent.Causes;
+import synod.log.Log;
+import synod.node.config.NodeConfig;
+import synod.node.health.NodeStatus;
+import synod.node.state.NodeFacts;
+import synod.node.state.NodeState;
+import synod.paxos.Role;
+import synod.storage.backup.BackupDirectory;
+import synod.storage.backup.BackupWriter;
+import synod.store.ReadView;
+
+/**
+ * Backs up this node's replica at the configured interval. Nodes do not coordinate their backups,
+ * so the loss of a machine never takes the only recent backup with it. The schedule continues from
+ * the newest file, so restarts neither postpone backups nor displace older ones.
+ *
+ * <p>The work has its own thread, because a backup disk may be slow or hang. A failure is logged
+ * and counted, and has no other effect on the node.
+ */
+public final class ScheduledBackups {
+  private static final Log LOG = Log.of(ScheduledBackups.class);
+  private static final Duration POLL = Duration.ofMillis(500);
+  private static final Duration RETRY = Duration.ofMinutes(5);
+
+  private final NodeConfig config;
+  private final NodeConfig.Backups settings;
+  private final NodeState state;
+  private final NodeStatus status;
+
+  /** The time of the last attempt, or of the newest file; empty before the directory is read. */
+  private Optional<Instant> attempted = Optional.empty();
+
+  /** The slot that the due backup waits for. A busy replica may never reach the latest slot. */
+  private OptionalLong awaitedSlot = OptionalLong.empty();
+
+  ScheduledBackups(
+      NodeConfig config, NodeConfig.Backups settings, NodeState state, NodeStatus status) {
+    this.config = config;
+    this.settings = settings;
+    this.state = state;
+    this.status = status;
+  }
+
+  /** Starts the backups if they are configured, and returns a task that stops them. */
+  public static Runnable begin(NodeConfig config, NodeState state, NodeStatus status) {
+    Optional<NodeConfig.Backups> settings = config.housekeeping().backups();
+    if (settings.isEmpty()) {
+      return () -> {};
+    }
+    ScheduledBackups backups = new ScheduledBackups(config, settings.get(), state, status);
+    Thread thread = new Thread(backups::run, "synod-backup-" + config.self().name());
+    thread.setDaemon(true);
+    thread.start();
+    return () -> stop(thread);
+  }
+
+  /** Gives the thread a moment to delete a partial file, but does not wait for a hanging disk. */
+  private static void stop(Thread thread) {
+    thread.interrupt();
+    try {
+      thread.join(NodeConfig.SHUTDOWN_STEP_TIMEOUT.toMillis());
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  private void run() {
+    while (!Thread.currentThread().isInterrupted()) {
+      backUpIfDue(Instant.now());
+      LockSupport.parkNanos(POLL.toNanos());
+    }
+  }
+
+  void backUpIfDue(Instant now) {
+    String cluster = state.facts().view().clusterId();
+    if (cluster == null || !isDue(now)) {
+      return;
+    }
+    BackupDirectory directory = new BackupDirectory(settings.directory(), cluster);
+    try {
+      if (attempted.isEmpty()) {
+        directory.newest(now).ifPresent(status::backupSucceeded);
+        attempted = Optional.of(status.lastBackup().orElse(Instant.EPOCH));
+      }
+      if (isDue(now) && isCurrent(state.facts().view())) {
+        backUp(directory, now);
+      }
+    } catch (IOException | RuntimeException e) {
+      attempted = Optional.of(now);
+      if (!state.facts().view().stopping()) {
+        String reason = e.getClass() == IOException.class ? Causes.message(e) : e.toString();
+        status.backupFailed(reason);
+        LOG.warn(
+            "{}: the backup to {} failed, and is repeated in {} s: {}",
+            config.self().name(),
+            settings.directory(),
+            pause().toSeconds(),
+            reason);
+      }
+    }
+  }
+
+  /** A backup is also due if the clock was set back, which would otherwise postpone it. */
+  private boolean isDue(Instant now) {
+    return attempted
+        .map(last -> now.isBefore(last) || Duration.between(last, now).compareTo(pause()) >= 0)
+        .orElse(true);
+  }
+
+  private Duration pause() {
+    boolean retriesEarly =
+        status.backupProblem().isPresent() && RETRY.compareTo(settings.interval()) < 0;
+    return retriesEarly ? RETRY : settings.interval();
+  }
+
+  /**
+   * Invariant: a backup contains every slot that a leader had announced when the backup became due.
+   * Otherwise, a replica that is still being repaired could replace a good backup with an empty
+   * one.
+   */
+  private boolean isCurrent(NodeFacts.View view) {
+    // Only a gateway can ask a quorum whether the replica has caught up since its start.
+    boolean isConfirmed = state.access().hasBeenCurrent() || !config.has(Role.GATEWAY);
+    if (!isConfirmed
+        || !view.isUp(Role.LEARNER)
+        || !view.leadership().isHeard()
+        || view.stopping()) {
+      awaitedSlot = OptionalLong.empty();
+      return false;
+    }
+    long needed = awaitedSlot.orElse(view.progress().chosenSlot());
+    boolean isCurrent = view.appliedSlot() >= needed && view.hasCaughtUp();
+    awaitedSlot = isCurrent ? OptionalLong.empty() : OptionalLong.of(needed);
+    return isCurrent;
+  }
+
+  private void backUp(BackupDirectory directory, Instant now) throws IOException {
+    try (ReadView view = state.views().pin()) {
+      if (view == null) {
+        return;
+      }
+      // Puts are refused below twice the low-space limit, so a backup must stay clear of it.
+      long reserve = 3 * Math.min(config.limits().lowSpaceBytes(), Long.MAX_VALUE / 3);
+      BackupWriter writer = new BackupWriter(view, config.admission().heap());
+      Path file = directory.add(writer, now, settings.keep(), config.dataDirectory(), reserve);
+      attempted = Optional.of(now);
+      status.backupSucceeded(now);
+      LOG.info("{}: backed up revision {} to {}", config.self().name(), view.revision(), file);
+    }
+  }
+}

@@ -1,0 +1,6 @@
+/**
+ * Periodic work: compaction, disk space, scrubbing, backups and the renewal of credentials.
+ *
+ * <p>Internal API: may change in any release.
+ */
+package synod.node.maintenance;

@@ -1,0 +1,127 @@
+package synod.node.membership;
+
+import akka.actor.typed.Behavior;
+import akka.actor.typed.javadsl.AbstractBehavior;
+import akka.actor.typed.javadsl.ActorContext;
+import akka.actor.typed.javadsl.Behaviors;
+import akka.actor.typed.javadsl.Receive;
+import akka.actor.typed.javadsl.TimerScheduler;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import synod.log.Log;
+import synod.node.message.LeaderMessage;
+import synod.node.message.LeaderMessage.Result;
+import synod.node.peer.Peers;
+import synod.node.runtime.NodeContext;
+import synod.node.state.NodeFacts;
+import synod.paxos.Ballot;
+import synod.paxos.Message;
+import synod.paxos.Role;
+
+/**
+ * Transfers leadership to a chosen node; may run on any node. Like a leader that is shutting down,
+ * the actor repeatedly asks the target's proposer to take over. The old leader continues until a
+ * higher ballot deposes it, so an unresponsive target causes no outage.
+ */
+public final class LeaderTransferActor extends AbstractBehavior<LeaderMessage> {
+  private static final Log LOG = Log.of(LeaderTransferActor.class);
+
+  public static final String NAME = "leader";
+
+  private final NodeContext node;
+  private final Peers peers;
+  private final TimerScheduler<LeaderMessage> timers;
+  private final List<Transfer> transfers = new ArrayList<>();
+
+  private final class Transfer {
+    private final LeaderMessage.Move move;
+    private final long deadline;
+    private final CompletableFuture<Boolean> moved;
+    private long askAt;
+
+    Transfer(LeaderMessage.Move move) {
+      this.move = move;
+      askAt = node.now();
+      deadline = askAt + move.timeout().toNanos();
+      NodeFacts facts = node.facts();
+      moved = facts.waiters().until(() -> facts.view().leader().proposer().equals(move.to()));
+      getContext().pipeToSelf(moved, (done, failure) -> LeaderMessage.Timer.LOOK);
+    }
+
+    /** Resends the takeover request when due, and ends the transfer on success or timeout. */
+    boolean isOver() {
+      NodeFacts.View view = node.facts().view();
+      long now = node.now();
+      if (view.leader().proposer().equals(move.to())) {
+        return end(Result.MOVED, view.leader());
+      }
+      if (now - deadline >= 0) {
+        return end(Result.NOT_IN_TIME, view.leader());
+      }
+      if (now - askAt >= 0) {
+        askAt = now + node.paxos().retransmitInterval().toNanos();
+        peers.send(move.to(), Role.PROPOSER, new Message.Handover(view.leader()));
+      }
+      return false;
+    }
+
+    private boolean end(Result result, Ballot leader) {
+      moved.complete(false);
+      LOG.info(
+          "leadership transfer to {}: {}, the leader is {}", move.to(), result, leader.proposer());
+      move.replyTo().tell(new LeaderMessage.Moved(result, leader));
+      return true;
+    }
+  }
+
+  private LeaderTransferActor(
+      ActorContext<LeaderMessage> context,
+      TimerScheduler<LeaderMessage> timers,
+      NodeContext node,
+      Peers peers) {
+    super(context);
+    this.timers = timers;
+    this.node = node;
+    this.peers = peers;
+  }
+
+  public static Behavior<LeaderMessage> create(NodeContext node, Peers peers) {
+    return Behaviors.setup(
+        context ->
+            Behaviors.withTimers(timers -> new LeaderTransferActor(context, timers, node, peers)));
+  }
+
+  @Override
+  public Receive<LeaderMessage> createReceive() {
+    return newReceiveBuilder()
+        .onMessage(LeaderMessage.Move.class, this::onMove)
+        .onMessageEquals(LeaderMessage.Timer.LOOK, this::onLook)
+        .build();
+  }
+
+  private Behavior<LeaderMessage> onMove(LeaderMessage.Move move) {
+    NodeFacts.View view = node.facts().view();
+    if (!view.leadership().isHeard()) {
+      move.replyTo().tell(new LeaderMessage.Moved(Result.NO_LEADER, view.leader()));
+    } else if (view.leader().proposer().equals(move.to())) {
+      move.replyTo().tell(new LeaderMessage.Moved(Result.LED_ALREADY, view.leader()));
+    } else {
+      transfers.add(new Transfer(move));
+      return onLook();
+    }
+    return this;
+  }
+
+  private Behavior<LeaderMessage> onLook() {
+    transfers.removeIf(Transfer::isOver);
+    transfers.stream()
+        .mapToLong(transfer -> Math.min(transfer.askAt, transfer.deadline) - node.now())
+        .min()
+        .ifPresentOrElse(
+            nanos -> timers.startSingleTimer(LeaderMessage.Timer.LOOK, Duration.ofNanos(nanos)),
+            timers::cancelAll);
+    return this;
+  }
+}

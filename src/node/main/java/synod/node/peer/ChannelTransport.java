@@ -1,0 +1,215 @@
+package synod.node.peer;
+
+import akka.actor.typed.ActorRef;
+import akka.actor.typed.ActorSystem;
+import akka.actor.typed.javadsl.Adapter;
+import akka.serialization.SerializationExtension;
+import akka.serialization.SerializerWithStringManifest;
+import java.io.NotSerializableException;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
+import synod.log.Log;
+import synod.node.config.Members;
+import synod.node.config.NodeConfig;
+import synod.node.health.NodeEvent;
+import synod.node.message.CborSerializable;
+import synod.node.message.RoleMessage;
+import synod.node.peer.channel.NodeLoop;
+import synod.node.peer.channel.PeerChannels;
+import synod.node.peer.channel.PeerPort;
+import synod.node.runtime.LocalRoles;
+import synod.node.runtime.NodeContext;
+import synod.node.runtime.Participation;
+import synod.paxos.Message;
+import synod.paxos.Role;
+
+/**
+ * Connects a node's actors to its {@link PeerChannels}. The transport does not wait for Akka's
+ * remoting or the Akka cluster. Akka is used only to serialize the messages of actors other than
+ * roles.
+ */
+public final class ChannelTransport implements PeerTransport, PeerChannels.Local {
+  private static final Log LOG = Log.of(ChannelTransport.class);
+
+  /** Maximum number of actor messages queued for deserialization; further messages are dropped. */
+  private static final int MAX_UNDECODED = 64;
+
+  /**
+   * Maximum number of refused senders that are logged. An attacker can make up any number of sender
+   * names.
+   */
+  private static final int MAX_LOGGED_REFUSALS = 100;
+
+  private final NodeContext node;
+  private final LocalRoles roles;
+  private final Participation participation;
+  private final PeerPort port;
+  private final PeerChannels channels;
+  private final Map<String, ActorRef<CborSerializable>> actors = new ConcurrentHashMap<>();
+  private final Queue<Runnable> undecoded = new ArrayBlockingQueue<>(MAX_UNDECODED);
+
+  /** The senders whose refusal has been logged. */
+  private final Set<String> refusals = ConcurrentHashMap.newKeySet();
+
+  /** The node's actor system; null until it has started. */
+  private volatile @Nullable ActorSystem<?> system;
+
+  /**
+   * Opens the peer port and starts connecting to the other nodes.
+   *
+   * @throws synod.node.config.StartException if the port can't be bound
+   */
+  public static ChannelTransport open(
+      NodeContext node, LocalRoles roles, Participation participation, NodeLoop loop) {
+    ChannelTransport transport = new ChannelTransport(node, roles, participation, loop);
+    AkkaRemoting.listen(transport.port, node.config(), transport.channels::accept);
+    transport.connectTo(participation.members());
+    return transport;
+  }
+
+  private ChannelTransport(
+      NodeContext node, LocalRoles roles, Participation participation, NodeLoop loop) {
+    this.node = node;
+    this.roles = roles;
+    this.participation = participation;
+    port = new PeerPort(loop, node.config().security().tls().map(tls -> tls));
+    channels =
+        new PeerChannels(port, node.name(), node.incarnation(), node.config().fingerprint(), this);
+    node.load().peers(channels.traffic());
+  }
+
+  /** Starts delivering actor messages and forwarding Akka connections to the actor system. */
+  public void attach(ActorSystem<?> started) {
+    system = started;
+    AkkaRemoting.share(port, started);
+  }
+
+  @Override
+  public void connectTo(Members members) {
+    Map<String, PeerChannels.Peer> peers = new HashMap<>();
+    for (NodeConfig.Node peer : members.allKnown()) {
+      boolean isMember = members.node(peer.name()).isPresent();
+      peers.putIfAbsent(peer.name(), new PeerChannels.Peer(peer.host(), peer.peerPort(), isMember));
+    }
+    peers.remove(node.name());
+    refusals.clear();
+    channels.connectTo(peers);
+  }
+
+  @Override
+  public void send(String to, Role role, Message message) {
+    channels.send(to, role, message);
+  }
+
+  @Override
+  public void send(String to, String actor, CborSerializable message) {
+    if (system != null) {
+      SerializerWithStringManifest cbor = serializer();
+      var encoded =
+          new PeerChannels.ActorMessage(actor, cbor.manifest(message), cbor.toBinary(message));
+      if (message.yieldsToPaxos()) {
+        channels.sendUnlessCongested(to, encoded);
+      } else {
+        channels.send(to, encoded);
+      }
+    }
+  }
+
+  @Override
+  public void register(String actor, ActorRef<CborSerializable> ref) {
+    actors.put(actor, ref);
+  }
+
+  private SerializerWithStringManifest serializer() {
+    try {
+      return (SerializerWithStringManifest)
+          SerializationExtension.get(Adapter.toClassic(system))
+              .serializerFor(CborSerializable.class);
+    } catch (NotSerializableException e) {
+      throw new IllegalStateException("actor-system.conf binds no serializer", e);
+    }
+  }
+
+  @Override
+  public String clusterId() {
+    return participation.standing().standing().isFormed() ? participation.clusterId() : "";
+  }
+
+  @Override
+  public PeerChannels.Peer address() {
+    NodeConfig.Node self = node.config().self();
+    return new PeerChannels.Peer(self.host(), self.peerPort(), false);
+  }
+
+  @Override
+  public boolean applies() {
+    return node.config().autoJoin()
+        && participation.shouldVote()
+        && (clusterId().isEmpty() || !participation.isVoter());
+  }
+
+  @Override
+  public Optional<byte[]> introduction() {
+    return clusterId().isEmpty()
+        ? Optional.empty()
+        : Optional.of(Introduction.of(node, participation).encode());
+  }
+
+  @Override
+  public void receive(String from, Role role, Message message) {
+    roles.get(role).send(new RoleMessage.FromPeer(from, message));
+  }
+
+  @Override
+  public void receive(String from, PeerChannels.ActorMessage message) {
+    ActorRef<CborSerializable> actor = actors.get(message.actor());
+    if (actor != null && system != null && undecoded.offer(() -> deliver(from, message, actor))) {
+      // Deserialize on another thread: Jackson is slow on first use and must not delay the roles.
+      system.executionContext().execute(this::deliverNext);
+    }
+  }
+
+  /**
+   * Delivers the oldest message. The lock keeps the pool's threads from reordering messages: the
+   * live page would discard a report that was overtaken. The loop never takes this lock.
+   */
+  private synchronized void deliverNext() {
+    undecoded.remove().run();
+  }
+
+  private void deliver(
+      String from, PeerChannels.ActorMessage message, ActorRef<CborSerializable> actor) {
+    try {
+      // The serializer loads only classes that are bound to it in Akka's configuration.
+      actor.tell((CborSerializable) serializer().fromBinary(message.content(), message.type()));
+    } catch (NotSerializableException | RuntimeException e) {
+      LOG.warn("a message from {} can't be decoded and is dropped: {}", from, e.toString());
+    }
+  }
+
+  @Override
+  public void refused(String from, String reason) {
+    node.events().publish(new NodeEvent.MessageRefused(node.name(), from));
+    if (refusals.size() < MAX_LOGGED_REFUSALS && refusals.add(from)) {
+      LOG.warn("messages from {} are refused: {}", from, reason);
+    }
+  }
+
+  @Override
+  public void claimedBy(String peer) {
+    participation.claimedBy(peer);
+  }
+
+  @Override
+  public void vanished(String peer) {
+    if (system != null) {
+      AkkaRemoting.reconnect(system);
+    }
+  }
+}

@@ -1,0 +1,44 @@
+package synod.node.peer;
+
+import java.util.function.BiConsumer;
+import java.util.function.Supplier;
+import synod.node.config.Members;
+import synod.node.message.CborSerializable;
+
+/**
+ * Sends messages to the actors with a given name on other nodes. {@link Peers#connect} creates an
+ * instance that uses the peer channel. Akka's remoting is not used, because it can quarantine a
+ * live peer until it restarts. Thread-safe.
+ */
+public final class PeerActors {
+  private final String self;
+  private final Supplier<Members> members;
+  private final BiConsumer<String, CborSerializable> sender;
+
+  /**
+   * @param sender transmits a message to the actor on the given node
+   */
+  public PeerActors(
+      String self, Supplier<Members> members, BiConsumer<String, CborSerializable> sender) {
+    this.self = self;
+    this.members = members;
+    this.sender = sender;
+  }
+
+  /** Sends a message, which may be lost. A message to an unknown node is dropped. */
+  public void send(String to, CborSerializable message) {
+    members.get().known(to).ifPresent(node -> sender.accept(to, message));
+  }
+
+  /** Like {@link #send}, but also reaches a node that only asks to become a member. */
+  public void reply(String to, CborSerializable message) {
+    sender.accept(to, message);
+  }
+
+  /** Sends a message to all current members except this node. */
+  public void sendToOthers(CborSerializable message) {
+    members.get().nodes().stream()
+        .filter(node -> !node.name().equals(self))
+        .forEach(node -> sender.accept(node.name(), message));
+  }
+}

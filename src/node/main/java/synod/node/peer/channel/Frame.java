@@ -1,0 +1,58 @@
+package synod.node.peer.channel;
+
+import synod.bytes.ByteWriter;
+
+/** Frame kinds, stored in a frame's first byte. The numbers are part of the wire format. */
+final class Frame {
+  static final int HELLO = 1;
+
+  /**
+   * Accepts a {@link #HELLO}, with the receiver's incarnation and the address at which it reaches
+   * the sender; messages may follow.
+   */
+  static final int WELCOME = 2;
+
+  /** Rejects a {@link #HELLO}, with the reason as text; the connection is then closed. */
+  static final int REFUSED = 3;
+
+  /** A Paxos message; see {@link MessageCodec}. */
+  static final int MESSAGE = 4;
+
+  /** Asks for an {@link #ECHO}, to detect a dead connection and measure the round-trip time. */
+  static final int PING = 5;
+
+  /** Confirms that bytes have arrived. */
+  static final int PONG = 6;
+
+  /** The id of the cluster to which the following {@link #MESSAGE}s belong. */
+  static final int CLUSTER = 7;
+
+  /** A {@link PeerChannels.ActorMessage}. */
+  static final int ACTOR_MESSAGE = 8;
+
+  /** Returns the content of a {@link #PING}, which is a reading of its sender's clock. */
+  static final int ECHO = 9;
+
+  /** Takes the place of a {@link #HELLO} in an {@link Inquiry}, with the sender's fingerprint. */
+  static final int INQUIRY = 10;
+
+  /** Answers an {@link #INQUIRY}; the connection is then closed. */
+  static final int INTRODUCTION = 11;
+
+  private Frame() {}
+
+  /** A frame without content. */
+  static byte[] of(int kind) {
+    return new byte[] {(byte) kind};
+  }
+
+  /** A frame that contains one string. */
+  static byte[] of(int kind, String text) {
+    return new ByteWriter().oneByte(kind).string(text).toBytes();
+  }
+
+  /** A frame that contains one number. */
+  static byte[] of(int kind, long number) {
+    return new ByteWriter().oneByte(kind).varint(number).toBytes();
+  }
+}

@@ -1,0 +1,145 @@
+package synod.node.peer.channel;
+
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandler;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.SingleThreadIoEventLoop;
+import io.netty.channel.nio.NioIoHandler;
+import io.netty.util.concurrent.FastThreadLocalThread;
+import io.netty.util.concurrent.RejectedExecutionHandlers;
+import java.util.LinkedHashSet;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongConsumer;
+
+/**
+ * The event loop that runs a node's roles and its peer I/O, so that a message is received,
+ * processed and answered without a thread switch. Tasks must not block.
+ *
+ * <p>Writes to a connection are flushed together at the end of each turn (loop iteration). A slow
+ * turn delays every role and every heartbeat, so it is reported.
+ */
+public final class NodeLoop extends SingleThreadIoEventLoop {
+  /** How long tasks may run before the loop polls the network again. */
+  private static final long TURN_MILLIS = 2;
+
+  /** Threshold for reporting a slow turn. It is longer than the heartbeat interval. */
+  private static final long LONG_TURN_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+
+  /**
+   * A node's timers cause a turn at least every second, so this is not reached while it is idle.
+   */
+  private static final long STUCK_NANOS = TimeUnit.SECONDS.toNanos(5);
+
+  private static final long NO_QUIET_PERIOD = 0;
+  private static final long STOP_SECONDS = 2;
+
+  /** Connections that were written to during the current loop iteration. */
+  private final Set<Channel> written = new LinkedHashSet<>();
+
+  private volatile LongConsumer onLongTurn = nanos -> {};
+
+  /** When the current loop iteration finished its I/O and started running tasks. */
+  private volatile long turnBegan = System.nanoTime();
+
+  private final CompletableFuture<Boolean> exited;
+
+  public NodeLoop(String name) {
+    this(name, new CompletableFuture<>());
+  }
+
+  private NodeLoop(String name, CompletableFuture<Boolean> exited) {
+    super(
+        null,
+        (ThreadFactory)
+            task ->
+                new FastThreadLocalThread(
+                    () -> {
+                      task.run();
+                      exited.complete(true);
+                    },
+                    name),
+        NioIoHandler.newFactory(),
+        Integer.MAX_VALUE,
+        RejectedExecutionHandlers.reject(),
+        TURN_MILLIS);
+    this.exited = exited;
+  }
+
+  /**
+   * @param listener called on the loop's thread with the duration, in nanoseconds, of each slow
+   *     turn; must not block
+   */
+  public void onLongTurn(LongConsumer listener) {
+    onLongTurn = listener;
+  }
+
+  /**
+   * Whether a turn has begun in the last five seconds. Only the loop updates the node's status, so
+   * a health check on another thread must not trust the status otherwise. Thread-safe.
+   */
+  public boolean isTurning() {
+    return System.nanoTime() - turnBegan < STUCK_NANOS;
+  }
+
+  /** Writes to a connection and flushes at the end of this turn. Call only on the loop's thread. */
+  void write(Channel channel, Object message) {
+    channel.write(message, channel.voidPromise());
+    written.add(channel);
+  }
+
+  @Override
+  protected int runIo() {
+    int handled = super.runIo();
+    turnBegan = System.nanoTime();
+    return handled;
+  }
+
+  @Override
+  protected void afterRunningAllTasks() {
+    if (!written.isEmpty()) {
+      written.forEach(Channel::flush);
+      written.clear();
+    }
+    long took = System.nanoTime() - turnBegan;
+    if (took >= LONG_TURN_NANOS) {
+      onLongTurn.accept(took);
+    }
+  }
+
+  /**
+   * Returns the handler for a listening socket that stays open until this loop stops. Netty logs a
+   * stack trace if it registers a connection during the shutdown, so such a connection is closed.
+   */
+  ChannelHandler acceptUntilStopped() {
+    return new ChannelInboundHandlerAdapter() {
+      @Override
+      public void channelRead(ChannelHandlerContext context, Object accepted) {
+        synchronized (NodeLoop.this) {
+          if (isShuttingDown()) {
+            ((Channel) accepted).unsafe().closeForcibly();
+          } else {
+            context.fireChannelRead(accepted);
+          }
+        }
+      }
+    };
+  }
+
+  /** Stops the thread after the queued tasks have run. Does not block. */
+  public synchronized void stop() {
+    shutdownGracefully(NO_QUIET_PERIOD, STOP_SECONDS, TimeUnit.SECONDS);
+  }
+
+  /**
+   * Completes with true when the stopped loop has released its ports, or with false if it is stuck.
+   * Call this after {@link #stop}.
+   */
+  public CompletionStage<Boolean> whenStopped() {
+    return exited.completeOnTimeout(false, STUCK_NANOS, TimeUnit.NANOSECONDS);
+  }
+}

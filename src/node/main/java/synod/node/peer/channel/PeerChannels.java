@@ -1,0 +1,361 @@
+package synod.node.peer.channel;
+
+import static java.util.Objects.requireNonNull;
+
+import io.netty.channel.Channel;
+import java.net.InetSocketAddress;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import synod.bytes.ByteWriter;
+import synod.log.Log;
+import synod.model.internal.RequestLimits;
+import synod.paxos.Message;
+import synod.paxos.Role;
+
+/**
+ * A node's peer channels, which carry all messages that the node needs to serve requests. Each node
+ * connects to the {@link PeerPort} of every peer, and sends only on these outbound connections. It
+ * receives on the connections that its peers opened.
+ *
+ * <p>A message may be lost, but is never truncated, duplicated, or delivered to a process other
+ * than the connected peer. Messages are dropped while there is no connection. Messages to a slow
+ * peer are dropped when its buffer is full, so that other peers are not delayed. Thread-safe.
+ */
+public final class PeerChannels {
+  private static final Log LOG = Log.of(PeerChannels.class);
+
+  /**
+   * Maximum size of a frame from a node that has identified itself: a full batch plus the largest
+   * command that any node admits.
+   */
+  static final int MAX_FRAME_BYTES = 2 * RequestLimits.HIGHEST.maxBytes() + (1 << 20);
+
+  /** Maximum size of an {@link ActorMessage}'s content. */
+  static final int MAX_ACTOR_MESSAGE_BYTES = 256 << 10;
+
+  /**
+   * Maximum number of inbound connections per peer. Allowing two keeps a stray process with the
+   * same name, such as a node of an earlier cluster, from displacing the real peer.
+   */
+  private static final int MAX_INBOUND_PER_PEER = 2;
+
+  /** Maximum number of unknown nodes that may ask to become members at the same time. */
+  private static final int MAX_APPLICANTS = 8;
+
+  /**
+   * Where a peer listens.
+   *
+   * @param isMember whether to stay connected. Other nodes are dialed only when there is a message
+   *     for them, or when they connect to this node
+   */
+  public record Peer(String host, int port, boolean isMember) {
+    String address() {
+      return host + ":" + port;
+    }
+  }
+
+  /**
+   * A serialized message for an actor other than a role. Unlike a Paxos message, it is delivered
+   * while the sender or the receiver has no cluster id, so that nodes can form a cluster.
+   */
+  public record ActorMessage(String actor, String type, byte[] content) {}
+
+  /** This node's side of the connections. Called on the loop's thread. */
+  public interface Local {
+    /** Returns this node's cluster id, or an empty string while it is unknown. */
+    String clusterId();
+
+    /** This node's address, as its own configuration has it. */
+    Peer address();
+
+    /** Whether this node asks to become a member if its peers do not know it. */
+    boolean applies();
+
+    /** Describes this node's cluster for an {@link Inquiry}; empty if it belongs to none. */
+    Optional<byte[]> introduction();
+
+    /** Delivers a message from a node of the same cluster to a local role. */
+    void receive(String from, Role role, Message message);
+
+    void receive(String from, ActorMessage message);
+
+    /**
+     * Reports a refused connection or message. The sender's name is unverified and may be forged.
+     */
+    void refused(String from, String reason);
+
+    /** Reports that a node of another or unknown cluster takes this node for one of its members. */
+    void claimedBy(String peer);
+
+    /** Reports that a new process has replaced a peer that never closed its connections. */
+    void vanished(String peer);
+  }
+
+  private final PeerPort port;
+  private final NodeLoop loop;
+  private final String self;
+  private final long incarnation;
+  private final String fingerprint;
+  private final Local local;
+  private final Executor lookups = PeerPort.threads("synod-dns", 8);
+  private final Map<String, OutboundConnection> links = new ConcurrentHashMap<>();
+
+  private final Map<String, PeerTraffic> traffic = new ConcurrentHashMap<>();
+
+  /**
+   * The unknown nodes that are connected and ask to become members. They exchange only actor
+   * messages. Confined to the loop's thread.
+   */
+  private final Map<String, Peer> applicants = new HashMap<>();
+
+  private Map<String, Peer> known = Map.of();
+
+  /** Inbound connections by peer name. Confined to the loop's thread. */
+  private final Map<String, ConnectionLimit> inbound = new HashMap<>();
+
+  /**
+   * @param incarnation identifies this process
+   * @param fingerprint the hash of the configuration that all nodes must share
+   */
+  public PeerChannels(
+      PeerPort port, String self, long incarnation, String fingerprint, Local local) {
+    this.port = port;
+    this.loop = port.loop();
+    this.self = self;
+    this.incarnation = incarnation;
+    this.fingerprint = fingerprint;
+    this.local = local;
+  }
+
+  /** Takes over a connection from {@link PeerPort#listen}. */
+  public void accept(Channel connection) {
+    InboundConnection.begin(connection, this);
+  }
+
+  /** Sets the peers by name. Connections to peers that are absent or have moved are closed. */
+  public void connectTo(Map<String, Peer> peers) {
+    loop.execute(
+        () -> {
+          known = peers;
+          applicants.keySet().removeAll(peers.keySet());
+          updateLinks();
+        });
+  }
+
+  private void updateLinks() {
+    Map<String, Peer> peers = new HashMap<>(applicants);
+    peers.putAll(known);
+    links.values().removeIf(link -> !link.update(peers.get(link.name())));
+    traffic.keySet().retainAll(peers.keySet());
+    inbound.keySet().retainAll(peers.keySet());
+    peers.forEach(
+        (name, peer) ->
+            links
+                .computeIfAbsent(name, same -> new OutboundConnection(this, same, peer))
+                .connect());
+  }
+
+  /** The address at which this node reaches a connected peer. */
+  String addressOf(String peer) {
+    return requireNonNull(known.getOrDefault(peer, applicants.get(peer))).address();
+  }
+
+  boolean isApplicant(String peer) {
+    return !known.containsKey(peer);
+  }
+
+  boolean hasFingerprint(String other) {
+    return fingerprint.equals(other);
+  }
+
+  /** A read-only, thread-safe view of the traffic with each known peer. */
+  public Map<String, PeerTraffic> traffic() {
+    return Collections.unmodifiableMap(traffic);
+  }
+
+  PeerTraffic traffic(String peer) {
+    return traffic.computeIfAbsent(peer, name -> new PeerTraffic());
+  }
+
+  /** Sends a Paxos message, which may be lost. */
+  public void send(String to, Role role, Message message) {
+    OutboundConnection link = connected(to);
+    if (link != null) {
+      long size = MessageCodec.sizeOf(message);
+      ByteWriter frame = ByteWriter.sharing((int) Math.min(size, 2 * ByteWriter.SHARED_BYTES));
+      MessageCodec.write(frame.oneByte(Frame.MESSAGE), role, message);
+      write(link, frame, MAX_FRAME_BYTES, OutboundConnection::write);
+    }
+  }
+
+  /** Sends a message to an actor. The message may be lost. */
+  public void send(String to, ActorMessage message) {
+    send(to, message, OutboundConnection::write);
+  }
+
+  private void send(
+      String to, ActorMessage message, BiConsumer<OutboundConnection, ByteWriter> how) {
+    OutboundConnection link = connected(to);
+    if (link != null) {
+      ByteWriter frame = new ByteWriter().oneByte(Frame.ACTOR_MESSAGE);
+      frame.string(message.actor()).string(message.type()).raw(message.content());
+      write(link, frame, MAX_ACTOR_MESSAGE_BYTES, how);
+    }
+  }
+
+  /**
+   * Sends a message to an actor, but drops the message if the connection has a backlog. Such
+   * messages therefore cannot fill the buffer, or take bandwidth from Paxos messages that wait.
+   */
+  public void sendUnlessCongested(String to, ActorMessage message) {
+    send(to, message, OutboundConnection::writeUnlessCongested);
+  }
+
+  /**
+   * Returns the connection to a peer if it is up; otherwise requests a connection and returns null.
+   */
+  private @Nullable OutboundConnection connected(String peer) {
+    OutboundConnection link = links.get(peer);
+    if (link != null && !link.request()) {
+      link.countDropped();
+      return null;
+    }
+    return link;
+  }
+
+  private void write(
+      OutboundConnection link,
+      ByteWriter frame,
+      int maxBytes,
+      BiConsumer<OutboundConnection, ByteWriter> how) {
+    if (frame.size() > maxBytes) {
+      LOG.error("a message of {} bytes is too large to send to {}", frame.size(), link.name());
+    } else if (loop.inEventLoop()) {
+      how.accept(link, frame);
+    } else {
+      loop.execute(() -> how.accept(link, frame));
+    }
+  }
+
+  /**
+   * Reports that a peer's process has exited, so that a failed leader is replaced without waiting
+   * for a timeout. The only reliable evidence is a connection attempt that the peer refuses or
+   * closes. A timeout proves nothing, and a live peer may close an established connection.
+   */
+  void reportDown(String peer) {
+    local.receive(peer, Role.ACCEPTOR, new Message.ProposerDown());
+    local.receive(peer, Role.PROPOSER, new Message.ProposerDown());
+  }
+
+  /**
+   * Resolves a peer's address on another thread, and runs the callback on the event loop thread.
+   */
+  void resolve(Peer peer, Consumer<InetSocketAddress> then) {
+    lookups.execute(
+        () -> {
+          InetSocketAddress address = new InetSocketAddress(peer.host(), peer.port());
+          if (!loop.isShuttingDown()) {
+            loop.execute(() -> then.accept(address));
+          }
+        });
+  }
+
+  PeerPort port() {
+    return port;
+  }
+
+  NodeLoop loop() {
+    return loop;
+  }
+
+  Local local() {
+    return local;
+  }
+
+  long incarnation() {
+    return incarnation;
+  }
+
+  Hello hello(String to) {
+    return new Hello(
+        fingerprint,
+        self,
+        to,
+        incarnation,
+        local.clusterId(),
+        local.applies() ? local.address() : null);
+  }
+
+  /**
+   * Returns the reason for refusing an inbound connection, or empty if the connection is accepted.
+   */
+  Optional<String> refusal(Hello hello) {
+    if (!hello.to().equals(self)) {
+      return Optional.of("this is " + self + ", not " + hello.to());
+    } else if (!hello.cluster().isEmpty()
+        && !local.clusterId().isEmpty()
+        && !hello.cluster().equals(local.clusterId())) {
+      local.claimedBy(hello.from());
+      return Optional.of(
+          hello.from()
+              + " belongs to the cluster "
+              + hello.cluster()
+              + ", but "
+              + self
+              + " to the cluster "
+              + local.clusterId()
+              + ". Check the addresses and data directories of both. A node whose cluster was replaced needs an empty data directory");
+    } else if (applicants.containsKey(hello.from())) {
+      return Optional.of("another process has connected under the name " + hello.from());
+    } else if (!known.containsKey(hello.from())
+        && (hello.applicant() == null
+            || hello.from().equals(self)
+            || local.clusterId().isEmpty()
+            || applicants.size() >= MAX_APPLICANTS)) {
+      if (!hello.cluster().isEmpty() && hello.fingerprint().equals(fingerprint)) {
+        local.claimedBy(hello.from());
+      }
+      return Optional.of("no node named " + hello.from() + " is known to " + self);
+    } else if (!hello.fingerprint().equals(fingerprint)) {
+      return Optional.of(
+          hello.from()
+              + " has a different configuration (fingerprint "
+              + hello.fingerprint()
+              + ") from "
+              + self
+              + " ("
+              + fingerprint
+              + "): all nodes need the same cluster name and message format");
+    }
+    return Optional.empty();
+  }
+
+  /** Registers a peer's connection after its {@link Hello} has been accepted. */
+  void known(Hello hello, Channel connection) {
+    port.identified(connection);
+    if (!known.containsKey(hello.from())) {
+      // With TLS, dialing this address checks that the applicant has a certificate for it.
+      applicants.put(hello.from(), requireNonNull(hello.applicant()));
+      updateLinks();
+      connection
+          .closeFuture()
+          .addListener(
+              closed -> {
+                if (applicants.remove(hello.from()) != null) {
+                  updateLinks();
+                }
+              });
+    }
+    inbound
+        .computeIfAbsent(hello.from(), peer -> new ConnectionLimit(MAX_INBOUND_PER_PEER))
+        .add(connection);
+    requireNonNull(links.get(hello.from())).heardFrom(hello.incarnation());
+  }
+}

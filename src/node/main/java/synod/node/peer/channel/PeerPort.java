@@ -1,0 +1,229 @@
+package synod.node.peer.channel;
+
+import io.netty.bootstrap.Bootstrap;
+import io.netty.bootstrap.ServerBootstrap;
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelHandler;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInitializer;
+import io.netty.channel.ChannelOption;
+import io.netty.channel.WriteBufferWaterMark;
+import io.netty.channel.socket.nio.NioServerSocketChannel;
+import io.netty.channel.socket.nio.NioSocketChannel;
+import io.netty.handler.codec.ByteToMessageDecoder;
+import io.netty.handler.ssl.SslHandler;
+import io.netty.util.concurrent.DefaultThreadFactory;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Executor;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import javax.net.ssl.SSLEngine;
+import org.jspecify.annotations.Nullable;
+import synod.log.Log;
+
+/**
+ * The only port on which a node accepts connections from other nodes. After the TLS handshake, if
+ * any, the first bytes identify a connection as a channel ({@link InboundConnection}) or as Akka's
+ * remoting ({@link AkkaConnection}).
+ *
+ * <p>Without TLS anyone can connect, so the number and lifetime of unidentified connections are
+ * limited.
+ */
+public final class PeerPort {
+  private static final Log LOG = Log.of(PeerPort.class);
+
+  /** Time allowed for the TLS handshake and the first frame. */
+  static final long HANDSHAKE_SECONDS = 5;
+
+  private static final int CONNECT_MILLIS = 2_000;
+  private static final int MAX_UNIDENTIFIED = 64;
+
+  private final NodeLoop loop;
+  private final Optional<Encryption> encryption;
+  private final Executor handshakes = threads("synod-handshake", 2);
+  private final ConnectionLimit unidentified = new ConnectionLimit(MAX_UNIDENTIFIED);
+
+  /** The destination of forwarded Akka connections; null until Akka is listening. */
+  private volatile AkkaConnection.@Nullable Target akka;
+
+  public PeerPort(NodeLoop loop, Optional<Encryption> encryption) {
+    this.loop = loop;
+    this.encryption = encryption;
+  }
+
+  /** Returns a pool of daemon threads that exit when idle, so the pool needs no shutdown. */
+  static Executor threads(String name, int count) {
+    ThreadPoolExecutor pool =
+        new ThreadPoolExecutor(
+            count,
+            count,
+            5,
+            TimeUnit.SECONDS,
+            new LinkedBlockingQueue<>(),
+            new DefaultThreadFactory(name, true));
+    pool.allowCoreThreadTimeOut(true);
+    return pool;
+  }
+
+  /**
+   * Binds the address and listens until the loop stops. Blocks.
+   *
+   * @param channels takes over each connection that is not Akka's, on the loop's thread
+   * @throws IOException if the address cannot be bound
+   */
+  public void listen(InetSocketAddress address, Consumer<Channel> channels) throws IOException {
+    ChannelFuture bound =
+        new ServerBootstrap()
+            .group(loop)
+            .channel(NioServerSocketChannel.class)
+            .handler(loop.acceptUntilStopped())
+            .childOption(ChannelOption.TCP_NODELAY, true)
+            .childOption(ChannelOption.SO_KEEPALIVE, true)
+            .childHandler(
+                new ChannelInitializer<>() {
+                  @Override
+                  protected void initChannel(Channel connection) {
+                    InetSocketAddress peer = (InetSocketAddress) connection.remoteAddress();
+                    secure(
+                        connection,
+                        tls ->
+                            tls.engine(peer.getAddress().getHostAddress(), peer.getPort(), false));
+                    connection.pipeline().addLast(new Detector(channels));
+                    awaitIdentification(connection);
+                  }
+                })
+            .bind(address)
+            .awaitUninterruptibly();
+    if (!bound.isSuccess()) {
+      throw new IOException(bound.cause().getMessage(), bound.cause());
+    }
+  }
+
+  /**
+   * Starts forwarding Akka connections to the given listener. Before this call, such connections
+   * are closed.
+   *
+   * @param maxFrameBytes Akka's maximum frame size
+   */
+  public void forwardAkkaTo(InetSocketAddress listener, int maxFrameBytes) {
+    akka = new AkkaConnection.Target(listener, maxFrameBytes);
+  }
+
+  private void awaitIdentification(Channel connection) {
+    unidentified.add(connection);
+    var timeout =
+        loop.schedule(
+            () -> {
+              if (unidentified.contains(connection)) {
+                connection.close();
+              }
+            },
+            HANDSHAKE_SECONDS,
+            TimeUnit.SECONDS);
+    connection.closeFuture().addListener(closed -> timeout.cancel(false));
+  }
+
+  /** Exempts a connection from the limits on unidentified connections. */
+  void identified(Channel connection) {
+    unidentified.remove(connection);
+  }
+
+  /**
+   * Opens a connection, with TLS if this cluster uses it.
+   *
+   * @param address must be resolved, because a lookup would block the loop
+   * @param maxQueuedBytes the queue size above which the connection is not writable, until the
+   *     queue has shrunk by half
+   */
+  ChannelFuture connect(InetSocketAddress address, int maxQueuedBytes, ChannelHandler... handlers) {
+    return connect(
+        address,
+        tls -> tls.engine(address.getHostString(), address.getPort(), true),
+        maxQueuedBytes,
+        handlers);
+  }
+
+  /** Opens a connection to this node's own Akka listener. */
+  ChannelFuture connectLocally(
+      InetSocketAddress address, int maxQueuedBytes, ChannelHandler handler) {
+    return connect(address, tls -> tls.localEngine(true), maxQueuedBytes, handler);
+  }
+
+  private ChannelFuture connect(
+      InetSocketAddress address,
+      Function<Encryption, SSLEngine> engine,
+      int maxQueuedBytes,
+      ChannelHandler... handlers) {
+    return new Bootstrap()
+        .group(loop)
+        .channel(NioSocketChannel.class)
+        .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_MILLIS)
+        .option(ChannelOption.TCP_NODELAY, true)
+        .option(
+            ChannelOption.WRITE_BUFFER_WATER_MARK,
+            new WriteBufferWaterMark(maxQueuedBytes / 2, maxQueuedBytes))
+        .handler(
+            new ChannelInitializer<>() {
+              @Override
+              protected void initChannel(Channel connection) {
+                secure(connection, engine);
+                connection.pipeline().addLast(handlers);
+              }
+            })
+        .connect(address);
+  }
+
+  NodeLoop loop() {
+    return loop;
+  }
+
+  private void secure(Channel connection, Function<Encryption, SSLEngine> engine) {
+    encryption.ifPresent(
+        tls ->
+            connection
+                .pipeline()
+                .addLast(new SslHandler(engine.apply(tls), handshakes), new PeerCheck(tls)));
+  }
+
+  /**
+   * A handler that detects the protocol from the first bytes, and replaces itself with that
+   * protocol's handlers.
+   */
+  private final class Detector extends ByteToMessageDecoder {
+    private final Consumer<Channel> channels;
+
+    Detector(Consumer<Channel> channels) {
+      this.channels = channels;
+    }
+
+    @Override
+    protected void decode(ChannelHandlerContext context, ByteBuf in, List<Object> out) {
+      if (in.readableBytes() < Integer.BYTES) {
+        return;
+      }
+      if (in.getInt(in.readerIndex()) != AkkaConnection.MAGIC) {
+        channels.accept(context.channel());
+        context.pipeline().remove(this);
+      } else if (akka != null) {
+        context.pipeline().addLast(new AkkaConnection(PeerPort.this, akka)).remove(this);
+      } else {
+        in.skipBytes(in.readableBytes());
+        context.close();
+      }
+    }
+
+    @Override
+    public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+      LOG.debug("closing the connection from {}", context.channel().remoteAddress(), cause);
+      context.close();
+    }
+  }
+}

@@ -1,0 +1,7 @@
+/**
+ * Connects a node's actors to other nodes: the transport over the peer channel, Akka's remoting and
+ * membership, and the relay of the live view.
+ *
+ * <p>Internal API: may change in any release.
+ */
+package synod.node.peer;

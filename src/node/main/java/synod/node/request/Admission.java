@@ -1,0 +1,108 @@
+package synod.node.request;
+
+import java.util.Optional;
+import java.util.stream.Stream;
+import synod.model.Reason;
+import synod.model.Transaction;
+import synod.model.internal.Command;
+import synod.model.request.Operation;
+import synod.model.request.Outcome;
+import synod.node.config.HeapBudget;
+import synod.node.config.NodeConfig;
+import synod.node.state.MemberHeaps;
+import synod.node.state.NodeFacts;
+import synod.node.state.NodeState;
+import synod.paxos.Role;
+import synod.store.ReadView;
+import synod.store.mvcc.KeySpace;
+
+/**
+ * Rejects all requests while the learner is stopped, and writes that exceed this node's configured
+ * limits or would not fit in the smallest member's heap. The checks run before a write enters the
+ * log, because their result may differ between nodes. They do not block. Thread-safe.
+ */
+final class Admission {
+  private final NodeConfig config;
+  private final NodeState state;
+  private final MemberHeaps heaps;
+
+  Admission(NodeConfig config, NodeState state) {
+    this.config = config;
+    this.state = state;
+    heaps = state.heaps();
+  }
+
+  /** Returns the outcome that rejects an operation, or empty if the operation is admitted. */
+  Optional<Outcome.Refused> refusal(Operation operation) {
+    Optional<String> stopped = stoppedLearner();
+    if (stopped.isPresent()) {
+      return Optional.of(new Outcome.Refused(Reason.UNAVAILABLE, stopped.get()));
+    }
+    if (!(operation instanceof Operation.Write write)) {
+      return Optional.empty();
+    }
+    MemberHeaps.Heap smallest = heaps.smallest();
+    Command command = write.command().bare();
+    // Opening a session may use the reserved part of the memory budget, because a client needs a
+    // session to delete keys.
+    if (command instanceof Command.OpenSession
+        ? heaps.indexBytes() >= HeapBudget.KEY_INDEX.of(smallest.bytes())
+        : heaps.isIndexFull() && growsIndex(command)) {
+      return Optional.of(
+          new Outcome.Refused(
+              Reason.QUOTA_EXCEEDED,
+              "the key index fills its share of the heap of "
+                  + smallest.member()
+                  + ": new keys, leases and sessions are refused until keys are deleted and compacted, or"
+                  + " that node has a larger heap"));
+    }
+    return config
+        .admission()
+        .requests()
+        .within(HeapBudget.largestRequest(smallest.bytes()))
+        .checkSize(write.command())
+        .map(problem -> new Outcome.Refused(Reason.INVALID, problem));
+  }
+
+  /**
+   * Returns the reason why the local learner is stopped, or empty if the learner is not stopped. No
+   * request can be answered without the learner, so clients should try another node immediately.
+   */
+  private Optional<String> stoppedLearner() {
+    NodeFacts.RoleView learner = state.facts().view().roles().get(Role.LEARNER);
+    if (learner == null) {
+      return Optional.empty();
+    } else if (learner.state() == NodeFacts.RoleState.FAILED) {
+      return Optional.of("the learner of this node has stopped permanently: " + learner.detail());
+    }
+    return learner.lacksStorage()
+        ? Optional.of("the learner of this node has to wait: " + learner.detail())
+        : Optional.empty();
+  }
+
+  private boolean growsIndex(Command command) {
+    Stream<byte[]> keys = Stream.empty();
+    if (command instanceof Command.Put put) {
+      keys = Stream.of(put.key());
+    } else if (command instanceof Command.Transact transact) {
+      keys = putKeys(transact.transaction());
+    }
+    try (ReadView view = state.views().pin()) {
+      KeySpace present = view == null ? null : view.keys();
+      return command instanceof Command.GrantLease
+          || keys.anyMatch(key -> present == null || present.get(key) == null);
+    }
+  }
+
+  /** Returns the keys written by puts in any branch of the transaction. */
+  private static Stream<byte[]> putKeys(Transaction transaction) {
+    return Stream.concat(transaction.success().stream(), transaction.failure().stream())
+        .flatMap(
+            step -> {
+              if (step instanceof Transaction.NestedTransaction nested) {
+                return putKeys(nested.transaction());
+              }
+              return step instanceof Transaction.Put put ? Stream.of(put.key()) : Stream.empty();
+            });
+  }
+}

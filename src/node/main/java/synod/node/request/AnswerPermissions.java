@@ -1,0 +1,65 @@
+package synod.node.request;
+
+import java.util.List;
+import synod.model.KeyRange;
+import synod.model.internal.AccessControl;
+import synod.model.internal.Principal;
+import synod.model.internal.Query;
+import synod.model.internal.Result;
+import synod.model.request.Outcome;
+import synod.node.state.NodeState;
+import synod.store.ReadView;
+
+/**
+ * Checks that a client may see an outcome, with permissions that are at least as recent as its
+ * data. Thread-safe.
+ */
+record AnswerPermissions(NodeState state) {
+  /**
+   * Returns the users and roles from the latest view. The view is published before the node's
+   * access knowledge is updated.
+   */
+  private AccessControl latestAccess() {
+    AccessControl shown = state.access().control();
+    try (ReadView view = state.views().pin()) {
+      return view == null || view.access().revision() <= shown.revision() ? shown : view.access();
+    }
+  }
+
+  Outcome checked(Principal client, Query query, Outcome outcome) {
+    AccessControl access = latestAccess();
+    NotPermittedException.require(access.judge(client, query));
+    if (outcome instanceof Outcome.Answered answered) {
+      if (answered.answer() instanceof Query.LeaseAnswer lease) {
+        requireReadable(client, lease.keys());
+      }
+      // A restricted user may list only leases whose keys the user may read. That check needs a
+      // view, so such a user must list the leases through the etcd API.
+      if (answered.answer() instanceof Query.LeasesAnswer && !access.isUnrestricted(client)) {
+        throw new NotPermittedException(AccessControl.Verdict.DENIED);
+      }
+    }
+    return outcome;
+  }
+
+  Outcome checked(Principal client, Outcome outcome) {
+    if (outcome instanceof Outcome.Written written) {
+      if (written.result() instanceof Result.NotPermitted refusal) {
+        throw new NotPermittedException(refusal.verdict());
+      }
+      if (written.result() instanceof Result.Applied applied && applied.previous() != null) {
+        // The result may belong to another user's command in the same session.
+        requireReadable(client, List.of(applied.previous().key()));
+      }
+    }
+    return outcome;
+  }
+
+  private void requireReadable(Principal client, List<byte[]> keys) {
+    AccessControl access = latestAccess();
+    if (!access.isUnrestricted(client)) {
+      keys.forEach(
+          key -> NotPermittedException.require(access.judge(client, KeyRange.of(key), false)));
+    }
+  }
+}

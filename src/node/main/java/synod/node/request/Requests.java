@@ -1,0 +1,312 @@
+package synod.node.request;
+
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+import synod.model.Reason;
+import synod.model.internal.AccessControl;
+import synod.model.internal.Command;
+import synod.model.internal.KvLimits;
+import synod.model.internal.Principal;
+import synod.model.internal.Query;
+import synod.model.internal.Result;
+import synod.model.request.Operation;
+import synod.model.request.Outcome;
+import synod.model.request.Request;
+import synod.node.config.NodeConfig;
+import synod.node.health.NodeEvent;
+import synod.node.health.NodeEvents;
+import synod.node.state.NodeFacts;
+import synod.node.state.NodeState;
+import synod.node.state.RequestQueue;
+import synod.paxos.Role;
+import synod.storage.file.StorageFailure;
+import synod.storage.file.TransientStorageFailure;
+import synod.store.ReadView;
+import synod.store.ReadViews;
+
+/**
+ * The only entrance to a node's gateway role: for the client APIs, an embedding application and the
+ * node's own actors. It checks a client's permissions, {@linkplain #whyNotServing whether the node
+ * may serve}, and the {@link Admission} rules. Thread-safe.
+ *
+ * <p>Invariant: every request gets exactly one outcome, no later than its timeout, even if the
+ * gateway is down or fails meanwhile. Requests that are submitted before the gateway next runs are
+ * handled together, so all reads of one turn of the loop share a barrier.
+ *
+ * <p>Invariant: a client receives only data that it is permitted to read. The permissions checked
+ * are at least as recent as the data. A read is therefore authorized again when it is answered, by
+ * which time this node has applied all permission changes that precede the data. Writes are
+ * authorized again when they are applied: see {@link AccessControl}.
+ */
+public final class Requests {
+  private static final Query REVISIONS = new Query.Revisions();
+
+  /** Answers the queries about the cluster itself, which do not reach the gateway. */
+  public interface ClusterAnswers {
+    /** The result never fails, and completes on any thread. */
+    CompletionStage<Outcome> answer(Query.OfCluster query, Duration timeout);
+  }
+
+  private final NodeConfig config;
+  private final NodeState state;
+  private final NodeEvents events;
+  private final LongSupplier nanoClock;
+  private final Executor readers;
+  private final ClusterAnswers cluster;
+  private final Executor answers;
+  private final Admission admission;
+  private final AnswerPermissions permissions;
+
+  /**
+   * Creates an entrance whose outcomes complete on the thread that produces them, which is usually
+   * the node's loop. Their callbacks must not block.
+   *
+   * @param readers reads previous values from the disk
+   */
+  public Requests(
+      NodeConfig config,
+      NodeState state,
+      NodeEvents events,
+      LongSupplier nanoClock,
+      Executor readers,
+      ClusterAnswers cluster) {
+    this(config, state, events, nanoClock, readers, cluster, Runnable::run);
+  }
+
+  private Requests(
+      NodeConfig config,
+      NodeState state,
+      NodeEvents events,
+      LongSupplier nanoClock,
+      Executor readers,
+      ClusterAnswers cluster,
+      Executor answers) {
+    this.config = config;
+    this.state = state;
+    this.events = events;
+    this.nanoClock = nanoClock;
+    this.readers = readers;
+    this.cluster = cluster;
+    this.answers = answers;
+    admission = new Admission(config, state);
+    permissions = new AnswerPermissions(state);
+  }
+
+  /**
+   * Returns the same entrance, with outcomes that complete on the executor unless they are known at
+   * once.
+   */
+  public Requests answeringOn(Executor executor) {
+    return new Requests(config, state, events, nanoClock, readers, cluster, executor);
+  }
+
+  /**
+   * Returns why this node must not serve data now, or null if it may. This is the only place that
+   * decides it. Every request passes this check, and code that streams from read views repeats the
+   * check before each slice, so it must be cheap.
+   */
+  public @Nullable String whyNotServing() {
+    // A removed node's replica is no longer updated, and neither are its users and roles.
+    return state.facts().view().membership() == NodeFacts.Membership.REMOVED
+        ? "this node is no member any more; send the request to one that is"
+        : null;
+  }
+
+  /**
+   * Executes an operation for this node or the embedding application, without permission checks.
+   *
+   * @param session null to use the gateway's own session
+   */
+  public CompletionStage<Outcome> submitAsNode(
+      Operation operation, Request.@Nullable Stamp session, Duration timeout) {
+    return enter(
+        operation instanceof Operation.Write write
+            ? new Operation.Write(
+                state.access().control().authorized(Principal.NODE, false, write.command()))
+            : operation,
+        session,
+        timeout);
+  }
+
+  /**
+   * Executes a client's operation.
+   *
+   * @param session null to use the gateway's own session
+   * @return the outcome; fails with a {@link NotPermittedException} if the client lacks permission
+   */
+  public CompletionStage<Outcome> submit(
+      Principal client, Operation operation, Request.@Nullable Stamp session, Duration timeout) {
+    AccessControl access = state.access().control();
+    if (!(operation instanceof Operation.Write write)) {
+      Query query = ((Operation.Read) operation).query();
+      AccessControl.Verdict verdict = access.judge(client, query);
+      return verdict == AccessControl.Verdict.ALLOWED
+          ? enter(operation, session, timeout)
+              .thenApply(outcome -> permissions.checked(client, query, outcome))
+          : CompletableFuture.failedFuture(new NotPermittedException(verdict));
+    }
+    AccessControl.Verdict verdict = access.judge(client, write.command());
+    if (verdict != AccessControl.Verdict.ALLOWED) {
+      return CompletableFuture.failedFuture(new NotPermittedException(verdict));
+    }
+    Operation authorized =
+        new Operation.Write(access.authorized(client, session != null, write.command()));
+    return enter(authorized, session, timeout)
+        .thenApply(outcome -> permissions.checked(client, outcome));
+  }
+
+  /**
+   * Waits until this node's latest view is recent enough for a read. The caller then reads from a
+   * view that includes the answer's slot, and checks the permissions in that view.
+   *
+   * @return an answer to {@link Query.Revisions}, or a refusal; fails as {@link #submit} does
+   */
+  public CompletionStage<Outcome> awaitView(
+      Principal client, Operation.Read read, Duration timeout) {
+    Operation barrier =
+        read instanceof Operation.StaleRead stale
+            ? new Operation.StaleRead(REVISIONS, stale.minRevision())
+            : new Operation.LinearizableRead(REVISIONS);
+    return awaitView(
+        access -> access.judge(client, read.query()),
+        KvLimits.check(read.query()),
+        barrier,
+        timeout);
+  }
+
+  /** Waits until this node's latest view is recent enough for a read-only transaction. */
+  public CompletionStage<Outcome> awaitView(
+      Principal client, Command.Transact readOnly, boolean isStale, Duration timeout) {
+    Operation barrier =
+        isStale ? new Operation.StaleRead(REVISIONS, 0) : new Operation.LinearizableRead(REVISIONS);
+    return awaitView(
+        access -> access.judge(client, readOnly), KvLimits.check(readOnly), barrier, timeout);
+  }
+
+  private CompletionStage<Outcome> awaitView(
+      Function<AccessControl, AccessControl.Verdict> permission,
+      Optional<String> problem,
+      Operation barrier,
+      Duration timeout) {
+    AccessControl.Verdict verdict = permission.apply(state.access().control());
+    if (verdict != AccessControl.Verdict.ALLOWED) {
+      return CompletableFuture.failedFuture(new NotPermittedException(verdict));
+    }
+    if (problem.isPresent()) {
+      return CompletableFuture.completedFuture(new Outcome.Refused(Reason.INVALID, problem.get()));
+    }
+    return enter(barrier, null, timeout)
+        .thenApply(
+            outcome -> {
+              NotPermittedException.require(permission.apply(state.access().control()));
+              return outcome;
+            });
+  }
+
+  /** Submits an operation whose principal the caller has already set. */
+  private CompletionStage<Outcome> enter(
+      Operation operation, Request.@Nullable Stamp session, Duration timeout) {
+    if (!config.has(Role.GATEWAY)) {
+      return refused("this node runs no gateway; send the request to a node that does");
+    }
+    String obstacle = whyNotServing();
+    if (obstacle != null) {
+      return refused(obstacle);
+    }
+    if (operation instanceof Operation.Read read && read.query() instanceof Query.OfCluster query) {
+      return cluster.answer(query, timeout).thenApplyAsync(outcome -> outcome, answers);
+    }
+    if (operation instanceof Operation.Write write && write.command().wantPrevious()) {
+      ReadViews.Reservation reservation = state.views().reserve();
+      return forward(operation, session, timeout)
+          .thenApplyAsync(outcome -> withPrevious(outcome, reservation), readers)
+          .thenApplyAsync(outcome -> outcome, answers)
+          .whenComplete((outcome, failure) -> reservation.close());
+    }
+    return operation instanceof Operation.StaleRead && !state.access().hasBeenCurrent()
+        ? afterCatchingUp(operation, session, timeout)
+        : forward(operation, session, timeout);
+  }
+
+  private static Outcome withPrevious(Outcome outcome, ReadViews.Reservation reservation) {
+    if (!(outcome instanceof Outcome.Written written
+        && written.result() instanceof Result.Applied applied)) {
+      return outcome;
+    }
+    Optional<Result.Applied> whole;
+    try (ReadView view = reservation.pin(written.slot())) {
+      whole = view == null ? Optional.empty() : view.withPrevious(applied);
+    } catch (StorageFailure | TransientStorageFailure unreadable) {
+      whole = Optional.empty();
+    }
+    return whole.isPresent()
+        ? new Outcome.Written(whole.get(), written.slot())
+        : new Outcome.Unknown("the write was applied, but this node lacks its previous value");
+  }
+
+  /**
+   * Delays a stale read until a linearizable read has succeeded. A restarted replica may have lost
+   * its latest changes, and could otherwise return older data than it did before the restart.
+   */
+  private CompletionStage<Outcome> afterCatchingUp(
+      Operation read, Request.@Nullable Stamp session, Duration timeout) {
+    long start = nanoClock.getAsLong();
+    return forward(new Operation.LinearizableRead(REVISIONS), null, timeout)
+        .thenCompose(
+            outcome -> {
+              if (outcome instanceof Outcome.Answered) {
+                long left = timeout.minusNanos(nanoClock.getAsLong() - start).toMillis();
+                return forward(read, session, Duration.ofMillis(Math.max(1, left)));
+              }
+              return outcome instanceof Outcome.Refused refusal
+                      && refusal.reason() == Reason.UNAVAILABLE
+                  ? refused("this node has not caught up since its start: " + refusal.detail())
+                  : CompletableFuture.completedFuture(outcome);
+            });
+  }
+
+  private CompletionStage<Outcome> forward(
+      Operation operation, Request.@Nullable Stamp session, Duration timeout) {
+    Optional<Outcome.Refused> refusal = admission.refusal(operation);
+    if (refusal.isPresent()) {
+      events.publish(
+          new NodeEvent.RequestsUnserved(
+              config.self().name(), Map.of(refusal.get().reason(), 1), 0));
+      return CompletableFuture.completedFuture(refusal.get());
+    }
+    CompletableFuture<Outcome> outcome = new CompletableFuture<>();
+    long millis = Math.min(timeout.toMillis(), config.timing().requestTimeoutMax().toMillis());
+    Request request = new Request(0, operation, session, millis);
+    Consumer<Outcome> caller = done -> answers.execute(() -> outcome.complete(done));
+    if (!state.queue().offer(new RequestQueue.Call(request, caller))) {
+      NodeFacts.View view = state.facts().view();
+      return refused(
+          view.cluster().isForming() && view.live()
+              ? view.cluster().whyForming()
+              : "the gateway of this node is down; nothing was sent");
+    }
+    // A retried command in a client session may be answered by a lagging replica.
+    if (state.access().hasBeenCurrent() || session != null) {
+      return outcome;
+    }
+    return outcome.thenApply(
+        done -> {
+          if (done instanceof Outcome.Answered || done instanceof Outcome.Written) {
+            state.access().confirmCurrent(true);
+          }
+          return done;
+        });
+  }
+
+  private static CompletionStage<Outcome> refused(String why) {
+    return CompletableFuture.completedFuture(new Outcome.Refused(Reason.UNAVAILABLE, why));
+  }
+}

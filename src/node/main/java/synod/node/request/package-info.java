@@ -1,0 +1,7 @@
+/**
+ * The only entrance to the gateway role, {@link synod.node.request.Requests}, and its admission
+ * checks.
+ *
+ * <p>Internal API: may change in any release.
+ */
+package synod.node.request;

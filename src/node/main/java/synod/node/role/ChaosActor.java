@@ -1,0 +1,176 @@
+package synod.node.role;
+
+import static java.util.Objects.requireNonNull;
+
+import akka.actor.typed.Behavior;
+import akka.actor.typed.javadsl.AbstractBehavior;
+import akka.actor.typed.javadsl.ActorContext;
+import akka.actor.typed.javadsl.Behaviors;
+import akka.actor.typed.javadsl.Receive;
+import akka.actor.typed.javadsl.TimerScheduler;
+import java.time.Duration;
+import java.util.EnumMap;
+import java.util.Map;
+import java.util.SplittableRandom;
+import org.jspecify.annotations.Nullable;
+import synod.node.config.NodeConfig;
+import synod.node.message.ChaosMessage;
+import synod.node.message.ChaosMessage.Acknowledgement;
+import synod.node.message.ProposerMessage;
+import synod.node.message.RoleMessage;
+import synod.node.runtime.LocalRoles;
+import synod.node.runtime.NodeContext;
+import synod.node.state.NodeFacts;
+import synod.paxos.Role;
+
+/**
+ * The chaos scheduler: stops this node's roles by making them fail, at random times or on request.
+ *
+ * <p>The same seed and settings produce the same schedule. Each role has its own random sequence,
+ * and the intervals between its stops are drawn from an exponential distribution.
+ */
+public final class ChaosActor extends AbstractBehavior<ChaosMessage> {
+  /** Timer message: a role is due to be stopped. */
+  private record Due(Role role) implements ChaosMessage {}
+
+  private final NodeContext node;
+  private final LocalRoles roles;
+  private final TimerScheduler<ChaosMessage> timers;
+  private final Map<Role, SplittableRandom> randoms = new EnumMap<>(Role.class);
+  private NodeConfig.Chaos schedule;
+
+  private ChaosActor(
+      ActorContext<ChaosMessage> context,
+      TimerScheduler<ChaosMessage> timers,
+      NodeContext node,
+      LocalRoles roles) {
+    super(context);
+    this.node = node;
+    this.roles = roles;
+    this.timers = timers;
+    this.schedule = node.config().chaos();
+    long nodeSeed = schedule.seed() ^ ((long) node.name().hashCode() << 32);
+    for (Role role : node.config().self().roles()) {
+      randoms.put(role, new SplittableRandom(nodeSeed + role.ordinal()));
+    }
+    schedule.roles().forEach(this::scheduleNext);
+  }
+
+  public static Behavior<ChaosMessage> create(NodeContext node, LocalRoles roles) {
+    return Behaviors.setup(
+        context -> Behaviors.withTimers(timers -> new ChaosActor(context, timers, node, roles)));
+  }
+
+  @Override
+  public Receive<ChaosMessage> createReceive() {
+    return newReceiveBuilder()
+        .onMessage(ChaosMessage.Kill.class, this::onKill)
+        .onMessage(ChaosMessage.KillAfterProposing.class, this::onKillAfterProposing)
+        .onMessage(ChaosMessage.Restart.class, this::onRestart)
+        .onMessage(ChaosMessage.Configure.class, this::onConfigure)
+        .onMessage(ChaosMessage.Describe.class, this::onDescribe)
+        .onMessage(Due.class, this::onDue)
+        .build();
+  }
+
+  private Behavior<ChaosMessage> onKill(ChaosMessage.Kill kill) {
+    kill.replyTo().tell(kill(kill.role(), kill.downtime()));
+    return this;
+  }
+
+  private Acknowledgement kill(Role role, @Nullable Duration requestedDowntime) {
+    String target = "the " + role.label() + " of " + node.name();
+    if (roles.get(role).actor() == null) {
+      return new Acknowledgement(false, node.name() + " runs no " + role.label());
+    }
+    if (!node.facts().view().isUp(role)) {
+      return new Acknowledgement(false, target + " is not up");
+    }
+    Duration downtime = requestedDowntime != null ? requestedDowntime : drawDowntime(role);
+    roles.get(role).send(new RoleMessage.Stop(downtime));
+    return new Acknowledgement(true, target + " is stopped for " + downtime.toMillis() + " ms");
+  }
+
+  private Behavior<ChaosMessage> onKillAfterProposing(ChaosMessage.KillAfterProposing kill) {
+    String target = "the proposer of " + node.name();
+    if (!node.facts().view().leading()) {
+      kill.replyTo().tell(new Acknowledgement(false, target + " is not the leader"));
+      return this;
+    }
+    Duration downtime = kill.downtime() != null ? kill.downtime() : drawDowntime(Role.PROPOSER);
+    roles.proposer().send(new ProposerMessage.StopAfterProposing(downtime));
+    kill.replyTo().tell(new Acknowledgement(true, target + " stops after its next proposal"));
+    return this;
+  }
+
+  private Behavior<ChaosMessage> onRestart(ChaosMessage.Restart restart) {
+    Role role = restart.role();
+    String target = "the " + role.label() + " of " + node.name();
+    boolean isStopped =
+        node.config().has(role)
+            && node.facts().view().role(role).state() == NodeFacts.RoleState.DOWN;
+    if (isStopped) {
+      roles.lifecycle(role).endDowntime();
+    }
+    restart
+        .replyTo()
+        .tell(
+            new Acknowledgement(isStopped, target + (isStopped ? " restarts" : " is not stopped")));
+    return this;
+  }
+
+  private Behavior<ChaosMessage> onConfigure(ChaosMessage.Configure change) {
+    schedule =
+        new NodeConfig.Chaos(
+            change.roles(),
+            change.meanTimeBetweenFailures(),
+            change.downtimeMin(),
+            change.downtimeMax(),
+            schedule.seed());
+    timers.cancelAll();
+    schedule.roles().forEach(this::scheduleNext);
+    change.replyTo().tell(new Acknowledgement(true, describeSchedule()));
+    return this;
+  }
+
+  private String describeSchedule() {
+    if (schedule.roles().isEmpty()) {
+      return "chaos is off on " + node.name();
+    }
+    String targets =
+        String.join(", ", schedule.roles().stream().map(Role::label).sorted().toList());
+    long mean = schedule.meanTimeBetweenFailures().toMillis();
+    return "chaos stops " + targets + " of " + node.name() + " every " + mean + " ms on average";
+  }
+
+  private Behavior<ChaosMessage> onDescribe(ChaosMessage.Describe question) {
+    question.replyTo().tell(schedule);
+    return this;
+  }
+
+  private Behavior<ChaosMessage> onDue(Due due) {
+    // Draw a downtime even if the role is down, so the random sequence is independent of timing.
+    Duration downtime = drawDowntime(due.role());
+    scheduleNext(due.role());
+    if (node.facts().view().isUp(due.role())) {
+      roles.get(due.role()).send(new RoleMessage.Stop(downtime));
+    }
+    return this;
+  }
+
+  /** Schedules the role's next stop, if this node runs the role. */
+  private void scheduleNext(Role role) {
+    SplittableRandom random = randoms.get(role);
+    if (random != null) {
+      double mean = schedule.meanTimeBetweenFailures().toMillis();
+      long wait = Math.max(1, Math.round(-mean * Math.log(1 - random.nextDouble())));
+      timers.startSingleTimer(role, new Due(role), Duration.ofMillis(wait));
+    }
+  }
+
+  private Duration drawDowntime(Role role) {
+    long min = schedule.downtimeMin().toMillis();
+    long max = schedule.downtimeMax().toMillis();
+    return Duration.ofMillis(min + requireNonNull(randoms.get(role)).nextLong(max - min + 1));
+  }
+}

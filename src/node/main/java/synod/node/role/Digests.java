@@ -1,0 +1,65 @@
+package synod.node.role;
+
+import akka.actor.typed.ActorRef;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import synod.node.message.LearnerMessage;
+import synod.store.KvStateMachine;
+import synod.store.StateDigest;
+
+/**
+ * Computes state digests on request. A digest reads the whole state, so it is computed in steps.
+ * Only one digest is computed at a time; requests that arrive meanwhile share the next digest.
+ */
+final class Digests {
+  /** Bytes hashed per step, which takes about a millisecond. */
+  private static final long STEP_BYTES = 1L << 20;
+
+  private final List<ActorRef<LearnerMessage.StateDigest>> waiting = new ArrayList<>();
+  private final List<ActorRef<LearnerMessage.StateDigest>> asked = new ArrayList<>();
+
+  /** The digest being computed; null if there is none. */
+  private @Nullable StateDigest current;
+
+  private long slot;
+  private long revision;
+
+  void ask(ActorRef<LearnerMessage.StateDigest> asker) {
+    waiting.add(asker);
+  }
+
+  /** Whether {@link #step} has work to do. */
+  boolean isWanted() {
+    return current != null || !waiting.isEmpty();
+  }
+
+  void step(KvStateMachine machine) {
+    if (current == null) {
+      asked.addAll(waiting);
+      waiting.clear();
+      slot = machine.applied();
+      revision = machine.revision();
+      current = machine.beginDigest();
+    }
+    current
+        .step(STEP_BYTES)
+        .ifPresent(
+            sha256 -> {
+              current = null;
+              asked.forEach(
+                  asker -> asker.tell(new LearnerMessage.StateDigest(slot, revision, sha256)));
+              asked.clear();
+            });
+  }
+
+  /** Restarts the current digest because the state is about to be replaced or closed. */
+  void interrupt() {
+    if (current != null) {
+      current.close();
+      current = null;
+      waiting.addAll(asked);
+      asked.clear();
+    }
+  }
+}

@@ -1,0 +1,301 @@
+package synod.node.role;
+
+import static akka.actor.typed.javadsl.Behaviors.supervise;
+
+import akka.Done;
+import akka.actor.typed.ActorRef;
+import akka.actor.typed.Behavior;
+import akka.actor.typed.SupervisorStrategy;
+import akka.actor.typed.javadsl.Behaviors;
+import akka.actor.typed.javadsl.Receive;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import synod.gateway.Gateway;
+import synod.model.Reason;
+import synod.model.request.Outcome;
+import synod.node.health.NodeEvent;
+import synod.node.message.GatewayMessage;
+import synod.node.message.RoleProtocol;
+import synod.node.runtime.ReaderThreads;
+import synod.node.state.RequestQueue.Call;
+import synod.paxos.Effect;
+import synod.paxos.InvariantViolation;
+import synod.paxos.Message;
+import synod.paxos.ProtocolEvent;
+import synod.paxos.Role;
+import synod.storage.file.StorageFailure;
+
+/**
+ * Serves the requests that the node has admitted: its {@link Gateway} core sends writes to the
+ * leader and reads to {@link LocalReads}. The core holds the only table of pending requests. When
+ * an incarnation ends, it answers all of them.
+ */
+public final class GatewayActor extends RoleActor implements Gateway.Output {
+
+  private static final String STOPPED = "the gateway of this node was stopped";
+
+  private static final Outcome.Refused STOPPING =
+      new Outcome.Refused(Reason.UNAVAILABLE, "this node is stopping; the request was not sent on");
+
+  private final LocalReads reads;
+
+  /** Distinguishes answers to this gateway from late answers to an earlier incarnation. */
+  private final long incarnation;
+
+  private final Gateway gateway;
+
+  /** Requests that were taken from the node's queue, but not yet passed to the core. */
+  private Deque<Call> taken = new ArrayDeque<>();
+
+  /**
+   * Whether a read has been added or a view has been published since the waiting reads were last
+   * checked.
+   */
+  private boolean mayAnswer;
+
+  /** The effects that the core has produced for the current message. */
+  private List<Effect> effects = new ArrayList<>();
+
+  /**
+   * The actors to notify once no request is in flight. New requests are refused while this list is
+   * not empty.
+   */
+  private final List<ActorRef<Done>> awaitingDrain = new ArrayList<>();
+
+  /** Replies that are delivered after the current message has been handled. */
+  private final Deque<PendingReply> replies = new ArrayDeque<>();
+
+  /** The number of refusals in {@link #replies}, by reason. */
+  private final Map<Reason, Integer> refused = new EnumMap<>(Reason.class);
+
+  /** The number of writes with an unknown outcome in {@link #replies}. */
+  private int unknown;
+
+  private record PendingReply(Consumer<Outcome> caller, Outcome outcome) {}
+
+  /**
+   * Returns the supervised actor. It is restarted after a failure. The gateway has no durable
+   * state, so a restart only fails the requests in flight.
+   */
+  public static Behavior<GatewayMessage> create(RoleEnvironment env) {
+    Behavior<GatewayMessage> actor =
+        Behaviors.setup(
+            context -> {
+              ReaderThreads threads = ReaderThreads.of(context.getSystem());
+              return RoleIncarnation.create(
+                  env, Role.GATEWAY, current -> new GatewayActor(current, threads));
+            });
+    actor = supervise(actor).onFailure(InvariantViolation.class, SupervisorStrategy.stop());
+    actor = supervise(actor).onFailure(StorageFailure.class, SupervisorStrategy.stop());
+    return supervise(actor).onFailure(Exception.class, RoleActor.RESTART);
+  }
+
+  GatewayActor(RoleIncarnation current, ReaderThreads threads) {
+    super(current);
+
+    this.reads = new LocalReads(node, current.env().roles(), threads);
+    this.incarnation = node.randomPositive();
+    this.gateway =
+        new Gateway(
+            node.name(),
+            incarnation,
+            node.config().limits().maxRequestsInFlight(),
+            node.paxos(),
+            this);
+    ActorRef<RoleProtocol> self = getContext().getSelf();
+    node.state().queue().open(() -> self.tell(new GatewayMessage.RequestsQueued()));
+  }
+
+  @Override
+  List<Effect> onPaxos(String from, Message message, long now) {
+    gateway.receive(from, message, now);
+    return takeEffects();
+  }
+
+  @Override
+  public Receive<RoleProtocol> createReceive() {
+    return newRoleReceiveBuilder()
+        .onMessage(GatewayMessage.RequestsQueued.class, this::onRequestsQueued)
+        .onMessage(GatewayMessage.ResultsHere.class, this::onResultsHere)
+        .onMessage(GatewayMessage.ReadAnswers.class, this::onReadAnswers)
+        .onMessage(GatewayMessage.ViewPublished.class, this::onViewPublished)
+        .onMessage(GatewayMessage.ReadFailed.class, this::onReadFailed)
+        .onMessage(GatewayMessage.LearnerResumed.class, this::onLearnerResumed)
+        .onMessage(GatewayMessage.ResultsLost.class, this::onResultsLost)
+        .onMessage(GatewayMessage.Drain.class, this::onDrain)
+        .build();
+  }
+
+  private Behavior<RoleProtocol> onRequestsQueued(GatewayMessage.RequestsQueued unused) {
+    taken = node.state().queue().take();
+    submitTaken(node.now());
+    return perform(takeEffects());
+  }
+
+  private Behavior<RoleProtocol> onResultsHere(GatewayMessage.ResultsHere applied) {
+    gateway.applied(applied.results(), node.now());
+    return perform(takeEffects());
+  }
+
+  private Behavior<RoleProtocol> onReadAnswers(GatewayMessage.ReadAnswers answers) {
+    readDone(answers);
+    return perform(takeEffects());
+  }
+
+  private Behavior<RoleProtocol> onViewPublished(GatewayMessage.ViewPublished unused) {
+    mayAnswer = true;
+    return perform(takeEffects());
+  }
+
+  private Behavior<RoleProtocol> onReadFailed(GatewayMessage.ReadFailed failed) {
+    if (failed.read().incarnation() == incarnation) {
+      reads.retry(failed);
+      mayAnswer = true;
+    }
+    return perform(takeEffects());
+  }
+
+  private Behavior<RoleProtocol> onLearnerResumed(GatewayMessage.LearnerResumed unused) {
+    gateway.learnerRestarted();
+    return perform(takeEffects());
+  }
+
+  private Behavior<RoleProtocol> onResultsLost(GatewayMessage.ResultsLost unused) {
+    gateway.resultsLost();
+    return perform(takeEffects());
+  }
+
+  private Behavior<RoleProtocol> onDrain(GatewayMessage.Drain drain) {
+    awaitingDrain.add(drain.replyTo());
+    return perform(takeEffects());
+  }
+
+  private void readDone(GatewayMessage message) {
+    if (message instanceof GatewayMessage.ReadAnswers answers) {
+      if (answers.incarnation() == incarnation) {
+        gateway.answered(answers.id(), answers.answers(), answers.appliedSlot());
+      }
+    } else if (message instanceof GatewayMessage.ReadRefused refused) {
+      gateway.readRefused(refused.id(), refused.reason());
+    }
+  }
+
+  private void submitTaken(long now) {
+    gateway.overQuota(node.state().space().overQuota());
+
+    // A request is removed only after it has been handled, so that a failure cannot lose it.
+    for (; !taken.isEmpty(); taken.remove()) {
+      Call call = taken.element();
+      if (awaitingDrain.isEmpty()) {
+        gateway.request(call.caller(), call.request(), now);
+      } else {
+        reply(call.caller(), STOPPING);
+      }
+    }
+  }
+
+  @Override
+  boolean wantsFlush() {
+    return gateway.wantsFlush();
+  }
+
+  @Override
+  List<Effect> flush(long now) {
+    gateway.flush(now);
+    return takeEffects();
+  }
+
+  @Override
+  List<Effect> tick(long now) {
+    gateway.tick(now);
+    return takeEffects();
+  }
+
+  @Override
+  long wakeUpAt() {
+    return gateway.wakeUpAt();
+  }
+
+  /** Sends the batched replies, and publishes the numbers of failed and pending requests. */
+  @Override
+  void publish() {
+    if (unknown > 0 || !refused.isEmpty()) {
+      node.events()
+          .publish(new NodeEvent.RequestsUnserved(node.name(), Map.copyOf(refused), unknown));
+      refused.clear();
+      unknown = 0;
+    }
+    deliverReplies();
+    node.load().gateway(gateway.inFlight(), gateway.waiting());
+    if (!awaitingDrain.isEmpty() && gateway.inFlight() == 0) {
+      awaitingDrain.forEach(caller -> caller.tell(Done.done()));
+    }
+  }
+
+  private void deliverReplies() {
+    for (PendingReply next = replies.poll(); next != null; next = replies.poll()) {
+      next.caller().accept(next.outcome());
+    }
+  }
+
+  @Override
+  void close() {
+    taken.addAll(node.state().queue().close());
+    Outcome notSent = new Outcome.Refused(Reason.UNAVAILABLE, STOPPED + "; nothing was sent");
+    while (!taken.isEmpty()) {
+      reply(taken.remove().caller(), notSent);
+    }
+    gateway.stop(STOPPED);
+    deliverReplies();
+    node.load().gateway(0, 0);
+  }
+
+  /** Starts any new or waiting reads, and returns the effects that the core has produced. */
+  private List<Effect> takeEffects() {
+    if (mayAnswer) {
+      mayAnswer = false;
+      reads.answerReached(this::readDone);
+    }
+    List<Effect> produced = effects;
+    effects = new ArrayList<>();
+    return produced;
+  }
+
+  // Output of the core
+
+  @Override
+  public void send(String to, Message message) {
+    effects.add(new Effect.Send(to, Role.PROPOSER, message));
+  }
+
+  @Override
+  public void read(Gateway.LocalRead read) {
+    reads.add(read);
+    mayAnswer = true;
+  }
+
+  @Override
+  public void reply(Consumer<Outcome> caller, Outcome outcome) {
+    if (outcome instanceof Outcome.Refused refusal) {
+      refused.merge(refusal.reason(), 1, Integer::sum);
+    } else if (outcome instanceof Outcome.Unknown) {
+      unknown++;
+    }
+    replies.add(new PendingReply(caller, outcome));
+  }
+
+  @Override
+  public void batched(boolean writes, int requests) {
+    node.events().publish(new NodeEvent.BatchSent(node.name(), writes, requests));
+  }
+
+  @Override
+  public void repeated(int messages) {
+    effects.add(new Effect.Publish(new ProtocolEvent.MessagesRepeated(messages)));
+  }
+}

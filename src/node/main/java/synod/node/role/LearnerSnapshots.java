@@ -1,0 +1,112 @@
+package synod.node.role;
+
+import java.util.List;
+import java.util.function.Consumer;
+import synod.node.health.NodeEvent;
+import synod.node.message.LearnerMessage;
+import synod.node.runtime.NodeContext;
+import synod.node.runtime.RoleRef;
+import synod.paxos.Effect;
+import synod.paxos.Entry;
+import synod.paxos.Snapshot;
+import synod.storage.log.LearnerLog;
+import synod.storage.snapshot.SnapshotStore;
+import synod.store.KvStateMachine;
+
+/**
+ * Takes the learner's snapshots, and stores and verifies the snapshots that it fetches. The work
+ * runs on another thread, which notifies the learner's actor when it is done.
+ */
+final class LearnerSnapshots {
+  /** Approximate disk overhead of an entry. */
+  private static final int ENTRY_OVERHEAD = 64;
+
+  private final NodeContext node;
+  private final RoleRef<LearnerMessage> learner;
+  private final SnapshotStore store;
+  private final LearnerLog log;
+
+  LearnerSnapshots(NodeContext node, RoleRef<LearnerMessage> learner) {
+    this.node = node;
+    this.learner = learner;
+    this.store = node.storage().snapshots();
+    this.log = node.storage().learnerLog();
+  }
+
+  /**
+   * Whether a snapshot is due.
+   *
+   * @param entries the entries applied since the last call
+   */
+  boolean isDue(List<Entry> entries) {
+    return store.isDue(
+        entries.stream().mapToLong(entry -> entry.value().length + ENTRY_OVERHEAD).sum());
+  }
+
+  /** Takes a snapshot. Blocks until the state is durable. */
+  void take() {
+    store.take(
+        snapshot -> learner.send(new LearnerMessage.SnapshotTaken(snapshot)),
+        problem -> node.events().publish(new NodeEvent.SnapshotFailed(node.name(), problem)));
+  }
+
+  /**
+   * Takes a snapshot, so that the log can be trimmed. Blocks until the state is durable.
+   *
+   * @param merges whether the space of deleted data is freed too
+   */
+  void reclaimSpace(boolean merges) {
+    if (merges) {
+      store.dropDeleted();
+    }
+    if (!store.isTaking()) {
+      take();
+    }
+  }
+
+  /**
+   * Takes a snapshot if the log has a gap after the previous snapshot. Other nodes may need state
+   * that only this node holds, possibly even to reach the current epoch. The snapshot is taken now
+   * because an idle cluster may never produce another entry to trigger one.
+   */
+  void makeStateAvailable(KvStateMachine machine) {
+    long newest = store.newest().map(Snapshot::slot).orElse(0L);
+    if (machine.applied() > newest && !log.range().covers(newest + 1, machine.applied())) {
+      take();
+    }
+  }
+
+  /**
+   * Takes a fresh snapshot for a new node, which starts from a snapshot if the log has been
+   * trimmed. Copying a fresh snapshot is faster than applying the entries since the previous
+   * snapshot.
+   */
+  void prepareForNewNode() {
+    if (log.range().from() > 1 && !store.isTaking()) {
+      take();
+    }
+  }
+
+  /** Stores bytes of the snapshot that is being fetched. */
+  void keep(Effect.KeepSnapshotPart part) {
+    Snapshot snapshot = part.snapshot();
+    store.keep(
+        snapshot,
+        part.offset(),
+        part.bytes(),
+        upTo -> learner.send(new LearnerMessage.SnapshotKept(snapshot, upTo)),
+        unusable(snapshot));
+  }
+
+  /** Verifies the snapshot that was fetched. */
+  void verify(Snapshot snapshot) {
+    store.verify(
+        snapshot,
+        () -> learner.send(new LearnerMessage.SnapshotVerified(snapshot)),
+        unusable(snapshot));
+  }
+
+  private Consumer<String> unusable(Snapshot snapshot) {
+    return reason -> learner.send(new LearnerMessage.SnapshotUnusable(snapshot, reason));
+  }
+}

@@ -1,0 +1,141 @@
+package synod.node.role;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import synod.gateway.Gateway;
+import synod.log.Log;
+import synod.model.internal.Query;
+import synod.node.message.GatewayMessage;
+import synod.node.runtime.LocalRoles;
+import synod.node.runtime.NodeContext;
+import synod.node.runtime.ReaderThreads;
+import synod.store.ReadView;
+import synod.store.backend.NotInMemoryException;
+
+/**
+ * Executes the gateway's reads on the local replica. A read waits until the published view is
+ * recent enough, and is then answered from that view: at once if the data is in memory, and
+ * otherwise on a reader thread. The learner is not involved, so reads and the learner never block
+ * each other. Confined to the gateway actor.
+ */
+final class LocalReads {
+  private static final Log LOG = Log.of(LocalReads.class);
+
+  private final NodeContext node;
+  private final LocalRoles roles;
+  private final ReaderThreads threads;
+
+  /** Reads that wait for a slot or revision to be published, keyed by the gateway's read id. */
+  private final Map<Long, Gateway.LocalRead> waiting = new TreeMap<>();
+
+  LocalReads(NodeContext node, LocalRoles roles, ReaderThreads threads) {
+    this.node = node;
+    this.roles = roles;
+    this.threads = threads;
+  }
+
+  void add(Gateway.LocalRead read) {
+    waiting.put(read.id(), read);
+  }
+
+  /**
+   * Starts the reads that the latest view can answer.
+   *
+   * @param now receives the answers that need no reader thread
+   */
+  void answerReached(Consumer<GatewayMessage> now) {
+    if (!waiting.isEmpty() && !answerFromLatest(now)) {
+      roles.awaitView();
+      answerFromLatest(now); // a view may have been published before awaitView()
+    }
+  }
+
+  /** Returns true if no reads are still waiting. */
+  private boolean answerFromLatest(Consumer<GatewayMessage> now) {
+    long time = node.now();
+    try (ReadView view = node.views().pin()) {
+      waiting
+          .values()
+          .removeIf(
+              read -> read.deadline() - time <= 0 || (view != null && start(read, view, now)));
+    }
+    return waiting.isEmpty();
+  }
+
+  private boolean start(Gateway.LocalRead read, ReadView view, Consumer<GatewayMessage> now) {
+    if (view.neverHad(read.minRevision())) {
+      now.accept(
+          new GatewayMessage.ReadRefused(
+              read.incarnation(),
+              read.id(),
+              "revision "
+                  + read.minRevision()
+                  + " is from before this store was restored from a backup, and its changes are"
+                  + " not here: read without a minimum revision"));
+    } else if (view.applied() < read.minSlot() || view.revision() < read.minRevision()) {
+      return false;
+    } else if (!answerFromMemory(read, view.inMemory(), now)) {
+      ReadView pinned = view.pin();
+      boolean isShort = read.queries().stream().allMatch(ReaderThreads::isShort);
+      (isShort ? threads.shortReads() : threads.longReads()).execute(() -> read(read, pinned));
+    }
+    return true;
+  }
+
+  /** Tries every query even after a miss, so that the reader thread caches all missing values. */
+  private static boolean answerFromMemory(
+      Gateway.LocalRead read, ReadView view, Consumer<GatewayMessage> now) {
+    List<Query.Answer> answers = new ArrayList<>(read.queries().size());
+    boolean isComplete = true;
+    for (Query query : read.queries()) {
+      if (!(query instanceof Query.Revisions || ReaderThreads.isOneKey(query))) {
+        return false;
+      }
+      try {
+        answers.add(view.read(query));
+      } catch (NotInMemoryException e) {
+        isComplete = false;
+      }
+    }
+    if (isComplete) {
+      now.accept(
+          new GatewayMessage.ReadAnswers(read.incarnation(), read.id(), answers, view.applied()));
+    }
+    return isComplete;
+  }
+
+  /** Runs on a reader thread. */
+  private void read(Gateway.LocalRead read, ReadView view) {
+    try (view) {
+      roles.gateway().send(answers(read, view));
+    } catch (RuntimeException e) {
+      LOG.warn(
+          "{}: a read failed, and is repeated on the next view: {}", node.name(), e.toString());
+      roles.gateway().send(new GatewayMessage.ReadFailed(read, view.applied()));
+    }
+  }
+
+  /**
+   * Queues a failed read to be retried on a later view. The read may have failed because the state
+   * was being replaced.
+   */
+  void retry(GatewayMessage.ReadFailed failed) {
+    Gateway.LocalRead read = failed.read();
+    add(
+        new Gateway.LocalRead(
+            read.incarnation(),
+            read.id(),
+            failed.appliedSlot() + 1,
+            read.minRevision(),
+            read.deadline(),
+            read.queries()));
+  }
+
+  private static GatewayMessage answers(Gateway.LocalRead read, ReadView view) {
+    List<Query.Answer> answers = read.queries().stream().map(view::read).toList();
+    return new GatewayMessage.ReadAnswers(read.incarnation(), read.id(), answers, view.applied());
+  }
+}

@@ -1,0 +1,283 @@
+package synod.node.role;
+
+import akka.Done;
+import akka.actor.typed.ActorRef;
+import akka.actor.typed.Behavior;
+import akka.actor.typed.PostStop;
+import akka.actor.typed.PreRestart;
+import akka.actor.typed.javadsl.ActorContext;
+import akka.actor.typed.javadsl.Behaviors;
+import akka.actor.typed.javadsl.ReceiveBuilder;
+import akka.actor.typed.javadsl.TimerScheduler;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import synod.node.message.GatewayMessage;
+import synod.node.message.ProposerMessage;
+import synod.node.message.RoleMessage;
+import synod.node.message.RoleProtocol;
+import synod.node.runtime.NodeDispatchers;
+import synod.node.runtime.Participation;
+import synod.node.runtime.RoleLifecycle;
+import synod.paxos.Role;
+
+/**
+ * One life of a role's actor, from a start or restart until the next failure. Each stage is a
+ * behavior:
+ *
+ * <pre>
+ * down → standingBy → awaitingEarlierWork → loading → running (a {@link RoleActor})
+ * </pre>
+ *
+ * <p>Until the role is running, it loses the messages of other actors, like a crashed process. The
+ * actor is restarted rather than respawned, so that its address stays valid.
+ */
+final class RoleIncarnation {
+  /**
+   * All reads and writes of earlier incarnations have ended.
+   *
+   * @param failure an unhandled failure of an earlier incarnation's last blocking work
+   */
+  private record EarlierWorkEnded(long incarnation, @Nullable Throwable failure)
+      implements RoleProtocol.Internal {}
+
+  /** The role has read its durable state. The actor is valid only if there is no failure. */
+  private record Loaded(long incarnation, RoleActor actor, @Nullable Throwable failure)
+      implements RoleProtocol.Internal {}
+
+  private final ActorContext<RoleProtocol> context;
+  private final TimerScheduler<RoleProtocol> timers;
+  private final Executor storageThreads;
+  private final RoleEnvironment env;
+  private final Role role;
+  private final RoleLifecycle lifecycle;
+  private final Function<RoleIncarnation, RoleActor> factory;
+
+  /** Distinguishes completion messages for this incarnation from those for earlier incarnations. */
+  private final long number;
+
+  /** The behavior that must be closed when the role ends; null while the role is not running. */
+  private @Nullable RoleActor running;
+
+  /**
+   * Returns the unsupervised behavior of a role.
+   *
+   * @param factory creates the running behavior from the durable state, on a storage thread
+   */
+  static <M extends RoleProtocol> Behavior<M> create(
+      RoleEnvironment env, Role role, Function<RoleIncarnation, RoleActor> factory) {
+    Behavior<RoleProtocol> stages =
+        Behaviors.setup(
+            context -> {
+              Executor threads = context.getSystem().dispatchers().lookup(NodeDispatchers.STORAGE);
+              return Behaviors.withTimers(
+                  timers ->
+                      new RoleIncarnation(context, timers, threads, env, role, factory).start());
+            });
+    return Behaviors.intercept(() -> new FailureReporter(env, role), stages).narrow();
+  }
+
+  RoleIncarnation(
+      ActorContext<RoleProtocol> context,
+      TimerScheduler<RoleProtocol> timers,
+      Executor storageThreads,
+      RoleEnvironment env,
+      Role role,
+      Function<RoleIncarnation, RoleActor> factory) {
+    this.context = context;
+    this.timers = timers;
+    this.storageThreads = storageThreads;
+    this.env = env;
+    this.role = role;
+    this.lifecycle = env.roles().lifecycle(role);
+    this.factory = factory;
+    this.number = lifecycle.nextIncarnation();
+  }
+
+  private Behavior<RoleProtocol> start() {
+    long downtime = lifecycle.downtimeLeft();
+    Behavior<RoleProtocol> first = downtime > 0 ? down(Duration.ofNanos(downtime)) : recover();
+    RuntimeException storageFailure = lifecycle.storageFailure();
+    if (storageFailure != null) {
+      // Resend StorageLost: the original may have been lost between two incarnations.
+      context.getSelf().tell(new RoleMessage.StorageLost(storageFailure));
+    }
+    return first;
+  }
+
+  // The stages
+
+  /** The role was stopped by the chaos scheduler or by a shortage, and waits for the given time. */
+  private Behavior<RoleProtocol> down(Duration downtime) {
+    timers.startSingleTimer(new RoleMessage.DowntimeOver(), downtime);
+    return notRunning(
+        ReceiveBuilder.<RoleProtocol>create()
+            .onMessage(RoleMessage.DowntimeOver.class, over -> recover())
+            .onMessage(RoleMessage.Stop.class, alreadyStopped -> Behaviors.same()));
+  }
+
+  /** Starts recovery as soon as the role may participate. */
+  private Behavior<RoleProtocol> recover() {
+    lifecycle.recovering();
+    boolean mayStart = !isExcluded() && env.participation().mayStart(role);
+    return mayStart ? awaitingEarlierWork() : standingBy();
+  }
+
+  /** The node has not yet joined its cluster, or has lost the data that the role needs. */
+  private Behavior<RoleProtocol> standingBy() {
+    return notRunning(
+        ReceiveBuilder.<RoleProtocol>create()
+            .onMessage(RoleMessage.MembershipChanged.class, changed -> recover()));
+  }
+
+  /** The reads and writes of earlier incarnations must end before the durable state is read. */
+  private Behavior<RoleProtocol> awaitingEarlierWork() {
+    ActorRef<RoleProtocol> self = context.getSelf();
+    lifecycle
+        .lastBlocking()
+        .whenComplete(
+            (done, failure) -> {
+              Runnable ended = () -> self.tell(new EarlierWorkEnded(number, failure));
+              if (Participation.writesLog(role) && failure == null) {
+                env.node().storage().barrier(ended);
+              } else {
+                // Skip the barrier: either the role has no writes to wait for, or a write has
+                // failed and the barrier would never complete.
+                ended.run();
+              }
+            });
+    return notRunning(
+        ReceiveBuilder.<RoleProtocol>create()
+            .onMessage(
+                EarlierWorkEnded.class,
+                ended -> ended.incarnation() == number,
+                this::onEarlierWorkEnded));
+  }
+
+  private Behavior<RoleProtocol> onEarlierWorkEnded(EarlierWorkEnded ended) {
+    blockingEnded(ended.failure());
+    return loading();
+  }
+
+  /** A storage thread creates the role's behavior from the durable state. */
+  private Behavior<RoleProtocol> loading() {
+    runBlocking(() -> factory.apply(this), (actor, failure) -> new Loaded(number, actor, failure));
+    return notRunning(
+        ReceiveBuilder.<RoleProtocol>create()
+            .onMessage(Loaded.class, loaded -> loaded.incarnation() == number, this::onLoaded));
+  }
+
+  private Behavior<RoleProtocol> onLoaded(Loaded loaded) {
+    blockingEnded(loaded.failure());
+    running = loaded.actor();
+    lifecycle.resumed(number);
+    return loaded.actor().start();
+  }
+
+  // What the stages share
+
+  /** Completes the behavior of a stage in which the role drops the messages of other actors. */
+  private Behavior<RoleProtocol> notRunning(ReceiveBuilder<RoleProtocol> stage) {
+    return withInterruptions(stage)
+        .onMessage(ProposerMessage.HandOver.class, request -> alreadyDone(request.replyTo()))
+        .onMessage(GatewayMessage.Drain.class, request -> alreadyDone(request.replyTo()))
+        .onAnyMessage(dropped -> Behaviors.same())
+        .build();
+  }
+
+  /** A stopping node need not wait for a role that is not running. */
+  private static Behavior<RoleProtocol> alreadyDone(ActorRef<Done> replyTo) {
+    replyTo.tell(Done.done());
+    return Behaviors.same();
+  }
+
+  /** Adds the messages and signals that end any stage at once, even during blocking work. */
+  ReceiveBuilder<RoleProtocol> withInterruptions(ReceiveBuilder<RoleProtocol> stage) {
+    return stage
+        .onMessage(RoleMessage.Stop.class, this::onStop)
+        .onMessage(RoleMessage.StorageLost.class, this::onStorageLost)
+        .onMessage(
+            RoleMessage.MembershipChanged.class, changed -> isExcluded(), changed -> onExcluded())
+        .onSignal(PreRestart.class, signal -> onEnd())
+        .onSignal(PostStop.class, signal -> onEnd());
+  }
+
+  /** Fails, so that the supervisor restarts the role as it would after any other failure. */
+  private Behavior<RoleProtocol> onStop(RoleMessage.Stop stop) {
+    lifecycle.stopped(stop.downtime());
+    throw new IntendedRestart("stopped by chaos for " + stop.downtime().toMillis() + " ms");
+  }
+
+  private Behavior<RoleProtocol> onStorageLost(RoleMessage.StorageLost lost) {
+    throw lost.cause();
+  }
+
+  private boolean isExcluded() {
+    return env.participation().isExcluded(role);
+  }
+
+  /**
+   * Takes the role out of service, even if it is running. Effects that are waiting for writes in
+   * flight are never executed.
+   */
+  private Behavior<RoleProtocol> onExcluded() {
+    onEnd();
+    running = null;
+    lifecycle.recovering();
+    return standingBy();
+  }
+
+  private Behavior<RoleProtocol> onEnd() {
+    RoleActor actor = running;
+    if (actor != null && actor.isBlocked()) {
+      lifecycle.blocks(lifecycle.lastBlocking().whenComplete((result, failure) -> actor.close()));
+    } else if (actor != null) {
+      actor.close();
+    }
+    return Behaviors.same();
+  }
+
+  /**
+   * Runs work on a storage thread and sends the outcome to the actor, which must then call {@link
+   * #blockingEnded}. If the actor fails first, its next incarnation waits for the work.
+   */
+  <T> void runBlocking(
+      Supplier<T> work, BiFunction<T, @Nullable Throwable, RoleProtocol.Internal> outcome) {
+    ActorRef<RoleProtocol> self = context.getSelf();
+    lifecycle.blocks(
+        CompletableFuture.supplyAsync(work, storageThreads)
+            .whenComplete((result, failure) -> self.tell(outcome.apply(result, failure))));
+  }
+
+  /** Records that the blocking work has ended, and throws its failure, if there is one. */
+  void blockingEnded(@Nullable Throwable failure) {
+    lifecycle.blockingEnded();
+    if (failure != null) {
+      throw BlockingWork.cause(failure);
+    }
+  }
+
+  ActorContext<RoleProtocol> context() {
+    return context;
+  }
+
+  TimerScheduler<RoleProtocol> timers() {
+    return timers;
+  }
+
+  RoleEnvironment env() {
+    return env;
+  }
+
+  Role role() {
+    return role;
+  }
+
+  long number() {
+    return number;
+  }
+}

@@ -1,0 +1,40 @@
+package synod.node.state;
+
+import java.time.Duration;
+import synod.store.KvStateMachine;
+import synod.store.log.LogClock;
+
+/**
+ * The log time at a node's replica. Only log entries advance it, so leases would never expire in an
+ * idle cluster. The leader's node therefore appends an entry when one is due.
+ *
+ * @param millis the log time of the last applied entry
+ * @param nextLeaseEnd see {@link KvStateMachine#nextLeaseEnd}
+ * @param seenAt when that entry was applied, in nanoseconds of the node's clock
+ */
+public record LogTime(long millis, long nextLeaseEnd, long seenAt) {
+  /** The log time that is reported until the replica has been opened. */
+  public static final LogTime INITIAL = new LogTime(0, Long.MAX_VALUE, 0);
+
+  /**
+   * Maximum time between two entries while leases exist. Log time advances by at most {@link
+   * LogClock#MAX_STEP_MILLIS} per entry, so longer gaps would make leases expire late.
+   */
+  static final Duration MAX_PAUSE = Duration.ofMillis(LogClock.MAX_STEP_MILLIS / 2);
+
+  public static LogTime of(KvStateMachine machine, long now) {
+    return new LogTime(machine.logTime(), machine.nextLeaseEnd(), now);
+  }
+
+  /**
+   * Returns the nanoseconds until an entry is due: negative if it is overdue, and {@link
+   * Long#MAX_VALUE} if there are no leases.
+   */
+  public long untilDue(long now) {
+    if (nextLeaseEnd == Long.MAX_VALUE) {
+      return Long.MAX_VALUE;
+    }
+    long pause = Math.min(nextLeaseEnd + 1 - millis, MAX_PAUSE.toMillis());
+    return pause * 1_000_000 - (now - seenAt);
+  }
+}

@@ -1,0 +1,41 @@
+package synod.node.state;
+
+import java.util.List;
+import synod.node.config.NodeConfig;
+import synod.paxos.Role;
+import synod.store.ReadViews;
+
+/**
+ * The owners of the state that a node's actors share. All of them are thread-safe and outlive an
+ * actor's restart.
+ *
+ * @param views the read views of this node's replica, which the learner publishes
+ * @param queue the requests that wait for the gateway role
+ */
+public record NodeState(
+    NodeFacts facts,
+    ReplicaFacts replica,
+    ReadViews views,
+    AccessKnowledge access,
+    SpaceFacts space,
+    MemberHeaps heaps,
+    RequestQueue queue,
+    StopReasons stopReasons) {
+  /** Returns the state of a node whose roles have not started yet. */
+  public static NodeState initial(NodeConfig config) {
+    String name = config.self().name();
+    NodeFacts facts = new NodeFacts(name, config.self().roles());
+    MemberHeaps heaps = new MemberHeaps();
+    // The node's own heap must limit its first request, which can precede all reports of heaps.
+    heaps.reported(name, config.admission().heap(), List.of(name));
+    return new NodeState(
+        facts,
+        new ReplicaFacts(),
+        new ReadViews(),
+        new AccessKnowledge(facts.waiters()),
+        new SpaceFacts(),
+        heaps,
+        new RequestQueue(() -> facts.view().isUp(Role.GATEWAY)),
+        new StopReasons());
+  }
+}

@@ -1,0 +1,24 @@
+package synod.node.state;
+
+import java.util.Set;
+
+/**
+ * A consistent view of a node's replica at one moment, excluding its progress through the log.
+ *
+ * @param programVersion the highest {@link synod.model.internal.FormatVersion} that this node's
+ *     software supports
+ * @param clusterVersion the cluster's format version, as of the last applied entry
+ * @param compacted the last compacted revision
+ * @param historyBytes the size of the history, including compacted changes that aren't deleted yet
+ * @param dataBytes the size of the keys, values and history, which the quota limits
+ * @param sweeping whether compacted changes remain to be deleted
+ * @param differing nodes whose state differed from this replica's state at the last comparison
+ */
+public record ReplicaView(
+    int programVersion,
+    int clusterVersion,
+    long compacted,
+    long historyBytes,
+    long dataBytes,
+    boolean sweeping,
+    Set<String> differing) {}

@@ -1,7 +1,0 @@
-/**
- * The peer transport: the peer port, the channels that carry all messages needed to serve requests,
- * and the event loop that serves them. Akka remoting shares the port.
- *
- * <p>Internal API: may change in any release.
- */
-package synod.wire;

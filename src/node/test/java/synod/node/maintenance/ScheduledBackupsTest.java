@@ -1,0 +1,187 @@
+package synod.node.maintenance;
+
+import static com.typesafe.config.ConfigUtil.quoteString;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import synod.model.internal.FormatVersion;
+import synod.node.config.ConfigFiles;
+import synod.node.config.ConfigReader;
+import synod.node.config.NodeConfig;
+import synod.node.health.NodeStatus;
+import synod.node.state.InCluster;
+import synod.node.state.NodeFacts;
+import synod.node.state.NodeState;
+import synod.paxos.Role;
+import synod.storage.backup.BackupDirectory;
+import synod.storage.backup.BackupFile;
+import synod.storage.backup.BackupWriter;
+import synod.store.KvStateMachine;
+import synod.store.ReadView;
+import synod.store.backend.MemoryStore;
+
+/** Runs the schedule with a given clock, on a real directory. */
+class ScheduledBackupsTest {
+  private static final Instant MIDNIGHT = Instant.parse("2026-01-31T00:00:00Z");
+
+  @TempDir Path directory;
+  private NodeConfig config;
+  private NodeState state;
+  private NodeStatus status;
+  private ScheduledBackups backups;
+
+  @BeforeEach
+  void configure() throws IOException {
+    config = config("backups");
+    Files.createDirectories(config.dataDirectory());
+    start("a");
+  }
+
+  private NodeConfig config(String backupDirectory) {
+    Map<String, String> settings =
+        Map.of(
+            "synod.data-directory", quoteString(directory.resolve("data").toString()),
+            "synod.limits.low-space-bytes", "0",
+            "synod.backup.directory", quoteString(directory.resolve(backupDirectory).toString()),
+            "synod.backup.interval", "1 hour",
+            "synod.backup.keep", "2");
+    return ConfigReader.read(new ConfigFiles(null, null, settings).load(), "n1");
+  }
+
+  /** Simulates a new process that is a member of the given cluster. */
+  private void start(String cluster) {
+    state = NodeState.initial(config);
+    status = new NodeStatus(state);
+    new KvStateMachine(new MemoryStore(), FormatVersion.LATEST, state.views());
+    state
+        .facts()
+        .update(
+            view ->
+                view.withCluster(new InCluster(NodeFacts.Membership.MEMBER, cluster, ""))
+                    .withRole(Role.LEARNER, role -> role.in(NodeFacts.RoleState.UP)));
+    state.access().confirmCurrent(true);
+    hear(true, 0);
+    backups =
+        new ScheduledBackups(config, config.housekeeping().backups().orElseThrow(), state, status);
+  }
+
+  private void hear(boolean leader, long chosen) {
+    state.facts().update(view -> view.withLearner(view.leader(), leader, chosen, 0, 1));
+  }
+
+  private void runAt(int... minutes) {
+    for (int minute : minutes) {
+      backups.backUpIfDue(MIDNIGHT.plus(Duration.ofMinutes(minute)));
+    }
+  }
+
+  private Path own() {
+    return directory.resolve("backups/n1");
+  }
+
+  private List<String> files() throws IOException {
+    try (Stream<Path> files = Files.list(own())) {
+      return files.map(file -> file.getFileName().toString()).sorted().toList();
+    }
+  }
+
+  @Test
+  void oneBackupIsMadePerIntervalAndTheNewestAreKept() throws IOException {
+    runAt(0, 59, 60, 119, 120, 121);
+
+    assertThat(files()).containsExactly("20260131T010000Z-a.db", "20260131T020000Z-a.db");
+    assertThat(status.lastBackup()).contains(MIDNIGHT.plus(Duration.ofHours(2)));
+    assertThat(BackupFile.verify(own().resolve(files().get(1))).summary().revision()).isOne();
+  }
+
+  @Test
+  void aRestartContinuesTheSchedule() throws IOException {
+    runAt(0);
+    start("a");
+    runAt(30);
+    assertThat(status.lastBackup()).contains(MIDNIGHT);
+
+    runAt(60);
+    assertThat(files()).containsExactly("20260131T000000Z-a.db", "20260131T010000Z-a.db");
+  }
+
+  @Test
+  void backupsOfAnotherClusterAndRenamedBackupsAreKept() throws IOException {
+    runAt(0);
+    Files.createFile(own().resolve("keep-b.db"));
+    start("b");
+    runAt(1, 61, 121);
+
+    assertThat(files()).hasSize(4).contains("20260131T000000Z-a.db", "keep-b.db");
+  }
+
+  @Test
+  void aClockThatWasSetBackDoesNotStopTheBackups() throws IOException {
+    runAt(600, 660, 0);
+
+    assertThat(files()).containsExactly("20260131T000000Z-a.db", "20260131T110000Z-a.db");
+  }
+
+  @Test
+  void anOutdatedReplicaIsNotBackedUp() {
+    hear(false, 0);
+    runAt(0);
+    hear(true, 0);
+    state.access().confirmCurrent(false);
+    runAt(1);
+    state.access().confirmCurrent(true);
+    hear(true, 1);
+    runAt(2);
+    assertThat(status.lastBackup()).isEmpty();
+
+    state.facts().update(view -> view.withLearner(view.leader(), true, 1_000_000, 1, 1));
+    runAt(3);
+    assertThat(status.lastBackup()).isEmpty();
+
+    state.facts().update(view -> view.withLearner(view.leader(), true, 2, 1, 1));
+    runAt(4);
+    assertThat(status.lastBackup()).isPresent();
+  }
+
+  @Test
+  void aFailureIsReportedAndRepeatedSoon() throws IOException {
+    runAt(0);
+    Path obstacle = Files.createDirectories(own().resolve("unverified.part/obstacle"));
+    runAt(60);
+    assertThat(status.backupProblem()).isPresent();
+    assertThat(status.lastBackup()).contains(MIDNIGHT);
+
+    Files.delete(obstacle);
+    runAt(64, 65);
+    assertThat(status.backupProblem()).isEmpty();
+    assertThat(files()).containsExactly("20260131T000000Z-a.db", "20260131T010500Z-a.db");
+  }
+
+  @Test
+  void aBackupThatDoesNotFitDeletesNothing() throws IOException {
+    runAt(0);
+    try (ReadView view = state.views().pin()) {
+      BackupWriter writer = new BackupWriter(view, 1 << 20);
+      BackupDirectory full = new BackupDirectory(own(), "a");
+      assertThatThrownBy(() -> full.add(writer, Instant.now(), 1, directory, Long.MAX_VALUE))
+          .hasMessageContaining("free some space");
+    }
+    assertThat(files()).containsExactly("20260131T000000Z-a.db");
+  }
+
+  @Test
+  void theBackupDirectoryMustBeOutsideTheDataDirectory() {
+    assertThatThrownBy(() -> config("data")).hasMessageContaining("outside the data directory");
+  }
+}

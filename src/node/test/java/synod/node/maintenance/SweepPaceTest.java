@@ -1,0 +1,59 @@
+package synod.node.maintenance;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import akka.actor.testkit.typed.javadsl.TestProbe;
+import java.time.Duration;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import synod.model.internal.Command;
+import synod.model.internal.Result;
+import synod.model.request.Operation;
+import synod.model.request.Outcome;
+import synod.model.request.Request;
+import synod.node.TestViews;
+import synod.node.message.GatewayMessage;
+import synod.node.role.SingleNode;
+import synod.node.state.LogTime;
+import synod.node.state.ReplicaView;
+import synod.node.state.RequestQueue;
+import synod.paxos.Ballot;
+
+/** Tests the pace at which compacted history is deleted. The test plays the gateway. */
+class SweepPaceTest {
+  @RegisterExtension final SingleNode node = new SingleNode();
+
+  @Test
+  void theNextStepFollowsAfterThreeTimesTheDurationOfTheLastStep() {
+    TestProbe<GatewayMessage> gateway = node.probe(node.roles.gateway());
+    RequestQueue queue = node.context.state().queue();
+    queue.open(() -> node.roles.gateway().send(new GatewayMessage.RequestsQueued()));
+    int version = node.context.formatVersion();
+    node.context.facts().update(
+        view -> TestViews.serving(view, new Ballot(1, "n1", 1)));
+    node.context.state().access().confirmCurrent(true);
+    node.context
+        .state()
+        .replica()
+        .update(new ReplicaView(version, version, 1, 0, 0, true, Set.of()));
+    node.kit.spawn(
+        HousekeepingActor.create(
+            node.env, NodeControls.requests(node.context), () -> LogTime.INITIAL));
+    node.passTimeUntil(gateway, GatewayMessage.RequestsQueued.class);
+    RequestQueue.Call first = queue.take().remove();
+
+    node.pass(Duration.ofMillis(100));
+    first.caller().accept(new Outcome.Written(new Result.Done(), 1));
+    long answeredAt = node.context.now();
+    gateway.expectNoMessage(Duration.ofMillis(100));
+    node.passTimeUntil(gateway, GatewayMessage.RequestsQueued.class);
+    Request next = queue.take().remove().request();
+
+    assertThat(((Operation.Write) next.operation()).command().bare())
+        .isInstanceOf(Command.Tick.class);
+    // Without the pause's timer, the step would wait for the periodic check after one second.
+    assertThat(Duration.ofNanos(node.context.now() - answeredAt))
+        .isBetween(Duration.ofMillis(300), Duration.ofMillis(800));
+  }
+}

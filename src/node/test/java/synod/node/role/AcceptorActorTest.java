@@ -1,0 +1,81 @@
+package synod.node.role;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static synod.node.role.SingleNode.next;
+import static synod.node.role.SingleNode.paxos;
+
+import akka.actor.testkit.typed.javadsl.TestProbe;
+import akka.actor.typed.ActorRef;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import synod.node.TestCluster;
+import synod.node.health.NodeEvent;
+import synod.node.message.AcceptorMessage;
+import synod.node.message.ProposerMessage;
+import synod.node.message.RoleMessage;
+import synod.paxos.Ballot;
+import synod.paxos.Message;
+import synod.paxos.ProtocolEvent;
+import synod.paxos.Role;
+
+/**
+ * Tests the acceptor from a proposer's point of view. {@link RoleActorTest} covers failures in
+ * detail.
+ */
+class AcceptorActorTest {
+  private static final Ballot LOW = new Ballot(1, "n1", 7);
+  private static final Ballot HIGH = new Ballot(2, "n1", 7);
+
+  @RegisterExtension final SingleNode node = new SingleNode();
+  private final TestProbe<ProposerMessage> proposer = node.probe(node.roles.proposer());
+  private final ActorRef<AcceptorMessage> acceptor =
+      node.start(Role.ACCEPTOR, AcceptorActor.create(node.env));
+
+  @Test
+  void votesOnlyAfterTheValueIsDurable() {
+    node.disk.hold();
+    acceptor.tell(paxos(new Message.Accept(LOW, 1, new byte[] {42})));
+    proposer.expectNoMessage();
+
+    node.disk.release();
+    assertThat(next(proposer, Message.class)).isEqualTo(new Message.Accepted(LOW, 1));
+  }
+
+  @Test
+  void keepsItsPromiseWhenItsSupervisorRestartsIt() {
+    acceptor.tell(paxos(new Message.Prepare(HIGH, 1)));
+    assertThat(next(proposer, Message.Promise.class).ballot()).isEqualTo(HIGH);
+
+    acceptor.tell(new RoleMessage.Stop(Duration.ofMillis(100)));
+    node.awaitRestart(Role.ACCEPTOR);
+
+    acceptor.tell(paxos(new Message.Prepare(LOW, 1)));
+    assertThat(next(proposer, Message.class)).isEqualTo(new Message.Rejected(LOW, HIGH));
+  }
+
+  @Test
+  void reportsWhatItRecoveredWhenItsDowntimeIsEndedEarly() {
+    List<ProtocolEvent> events = new CopyOnWriteArrayList<>();
+    node.context
+        .events()
+        .listen(
+            event -> {
+              if (event instanceof NodeEvent.Protocol step) {
+                events.add(step.event());
+              }
+            });
+    acceptor.tell(paxos(new Message.Accept(HIGH, 7, new byte[] {42})));
+    next(proposer, Message.Accepted.class);
+
+    acceptor.tell(new RoleMessage.Stop(Duration.ofDays(1_000)));
+    TestCluster.await(() -> !node.context.status().view().isUp(Role.ACCEPTOR), "it is down");
+    node.roles.lifecycle(Role.ACCEPTOR).endDowntime();
+    node.awaitRestart(Role.ACCEPTOR);
+
+    TestCluster.await(
+        () -> events.contains(new ProtocolEvent.AcceptorRecovered(HIGH, 7)), "it has recovered");
+  }
+}

@@ -1,0 +1,158 @@
+package synod.node.role;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import akka.actor.testkit.typed.javadsl.ActorTestKit;
+import akka.actor.testkit.typed.javadsl.ManualTime;
+import akka.actor.testkit.typed.javadsl.TestProbe;
+import akka.actor.typed.ActorRef;
+import com.typesafe.config.ConfigFactory;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import java.util.Set;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import synod.model.internal.FormatVersion;
+import synod.node.config.ConfigFiles;
+import synod.node.config.NodeConfig;
+import synod.node.message.AcceptorMessage;
+import synod.node.message.ChaosMessage;
+import synod.node.message.LearnerMessage;
+import synod.node.message.ProposerMessage;
+import synod.node.message.RoleMessage;
+import synod.node.runtime.LocalRoles;
+import synod.node.runtime.NodeContext;
+import synod.paxos.Role;
+import synod.storage.FakeStorage;
+
+/**
+ * Tests the chaos scheduler with a manual clock. The scheduler stops only the configured roles, at
+ * times determined by its seed.
+ */
+class ChaosActorTest {
+  private static final Duration MINUTE = Duration.ofMinutes(1);
+
+  private final ActorTestKit kit =
+      ActorTestKit.create(
+          "synod",
+          ManualTime.config()
+              .withFallback(ConfigFactory.parseString("akka.actor.provider = local"))
+              .withFallback(ConfigFiles.DEFAULT.load()));
+  private final ManualTime time = ManualTime.get(kit.system());
+  private final TestProbe<ChaosMessage.Acknowledgement> answers = kit.createTestProbe();
+  private final NodeContext node =
+      new NodeContext(
+          RoleActorTest.config(),
+          new FakeStorage(),
+          () -> 0,
+          () -> 0,
+          new Random(1),
+          FormatVersion.LATEST);
+  private final LocalRoles roles = new LocalRoles(node);
+
+  @AfterEach
+  void end() {
+    kit.shutdownTestKit();
+  }
+
+  @BeforeEach
+  void startRoles() {
+    for (Role role : Role.values()) {
+      roles.get(role).bind(kit.system().ignoreRef());
+      roles.lifecycle(role).resumed(1);
+    }
+  }
+
+  private void configure(ActorRef<ChaosMessage> chaos, Set<Role> roles) {
+    chaos.tell(
+        new ChaosMessage.Configure(
+            roles,
+            Duration.ofSeconds(5),
+            Duration.ofMillis(100),
+            Duration.ofMillis(900),
+            answers.getRef()));
+    assertThat(answers.receiveMessage().accepted()).isTrue();
+  }
+
+  @Test
+  void itIsOffByDefault() {
+    TestProbe<AcceptorMessage> acceptor = kit.createTestProbe();
+    roles.acceptor().bind(acceptor.getRef());
+    kit.spawn(ChaosActor.create(node, roles));
+
+    time.expectNoMessageFor(MINUTE, acceptor);
+  }
+
+  @Test
+  void itStopsTheChosenRolesAndNoOther() {
+    TestProbe<AcceptorMessage> acceptor = kit.createTestProbe();
+    TestProbe<LearnerMessage> learner = kit.createTestProbe();
+    roles.acceptor().bind(acceptor.getRef());
+    roles.learner().bind(learner.getRef());
+    configure(kit.spawn(ChaosActor.create(node, roles)), Set.of(Role.ACCEPTOR));
+
+    time.timePasses(MINUTE);
+    Duration downtime = ((RoleMessage.Stop) acceptor.receiveMessage()).downtime();
+    assertThat(downtime).isBetween(Duration.ofMillis(100), Duration.ofMillis(900));
+    learner.expectNoMessage(Duration.ZERO);
+  }
+
+  @Test
+  void theSameSeedStopsTheSameRoleForTheSameTimes() {
+    assertThat(downtimes()).isEqualTo(downtimes()).doesNotHaveDuplicates();
+  }
+
+  /** Records the acceptor's first ten stops. */
+  private List<Duration> downtimes() {
+    TestProbe<AcceptorMessage> acceptor = kit.createTestProbe();
+    roles.acceptor().bind(acceptor.getRef());
+    ActorRef<ChaosMessage> chaos = kit.spawn(ChaosActor.create(node, roles));
+    configure(chaos, Set.of(Role.ACCEPTOR));
+    List<Duration> downtimes = new ArrayList<>();
+    while (downtimes.size() < 10) {
+      time.timePasses(MINUTE);
+      downtimes.add(((RoleMessage.Stop) acceptor.receiveMessage()).downtime());
+      configured(chaos); // so that the next stop is scheduled before time passes
+    }
+    kit.stop(chaos);
+    return downtimes;
+  }
+
+  private NodeConfig.Chaos configured(ActorRef<ChaosMessage> chaos) {
+    TestProbe<NodeConfig.Chaos> schedule = kit.createTestProbe();
+    chaos.tell(new ChaosMessage.Describe(schedule.getRef()));
+    return schedule.receiveMessage();
+  }
+
+  @Test
+  void itCanBeSwitchedOff() {
+    TestProbe<AcceptorMessage> acceptor = kit.createTestProbe();
+    roles.acceptor().bind(acceptor.getRef());
+    ActorRef<ChaosMessage> chaos = kit.spawn(ChaosActor.create(node, roles));
+    configure(chaos, Set.of(Role.ACCEPTOR));
+    configure(chaos, Set.of());
+
+    assertThat(configured(chaos).roles()).isEmpty();
+    time.expectNoMessageFor(MINUTE, acceptor);
+  }
+
+  @Test
+  void aSingleShotHitsOnlyARoleThatIsUp() {
+    TestProbe<ProposerMessage> proposer = kit.createTestProbe();
+    roles.proposer().bind(proposer.getRef());
+    ActorRef<ChaosMessage> chaos = kit.spawn(ChaosActor.create(node, roles));
+
+    chaos.tell(new ChaosMessage.Kill(Role.PROPOSER, Duration.ofSeconds(3), answers.getRef()));
+    assertThat(answers.receiveMessage().accepted()).isTrue();
+    assertThat(proposer.receiveMessage()).isEqualTo(new RoleMessage.Stop(Duration.ofSeconds(3)));
+
+    roles.lifecycle(Role.PROPOSER).stopped(Duration.ofSeconds(3));
+    chaos.tell(new ChaosMessage.Kill(Role.PROPOSER, null, answers.getRef()));
+    ChaosMessage.Acknowledgement refused = answers.receiveMessage();
+    assertThat(refused.accepted()).isFalse();
+    assertThat(refused.detail()).contains("proposer of n1 is not up");
+  }
+}

@@ -1,0 +1,171 @@
+package synod.node.role;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static synod.node.role.SingleNode.next;
+import static synod.node.role.SingleNode.paxos;
+
+import akka.actor.testkit.typed.javadsl.TestProbe;
+import akka.actor.typed.ActorRef;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import synod.model.Reason;
+import synod.model.internal.Command;
+import synod.model.internal.FormatVersion;
+import synod.model.internal.Query;
+import synod.model.request.Operation;
+import synod.model.request.Outcome;
+import synod.model.request.Request;
+import synod.node.NodeControls;
+import synod.node.TestCluster;
+import synod.node.message.GatewayMessage;
+import synod.node.message.ProposerMessage;
+import synod.node.message.RoleMessage;
+import synod.node.state.RequestQueue;
+import synod.node.state.RequestQueue.Call;
+import synod.paxos.Ballot;
+import synod.paxos.Entry;
+import synod.paxos.Message;
+import synod.paxos.Role;
+import synod.store.KvStateMachine;
+import synod.store.backend.MemoryStore;
+
+/** Tests how the gateway takes and routes requests. The test plays the other roles. */
+class GatewayActorTest {
+  private static final Duration TIMEOUT = Duration.ofSeconds(10);
+  private static final Operation GET =
+      new Operation.LinearizableRead(new Query.Get(new byte[] {1}));
+
+  @RegisterExtension final SingleNode node = new SingleNode();
+  private final RequestQueue queue = node.context.state().queue();
+  private final TestProbe<ProposerMessage> leader = node.probe(node.roles.proposer());
+
+  private final ActorRef<GatewayMessage> gateway =
+      node.start(Role.GATEWAY, GatewayActor.create(node.env));
+
+  @Test
+  void asksTheLeaderForAReadIndexAndReadsTheFirstViewThatHasIt() {
+    KvStateMachine replica =
+        new KvStateMachine(new MemoryStore(), FormatVersion.LATEST, node.context.views());
+    gateway.tell(paxos(new Message.LeaderKnown(new Ballot(1, "n1", 7))));
+    CompletableFuture<Outcome> read = offer(GET);
+
+    Message.ReadIndexRequest request = next(leader, Message.ReadIndexRequest.class);
+    gateway.tell(paxos(new Message.ReadIndex(request.incarnation(), request.id(), 1)));
+
+    leader.expectNoMessage(Duration.ofMillis(100));
+    assertThat(read).isNotDone();
+
+    replica.apply(1, List.of(Entry.NO_OP));
+    node.roles.viewPublished();
+
+    Query.Answer absent = new Query.KeyAnswer(null, replica.revision());
+    assertThat(read).succeedsWithin(TIMEOUT).isEqualTo(new Outcome.Answered(absent, 1));
+  }
+
+  @Test
+  void aReadDoesNotShareABarrierThatStartedBeforeItArrived() {
+    new KvStateMachine(new MemoryStore(), FormatVersion.LATEST, node.context.views());
+    gateway.tell(paxos(new Message.LeaderKnown(new Ballot(1, "n1", 7))));
+    CompletableFuture<Outcome> early = offer(GET);
+    Message.ReadIndexRequest first = next(leader, Message.ReadIndexRequest.class);
+    CompletableFuture<Outcome> late = offer(GET);
+    Message.ReadIndexRequest second = next(leader, Message.ReadIndexRequest.class);
+
+    gateway.tell(paxos(new Message.ReadIndex(first.incarnation(), first.id(), 0)));
+    assertThat(early).succeedsWithin(TIMEOUT).isInstanceOf(Outcome.Answered.class);
+    assertThat(late).isNotDone();
+
+    gateway.tell(paxos(new Message.ReadIndex(second.incarnation(), second.id(), 0)));
+    assertThat(late).succeedsWithin(TIMEOUT).isInstanceOf(Outcome.Answered.class);
+  }
+
+  @Test
+  void readsThatArriveWhileTheGatewayIsBusyShareOneBarrier() {
+    new KvStateMachine(new MemoryStore(), FormatVersion.LATEST, node.context.views());
+    gateway.tell(paxos(new Message.LeaderKnown(new Ballot(1, "n1", 7))));
+    List<CompletableFuture<Outcome>> reads = new CopyOnWriteArrayList<>();
+    // A caller is answered on the gateway's thread, so the gateway cannot take these reads yet.
+    Request stale = new Request(0, new Operation.StaleRead(new Query.Revisions(), 0), null, 5_000);
+    queue.offer(new Call(stale, done -> reads.addAll(List.of(offer(GET), offer(GET), offer(GET)))));
+
+    Message.ReadIndexRequest only = next(leader, Message.ReadIndexRequest.class);
+    gateway.tell(paxos(new Message.ReadIndex(only.incarnation(), only.id(), 0)));
+
+    assertThat(reads).hasSize(3).allSatisfy(read -> assertThat(read).succeedsWithin(TIMEOUT));
+  }
+
+  @Test
+  void theNodesOwnHeapLimitsWritesBeforeAnyHeapWasReported() {
+    node.context.state().heaps().indexBytes(node.context.config().admission().heap());
+
+    Operation open = new Operation.Write(new Command.OpenSession(60_000));
+    assertThat(NodeControls.requests(node.context).submitAsNode(open, null, TIMEOUT))
+        .succeedsWithin(TIMEOUT)
+        .isInstanceOfSatisfying(
+            Outcome.Refused.class,
+            refused -> assertThat(refused.reason()).isEqualTo(Reason.QUOTA_EXCEEDED));
+  }
+
+  @Test
+  void aGatewayThatIsStoppedAnswersEveryRequestAndTakesNoMoreUntilItIsBack() {
+    gateway.tell(paxos(new Message.LeaderKnown(new Ballot(1, "n1", 7))));
+    Operation write = new Operation.Write(new Command.OpenSession(60_000));
+    CompletableFuture<Outcome> sent = offer(write);
+    next(leader, Message.Submit.class);
+    CompletableFuture<Outcome> read = offer(GET);
+    next(leader, Message.ReadIndexRequest.class);
+    CompletableFuture<CompletableFuture<Outcome>> untaken = new CompletableFuture<>();
+    Request invalid = new Request(0, GET, null, 0);
+    queue.offer(
+        new Call(
+            invalid,
+            refusal -> {
+              gateway.tell(new RoleMessage.Stop(Duration.ofSeconds(1)));
+              untaken.complete(offer(write));
+            }));
+
+    assertThat(sent).succeedsWithin(TIMEOUT).isInstanceOf(Outcome.Unknown.class);
+    assertThat(read).succeedsWithin(TIMEOUT).isInstanceOf(Outcome.Refused.class);
+    assertThat(untaken.join()).succeedsWithin(TIMEOUT).isInstanceOf(Outcome.Refused.class);
+    assertThat(queue.offer(new Call(invalid, outcome -> {}))).isFalse();
+
+    node.awaitRestart(Role.GATEWAY);
+    CompletableFuture<Outcome> again = new CompletableFuture<>();
+    assertThat(queue.offer(new Call(invalid, again::complete))).isTrue();
+    assertThat(again).succeedsWithin(TIMEOUT);
+  }
+
+  @Test
+  void requestsThatTheLeaderIgnoresEndAtTheirTimeout() {
+    long start = node.context.now();
+    gateway.tell(paxos(new Message.LeaderKnown(new Ballot(1, "n1", 7))));
+    CompletableFuture<Outcome> write = offer(new Operation.Write(new Command.OpenSession(60_000)));
+    next(leader, Message.Submit.class);
+    CompletableFuture<Outcome> read = offer(GET);
+    next(leader, Message.ReadIndexRequest.class);
+    assertThat(write).isNotDone();
+
+    TestCluster.await(
+        () -> {
+          node.pass(Duration.ofMillis(100));
+          return write.isDone() && read.isDone();
+        },
+        "both requests have ended");
+
+    assertThat(write.join()).isInstanceOf(Outcome.Unknown.class);
+    assertThat(read.join()).isInstanceOf(Outcome.Refused.class);
+    assertThat(Duration.ofNanos(node.context.now() - start))
+        .isGreaterThanOrEqualTo(Duration.ofSeconds(5));
+  }
+
+  private CompletableFuture<Outcome> offer(Operation operation) {
+    CompletableFuture<Outcome> outcome = new CompletableFuture<>();
+    Request request = new Request(0, operation, null, 5_000);
+    assertThat(queue.offer(new Call(request, outcome::complete))).isTrue();
+    return outcome;
+  }
+}

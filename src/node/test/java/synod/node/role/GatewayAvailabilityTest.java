@@ -1,0 +1,162 @@
+package synod.node.role;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import akka.Done;
+import akka.actor.testkit.typed.javadsl.TestInbox;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.Queue;
+import java.util.Random;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import synod.model.KeyRange;
+import synod.model.Reason;
+import synod.model.Selection;
+import synod.model.internal.FormatVersion;
+import synod.model.internal.Query;
+import synod.model.request.Operation;
+import synod.model.request.Outcome;
+import synod.node.NodeControls;
+import synod.node.message.GatewayMessage;
+import synod.node.request.Requests;
+import synod.node.runtime.LocalRoles;
+import synod.node.runtime.NodeContext;
+import synod.node.runtime.ReaderThreads;
+import synod.paxos.Ballot;
+import synod.paxos.Role;
+import synod.storage.FakeStorage;
+import synod.storage.file.TransientStorageFailure;
+import synod.store.KvStateMachine;
+import synod.store.backend.MemoryStore;
+
+/** Tests the gateway of a node that is stopping, or whose learner is unavailable. */
+class GatewayAvailabilityTest {
+  private static final long NOW = 1_000_000_000L;
+
+  private final NodeContext node =
+      new NodeContext(
+          RoleActorTest.config(),
+          new FakeStorage(),
+          () -> NOW,
+          () -> 1,
+          new Random(1),
+          FormatVersion.LATEST);
+  private final LocalRoles roles = new LocalRoles(node);
+  private final Queue<Runnable> readers = new ArrayDeque<>();
+  private final TestInbox<GatewayMessage> self = TestInbox.create();
+  private final Requests requests = NodeControls.requests(node);
+  private final TestInbox<Done> leaving = TestInbox.create();
+  private GatewayActor gateway;
+
+  @BeforeEach
+  void start() {
+    roles.gateway().bind(self.getRef());
+    new KvStateMachine(new MemoryStore(), FormatVersion.LATEST, node.views());
+    ReaderThreads threads = new ReaderThreads(readers::add, readers::add);
+    gateway =
+        DetachedRole.create(
+            node, roles, Role.GATEWAY, current -> new GatewayActor(current, threads));
+    roles.lifecycle(Role.GATEWAY).resumed(1);
+    node.state().access().confirmCurrent(true);
+  }
+
+  private void receive(GatewayMessage message) {
+    DetachedRole.deliver(gateway, message);
+  }
+
+  /** Reads a range, which stays in flight until a reader thread has run it. */
+  private CompletableFuture<Outcome> read() {
+    Query all =
+        Query.Range.page(KeyRange.ALL, new byte[0], 0, Selection.Content.ALL, Query.Range.PRESENT);
+    Operation read = new Operation.StaleRead(all, 0);
+    CompletableFuture<Outcome> outcome =
+        requests.submitAsNode(read, null, Duration.ofSeconds(5)).toCompletableFuture();
+    receive(new GatewayMessage.RequestsQueued());
+    return outcome;
+  }
+
+  /** Runs the gateway's oldest read. */
+  private void answer() {
+    readers.remove().run();
+    self.getAllReceived().forEach(this::receive);
+  }
+
+  private void drain() {
+    receive(new GatewayMessage.Drain(leaving.getRef()));
+  }
+
+  @Test
+  void anIdleGatewayMayStopAtOnce() {
+    drain();
+
+    assertThat(leaving.getAllReceived()).containsExactly(Done.done());
+  }
+
+  @Test
+  void requestsInFlightAreAnsweredBeforeTheGatewayStops() {
+    CompletableFuture<Outcome> read = read();
+    drain();
+    assertThat(leaving.hasMessages()).isFalse();
+
+    answer();
+
+    assertThat(read)
+        .isCompletedWithValue(
+            new Outcome.Answered(new Query.RangeAnswer(List.of(), false, 0, null, 1, 1), 0));
+    assertThat(leaving.receiveMessage()).isEqualTo(Done.done());
+  }
+
+  @Test
+  void whileTheLearnerLacksFilesClientsAreSentElsewhereAtOnce() {
+    roles
+        .lifecycle(Role.LEARNER)
+        .failed(new TransientStorageFailure("no files", null), RoleActor.STORAGE_RETRY);
+    assertThat(read())
+        .isCompletedWithValue(
+            new Outcome.Refused(
+                Reason.UNAVAILABLE, "the learner of this node has to wait: no files"));
+
+    roles.lifecycle(Role.LEARNER).resumed(2);
+    CompletableFuture<Outcome> later = read();
+    answer();
+    assertThat(later).isCompletedWithValueMatching(Outcome.Answered.class::isInstance);
+  }
+
+  @Test
+  void theNodesOwnRequestsAreAnsweredWhileTheGatewayIsDown() {
+    NodeControls.update(node.state(), view -> NodeControls.serving(view, Ballot.NONE));
+    roles.lifecycle(Role.GATEWAY).stopped(Duration.ofSeconds(1));
+
+    assertThat(read())
+        .isCompletedWithValue(
+            new Outcome.Refused(
+                Reason.UNAVAILABLE, "the gateway of this node is down; nothing was sent"));
+  }
+
+  @Test
+  void aNodeThatMustNotServeRefusesEvenAStaleRead() {
+    NodeControls.update(node.state(), NodeControls::removed);
+
+    assertThat(read())
+        .isCompletedWithValue(new Outcome.Refused(Reason.UNAVAILABLE, requests.whyNotServing()));
+    assertThat(readers).isEmpty();
+  }
+
+  @Test
+  void aGatewayThatIsStoppingRefusesNewRequests() {
+    read();
+    drain();
+
+    assertThat(read())
+        .isCompletedWithValue(
+            new Outcome.Refused(
+                Reason.UNAVAILABLE, "this node is stopping; the request was not sent on"));
+    assertThat(leaving.hasMessages()).as("the first request is still in flight").isFalse();
+    answer();
+    assertThat(leaving.hasMessages()).isTrue();
+    assertThat(readers).isEmpty();
+  }
+}

@@ -1,0 +1,194 @@
+package synod.node.role;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import akka.actor.testkit.typed.javadsl.TestInbox;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Random;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import org.junit.jupiter.api.Test;
+import synod.model.internal.AccessControl;
+import synod.model.internal.Command;
+import synod.model.internal.FormatVersion;
+import synod.model.internal.SessionId;
+import synod.node.config.ConfigFiles;
+import synod.node.config.ConfigReader;
+import synod.node.config.NodeConfig;
+import synod.node.message.LearnerMessage;
+import synod.node.runtime.LocalRoles;
+import synod.node.runtime.NodeContext;
+import synod.paxos.Ballot;
+import synod.paxos.Effect;
+import synod.paxos.Message;
+import synod.paxos.Role;
+import synod.storage.FakeStorage;
+import synod.store.KvStateMachine;
+import synod.store.StoredPosition;
+import synod.store.backend.MemoryStore;
+import synod.store.log.CommandCodec;
+import synod.store.log.EntryCodec;
+import synod.store.log.SessionCommand;
+
+/** Tests how a node's learner handles upgrades and scrubs its replica. */
+class LearnerReplicaTest {
+  private static final long NOW = 1_000_000_000L;
+  private static final int NEXT_VERSION = FormatVersion.LATEST + 1;
+
+  @Test
+  void learnersReportTheirProgressToEachOther() {
+    assertThat(toOtherLearners()).containsOnly(new Message.Progress(2, 1));
+  }
+
+  @Test
+  void aRaisedVersionSurvivesACrash() {
+    FakeStorage storage = new FakeStorage();
+    LearnerActor learner = learner(storage);
+
+    learner.onPaxos("n1", new Message.ChosenHere(1, Ballot.NONE, raiseTo(NEXT_VERSION)), NOW);
+    Optional.ofNullable(learner.takeBlocking()).ifPresent(Supplier::get);
+    MemoryStore disk = (MemoryStore) storage.state();
+    disk.crash(disk.unflushedCommits());
+
+    assertThat(StoredPosition.read(disk).version()).isEqualTo(NEXT_VERSION);
+  }
+
+  @Test
+  void aReopenedStateTakesBackNothingThatClientsHaveSeen() {
+    FakeStorage storage = new FakeStorage();
+    AccessControl newer =
+        new AccessControl(1, false, new byte[1], new TreeMap<>(), new TreeMap<>());
+    List<Command> commands =
+        List.of(
+            new Command.Put(new byte[1], new byte[1], Command.Condition.NONE, false),
+            new Command.Publish(0, new byte[1]),
+            new Command.SetAccess(newer));
+    // The entry bypasses the log, so that the second learner cannot replay it.
+    new KvStateMachine(storage.state()).apply(1, List.of(firstEntry(commands)));
+    NodeContext node = node(storage);
+    learner(node, new LocalRoles(node)).publish();
+
+    ((MemoryStore) storage.state()).become(new MemoryStore());
+    learner(node, new LocalRoles(node)).publish();
+
+    assertThat(node.state().access().control().revision()).isOne();
+    assertThat(node.status().view().revision()).isEqualTo(2);
+    assertThat(node.views().attributes().revision()).isOne();
+  }
+
+  /**
+   * Responses take their revision from the node's status, which a busy learner would otherwise
+   * update too late.
+   */
+  @Test
+  void theStatusHasTheRevisionOfAWriteBeforeItsResultIsSent() {
+    NodeContext node = node(new FakeStorage());
+    LearnerActor learner = learner(node, new LocalRoles(node));
+    Command put = new Command.Put(new byte[1], new byte[1], Command.Condition.NONE, false);
+
+    learner.onPaxos("n1", new Message.ChosenHere(1, Ballot.NONE, firstEntry(List.of(put))), NOW);
+    Optional.ofNullable(learner.takeBlocking()).ifPresent(Supplier::get);
+
+    assertThat(node.status().view().revision()).isEqualTo(2);
+  }
+
+  @Test
+  void theNextStepOfAScrubIsQueuedAfterOtherMessages() {
+    assertThat(toItselfAfterScrub(100, 3)).containsExactly(new LearnerMessage.Scrub(2));
+  }
+
+  @Test
+  void aScrubPausesAfterItsLastStep() {
+    assertThat(toItselfAfterScrub(100, 1)).isEmpty();
+  }
+
+  @Test
+  void aScrubPausesWhenItHasReadAllRecords() {
+    assertThat(toItselfAfterScrub(1, 3)).isEmpty();
+  }
+
+  @Test
+  void aScrubRestsForAMinuteBetweenPasses() {
+    // A pass over these values takes two steps, of which only the first asks for another step.
+    assertThat(toItselfAfterScrub(100, 3, 0, 59)).hasSize(1);
+    assertThat(toItselfAfterScrub(100, 3, 0, 60)).hasSize(2);
+  }
+
+  /**
+   * Returns the messages that a learner sends to itself after one scrub step over values of 4 KiB,
+   * and after a further step at each of the given times.
+   */
+  private static List<LearnerMessage> toItselfAfterScrub(int values, int steps, int... seconds) {
+    List<Command> puts = new ArrayList<>();
+    for (int key = 0; key < values; key++) {
+      puts.add(
+          new Command.Put(new byte[] {(byte) key}, new byte[4096], Command.Condition.NONE, false));
+    }
+    FakeStorage storage = new FakeStorage();
+    new KvStateMachine(storage.state()).apply(1, List.of(firstEntry(puts)));
+    AtomicLong now = new AtomicLong(NOW);
+    NodeContext node = node(storage, now::get);
+    TestInbox<LearnerMessage> self = TestInbox.create();
+    LocalRoles roles = new LocalRoles(node);
+    roles.learner().bind(self.getRef());
+    LearnerActor learner = learner(node, roles);
+
+    DetachedRole.deliver(learner, new LearnerMessage.Scrub(steps));
+    for (int second : seconds) {
+      now.set(NOW + TimeUnit.SECONDS.toNanos(second));
+      DetachedRole.deliver(learner, new LearnerMessage.Scrub(steps));
+    }
+
+    return self.getAllReceived();
+  }
+
+  private static byte[] raiseTo(int version) {
+    return firstEntry(List.of(new Command.RaiseVersion(version)));
+  }
+
+  /** Returns a log entry that opens a session and runs these commands in it. */
+  private static byte[] firstEntry(List<Command> commands) {
+    List<SessionCommand> all = new ArrayList<>();
+    all.add(new SessionCommand(0, null, 0, 0, new Command.OpenSession(60_000)));
+    for (Command command : commands) {
+      all.add(new SessionCommand(all.size(), new SessionId(1, 0), all.size(), 0, command));
+    }
+    return EntryCodec.encode(0, List.of(CommandCodec.encode(0, "n1", all)));
+  }
+
+  private static LearnerActor learner(FakeStorage storage) {
+    NodeContext node = node(storage);
+    return learner(node, new LocalRoles(node));
+  }
+
+  private static LearnerActor learner(NodeContext node, LocalRoles roles) {
+    return DetachedRole.create(
+        node, roles, Role.LEARNER, incarnation -> new LearnerActor(incarnation, logTime -> {}));
+  }
+
+  private static NodeContext node(FakeStorage storage) {
+    return node(storage, () -> NOW);
+  }
+
+  private static NodeContext node(FakeStorage storage, LongSupplier clock) {
+    NodeConfig config = ConfigReader.read(new ConfigFiles(null, null, Map.of()).load(), "n1");
+    return new NodeContext(config, storage, clock, () -> 1, new Random(1), NEXT_VERSION);
+  }
+
+  /** Returns the first messages that a learner with one log entry sends to other learners. */
+  private static List<Message> toOtherLearners() {
+    FakeStorage storage = new FakeStorage();
+    new KvStateMachine(storage.state()).apply(1, List.of(firstEntry(List.of())));
+    LearnerActor learner = learner(storage);
+    return learner.tick(learner.wakeUpAt()).stream()
+        .filter(effect -> effect instanceof Effect.Send send && send.role() == Role.LEARNER)
+        .map(send -> ((Effect.Send) send).message())
+        .toList();
+  }
+}

@@ -1,0 +1,812 @@
+package synod.node.role;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import akka.actor.testkit.typed.javadsl.ActorTestKit;
+import akka.actor.testkit.typed.javadsl.FishingOutcomes;
+import akka.actor.testkit.typed.javadsl.ManualTime;
+import akka.actor.testkit.typed.javadsl.TestProbe;
+import akka.actor.typed.ActorRef;
+import akka.actor.typed.Behavior;
+import akka.actor.typed.javadsl.Behaviors;
+import akka.actor.typed.javadsl.Receive;
+import com.typesafe.config.ConfigFactory;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.Random;
+import java.util.Set;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import synod.gateway.Gateway;
+import synod.model.internal.FormatVersion;
+import synod.model.internal.Query;
+import synod.model.request.Operation;
+import synod.model.request.Outcome;
+import synod.node.NoTransport;
+import synod.node.NodeControls;
+import synod.node.TestCluster;
+import synod.node.config.ConfigFiles;
+import synod.node.config.NodeConfig;
+import synod.node.health.NodeEvent;
+import synod.node.message.AcceptorMessage;
+import synod.node.message.GatewayMessage;
+import synod.node.message.LearnerMessage;
+import synod.node.message.ProposerMessage;
+import synod.node.message.RoleMessage;
+import synod.node.message.RoleProtocol;
+import synod.node.peer.Peers;
+import synod.node.runtime.LocalRoles;
+import synod.node.runtime.NodeContext;
+import synod.node.runtime.Participation;
+import synod.node.runtime.ReaderThreads;
+import synod.node.runtime.RoleRef;
+import synod.node.state.LogTime;
+import synod.node.state.NodeFacts;
+import synod.paxos.Ballot;
+import synod.paxos.Effect;
+import synod.paxos.Entry;
+import synod.paxos.Message;
+import synod.paxos.Quorums;
+import synod.paxos.Role;
+import synod.paxos.acceptor.Formation;
+import synod.storage.FakeStorage;
+import synod.storage.file.StorageFailure;
+import synod.store.KvStateMachine;
+import synod.store.Renumbering;
+import synod.store.backend.MemoryStore;
+
+/**
+ * Tests the lifecycle of a role's actor with a manual clock. One role is real, and the other roles
+ * are probes.
+ */
+public class RoleActorTest {
+  private static final Ballot LOW = new Ballot(1, "n1", 7);
+  private static final Ballot HIGH = new Ballot(2, "n1", 7);
+  private static final Duration DOWNTIME = Duration.ofMillis(500);
+
+  private final ActorTestKit kit =
+      ActorTestKit.create(
+          "synod",
+          ManualTime.config()
+              .withFallback(ConfigFactory.parseString("akka.actor.provider = local"))
+              .withFallback(ConfigFiles.DEFAULT.load()));
+  private final ManualTime time = ManualTime.get(kit.system());
+  private final AtomicLong nanos = new AtomicLong(1_000_000_000L);
+  private final FakeStorage storage = new FakeStorage();
+  private final NodeContext node =
+      new NodeContext(
+          config(),
+          storage,
+          nanos::get,
+          () -> nanos.get() / 1_000_000,
+          new Random(1),
+          FormatVersion.LATEST);
+  private final LocalRoles roles = new LocalRoles(node);
+  private final Participation participation = new Participation(node, roles);
+  private final Peers peers = new Peers(node, roles, participation, new NoTransport());
+  private final TestProbe<ProposerMessage> proposer = kit.createTestProbe("proposer");
+  private final TestProbe<LearnerMessage> learner = kit.createTestProbe("learner");
+  private final Queue<NodeEvent> events = new ConcurrentLinkedQueue<>();
+
+  public static NodeConfig config() {
+    NodeConfig.Node self =
+        new NodeConfig.Node(
+            "n1",
+            "127.0.0.1",
+            25521,
+            8081,
+            new NodeConfig.EtcdPort(2379, false),
+            Set.of(Role.values()));
+    return new NodeConfig(
+        "synod",
+        self,
+        self,
+        List.of(self),
+        Quorums.majority(List.of("n1")),
+        List.of("n1"),
+        Path.of("unused"),
+        Optional.empty(),
+        false,
+        false,
+        "3.5.30",
+        new NodeConfig.Timing(
+            Duration.ofMillis(60),
+            Duration.ofMillis(300),
+            Duration.ofMillis(600),
+            Duration.ofMillis(100),
+            Duration.ofSeconds(5),
+            Duration.ofSeconds(60),
+            Duration.ofMillis(1)),
+        new NodeConfig.Limits(2, 512 << 10, 1000, 128 << 10, 0, 0, 64 << 20, 64 << 20),
+        NodeConfig.Admission.DEFAULT,
+        new NodeConfig.Chaos(
+            Set.of(), Duration.ofSeconds(10), Duration.ofMillis(500), Duration.ofSeconds(3), 1),
+        NodeConfig.Security.NONE,
+        NodeConfig.Housekeeping.DEFAULT);
+  }
+
+  @BeforeEach
+  void connect() {
+    roles.proposer().bind(proposer.getRef());
+    roles.learner().bind(learner.getRef());
+    node.events().listen(events::add);
+  }
+
+  @AfterEach
+  void end() {
+    kit.shutdownTestKit();
+  }
+
+  private RoleEnvironment env() {
+    return new RoleEnvironment(node, roles, participation, peers);
+  }
+
+  private ActorRef<RoleMessage> start(Role role) {
+    return switch (role) {
+      case PROPOSER ->
+          start(role, ProposerActor.create(env(), () -> LogTime.INITIAL), roles.proposer())
+              .narrow();
+      case ACCEPTOR -> start(role, AcceptorActor.create(env()), roles.acceptor()).narrow();
+      case LEARNER -> startLearner().narrow();
+      case GATEWAY -> startGateway().narrow();
+    };
+  }
+
+  private ActorRef<LearnerMessage> startLearner() {
+    return start(Role.LEARNER, LearnerActor.create(env(), logTime -> {}), roles.learner());
+  }
+
+  private ActorRef<GatewayMessage> startGateway() {
+    return start(Role.GATEWAY, GatewayActor.create(env()), roles.gateway());
+  }
+
+  private <M> ActorRef<M> start(Role role, Behavior<M> behavior, RoleRef<M> address) {
+    participation.diskConfirmed();
+    address.bind(kit.spawn(behavior, role.label()));
+    awaitState(role, NodeFacts.RoleState.UP);
+    return address.actor();
+  }
+
+  private Behavior<RoleMessage> asGateway(Function<RoleIncarnation, RoleActor> factory) {
+    return RoleIncarnation.create(env(), Role.GATEWAY, factory);
+  }
+
+  /** A role without messages of its own. */
+  private abstract static class PlainRole extends RoleActor {
+    PlainRole(RoleIncarnation incarnation) {
+      super(incarnation);
+    }
+
+    @Override
+    public Receive<RoleProtocol> createReceive() {
+      return newRoleReceiveBuilder().build();
+    }
+  }
+
+  private void awaitState(Role role, NodeFacts.RoleState state) {
+    TestCluster.await(
+        () -> node.status().view().roles().get(role).state() == state, role + " is " + state);
+  }
+
+  /**
+   * Advances the timers first and then the clock. A role that reads the clock between the two steps
+   * may stay down too long, but never restarts too early.
+   */
+  private void pass(Duration duration) {
+    time.timePasses(duration);
+    nanos.addAndGet(duration.toNanos());
+  }
+
+  private void stop(ActorRef<? super RoleMessage> actor, Role role) {
+    actor.tell(new RoleMessage.Stop(DOWNTIME));
+    awaitState(role, NodeFacts.RoleState.DOWN);
+  }
+
+  /**
+   * Advances time by the supervisor's restart delay. The restarted actor then waits for the rest of
+   * the downtime.
+   */
+  private void passRestart() {
+    TestCluster.await(
+        () -> {
+          pass(RoleActor.RESTART_DELAY);
+          return roles.lifecycle(Role.ACCEPTOR).downtimeLeft() == 0;
+        },
+        "the supervisor has restarted the role");
+  }
+
+  private void awaitResumed(Role role) {
+    passUntil(role, NodeFacts.RoleState.UP);
+  }
+
+  /**
+   * Use few steps, because at each step the testkit sleeps so that the actors can finish their
+   * work.
+   */
+  private void passUntil(Role role, NodeFacts.RoleState state) {
+    TestCluster.await(
+        () -> {
+          pass(DOWNTIME);
+          return node.status().view().roles().get(role).state() == state;
+        },
+        role + " is " + state);
+  }
+
+  private static RoleMessage prepare(Ballot ballot) {
+    return new RoleMessage.FromHere(new Message.Prepare(ballot, 1));
+  }
+
+  private static RoleMessage accept(Ballot ballot, long slot) {
+    return new RoleMessage.FromHere(new Message.Accept(ballot, slot, new byte[] {1}));
+  }
+
+  private Message received() {
+    return ((RoleMessage.FromHere) proposer.receiveMessage()).message();
+  }
+
+  @Test
+  void aReplyLeavesOnlyWhenItsWriteIsDurable() {
+    ActorRef<RoleMessage> acceptor = start(Role.ACCEPTOR);
+    storage.hold();
+
+    acceptor.tell(prepare(LOW));
+    TestCluster.await(() -> storage.inFlight() == 1, "the write is in flight");
+    proposer.expectNoMessage(Duration.ZERO);
+
+    storage.release();
+    assertThat(received()).isInstanceOf(Message.Promise.class);
+  }
+
+  /**
+   * Blocks each read of the acceptor's log until the test releases it, and records the reading
+   * thread.
+   */
+  private final class HeldReads {
+    private final BlockingQueue<CompletableFuture<Void>> begun = new LinkedBlockingQueue<>();
+    private final BlockingQueue<String> threads = new LinkedBlockingQueue<>();
+
+    HeldReads() {
+      storage.beforeRead(
+          () -> {
+            CompletableFuture<Void> read = new CompletableFuture<>();
+            threads.add(Thread.currentThread().getName());
+            begun.add(read);
+            read.join();
+          });
+    }
+
+    CompletableFuture<Void> next() throws InterruptedException {
+      return begun.poll(10, TimeUnit.SECONDS);
+    }
+  }
+
+  @Test
+  void messagesThatReadTheDiskStayInOrderAndBlockNoOtherRole() throws Exception {
+    ActorRef<RoleMessage> acceptor = start(Role.ACCEPTOR);
+    HeldReads reads = new HeldReads();
+
+    acceptor.tell(prepare(LOW));
+    CompletableFuture<Void> first = reads.next();
+    acceptor.tell(accept(LOW, 1));
+    acceptor.tell(prepare(HIGH));
+    acceptor.tell(accept(HIGH, 2));
+    proposer.expectNoMessage(Duration.ofMillis(200));
+
+    first.complete(null);
+    CompletableFuture<Void> second = reads.next();
+    proposer.expectNoMessage(Duration.ofMillis(200));
+    second.complete(null);
+    assertThat(received()).isEqualTo(new Message.Promise(LOW, 1, List.of(), 0, 1));
+    assertThat(received()).isEqualTo(new Message.Accepted(LOW, 1));
+    assertThat(received()).isInstanceOf(Message.Promise.class);
+    assertThat(received()).isEqualTo(new Message.Accepted(HIGH, 2));
+    assertThat(reads.threads).hasSize(2).allMatch(name -> name.contains("storage-dispatcher"));
+  }
+
+  @Test
+  void aRestartedRoleWaitsForTheReadOfItsEarlierIncarnationAndDropsIt() throws Exception {
+    ActorRef<RoleMessage> acceptor = start(Role.ACCEPTOR);
+    HeldReads reads = new HeldReads();
+    acceptor.tell(prepare(LOW));
+    CompletableFuture<Void> earlier = reads.next();
+
+    stop(acceptor, Role.ACCEPTOR);
+    passUntil(Role.ACCEPTOR, NodeFacts.RoleState.RECOVERING);
+    proposer.expectNoMessage(Duration.ofMillis(200));
+    assertThat(node.status().view().isUp(Role.ACCEPTOR)).isFalse();
+
+    earlier.complete(null);
+    awaitState(Role.ACCEPTOR, NodeFacts.RoleState.UP);
+    storage.beforeRead(() -> {});
+    acceptor.tell(prepare(HIGH));
+    assertThat(received()).isEqualTo(new Message.Promise(HIGH, 1, List.of(), 0, 1));
+  }
+
+  /** If every message needed a thread switch, a busy machine would never catch up. */
+  @Test
+  void whatArrivesDuringBlockingWorkIsDoneTogetherAfterIt() throws Exception {
+    ActorRef<RoleMessage> acceptor = start(Role.ACCEPTOR);
+    HeldReads reads = new HeldReads();
+    acceptor.tell(prepare(LOW));
+    CompletableFuture<Void> first = reads.next();
+    List<Long> begun = new CopyOnWriteArrayList<>();
+    storage.beforeRead(() -> begun.add(node.status().view().promised().round()));
+    acceptor.tell(prepare(new Ballot(3, "n1", 7)));
+    acceptor.tell(prepare(new Ballot(4, "n1", 7)));
+
+    first.complete(null);
+    for (int i = 0; i < 3; i++) {
+      assertThat(received()).isInstanceOf(Message.Promise.class);
+    }
+    // The status is published only between batches of blocking work, so both messages see the same
+    // status.
+    assertThat(begun).hasSize(2).containsOnly(begun.get(0));
+  }
+
+  /** A busy role must still publish its status and set its timers. */
+  @Test
+  void aRolePublishesItsStatusThoughThereIsAlwaysMoreWorkThatMayBlock() throws Exception {
+    BlockingQueue<CompletableFuture<List<Effect>>> begun = new LinkedBlockingQueue<>();
+    AtomicLong published = new AtomicLong();
+    Function<RoleIncarnation, RoleActor> busy =
+        incarnation ->
+            new PlainRole(incarnation) {
+              private boolean hasWork;
+
+              @Override
+              public List<Effect> onPaxos(String from, Message message, long now) {
+                hasWork = true;
+                return List.of();
+              }
+
+              @Override
+              public Supplier<List<Effect>> takeBlocking() {
+                boolean taken = hasWork;
+                hasWork = false;
+                return taken
+                    ? () -> {
+                      CompletableFuture<List<Effect>> work = new CompletableFuture<>();
+                      begun.add(work);
+                      return work.join();
+                    }
+                    : null;
+              }
+
+              @Override
+              public void publish() {
+                published.incrementAndGet();
+              }
+            };
+    ActorRef<RoleMessage> actor = kit.spawn(asGateway(busy), "busy");
+    awaitState(Role.GATEWAY, NodeFacts.RoleState.UP);
+    RoleMessage message = new RoleMessage.FromHere(new Message.ProgressQuery());
+    actor.tell(message);
+    for (int i = 0; i < 3; i++) {
+      CompletableFuture<List<Effect>> work = begun.poll(10, TimeUnit.SECONDS);
+      long before = published.get();
+      actor.tell(message);
+      work.complete(List.of());
+      TestCluster.await(() -> published.get() > before, "the status is published");
+    }
+    begun.poll(10, TimeUnit.SECONDS).complete(List.of());
+  }
+
+  /** Closing a role frees native memory that blocking work may still be using. */
+  @Test
+  void aRoleIsClosedOnlyWhenItsBlockingWorkHasEnded() {
+    CompletableFuture<List<Effect>> work = new CompletableFuture<>();
+    CompletableFuture<Void> closed = new CompletableFuture<>();
+    Function<RoleIncarnation, RoleActor> blocking =
+        incarnation ->
+            new PlainRole(incarnation) {
+              @Override
+              public List<Effect> onPaxos(String from, Message message, long now) {
+                return List.of();
+              }
+
+              @Override
+              public Supplier<List<Effect>> takeBlocking() {
+                return work::join;
+              }
+
+              @Override
+              public void close() {
+                assertThat(work).isCompleted();
+                closed.complete(null);
+              }
+            };
+    ActorRef<RoleMessage> actor = kit.spawn(asGateway(blocking), "blocking");
+    awaitState(Role.GATEWAY, NodeFacts.RoleState.UP);
+
+    kit.stop(actor);
+    assertThat(closed).isNotCompleted();
+    work.complete(List.of());
+    assertThat(closed).succeedsWithin(Duration.ofSeconds(5));
+  }
+
+  @Test
+  void aFailedReadOfAnEarlierIncarnationStopsTheRolePermanently() throws Exception {
+    ActorRef<RoleMessage> acceptor = start(Role.ACCEPTOR);
+    HeldReads reads = new HeldReads();
+    acceptor.tell(prepare(LOW));
+    CompletableFuture<Void> earlier = reads.next();
+
+    stop(acceptor, Role.ACCEPTOR);
+    storage.beforeRead(() -> {});
+    earlier.completeExceptionally(new StorageFailure("disk gone", null));
+    passUntil(Role.ACCEPTOR, NodeFacts.RoleState.FAILED);
+
+    kit.createTestProbe().expectTerminated(acceptor, Duration.ofSeconds(5));
+    assertThat(node.status().view().roles().get(Role.ACCEPTOR).detail()).contains("disk gone");
+  }
+
+  @Test
+  void storageThatFailsToReadStopsTheRolePermanently() {
+    ActorRef<RoleMessage> acceptor = start(Role.ACCEPTOR);
+    storage.beforeRead(
+        () -> {
+          throw new StorageFailure("disk gone", null);
+        });
+    acceptor.tell(prepare(LOW));
+
+    kit.createTestProbe().expectTerminated(acceptor, Duration.ofSeconds(5));
+    assertThat(node.status().view().roles().get(Role.ACCEPTOR).detail()).contains("disk gone");
+  }
+
+  @Test
+  void aStoppedAcceptorLosesMessagesAndRecoversItsPromise() {
+    ActorRef<RoleMessage> acceptor = start(Role.ACCEPTOR);
+    acceptor.tell(prepare(HIGH));
+    assertThat(received()).isInstanceOf(Message.Promise.class);
+
+    stop(acceptor, Role.ACCEPTOR);
+    acceptor.tell(accept(HIGH, 1));
+    pass(RoleActor.RESTART_DELAY.plusMillis(100));
+    acceptor.tell(accept(HIGH, 2));
+    awaitResumed(Role.ACCEPTOR);
+
+    acceptor.tell(prepare(LOW));
+    assertThat(received()).isEqualTo(new Message.Rejected(LOW, HIGH));
+    acceptor.tell(prepare(HIGH));
+    assertThat(received()).isEqualTo(new Message.Promise(HIGH, 1, List.of(), 0, 1));
+    assertThat(events).filteredOn(NodeEvent.RoleStopped.class::isInstance).hasSize(1);
+    assertThat(events).filteredOn(NodeEvent.RoleResumed.class::isInstance).hasSize(2);
+    assertThat(node.status().view().roles().get(Role.ACCEPTOR).stops()).isEqualTo(1);
+  }
+
+  @Test
+  void aWriteQueuedBeforeAStopReleasesNothingAfterIt() {
+    ActorRef<RoleMessage> acceptor = start(Role.ACCEPTOR);
+    storage.hold();
+    acceptor.tell(accept(LOW, 1));
+    TestCluster.await(() -> storage.inFlight() == 1, "the write is in flight");
+
+    stop(acceptor, Role.ACCEPTOR);
+    storage.release();
+    awaitResumed(Role.ACCEPTOR);
+
+    // The write completed, so the promise must report its entry. The vote was lost when the actor
+    // restarted.
+    acceptor.tell(prepare(HIGH));
+    assertThat(received())
+        .isEqualTo(new Message.Promise(HIGH, 1, List.of(new Entry(1, LOW, new byte[] {1})), 0, 1));
+    learner.expectNoMessage(Duration.ZERO);
+  }
+
+  @Test
+  void aRestartedRoleWaitsForTheWritesOfItsEarlierIncarnations() {
+    ActorRef<RoleMessage> acceptor = start(Role.ACCEPTOR);
+    storage.hold();
+    acceptor.tell(accept(LOW, 1));
+    stop(acceptor, Role.ACCEPTOR);
+    TestCluster.await(
+        () -> {
+          pass(Duration.ofMillis(100));
+          return storage.inFlight() == 2;
+        },
+        "the next incarnation waits for the write");
+
+    assertThat(node.status().view().isUp(Role.ACCEPTOR)).isFalse();
+    storage.release();
+    awaitState(Role.ACCEPTOR, NodeFacts.RoleState.UP);
+    acceptor.tell(prepare(LOW));
+    assertThat(((Message.Promise) received()).entries()).hasSize(1);
+  }
+
+  @Test
+  void aViolatedInvariantStopsTheRolePermanently() {
+    ActorRef<RoleMessage> acceptor = start(Role.ACCEPTOR);
+    acceptor.tell(accept(LOW, 1));
+    assertThat(received()).isInstanceOf(Message.Accepted.class);
+
+    acceptor.tell(new RoleMessage.FromHere(new Message.Accept(LOW, 1, new byte[] {2})));
+
+    kit.createTestProbe().expectTerminated(acceptor, Duration.ofSeconds(5));
+    NodeFacts.RoleView view = node.status().view().roles().get(Role.ACCEPTOR);
+    assertThat(view.state()).isEqualTo(NodeFacts.RoleState.FAILED);
+    assertThat(view.detail()).contains("two values were proposed at slot 1");
+    assertThat(node.status().view().live()).isFalse();
+  }
+
+  @Test
+  void failedStorageStopsTheRolePermanentlyEvenWhileItIsDown() {
+    ActorRef<RoleMessage> acceptor = start(Role.ACCEPTOR);
+    stop(acceptor, Role.ACCEPTOR);
+    passRestart();
+    acceptor.tell(new RoleMessage.StorageLost(new StorageFailure("disk gone", null)));
+
+    kit.createTestProbe().expectTerminated(acceptor, Duration.ofSeconds(5));
+    awaitState(Role.ACCEPTOR, NodeFacts.RoleState.FAILED);
+  }
+
+  @Test
+  void storageThatFailsBetweenTwoIncarnationsStopsTheRolePermanently() {
+    ActorRef<RoleMessage> acceptor = start(Role.ACCEPTOR);
+    stop(acceptor, Role.ACCEPTOR);
+    roles.storageLost(new StorageFailure("disk gone", null));
+    passRestart();
+
+    kit.createTestProbe().expectTerminated(acceptor, Duration.ofSeconds(5));
+    awaitState(Role.ACCEPTOR, NodeFacts.RoleState.FAILED);
+  }
+
+  @Test
+  void aRoleThatCannotOpenFilesReportsItAndRecoversOnceItCan() {
+    ActorRef<RoleMessage> actor = start(Role.LEARNER);
+    storage.lackFiles(true);
+    stop(actor, Role.LEARNER);
+    TestCluster.await(
+        () -> {
+          pass(DOWNTIME);
+          return node.status().view().roles().get(Role.LEARNER).failures() >= 2;
+        },
+        "it has tried more than once");
+    assertThat(node.status().view().live()).isTrue();
+
+    storage.lackFiles(false);
+    TestCluster.await(
+        () -> {
+          pass(DOWNTIME);
+          return node.status().view().isUp(Role.LEARNER);
+        },
+        "the learner is up");
+    assertThat(events)
+        .anyMatch(
+            event ->
+                event instanceof NodeEvent.RoleFailed failed
+                    && failed.reason().equals("too many open files"));
+    assertThat(node.status().view().roles().get(Role.LEARNER).detail()).isEmpty();
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"LEARNER", "GATEWAY"})
+  void aRoleThatWritesNothingRecoversThoughNoWriteEnds(Role role) {
+    ActorRef<RoleMessage> actor = start(role);
+    storage.hold();
+    storage.barrier(() -> {});
+
+    stop(actor, role);
+    awaitResumed(role);
+  }
+
+  @Test
+  void anUnexpectedFailureRestartsTheRole() {
+    ActorRef<RoleMessage> acceptor = start(Role.ACCEPTOR);
+    acceptor.tell(new RoleMessage.FromHere(new Message.ProgressQuery()));
+    awaitState(Role.ACCEPTOR, NodeFacts.RoleState.DOWN);
+
+    awaitResumed(Role.ACCEPTOR);
+    acceptor.tell(prepare(LOW));
+    assertThat(received()).isInstanceOf(Message.Promise.class);
+    assertThat(node.status().view().roles().get(Role.ACCEPTOR).failures()).isEqualTo(1);
+  }
+
+  @Test
+  void aProposerThatIsRestartedNeverUsesARoundAgain() {
+    ActorRef<RoleMessage> real = start(Role.PROPOSER);
+    Ballot first = campaign(real);
+    stop(real, Role.PROPOSER);
+    awaitResumed(Role.PROPOSER);
+
+    assertThat(campaign(real).round()).isGreaterThan(first.round());
+  }
+
+  /**
+   * Acts as the only acceptor, which has lost contact with the leader, until the proposer prepares
+   * a ballot.
+   */
+  private Ballot campaign(ActorRef<RoleMessage> real) {
+    Queue<Ballot> prepared = new ConcurrentLinkedQueue<>();
+    roles
+        .acceptor()
+        .bind(
+            kit.spawn(
+                Behaviors.receiveMessage(
+                    received -> {
+                      Message message = ((RoleMessage.FromHere) received).message();
+                      if (message instanceof Message.PreCampaign question) {
+                        real.tell(
+                            new RoleMessage.FromHere(
+                                new Message.Progress(
+                                    1, 0, participation.members().configuration())));
+                        real.tell(
+                            new RoleMessage.FromHere(
+                                new Message.PreCampaignReply(question.nonce(), true, Ballot.NONE)));
+                      } else if (message instanceof Message.Prepare prepare) {
+                        prepared.add(prepare.ballot());
+                      }
+                      return Behaviors.same();
+                    })));
+    TestCluster.await(
+        () -> {
+          pass(Duration.ofMillis(100));
+          return !prepared.isEmpty();
+        },
+        "a ballot is prepared");
+    return prepared.peek();
+  }
+
+  @Test
+  void aRestartedLearnerContinuesAfterItsLastAppliedSlot() {
+    TestProbe<GatewayMessage> gateway = kit.createTestProbe();
+    roles.gateway().bind(gateway.getRef());
+    ActorRef<LearnerMessage> real = startLearner();
+    learn(real, 1);
+    TestCluster.await(() -> node.status().view().appliedSlot() == 1, "slot 1 is applied");
+
+    stop(real, Role.LEARNER);
+    learn(real, 2);
+    awaitResumed(Role.LEARNER);
+    learn(real, 1);
+    learn(real, 2);
+
+    TestCluster.await(() -> node.status().view().appliedSlot() == 2, "slot 2 is applied");
+    gateway.fishForMessage(
+        Duration.ofSeconds(5),
+        message ->
+            message instanceof GatewayMessage.LearnerResumed
+                ? FishingOutcomes.complete()
+                : FishingOutcomes.continueAndIgnore());
+  }
+
+  @Test
+  void readsThatNobodyWaitsForAnyMoreAreDropped() {
+    startLearner();
+
+    List<GatewayMessage> answers =
+        answersTo(localRead(1, nanos.get(), 0), localRead(2, nanos.get() + 1, 0));
+
+    assertThat(answers).hasSize(1);
+    assertThat(((GatewayMessage.ReadAnswers) answers.get(0)).id()).isEqualTo(2);
+  }
+
+  private static Gateway.LocalRead localRead(long id, long deadline, long minRevision) {
+    return new Gateway.LocalRead(7, id, 0, minRevision, deadline, List.of(new Query.Revisions()));
+  }
+
+  private List<GatewayMessage> answersTo(Gateway.LocalRead... asked) {
+    LocalReads reads = new LocalReads(node, roles, new ReaderThreads(Runnable::run, Runnable::run));
+    List.of(asked).forEach(reads::add);
+    List<GatewayMessage> answers = new ArrayList<>();
+    reads.answerReached(answers::add);
+    return answers;
+  }
+
+  @Test
+  void aRestoredClusterRefusesRevisionsThatAreNotInTheBackup() {
+    Renumbering.require(storage.state());
+    startLearner();
+
+    List<GatewayMessage> answers =
+        answersTo(localRead(1, Long.MAX_VALUE, 5), localRead(2, Long.MAX_VALUE, 0));
+
+    assertThat(((GatewayMessage.ReadRefused) answers.get(0)).reason())
+        .contains("revision 5", "restored from a backup");
+    long revision = ((GatewayMessage.ReadAnswers) answers.get(1)).answers().get(0).revision();
+    assertThat(revision).isGreaterThanOrEqualTo(1_000_000_000);
+  }
+
+  private void learn(ActorRef<LearnerMessage> real, long slot) {
+    real.tell(new RoleMessage.FromHere(new Message.ChosenHere(slot, Ballot.NONE, Entry.NO_OP)));
+    real.tell(new RoleMessage.FromHere(new Message.Chosen(LOW, 1, slot)));
+  }
+
+  @Test
+  void aGatewayThatIsRestartedServesNewRequests() {
+    ActorRef<GatewayMessage> real = startGateway();
+    stop(real, Role.GATEWAY);
+    node.state().access().confirmCurrent(true);
+    assertThat(staleRead())
+        .succeedsWithin(Duration.ofSeconds(10))
+        .isInstanceOf(Outcome.Refused.class);
+    awaitResumed(Role.GATEWAY);
+
+    KvStateMachine replica =
+        new KvStateMachine(new MemoryStore(), FormatVersion.LATEST, node.views());
+    CompletionStage<Outcome> read = staleRead();
+
+    Query.Answer absent = new Query.KeyAnswer(null, replica.revision());
+    assertThat(read)
+        .succeedsWithin(Duration.ofSeconds(10))
+        .isEqualTo(new Outcome.Answered(absent, 0));
+  }
+
+  private CompletionStage<Outcome> staleRead() {
+    Operation read = new Operation.StaleRead(new Query.Get(new byte[] {1}), 0);
+    return NodeControls.requests(node).submitAsNode(read, null, Duration.ofSeconds(5));
+  }
+
+  @ParameterizedTest
+  @EnumSource(Role.class)
+  void everyRoleRestartsAfterItsDowntimeAndNotBefore(Role role) {
+    ActorRef<RoleMessage> actor = start(role);
+    stop(actor, role);
+    pass(RoleActor.RESTART_DELAY);
+    pass(DOWNTIME.minus(RoleActor.RESTART_DELAY).minusMillis(200));
+    assertThat(node.status().view().isUp(role)).isFalse();
+
+    awaitResumed(role);
+    assertThat(node.status().view().roles().get(role).stops()).isEqualTo(1);
+  }
+
+  @Test
+  void anAcceptorThatLostItsDataTakesNoPart() {
+    storage.advance(storage.standing().as(Formation.Standing.DATA_LOST));
+    participation.standing(storage.standing());
+    ActorRef<AcceptorMessage> acceptor = kit.spawn(AcceptorActor.create(env()), "acceptor");
+
+    acceptor.tell(prepare(LOW));
+    proposer.expectNoMessage(Duration.ofMillis(200));
+    assertThat(storage.acceptorLog().promised()).isEqualTo(Ballot.NONE);
+  }
+
+  @Test
+  void anAcceptorWhoseDataLossIsDetectedSendsNothingMore() {
+    ActorRef<RoleMessage> acceptor = start(Role.ACCEPTOR);
+    storage.hold();
+    acceptor.tell(prepare(LOW));
+    TestCluster.await(() -> storage.inFlight() == 1, "its promise is being written");
+
+    storage.advance(storage.standing().as(Formation.Standing.DATA_LOST));
+    participation.standing(storage.standing());
+    acceptor.tell(new RoleMessage.MembershipChanged());
+    awaitState(Role.ACCEPTOR, NodeFacts.RoleState.RECOVERING);
+    storage.release();
+    acceptor.tell(prepare(HIGH));
+
+    proposer.expectNoMessage(Duration.ofMillis(200));
+  }
+
+  @Test
+  void anAcceptorWaitsUntilItsDiskIsConfirmedButNotAgainInTheSameProcess() {
+    ActorRef<AcceptorMessage> acceptor = kit.spawn(AcceptorActor.create(env()), "acceptor");
+    roles.acceptor().bind(acceptor);
+    acceptor.tell(prepare(LOW));
+    proposer.expectNoMessage(Duration.ofMillis(200));
+
+    participation.diskConfirmed();
+    acceptor.tell(new RoleMessage.MembershipChanged());
+    awaitState(Role.ACCEPTOR, NodeFacts.RoleState.UP);
+    stop(acceptor, Role.ACCEPTOR);
+    awaitResumed(Role.ACCEPTOR);
+    acceptor.tell(prepare(LOW));
+    assertThat(received()).isInstanceOf(Message.Promise.class);
+  }
+}

@@ -1,0 +1,43 @@
+package synod.etcd.rpc;
+
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * Handles the requests of one call, in order. Confined to the event loop.
+ *
+ * @param <Q> the request message type
+ */
+public interface CallHandler<Q> {
+  /** The result of a handler that finishes a request synchronously. */
+  CompletionStage<Void> DONE = CompletableFuture.completedFuture(null);
+
+  /**
+   * Handles one request.
+   *
+   * @return a stage that must complete before the next request is read; if it fails, the call fails
+   */
+  CompletionStage<Void> take(Q request);
+
+  /**
+   * Whether the call may stay open indefinitely. If so, the caller's permissions are rechecked
+   * periodically.
+   */
+  default boolean isOpenEnded() {
+    return true;
+  }
+
+  /**
+   * Returns a stage for the work that continues after {@link #take} has completed. A cancelled call
+   * counts against the memory limits until the stage completes.
+   */
+  default CompletionStage<?> background() {
+    return DONE;
+  }
+
+  /** Called when the client has sent its last request. */
+  default void end() {}
+
+  /** Called once when the call ends, for any reason. */
+  default void close() {}
+}

@@ -1,0 +1,81 @@
+package synod.node.maintenance;
+
+import akka.actor.ActorSystem;
+import akka.serialization.SerializationExtension;
+import com.typesafe.config.ConfigFactory;
+import java.io.IOException;
+import java.util.Arrays;
+import java.util.List;
+import synod.node.config.ConfigFiles;
+import synod.node.membership.FormationActor;
+import synod.node.message.CborSerializable;
+import synod.node.message.MembersMessage;
+import synod.node.message.RelayMessage;
+import synod.testkit.FuzzTarget;
+
+/** The fuzz target for the CBOR messages between nodes. */
+public final class AkkaFuzzTargets implements AutoCloseable {
+  /** The message types. The first byte of an input selects one of them. */
+  private static final List<Class<? extends CborSerializable>> MESSAGES =
+      List.of(
+          HousekeepingActor.UsersState.class,
+          FormationActor.Ask.class,
+          FormationActor.Answer.class,
+          MembersMessage.Ask.class,
+          MembersMessage.Answer.class,
+          MembersMessage.Apply.class,
+          MembersMessage.Decided.class,
+          RelayMessage.FromNode.class,
+          HousekeepingActor.AskVersion.class,
+          HousekeepingActor.Version.class,
+          HeapReports.Report.class,
+          HousekeepingActor.ShortOfSpace.class,
+          HousekeepingActor.AskUsersState.class);
+
+  /** Jackson allocates a byte string of up to 250,000 bytes before it reads it. */
+  private static final int CBOR_FIXED_BYTES = 1 << 20;
+
+  private static final String SETTINGS =
+      """
+      akka.actor.provider = local
+      akka.loglevel = off
+      akka.coordinated-shutdown.run-by-jvm-shutdown-hook = off
+      """;
+
+  /** Started on first use, since most targets don't need it. */
+  private ActorSystem system;
+
+  public List<FuzzTarget> all() {
+    return List.of(
+        new FuzzTarget("akka-messages", IOException.class, 256, CBOR_FIXED_BYTES, this::message));
+  }
+
+  private ActorSystem system() {
+    if (system == null) {
+      system =
+          ActorSystem.create(
+              "fuzz", ConfigFactory.parseString(SETTINGS).withFallback(ConfigFiles.DEFAULT.load()));
+    }
+    return system;
+  }
+
+  /** Akka logs and drops a message whose serializer fails, unless the error is fatal. */
+  private void message(byte[] input) throws IOException {
+    if (input.length == 0) {
+      return;
+    }
+    Class<?> type = MESSAGES.get((input[0] & 0xff) % MESSAGES.size());
+    byte[] cbor = Arrays.copyOfRange(input, 1, input.length);
+    if (SerializationExtension.get(system()).deserialize(cbor, type).isFailure()) {
+      throw new IOException("dropped");
+    }
+  }
+
+  @Override
+  public void close() {
+    if (system != null) {
+      system.terminate();
+      system.getWhenTerminated().toCompletableFuture().join();
+    }
+  }
+}

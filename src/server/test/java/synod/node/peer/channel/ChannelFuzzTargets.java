@@ -1,0 +1,60 @@
+package synod.node.peer.channel;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.netty.handler.codec.CorruptedFrameException;
+import java.util.ArrayList;
+import java.util.List;
+import synod.bytes.ByteReader;
+import synod.store.expiry.StoreFuzzTargets;
+import synod.testkit.FuzzTarget;
+
+/** The fuzz targets of the channel between nodes. */
+public final class ChannelFuzzTargets {
+  public static final List<FuzzTarget> ALL =
+      List.of(
+          StoreFuzzTargets.binary("channel-messages", ChannelFuzzTargets::message),
+          new FuzzTarget(
+              "channel-frames",
+              CorruptedFrameException.class,
+              32,
+              FuzzTarget.SMALL,
+              ChannelFuzzTargets::frames),
+          new FuzzTarget(
+              "akka-frames",
+              CorruptedFrameException.class,
+              32,
+              FuzzTarget.SMALL,
+              ChannelFuzzTargets::akkaFrames));
+
+  private ChannelFuzzTargets() {}
+
+  private static void message(byte[] frame) {
+    ByteReader from = new ByteReader(frame);
+    if (from.oneByte() == Frame.HELLO) {
+      from.version(Hello.VERSION, "the hello");
+      Hello.read(from);
+    } else {
+      MessageCodec.read(from);
+    }
+  }
+
+  private static void akkaFrames(byte[] input) {
+    ByteBuf from = Unpooled.wrappedBuffer(input);
+    int bytes;
+    do {
+      bytes = AkkaConnection.frameBytes(from, from.readerIndex() == 0, 256 << 10);
+      from.skipBytes(bytes);
+    } while (bytes > 0);
+  }
+
+  private static void frames(byte[] input) {
+    FrameCodec codec = new FrameCodec(PeerChannels.MAX_FRAME_BYTES);
+    ByteBuf from = Unpooled.wrappedBuffer(input);
+    List<Object> frames = new ArrayList<>();
+    do {
+      frames.clear();
+      codec.decode(null, from, frames);
+    } while (!frames.isEmpty());
+  }
+}
