@@ -43,6 +43,8 @@ final class CommandExecutor implements Command.Visitor<Result> {
   /** The remaining budget for transaction comparisons in the current log entry. */
   private ScanBudget scans = new ScanBudget();
 
+  private boolean hasWritten;
+
   /** The sender of the command being executed. */
   private Principal principal = Principal.NODE;
 
@@ -80,6 +82,11 @@ final class CommandExecutor implements Command.Visitor<Result> {
     return epoch;
   }
 
+  /** Whether the current entry has executed a {@linkplain Lineage#isWrite write}. */
+  boolean hasWritten() {
+    return hasWritten;
+  }
+
   static Principal sender(Command sent) {
     return sent instanceof Command.Authorized authorized
         ? authorized.principal()
@@ -88,11 +95,13 @@ final class CommandExecutor implements Command.Visitor<Result> {
 
   void beginEntry() {
     scans = new ScanBudget();
+    hasWritten = false;
     endExpiredLeases();
   }
 
   Result execute(Command sent) {
     principal = sender(sent);
+    hasWritten |= Lineage.isWrite(sent);
     AccessControl.Verdict verdict = access.judge(principal, sent.bare());
     return verdict == AccessControl.Verdict.ALLOWED
         ? sent.bare().accept(this)

@@ -101,8 +101,7 @@ final class EntryApplier {
   }
 
   /** Applies an entry that is not a no-op. */
-  void apply(long slot, byte[] entry, Results results) {
-    EntryCodec.Contents contents = EntryCodec.decode(entry);
+  void apply(long slot, byte[] entry, EntryCodec.Contents contents, Results results) {
     logTime = advance(logTime, contents.timestampMillis());
     long sweepLimit = sweepLimit(contents);
     if (sweepLimit > 0) {

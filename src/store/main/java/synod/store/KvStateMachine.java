@@ -76,6 +76,7 @@ public final class KvStateMachine {
   private final ReplicaComparison agreement = new ReplicaComparison();
 
   private long applied;
+  private Lineage lineage;
   private boolean failed;
 
   /** Loads the state from a store, for a caller that reads only through {@link #read}. */
@@ -117,6 +118,7 @@ public final class KvStateMachine {
     applier =
         new EntryApplier(executor, keys, leases, sessions, restores, agreement, state.logTime());
     applied = state.applied();
+    lineage = Lineage.ofRecord(records.get(StoreKeys.lineage()), applied, state.lastWrite());
     agreement.remember(applied, fingerprint(state.encode()));
     publish(false);
   }
@@ -160,10 +162,7 @@ public final class KvStateMachine {
     for (Iterator<byte[]> left = entries.iterator(); left.hasNext(); ) {
       byte[] entry = left.next();
       long compacted = history.compacted();
-      applied++;
-      if (!EntryCodec.isNoOp(entry)) {
-        applier.apply(applied, entry, results);
-      }
+      applyNext(entry, results);
       byte[] state = state();
       agreement.remember(applied, fingerprint(state));
       boolean hasCompacted = history.compacted() > compacted;
@@ -178,6 +177,21 @@ public final class KvStateMachine {
     }
     failed = false;
     return results.list;
+  }
+
+  private void applyNext(byte[] entry, EntryApplier.Results results) {
+    Lineage before = lineage;
+    applied++;
+    if (EntryCodec.isNoOp(entry)) {
+      lineage = before.afterNoOp();
+    } else {
+      EntryCodec.Contents contents = EntryCodec.decode(entry);
+      applier.apply(applied, entry, contents, results);
+      lineage = before.after(contents.author(), executor.hasWritten());
+    }
+    if (lineage.hasNewRun()) {
+      records.put(StoreKeys.lineage(), before.record(), requireNonNull(lineage.record()));
+    }
   }
 
   /**
@@ -211,6 +225,7 @@ public final class KvStateMachine {
   private byte[] state() {
     return new StateRecord(
             applied,
+            lineage.lastWrite(),
             revision(),
             logTime(),
             version(),
@@ -311,6 +326,11 @@ public final class KvStateMachine {
   /** The current epoch, whose members decide the next slot. */
   public Epoch epoch() {
     return executor.epoch();
+  }
+
+  /** The authors of the applied log. All replicas have the same lineage at the same slot. */
+  public Lineage lineage() {
+    return lineage;
   }
 
   /** The compacted revision. Changes up to and including this revision can no longer be read. */

@@ -34,7 +34,8 @@ public final class StateBuilder {
     this.logTime = logTime;
     this.store = store;
     StateRecord empty =
-        new StateRecord(0, 1, logTime, FormatVersion.INITIAL, compacted, compacted + 1, 0, 0, 0, 0);
+        new StateRecord(
+            0, 0, 1, logTime, FormatVersion.INITIAL, compacted, compacted + 1, 0, 0, 0, 0);
     changes = new Changes(store);
     records = new ChecksummedStore(changes, new Scrub(store), empty);
     history = new History(records, empty);
@@ -85,6 +86,7 @@ public final class StateBuilder {
     StateRecord state =
         new StateRecord(
             applied,
+            0,
             revision,
             logTime,
             FormatVersion.INITIAL,

@@ -120,8 +120,9 @@ class CodecTest {
                 + " 00 00 00 00 03 e8 07 00"
                 + " 07 01 ac 02 02 07 03 01 01 6b 01 76 01 05 01 00"
                 + " 08 02 08 04 02 01 6b 00 00");
-    assertThat(HEX.formatHex(EntryCodec.encode(1000, List.of(new byte[] {1, 2}, new byte[] {3}))))
-        .isEqualTo("01 e8 07 02 02 01 02 01 03");
+    assertThat(
+            HEX.formatHex(EntryCodec.encode(1000, 5, List.of(new byte[] {1, 2}, new byte[] {3}))))
+        .isEqualTo("01 e8 07 05 02 02 01 02 01 03");
   }
 
   @Property(tries = 200)
@@ -152,6 +153,7 @@ class CodecTest {
         .isEqualTo(
             new EntryCodec.Contents(
                 timestamp,
+                1,
                 List.of(
                     new CommandCodec.Batch(1, "n1", first),
                     new CommandCodec.Batch(2, "n2", second))));
@@ -315,7 +317,7 @@ class CodecTest {
     for (long wrong : new long[] {-1, max + 1}) {
       assertThatThrownBy(() -> EntryCodec.encode(wrong, List.of()))
           .isInstanceOf(IllegalArgumentException.class);
-      byte[] encoded = new ByteWriter().oneByte(1).varint(wrong).varint(0).toBytes();
+      byte[] encoded = new ByteWriter().oneByte(1).varint(wrong).varint(1).varint(0).toBytes();
       assertThatThrownBy(() -> EntryCodec.decode(encoded)).isInstanceOf(CodecException.class);
     }
   }

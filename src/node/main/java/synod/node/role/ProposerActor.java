@@ -83,7 +83,10 @@ public final class ProposerActor extends RoleActor {
             round,
             configuration,
             node.paxos(),
-            () -> new LogClock(() -> logTime.get().millis(), this::progressTime)::entry,
+            () ->
+                new LogClock(
+                        () -> logTime.get().millis(), this::progressTime, node.random().nextInt())
+                    ::entry,
             ValueInspector.inPrimaryOrder(EntryCodec::endsEpoch),
             bound -> node.random().nextLong(bound),
             node.now());

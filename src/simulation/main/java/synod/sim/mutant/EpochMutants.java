@@ -254,7 +254,7 @@ public final class EpochMutants {
         }
         batches.add(CommandCodec.encode(batch.incarnation(), batch.origin(), commands));
       }
-      return EntryCodec.encode(contents.timestampMillis(), batches);
+      return EntryCodec.encode(contents.timestampMillis(), contents.author(), batches);
     }
   }
 

@@ -42,7 +42,7 @@ final class StateMutants {
         }
         batches.add(CommandCodec.encode(batch.incarnation(), batch.origin(), renumbered));
       }
-      return EntryCodec.encode(contents.timestampMillis(), batches);
+      return EntryCodec.encode(contents.timestampMillis(), contents.author(), batches);
     }
   }
 
@@ -73,7 +73,7 @@ final class StateMutants {
         batches.add(
             CommandCodec.encode(0, ORIGIN, List.of(new SessionCommand(0, null, 0, 0, open))));
       }
-      return EntryCodec.encode(contents.timestampMillis(), batches);
+      return EntryCodec.encode(contents.timestampMillis(), contents.author(), batches);
     }
 
     private static boolean isExpired(SimNode node, SessionCommand sent) {
@@ -180,7 +180,7 @@ final class StateMutants {
         List<SessionCommand> limited = batch.commands().stream().map(this::limited).toList();
         batches.add(CommandCodec.encode(batch.incarnation(), batch.origin(), limited));
       }
-      return EntryCodec.encode(contents.timestampMillis(), batches);
+      return EntryCodec.encode(contents.timestampMillis(), contents.author(), batches);
     }
 
     private SessionCommand limited(SessionCommand sent) {
@@ -210,7 +210,7 @@ final class StateMutants {
     @Override
     public Function<List<byte[]>, byte[]> clock(
         SimNode node, Function<List<byte[]>, byte[]> measured) {
-      return new LogClock(node::logTime, node::now)::entry;
+      return new LogClock(node::logTime, node::now, 0)::entry;
     }
   }
 
@@ -225,7 +225,7 @@ final class StateMutants {
       for (CommandCodec.Batch batch : EntryCodec.decode(value).batches()) {
         batches.add(CommandCodec.encode(batch.incarnation(), batch.origin(), batch.commands()));
       }
-      return EntryCodec.encode(node.wallMillis(), batches);
+      return EntryCodec.encode(node.wallMillis(), EntryCodec.decode(value).author(), batches);
     }
   }
 }

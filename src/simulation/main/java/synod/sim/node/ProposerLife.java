@@ -1,6 +1,7 @@
 package synod.sim.node;
 
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Function;
 import synod.paxos.Ballot;
 import synod.paxos.Configuration;
@@ -33,7 +34,8 @@ public final class ProposerLife extends RoleLife {
   }
 
   private Function<List<byte[]>, byte[]> newEncoder() {
-    LogClock clock = new LogClock(node::logTime, () -> proposer.clock().read(node.now()));
+    int author = Objects.hash(node.name(), node.incarnation(), node.now());
+    LogClock clock = new LogClock(node::logTime, () -> proposer.clock().read(node.now()), author);
     return sim.mutant()
         .clock(node, clock::entry)
         .andThen(

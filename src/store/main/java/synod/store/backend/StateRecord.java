@@ -9,6 +9,7 @@ import synod.model.internal.FormatVersion;
  * record.
  *
  * @param applied the last applied slot; 0 if there is none
+ * @param lastWrite see {@link synod.store.Lineage#lastWrite}
  * @param revision the store's revision; 1 before the first change, as in etcd
  * @param logTime the log time in milliseconds; {@link #NO_TIME} before the first entry
  * @param version the cluster's format version: see {@link FormatVersion}
@@ -21,6 +22,7 @@ import synod.model.internal.FormatVersion;
  */
 public record StateRecord(
     long applied,
+    long lastWrite,
     long revision,
     long logTime,
     int version,
@@ -36,7 +38,7 @@ public record StateRecord(
 
   /** The state record of an empty store, before any entry is applied. */
   static final StateRecord FRESH =
-      new StateRecord(0, 1, NO_TIME, FormatVersion.INITIAL, 0, 1, 0, 0, 0, 0);
+      new StateRecord(0, 0, 1, NO_TIME, FormatVersion.INITIAL, 0, 1, 0, 0, 0, 0);
 
   public static StateRecord load(OrderedStore store) {
     byte[] stored = store.get(StoreKeys.state());
@@ -47,6 +49,7 @@ public record StateRecord(
     from.version(VERSION, "the stored state");
     StateRecord state =
         new StateRecord(
+            from.varint(),
             from.varint(),
             from.varint(),
             from.varint(),
@@ -65,6 +68,7 @@ public record StateRecord(
   public StateRecord with(long newRevision, long newCompacted, ChecksummedStore records) {
     return new StateRecord(
         applied,
+        lastWrite,
         newRevision,
         logTime,
         version,
@@ -77,9 +81,10 @@ public record StateRecord(
   }
 
   public byte[] encode() {
-    return new ByteWriter(72)
+    return new ByteWriter(80)
         .oneByte(VERSION)
         .varint(applied)
+        .varint(lastWrite)
         .varint(revision)
         .varint(logTime)
         .varint(version)

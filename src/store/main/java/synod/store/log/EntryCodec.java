@@ -7,8 +7,8 @@ import synod.bytes.CodecException;
 import synod.model.internal.Command;
 
 /**
- * Encodes a log entry: a timestamp in log time, and batches of commands that are copied unchanged.
- * An empty entry is a no-op.
+ * Encodes a log entry: a timestamp in log time, an author, and batches of commands that are copied
+ * unchanged. An empty entry is a no-op.
  */
 public final class EntryCodec {
   /** The maximum timestamp, about 8,900 years, so that sums of times cannot overflow. */
@@ -25,23 +25,32 @@ public final class EntryCodec {
    * The contents of an entry.
    *
    * @param timestampMillis the log's time, as {@link LogClock} measures it for the leader
+   * @param author identifies the leadership that created the entry: see {@link synod.store.Lineage}
    */
-  public record Contents(long timestampMillis, List<CommandCodec.Batch> batches) {
+  public record Contents(long timestampMillis, long author, List<CommandCodec.Batch> batches) {
     public Contents {
       batches = List.copyOf(batches);
     }
   }
 
+  /** Encodes an entry of a log that has a single author. */
+  public static byte[] encode(long timestampMillis, List<byte[]> batches) {
+    return encode(timestampMillis, 1, batches);
+  }
+
   /**
    * @param timestampMillis 0 to {@link #MAX_TIMESTAMP_MILLIS}
+   * @param author a positive number
    * @param batches encoded by {@link CommandCodec#encode}, and not validated here. A batch that
    *     cannot be applied stops every replica: see {@link CommandCodec#requireApplicable}
    */
-  public static byte[] encode(long timestampMillis, List<byte[]> batches) {
+  public static byte[] encode(long timestampMillis, long author, List<byte[]> batches) {
     if (timestampMillis < 0 || timestampMillis > MAX_TIMESTAMP_MILLIS) {
       throw new IllegalArgumentException("not a timestamp: " + timestampMillis);
+    } else if (author <= 0) {
+      throw new IllegalArgumentException("not an author: " + author);
     }
-    int size = 1 + ByteWriter.sizeOfVarint(timestampMillis);
+    int size = 1 + ByteWriter.sizeOfVarint(timestampMillis) + ByteWriter.sizeOfVarint(author);
     size += ByteWriter.sizeOfVarint(batches.size());
     for (byte[] batch : batches) {
       size = Math.addExact(size, ByteWriter.sizeOfVarint(batch.length) + batch.length);
@@ -50,6 +59,7 @@ public final class EntryCodec {
     boolean changes = batches.stream().anyMatch(CommandCodec::changesMembers);
     return to.oneByte(changes ? VERSION_WITH_CHANGE : VERSION)
         .varint(timestampMillis)
+        .varint(author)
         .list(batches, ByteWriter::bytes)
         .toBytes();
   }
@@ -85,8 +95,12 @@ public final class EntryCodec {
     if (timestamp < 0 || timestamp > MAX_TIMESTAMP_MILLIS) {
       throw from.malformed("not a timestamp: " + timestamp);
     }
+    long author = from.varint();
+    if (author <= 0) {
+      throw from.malformed("not an author: " + author);
+    }
     List<CommandCodec.Batch> batches = from.list(reader -> CommandCodec.read(reader.part()));
     from.end();
-    return new Contents(timestamp, batches);
+    return new Contents(timestamp, author, batches);
   }
 }

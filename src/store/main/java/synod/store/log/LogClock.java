@@ -26,6 +26,7 @@ public final class LogClock {
 
   private final LongSupplier logTime;
   private final LongSupplier nanoTime;
+  private final long author;
 
   /** The log time at the latest known entry. Never decreases. */
   private long time;
@@ -37,8 +38,11 @@ public final class LogClock {
    * @param logTime supplies the local replica's {@link synod.store.KvStateMachine#logTime()}; may
    *     be called on a thread other than the replica's
    * @param nanoTime a monotonic clock, in nanoseconds
+   * @param random a random number that identifies this term as the author of its entries: see
+   *     {@link synod.store.Lineage}
    */
-  public LogClock(LongSupplier logTime, LongSupplier nanoTime) {
+  public LogClock(LongSupplier logTime, LongSupplier nanoTime, int random) {
+    this.author = 1 + Integer.toUnsignedLong(random);
     this.logTime = logTime;
     this.nanoTime = nanoTime;
     this.measuredAt = nanoTime.getAsLong();
@@ -57,11 +61,11 @@ public final class LogClock {
   }
 
   /**
-   * Encodes a log entry with the current time.
+   * Encodes a log entry with the current time and this term's author.
    *
    * @param batches encoded by {@link CommandCodec#encode}
    */
   public byte[] entry(List<byte[]> batches) {
-    return EntryCodec.encode(millis(), batches);
+    return EntryCodec.encode(millis(), author, batches);
   }
 }

@@ -84,7 +84,7 @@ class LogClockTest {
   }
 
   private LogClock elected() {
-    return new LogClock(() -> replica.machine.logTime(), () -> monotonic * 1_000_000);
+    return new LogClock(() -> replica.machine.logTime(), () -> monotonic * 1_000_000, 0);
   }
 
   private void write(LogClock leader) {
