@@ -102,7 +102,8 @@ public final class DiskStorage implements NodeStorage {
                   onWrite.delayed(reason);
                 }
               });
-      learnerLog = new LearnerLog(acceptor.chosen(), acceptor, writer::write);
+      learnerLog =
+          new LearnerLog(acceptor.chosen(), acceptor.trimmedBelow(), acceptor, writer::write);
       space = DiskSpace.of(config.dataDirectory(), config.limits().lowSpaceBytes());
     } catch (RuntimeException e) {
       FailedStart.close(e, state, opened, directory);

@@ -34,6 +34,7 @@ public final class FakeStorage implements NodeStorage {
   private final LearnerLog learnerLog =
       new LearnerLog(
           chosen.chosen(),
+          chosen.trimmedBelow(),
           chosen,
           (records, onDurable) -> {
             chosen.write(records);

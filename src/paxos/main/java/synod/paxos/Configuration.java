@@ -21,7 +21,10 @@ import java.util.TreeSet;
  *     vote, because it lacks the promises of the original disk. Empty while the cluster has its
  *     initial members, for which {@link synod.paxos.acceptor.Formation} enforces the same rule
  * @param proposers the nodes that may lead
- * @param learners the nodes that the leader notifies of chosen slots
+ * @param learners the nodes that have a replica
+ * @param witnesses the acceptors without a replica or proposer. They learn chosen values and serve
+ *     them to learners, but do not count for trimming. The log is therefore trimmed only if there
+ *     are fewer witnesses than the size of a phase-1 quorum
  */
 public record Configuration(
     long epoch,
@@ -29,12 +32,31 @@ public record Configuration(
     Quorums quorums,
     SortedMap<String, String> disks,
     SortedSet<String> proposers,
-    SortedSet<String> learners) {
+    SortedSet<String> learners,
+    SortedSet<String> witnesses) {
 
   public Configuration {
     disks = Collections.unmodifiableSortedMap(new TreeMap<>(disks));
     proposers = Collections.unmodifiableSortedSet(new TreeSet<>(proposers));
     learners = Collections.unmodifiableSortedSet(new TreeSet<>(learners));
+    witnesses = Collections.unmodifiableSortedSet(new TreeSet<>(witnesses));
+    if (!quorums.acceptors().containsAll(witnesses)
+        || !Collections.disjoint(witnesses, proposers)
+        || !Collections.disjoint(witnesses, learners)) {
+      throw new IllegalArgumentException(
+          "witnesses must be acceptors and nothing else: " + witnesses);
+    }
+  }
+
+  /** Creates a configuration without witnesses. */
+  public Configuration(
+      long epoch,
+      long from,
+      Quorums quorums,
+      SortedMap<String, String> disks,
+      SortedSet<String> proposers,
+      SortedSet<String> learners) {
+    this(epoch, from, quorums, disks, proposers, learners, Collections.emptySortedSet());
   }
 
   /** Returns the configuration of epoch 0. */
@@ -47,6 +69,19 @@ public record Configuration(
         Collections.emptySortedMap(),
         new TreeSet<>(proposers),
         new TreeSet<>(learners));
+  }
+
+  /** Returns this configuration with the given acceptors as its witnesses. */
+  public Configuration withWitnesses(Collection<String> names) {
+    return new Configuration(
+        epoch, from, quorums, disks, proposers, learners, new TreeSet<>(names));
+  }
+
+  /** The nodes that run a learner, and that the leader notifies of chosen slots. */
+  public SortedSet<String> learnersAndWitnesses() {
+    SortedSet<String> all = new TreeSet<>(learners);
+    all.addAll(witnesses);
+    return all;
   }
 
   /** Whether a node's acceptor may vote in this epoch with the given disk. */

@@ -86,6 +86,7 @@ public record Reduction(boolean small, Set<String> without, int operations, int 
         swarm.acceptors(),
         swarm.learners(),
         swarm.spares(),
+        swarm.witnesses(),
         swarm.quorums(),
         swarm.settings(),
         net(swarm.net()),

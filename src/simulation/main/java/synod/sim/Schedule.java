@@ -154,8 +154,8 @@ public abstract class Schedule {
     workload.stop();
     disk = disk.healthy();
     nemesis.stop();
-    for (Computer node : present()) {
-      Iterator<Operation> last = lastOperations(node == present().get(0)).iterator();
+    for (Computer node : replicas()) {
+      Iterator<Operation> last = lastOperations(node == replicas().get(0)).iterator();
       Function<Client, Optional<Operation>> plan =
           any -> last.hasNext() ? Optional.of(last.next()) : Optional.empty();
       Client client = new Client(this, "last-" + node, false, node, plan);
@@ -195,8 +195,8 @@ public abstract class Schedule {
     if (!clients.values().stream().allMatch(Client::isFinished) || !isRepaired()) {
       return false;
     }
-    long applied = present().get(0).servesUpTo();
-    return applied >= 0 && present().stream().allMatch(node -> node.servesUpTo() == applied);
+    long applied = replicas().get(0).servesUpTo();
+    return applied >= 0 && replicas().stream().allMatch(node -> node.servesUpTo() == applied);
   }
 
   /** Whether no acceptor is waiting for a repair. */
@@ -209,7 +209,7 @@ public abstract class Schedule {
     clients.values().stream().filter(c -> !c.isFinished()).forEach(c -> all.add(c.pending()));
     present().forEach(node -> all.add(node + " serves up to slot " + node.servesUpTo()));
     if (!isRepaired()) {
-      all.add("an acceptor has not got its vote back");
+      all.add("an acceptor has not got its vote back, or a witness has not caught up");
     }
     return String.join("; ", all);
   }
@@ -284,6 +284,11 @@ public abstract class Schedule {
     return nodes.stream().filter(node -> !node.isLost()).toList();
   }
 
+  /** Returns the present nodes that are not witnesses. */
+  final List<Computer> replicas() {
+    return present().stream().filter(node -> !node.isWitness()).toList();
+  }
+
   /** Injects a membership change, or the loss of a disk or machine. */
   void strikeMembers(Swarm.Fault fault, Computer victim) {
     throw new IllegalStateException("the members don't change here");
@@ -296,6 +301,11 @@ public abstract class Schedule {
 
   public final Computer anyNode() {
     return present().get(random.nextInt(present().size()));
+  }
+
+  public final Computer anyReplica() {
+    List<Computer> replicas = replicas();
+    return replicas.get(random.nextInt(replicas.size()));
   }
 
   protected final Client client(String name) {

@@ -6,6 +6,7 @@ import java.util.function.Consumer;
 import synod.model.Reason;
 import synod.model.request.Outcome;
 import synod.model.request.Request;
+import synod.paxos.Configuration;
 import synod.paxos.InvariantViolation;
 import synod.paxos.ProtocolEvent;
 import synod.paxos.Role;
@@ -15,6 +16,7 @@ import synod.sim.client.Repairs;
 import synod.sim.mutant.Mutant;
 import synod.sim.node.Computer;
 import synod.sim.node.SimNode;
+import synod.sim.node.WitnessLife;
 
 /**
  * A simulated run whose nodes are the production protocol cores, driven by a minimal wrapper
@@ -26,6 +28,9 @@ public final class Simulation extends Schedule {
 
   /** In half of those schedules, nodes also repair themselves and join. */
   private static final int SEEDS_PER_REPAIRING = 2 * SEEDS_PER_CHANGING;
+
+  /** One out of every {@code SEEDS_PER_WITNESSED} seeds has witnesses. */
+  private static final int SEEDS_PER_WITNESSED = 5;
 
   private final Mutant mutant;
   private final Operator operator;
@@ -43,7 +48,13 @@ public final class Simulation extends Schedule {
   }
 
   private void add(String name, EnumSet<Role> roles) {
-    add(new SimNode(this, name, nodes().size(), roles));
+    boolean isWitness = swarm().witnesses().contains(name);
+    add(
+        new SimNode(
+            this,
+            name,
+            nodes().size(),
+            isWitness ? EnumSet.of(Role.ACCEPTOR, Role.LEARNER) : roles));
   }
 
   /**
@@ -69,6 +80,8 @@ public final class Simulation extends Schedule {
     try {
       RunStatistics report = simulation.run();
       simulation.present().forEach(node -> ((SimNode) node).compare());
+      Report report = simulation.run();
+      simulation.replicas().forEach(node -> ((SimNode) node).compare());
       return report;
     } catch (SimulationFailure failure) {
       throw failure.in(simulation.trace());
@@ -86,9 +99,11 @@ public final class Simulation extends Schedule {
 
   private static Swarm draw(long seed, SplittableRandom random) {
     Swarm drawn = Swarm.draw(random);
-    return seed % SEEDS_PER_CHANGING == 0
-        ? drawn.withChanges(random, seed % SEEDS_PER_REPAIRING == 0)
-        : drawn;
+    Swarm swarm =
+        seed % SEEDS_PER_CHANGING == 0
+            ? drawn.withChanges(random, seed % SEEDS_PER_REPAIRING == 0)
+            : drawn;
+    return seed % SEEDS_PER_WITNESSED == 0 ? swarm.withWitnesses() : swarm;
   }
 
   @Override
@@ -107,7 +122,25 @@ public final class Simulation extends Schedule {
 
   @Override
   boolean isRepaired() {
-    return repairs.areComplete();
+    return repairs.areComplete() && haveWitnessesCaughtUp();
+  }
+
+  /**
+   * While a voter is missing, the log may not be trimmed. A witness then cannot skip values that
+   * the remaining voters have received only in a snapshot.
+   */
+  private boolean haveWitnessesCaughtUp() {
+    Configuration members = watch().epochs().latest();
+    long applied = replicas().get(0).servesUpTo();
+    return members.quorums().acceptors().stream()
+            .map(this::node)
+            .anyMatch(node -> node.isLost() || !Mutant.NONE.admits(members, node))
+        || members.witnesses().stream()
+            .map(this::node)
+            .allMatch(
+                node ->
+                    node.servesUpTo() == applied
+                        && node.witness().filter(WitnessLife::isSettled).isPresent());
   }
 
   @Override

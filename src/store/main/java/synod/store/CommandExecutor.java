@@ -37,8 +37,8 @@ final class CommandExecutor implements Command.Visitor<Result> {
   private Epoch epoch;
   private MemberAttributes attributes;
 
-  /** The members of the next epoch if the current entry has replaced them; otherwise null. */
-  private byte @Nullable [] nextMembers;
+  /** Whether the current entry has replaced the members. */
+  private boolean isEpochOver;
 
   /** The remaining budget for transaction comparisons in the current log entry. */
   private ScanBudget scans = new ScanBudget();
@@ -318,20 +318,25 @@ final class CommandExecutor implements Command.Visitor<Result> {
 
   @Override
   public Result configure(Command.Configure change) {
-    long next = epoch.number() + 1;
-    if (change.from() != epoch.number() || nextMembers != null) {
-      return new Result.OtherEpoch(nextMembers == null ? epoch.number() : next);
+    if (!takesEffect(change)) {
+      return new Result.OtherEpoch(epoch.number() + (isEpochOver ? 1 : 0));
     }
-    nextMembers = change.members();
-    return new Result.Configured(next);
+    isEpochOver = true;
+    return new Result.Configured(epoch.number() + 1);
   }
 
-  /** Starts the next epoch. If the membership change had no effect, the members stay the same. */
-  void beginEpoch(long firstSlot) {
-    byte[] members = nextMembers == null ? epoch.members() : nextMembers;
-    nextMembers = null;
-    epoch = new Epoch(epoch.number() + 1, firstSlot, members);
-    records.put(StoreKeys.epoch(), records.get(StoreKeys.epoch()), epoch.encode());
+  /** Whether a change is the first for the current epoch. */
+  boolean takesEffect(Command.Configure change) {
+    return change.from() == epoch.number() && !isEpochOver;
+  }
+
+  /** Starts the next epoch if the entry has changed the members. */
+  void endEntry(long slot, byte[] entry) {
+    if (isEpochOver) {
+      isEpochOver = false;
+      epoch = epoch.after(slot, entry);
+      records.put(StoreKeys.epoch(), records.get(StoreKeys.epoch()), epoch.encode());
+    }
   }
 
   // Commands that the state machine handles itself

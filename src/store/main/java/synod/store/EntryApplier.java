@@ -122,6 +122,11 @@ final class EntryApplier {
                 sent, new SessionId(opening, index++), batch.origin(), isReported ? results : null);
         if (sent.command() instanceof Command.ReportState report) {
           agreement.compare(batch.origin(), report);
+        } else if (sent.command() instanceof Command.Configure change
+            && executor.takesEffect(change)) {
+          // The session has refused the change. It applies anyway, because a witness has no
+          // sessions and must derive the same members.
+          result = executor.configure(change);
         }
         if (isReported) {
           results.list.add(
@@ -130,9 +135,7 @@ final class EntryApplier {
       }
     }
     sessions.endEntry();
-    if (EntryCodec.endsEpoch(entry, executor.epoch().number())) {
-      executor.beginEpoch(slot + 1);
-    }
+    executor.endEntry(slot, entry);
   }
 
   /** See {@link KvStateMachine#isQuick}. */

@@ -6,6 +6,7 @@ import synod.bytes.ByteWriter;
 import synod.model.internal.Command;
 import synod.store.backend.StoreKeys;
 import synod.store.backend.StoreReader;
+import synod.store.log.EntryCodec;
 
 /**
  * A set of members and the first slot that they decide. {@link Command.Configure} starts the next
@@ -18,7 +19,7 @@ import synod.store.backend.StoreReader;
 public record Epoch(long number, long from, byte[] members) {
   private static final int VERSION = 1;
 
-  private static final Epoch FIRST = new Epoch(0, 1, new byte[0]);
+  static final Epoch FIRST = new Epoch(0, 1, new byte[0]);
 
   public Epoch {
     Objects.requireNonNull(members, "members");
@@ -27,9 +28,19 @@ public record Epoch(long number, long from, byte[] members) {
   /** Reads the current epoch from the store. */
   public static Epoch load(StoreReader store) {
     byte[] stored = store.get(StoreKeys.epoch());
-    if (stored == null) {
-      return FIRST;
-    }
+    return stored == null ? FIRST : decode(stored);
+  }
+
+  /**
+   * Returns the epoch after the given entry, which is this object unless the entry ends this epoch.
+   * An entry before the epoch's first slot, which a witness may apply, never ends it.
+   */
+  Epoch after(long slot, byte[] entry) {
+    Command.Configure change = slot < from ? null : EntryCodec.change(entry, number);
+    return change == null ? this : new Epoch(number + 1, slot + 1, change.members());
+  }
+
+  static Epoch decode(byte[] stored) {
     ByteReader record = new ByteReader(stored);
     record.version(VERSION, "the stored members");
     Epoch epoch = new Epoch(record.varint(), record.varint(), record.bytes());

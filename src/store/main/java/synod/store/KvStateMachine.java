@@ -42,11 +42,12 @@ import synod.store.mvcc.RecentValues;
  * comparisons is bounded by a {@link synod.store.mvcc.ScanBudget}.
  *
  * <p>A retry of an applied command is not applied again; it gets the result of the first attempt. A
- * command whose session is unknown, expired or closed is never applied. Sessions expire in log
- * time, which is carried by the entries and advances by at most {@link LogClock#MAX_STEP_MILLIS}
- * per entry; a no-op does not advance it. Closing a session deletes its results, including the
- * result of closing it, so a retry of {@link Command.CloseSession} gets {@link
- * Result.SessionExpired}, which the client treats like {@link Result.Done}.
+ * command whose session is unknown, expired or closed is never applied, except for a membership
+ * change, which its epoch guards instead. Sessions expire in log time, which is carried by the
+ * entries and advances by at most {@link LogClock#MAX_STEP_MILLIS} per entry; a no-op does not
+ * advance it. Closing a session deletes its results, including the result of closing it, so a retry
+ * of {@link Command.CloseSession} gets {@link Result.SessionExpired}, which the client treats like
+ * {@link Result.Done}.
  *
  * <p>Not thread-safe, and calls may block on disk I/O. After a method that changes the state has
  * thrown (except for a wrong first slot), the instance is unusable; a new instance on the reopened

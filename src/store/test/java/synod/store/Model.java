@@ -45,7 +45,6 @@ final class Model {
   long epoch;
   String members = "";
   private String nextMembers;
-  private boolean endsEpoch;
   long slot;
   private long time = -1;
 
@@ -93,12 +92,11 @@ final class Model {
   }
 
   void endEntry() {
-    if (endsEpoch) {
+    if (nextMembers != null) {
       epoch++;
-      members = nextMembers == null ? members : nextMembers;
+      members = nextMembers;
     }
     nextMembers = null;
-    endsEpoch = false;
   }
 
   private void end(long lease) {
@@ -126,7 +124,12 @@ final class Model {
    * @param index the command's position in the entry
    */
   Result apply(SessionCommand sent, int index, String node) {
-    endsEpoch |= sent.command() instanceof Command.Configure change && change.from() == epoch;
+    Result result = applyInSession(sent, index, node);
+    boolean changes = sent.command() instanceof Command.Configure change && change.from() == epoch;
+    return changes && nextMembers == null ? apply(sent.command()) : result;
+  }
+
+  private Result applyInSession(SessionCommand sent, int index, String node) {
     Principal by =
         sent.command() instanceof Command.Authorized a ? a.principal() : Principal.NOBODY;
     if (sent.command().bare() instanceof Command.OpenSession opening) {

@@ -325,8 +325,9 @@ public sealed interface Command {
   }
 
   /**
-   * Replaces all members of the cluster atomically. The entry that contains this command ends the
-   * epoch, even if the command itself has no effect: see {@code EntryCodec.endsEpoch}.
+   * Replaces all members of the cluster atomically. The first such command for the current epoch
+   * takes effect whatever the state of its session, and its entry ends the epoch: see {@code
+   * EntryCodec.endsEpoch}.
    *
    * @param from the epoch whose members are replaced; in any other epoch the command has no effect
    * @param members the encoded members, opaque to the store

@@ -410,12 +410,13 @@ public final class LearnerActor extends RoleActor {
   // Snapshots
 
   /**
-   * Trims the log up to the oldest snapshot. A node that fetches the oldest snapshot needs only
-   * later entries. The same is true of replay after a restart, because the state was flushed before
-   * the snapshot was taken.
+   * Releases the chosen values up to the oldest snapshot, once the acceptor has trimmed them. A
+   * node that fetches the oldest snapshot needs only later entries. The same is true of replay
+   * after a restart, because the state was flushed before the snapshot was taken.
    */
   private List<Effect> taken(Snapshot snapshot) {
-    log.release(Math.min(snapshots.oldestSlot(), machine.applied()) + 1, !participation.isVoter());
+    log.releaseApplied(
+        Math.min(snapshots.oldestSlot(), machine.applied()) + 1, participation.isVoter());
     return learner.checkpointed(snapshot);
   }
 

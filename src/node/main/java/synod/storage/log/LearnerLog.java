@@ -70,18 +70,26 @@ public final class LearnerLog implements ChosenLog {
 
   private boolean failed;
 
-  /** Whether the learner has stopped permanently and will therefore release no more values. */
-  private boolean abandoned;
+  /** The acceptor's trim point, queued or durable. */
+  private long trimmedBelow;
+
+  /** The slot below which values are released as soon as the acceptor has trimmed them. */
+  private long releasableBelow;
 
   /**
    * @param range the slots that {@code stored} holds
+   * @param trimmedBelow the acceptor's durable trim point
    * @param stored reads the durable records
    * @param writer queues an atomic write after all earlier ones, and runs the callback once it is
    *     durable; must not block
    */
   public LearnerLog(
-      ChosenRange range, ChosenLog stored, BiConsumer<List<DurableRecord>, Runnable> writer) {
+      ChosenRange range,
+      long trimmedBelow,
+      ChosenLog stored,
+      BiConsumer<List<DurableRecord>, Runnable> writer) {
     this.range = range;
+    this.trimmedBelow = trimmedBelow;
     this.stored = stored;
     this.writer = writer;
     this.queued = range.upTo();
@@ -91,9 +99,36 @@ public final class LearnerLog implements ChosenLog {
   public synchronized void write(List<DurableRecord> records, Runnable onDurable) {
     enqueue(records, onDurable);
     for (DurableRecord record : records) {
-      if (abandoned && record instanceof DurableRecord.Trimmed trimmed) {
-        release(Math.min(trimmed.below(), range.upTo() + 1), false);
+      if (record instanceof DurableRecord.Trimmed trimmed) {
+        trimmedBelow = trimmed.below();
+        releaseTrimmed();
       }
+    }
+  }
+
+  private void releaseTrimmed() {
+    release(Math.min(Math.min(trimmedBelow, releasableBelow), range.upTo() + 1), false);
+  }
+
+  /** The acceptor's trim point, which may not be durable yet. */
+  public synchronized long trimmedBelow() {
+    return trimmedBelow;
+  }
+
+  /**
+   * Reports that the learner no longer needs the values below a slot. A node that votes keeps them
+   * until its acceptor has trimmed them, because a witness cannot use a snapshot instead, and
+   * because a witness may hold their only copy.
+   *
+   * @param below at most one more than the last slot that is durable in the learner's state
+   * @param votes whether this node is a witness, or its acceptor has a vote
+   */
+  public synchronized void releaseApplied(long below, boolean votes) {
+    if (votes) {
+      releasableBelow = Math.max(releasableBelow, below);
+      releaseTrimmed();
+    } else {
+      release(below, true);
     }
   }
 
@@ -191,7 +226,7 @@ public final class LearnerLog implements ChosenLog {
    * state lacks.
    */
   public synchronized void abandon() {
-    abandoned = true;
+    releasableBelow = Long.MAX_VALUE;
   }
 
   /**

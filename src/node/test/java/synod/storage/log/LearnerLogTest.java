@@ -40,7 +40,10 @@ class LearnerLogTest {
     storage = AcceptorStorage.open(directory, SEGMENT_BYTES);
     log =
         new LearnerLog(
-            storage.chosen(), storage, (records, done) -> queue.add(new Write(records, done)));
+            storage.chosen(),
+            storage.trimmedBelow(),
+            storage,
+            (records, done) -> queue.add(new Write(records, done)));
   }
 
   @AfterEach
@@ -178,6 +181,17 @@ class LearnerLogTest {
 
     assertThat(files()).isEqualTo(1);
     assertThat(storage.trimmedBelow()).isEqualTo(1);
+  }
+
+  @Test
+  void aVoterKeepsAppliedValuesUntilItsAcceptorHasTrimmedThem() {
+    acceptAndChoose(5);
+    log.releaseApplied(4, true);
+    assertThat(log.range().from()).isEqualTo(1);
+    log.write(List.of(new DurableRecord.Trimmed(3)), () -> {});
+    assertThat(log.range().from()).isEqualTo(3);
+    log.write(List.of(new DurableRecord.Trimmed(6)), () -> {});
+    assertThat(log.range().from()).isEqualTo(4);
   }
 
   @Test

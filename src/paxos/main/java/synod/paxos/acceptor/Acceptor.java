@@ -247,6 +247,8 @@ public final class Acceptor {
       return;
     }
     durable.merge(learner, report.slot(), Math::max);
+    // A witness has no replica, even if a node with its name had one in an earlier epoch.
+    durable.keySet().removeAll(configuration.witnesses());
     long below = configuration.quorums().reachedByBlocking(durable) + 1;
     if (below > trimmedBelow) {
       trimmedBelow = below;

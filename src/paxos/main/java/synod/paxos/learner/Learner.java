@@ -44,7 +44,7 @@ public final class Learner {
 
   /**
    * The configuration that decides slot {@code applied + 1}. Out of date while {@code isEpochOver}
-   * is true.
+   * is true. A witness that has skipped slots may have a configuration that begins later.
    */
   private Configuration configuration;
 
@@ -66,6 +66,8 @@ public final class Learner {
    * the disk.
    */
   private long durable;
+
+  private boolean isWitness;
 
   private Ballot leader = Ballot.NONE;
 
@@ -117,8 +119,40 @@ public final class Learner {
   }
 
   /**
+   * Creates the learner of a witness. It has no snapshots and fetches none, so it never reports a
+   * durable slot. If the values that it needs are trimmed, the caller must skip them and create a
+   * new learner.
+   *
+   * @param configuration the configuration that decides slot {@code applied + 1}, or a later one
+   */
+  public static Learner ofWitness(
+      String node,
+      Configuration configuration,
+      ValueInspector values,
+      PaxosSettings settings,
+      long applied,
+      ChosenLog log,
+      long now) {
+    Learner learner =
+        new Learner(
+            node,
+            true,
+            false,
+            configuration,
+            values,
+            settings,
+            applied,
+            log,
+            new NoSnapshots(),
+            now);
+    learner.isWitness = true;
+    return learner;
+  }
+
+  /**
    * Enters the next epoch, once the state machine has durably applied the value that ended the
-   * previous epoch.
+   * previous epoch. A witness need not wait for durability, because its learner reports to no
+   * proposer or acceptor.
    */
   public List<Effect> enter(Configuration next, long now) {
     Invariant.check(
@@ -183,7 +217,10 @@ public final class Learner {
     } else if (message instanceof Message.FetchChosen fetch) {
       chosen(fetch.from()).forEach(part -> effects.add(toLearner(from, part)));
     } else if (message instanceof Message.SnapshotOffer offer) {
-      if (offer.snapshot().slot() > applied) {
+      if (isWitness) {
+        catchUp.noValues(from, now);
+        fetchMissing(now, effects);
+      } else if (offer.snapshot().slot() > applied) {
         catchUp.offered(from, offer.snapshot(), now, effects);
       }
     } else if (message instanceof Message.FetchSnapshot fetch) {
@@ -224,13 +261,19 @@ public final class Learner {
 
   private void announce(List<Effect> effects) {
     if (!leader.equals(Ballot.NONE)) {
-      effects.add(new Effect.Send(node, Role.GATEWAY, new Message.LeaderKnown(leader)));
+      reportLeader(effects);
     }
     reportToProposer(effects);
     // Report the durable slot infrequently, because acceptors forget it only when they restart.
     if (announcements++ % PaxosSettings.MAX_BACKOFF == 0) {
       reportDurable(effects);
       reportToPeers(effects);
+    }
+  }
+
+  private void reportLeader(List<Effect> effects) {
+    if (!isWitness) {
+      effects.add(new Effect.Send(node, Role.GATEWAY, new Message.LeaderKnown(leader)));
     }
   }
 
@@ -247,7 +290,7 @@ public final class Learner {
    * leader or the leader does not know this node.
    */
   private void reportToPeers(List<Effect> effects) {
-    configuration.learners().stream()
+    configuration.learnersAndWitnesses().stream()
         .filter(this::isOther)
         .forEach(learner -> effects.add(toLearner(learner, progress())));
   }
@@ -268,7 +311,7 @@ public final class Learner {
   private void notice(Message.Chosen notice, List<Effect> effects) {
     if (notice.ballot().isAbove(leader)) {
       leader = notice.ballot();
-      effects.add(new Effect.Send(node, Role.GATEWAY, new Message.LeaderKnown(leader)));
+      reportLeader(effects);
     }
     reportedUpTo = Math.max(reportedUpTo, notice.upTo());
     if (notice.upTo() > applied && notice.upTo() >= notice.from()) {
@@ -315,7 +358,9 @@ public final class Learner {
     Entry entry = pauses ? null : buffer.chosenAt(applied + 1);
     while (entry != null && !isEpochOver) {
       run.add(entry);
-      isEpochOver = values.endsEpoch(entry.value(), configuration.epoch());
+      isEpochOver =
+          entry.slot() >= configuration.from()
+              && values.endsEpoch(entry.value(), configuration.epoch());
       entry = buffer.chosenAt(entry.slot() + 1);
       if (run.size() == MAX_RUN || entry == null || isEpochOver) {
         apply(run, effects);

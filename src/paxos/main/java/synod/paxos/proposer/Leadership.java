@@ -64,7 +64,8 @@ final class Leadership implements ProposerState {
             context.timeouts,
             context.assemble.get(),
             context.values);
-    this.notices = new ChosenNotices(ballot, context.node, configuration.learners(), phase2);
+    this.notices =
+        new ChosenNotices(ballot, context.node, configuration.learnersAndWitnesses(), phase2);
     this.reads = new ReadRounds(ballot, quorums);
     this.contacts = new AcceptorContacts(quorums, context.timeouts, now);
   }

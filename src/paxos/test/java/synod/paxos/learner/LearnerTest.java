@@ -46,6 +46,29 @@ class LearnerTest {
   private long now = millis(1_000);
   private Learner learner = started(true);
 
+  @Test
+  void aWitnessThatSkippedFetchesNoSnapshotAndIgnoresChangesBeforeItsEpoch() {
+    Configuration later =
+        new Configuration(
+                2, 8, FIRST.quorums(), FIRST.disks(), FIRST.proposers(), FIRST.proposers())
+            .withWitnesses(List.of("c"));
+    Learner witness =
+        Learner.ofWitness(
+            "c",
+            later,
+            (value, epoch) -> true,
+            Effects.SETTINGS,
+            5,
+            (from, bytes) -> List.of(),
+            now);
+
+    assertThat(witness.receive("a", new Message.SnapshotOffer(SNAPSHOT), now)).isEmpty();
+    for (long slot = 6; slot <= 9; slot++) {
+      witness.receive("a", new Message.ChosenHere(slot, LOW, value("change")), now);
+    }
+    assertThat(witness.applied()).isEqualTo(8);
+  }
+
   // Which value a slot holds
 
   @Test

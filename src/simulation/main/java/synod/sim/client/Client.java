@@ -205,7 +205,7 @@ public final class Client {
     Call asked = call;
     asked.attempts++;
     long request = ++lastRequest;
-    Computer node = home == null ? sim.anyNode() : home;
+    Computer node = home == null ? sim.anyReplica() : home;
     sim.trace().say("%s -> %s  %s", name, node, describe(asked.operation));
     asked.mayTakeEffect |=
         sim.ask(this, node, new Request(request, asked.operation, asked.stamp, timeoutMillis));

@@ -97,8 +97,17 @@ public final class Operator {
                 .filter(node -> !sim.swarm().learners().contains(node.name()))
                 .toList());
     List<String> disks = new ArrayList<>();
+    int witnesses = 0;
     for (int left = 1 + random.nextInt(LARGEST); left > 0 && !able.isEmpty(); left--) {
-      disks.add(able.remove(random.nextInt(able.size())).disk().id());
+      Computer node = able.remove(random.nextInt(able.size()));
+      // Witnesses must be a minority, or the log could never be trimmed.
+      if (!node.isWitness() || 2 * (witnesses + 1) <= disks.size() + 1) {
+        witnesses += node.isWitness() ? 1 : 0;
+        disks.add(node.disk().id());
+      }
+    }
+    if (disks.isEmpty()) {
+      return;
     }
     int n = disks.size();
     int phase2 = random.nextInt(4) == 0 ? 1 + random.nextInt(n) : n / 2 + 1;
@@ -107,7 +116,7 @@ public final class Operator {
     // Simulate two operators who change the membership concurrently, or an operator who acts on an
     // outdated epoch.
     long from = random.nextInt(6) > 0 ? present : Math.max(0, present - 1 + random.nextInt(3));
-    submit((SimNode) sim.anyNode(), from, members);
+    submit((SimNode) sim.anyReplica(), from, members);
   }
 
   /** Requests a change of the members of epoch {@code from}. */
@@ -139,10 +148,24 @@ public final class Operator {
     Quorums quorums = members.quorums();
     TreeSet<String> left = new TreeSet<>();
     for (Computer node : sim.present()) {
-      if (node != without && Mutant.NONE.admits(members, (SimNode) node)) {
+      if (node != without
+          && Mutant.NONE.admits(members, (SimNode) node)
+          && (!node.isWitness() || canRelyOn(node, members, without))) {
         left.add(node.name());
       }
     }
     return quorums.isPhase1(left) && quorums.isPhase2(left);
+  }
+
+  /**
+   * Whether a witness can stand in for a voter. The witness must have entered the epoch, and a
+   * remaining voter must hold the state before the witness's log.
+   */
+  private boolean canRelyOn(Computer witness, Configuration members, Computer without) {
+    return members == epochs.of(witness.epoch())
+        && sim.present().stream()
+            .filter(node -> node != without && !node.isWitness())
+            .filter(node -> Mutant.NONE.admits(members, (SimNode) node))
+            .anyMatch(node -> node.disk().snapshots().held() >= sim.watch().trimmedBelow() - 1);
   }
 }

@@ -72,7 +72,7 @@ public final class Repairs {
 
   /** Makes a node apply until the faults end, even if an operator has removed it. */
   public void join(Computer node) {
-    if (!sim.swarm().learners().contains(node.name())) {
+    if (!sim.swarm().learners().contains(node.name()) && !node.isWitness()) {
       joining.add(node);
     }
   }
@@ -82,7 +82,9 @@ public final class Repairs {
    * do not reach that process, because the name has only one address.
    */
   public void applyAsTwin(Computer node) {
-    apply(node, sim.random().nextBoolean() ? node.disk().id() : node.name() + ".twin");
+    if (!node.isWitness() || epochs.latest().witnesses().contains(node.name())) {
+      apply(node, sim.random().nextBoolean() ? node.disk().id() : node.name() + ".twin");
+    }
   }
 
   /** Whether every acceptor whose machine exists votes with its current disk. */

@@ -38,6 +38,7 @@ import synod.sim.rule.RepairsAreJustified;
 import synod.sim.rule.ReplicasAgree;
 import synod.sim.rule.StallsAreNotCounted;
 import synod.sim.rule.TrimmedIsHeld;
+import synod.sim.rule.WitnessesHoldTheLog;
 import synod.store.KvStateMachine;
 import synod.store.log.AppliedCommand;
 
@@ -50,6 +51,7 @@ public final class Watchers implements Watcher {
   private final Epochs epochs;
   private final Ledger ledger;
   private final ReplicasAgree replicas;
+  private final WitnessesHoldTheLog witnesses;
   private final Chronicle chronicle = new Chronicle();
   private final List<Watcher> all = new ArrayList<>();
   private SimulationFailure broken;
@@ -57,6 +59,7 @@ public final class Watchers implements Watcher {
   public Watchers(Swarm swarm) {
     epochs = new Epochs(swarm);
     ledger = new Ledger(epochs, this);
+    witnesses = new WitnessesHoldTheLog(epochs);
     replicas = new ReplicasAgree(ledger);
     all.addAll(
         List.of(
@@ -69,6 +72,7 @@ public final class Watchers implements Watcher {
             new LeadersHaveTheirPromises(epochs, ledger),
             replicas,
             new TrimmedIsHeld(epochs),
+            witnesses,
             new PrimaryOrder(),
             chronicle));
   }
@@ -95,6 +99,11 @@ public final class Watchers implements Watcher {
 
   public Epochs epochs() {
     return epochs;
+  }
+
+  /** The highest trim point that any disk has held. */
+  long trimmedBelow() {
+    return witnesses.trimmedBelow();
   }
 
   /** Adds a reference replica, for runs in which the nodes' applied entries can't be observed. */

@@ -111,6 +111,13 @@ public record Mistake(int row, String name, int budget, Supplier<Mutant> mutant)
               "a barrier that began before the read",
               3_000,
               Mutants.SharesAnEarlierBarrier::new),
+          new Mistake(
+              89, "a witness counted for trimming", 150, WitnessMutants.CountsForTrimming::new),
+          new Mistake(
+              90,
+              "a witness in an epoch without the entries",
+              300,
+              WitnessMutants.EntersWithoutTheEntries::new),
           new Mistake(76, "a removal forgotten", 150, RepairMutants.ForgetsRemovals::new),
           new Mistake(
               77, "an application believed", 150, RepairMutants.BelievesTheApplication::new),

@@ -14,6 +14,8 @@ import synod.paxos.learner.ChosenLog;
 import synod.sim.client.Repairs;
 import synod.sim.node.SimDisk;
 import synod.sim.node.SimNode;
+import synod.store.Epoch;
+import synod.store.WitnessState;
 import synod.store.backend.MemoryStore;
 import synod.store.backend.OrderedStore;
 import synod.store.log.EntryCodec;
@@ -64,12 +66,14 @@ public interface Mutant {
     return quorums == members.quorums()
         ? members
         : new Configuration(
-            members.epoch(),
-            members.from(),
-            quorums,
-            members.disks(),
-            members.proposers(),
-            members.learners());
+                members.epoch(),
+                members.from(),
+                quorums,
+                members.disks(),
+                members.proposers(),
+                members.learners())
+            .withWitnesses(
+                members.witnesses().stream().filter(quorums.acceptors()::contains).toList());
   }
 
   /** Whether a node's acceptor may vote with its current disk. */
@@ -97,6 +101,11 @@ public interface Mutant {
   /** Whether an acceptor's node reports its durable state although another disk has the vote. */
   default boolean reportsForALostDisk() {
     return false;
+  }
+
+  /** The epoch that a witness's acceptor enters. */
+  default Epoch enteredByWitness(WitnessState state) {
+    return state.reachedEpoch();
   }
 
   /** Whether a node makes its state durable before it enters an epoch. */

@@ -55,6 +55,10 @@ public abstract class Computer {
     return index;
   }
 
+  public final boolean isWitness() {
+    return sim.swarm().witnesses().contains(name);
+  }
+
   public final SimDisk disk() {
     return disk;
   }

@@ -123,7 +123,7 @@ public final class LearnerLife extends RoleLife {
 
   private void taken(Snapshot snapshot) {
     boolean isVoter = sim.mutant().admits(node.configuration(), node);
-    log.release(node.disk().snapshots().oldestSlot() + 1, !isVoter);
+    log.releaseApplied(node.disk().snapshots().oldestSlot() + 1, isVoter);
     execute(learner.checkpointed(snapshot));
     proceed();
   }

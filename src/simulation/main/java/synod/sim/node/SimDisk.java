@@ -12,6 +12,7 @@ import synod.paxos.DurableRecord;
 import synod.paxos.acceptor.AcceptorLog;
 import synod.paxos.acceptor.Formation;
 import synod.paxos.acceptor.MemoryAcceptorLog;
+import synod.paxos.learner.ChosenRange;
 import synod.sim.Schedule;
 import synod.sim.SimulationFailure;
 import synod.storage.NodeStorage;
@@ -19,6 +20,7 @@ import synod.storage.file.DiskUse;
 import synod.storage.log.LearnerLog;
 import synod.store.Epoch;
 import synod.store.StoredPosition;
+import synod.store.WitnessState;
 import synod.store.backend.MemoryStore;
 import synod.store.backend.OrderedStore;
 
@@ -97,8 +99,13 @@ public final class SimDisk implements NodeStorage {
     return learnerLog;
   }
 
+  /** The slots whose chosen values are durable in the log. */
+  public ChosenRange chosen() {
+    return log.chosen();
+  }
+
   private LearnerLog openLearnerLog() {
-    return new LearnerLog(log.chosen(), log, this::enqueue);
+    return new LearnerLog(log.chosen(), log.trimmedBelow(), log, this::enqueue);
   }
 
   @Override
@@ -374,8 +381,9 @@ public final class SimDisk implements NodeStorage {
    * The state must also have reached the epoch that the crashed process had entered.
    */
   void checkAfterCrash(long enteredEpoch) {
-    long applied = StoredPosition.read(state).applied();
-    long epoch = Epoch.load(state).number();
+    WitnessState witness = computer.isWitness() ? new WitnessState(state) : null;
+    long applied = witness != null ? witness.applied() : StoredPosition.read(state).applied();
+    long epoch = (witness != null ? witness.epoch() : Epoch.load(state)).number();
     if (log.chosen().from() > applied + 1 || epoch < enteredEpoch) {
       sim.watch()
           .broken(

@@ -17,6 +17,9 @@ import synod.sim.Lines;
 import synod.sim.Simulation;
 import synod.sim.SimulationFailure;
 import synod.store.Epoch;
+import synod.store.KvStateMachine;
+import synod.store.Lineage;
+import synod.store.backend.ForwardingStore;
 import synod.store.backend.MemoryStore;
 import synod.store.backend.OrderedStore;
 import synod.store.backend.StoreKeys;
@@ -82,7 +85,11 @@ public final class SimNode extends Computer {
   }
 
   public Optional<LearnerLife> learner() {
-    return Optional.ofNullable((LearnerLife) life(Role.LEARNER));
+    return isWitness() ? Optional.empty() : Optional.ofNullable((LearnerLife) life(Role.LEARNER));
+  }
+
+  public Optional<WitnessLife> witness() {
+    return isWitness() ? Optional.ofNullable((WitnessLife) life(Role.LEARNER)) : Optional.empty();
   }
 
   Optional<GatewayLife> gateway() {
@@ -114,17 +121,27 @@ public final class SimNode extends Computer {
 
   @Override
   public long servesUpTo() {
+    if (isWitness()) {
+      return witness().map(witness -> witness.state().applied()).orElse(-1L);
+    }
     return learner().map(learner -> learner.machine().applied()).orElse(-1L);
   }
 
   /** Compares this node's state with the other replicas' states. */
   public void compare() {
-    sim.watch().compared(this, learner().orElseThrow().machine());
+    KvStateMachine machine = learner().orElseThrow().machine();
+    sim.watch().compared(this, machine);
+    for (String name : sim.swarm().witnesses()) {
+      Optional<Lineage> other = sim.node(name).witness().map(life -> life.state().lineage());
+      if (other.isPresent() && other.get().forkWith(machine.lineage()).isPresent()) {
+        throw new SimulationFailure("replicas agree", "the logs of %s and %s fork", this, name);
+      }
+    }
   }
 
   @Override
   protected OrderedStore opened(MemoryStore state) {
-    return sim.mutant().store(this, checkingCommits(state));
+    return isWitness() ? state : sim.mutant().store(this, checkingCommits(state));
   }
 
   /**
@@ -293,7 +310,7 @@ public final class SimNode extends Computer {
     return switch (role) {
       case ACCEPTOR -> new AcceptorLife(this, number);
       case PROPOSER -> new ProposerLife(this, number);
-      case LEARNER -> new LearnerLife(this, number);
+      case LEARNER -> isWitness() ? new WitnessLife(this, number) : new LearnerLife(this, number);
       case GATEWAY -> new GatewayLife(this, number);
     };
   }

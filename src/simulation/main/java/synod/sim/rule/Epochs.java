@@ -38,7 +38,7 @@ public final class Epochs implements Watcher {
 
   public Epochs(Swarm swarm) {
     this.swarm = swarm;
-    all.add(Configuration.first(swarm.quorums(), swarm.acceptors(), swarm.nodes()));
+    all.add(with(new Epoch(0, 1, new byte[0]), swarm.quorums(), new TreeMap<>(), Set.of()));
   }
 
   public Configuration of(long epoch) {
@@ -55,21 +55,24 @@ public final class Epochs implements Watcher {
 
   /**
    * Returns an epoch's configuration with only the members as learners. In {@link #of}, all nodes
-   * learn, so that clients can use any node.
+   * learn, so that clients can use any node. Witnesses are listed like the other members.
    */
   public Configuration roster(long epoch) {
     Configuration members = of(epoch);
-    TreeSet<String> learners = new TreeSet<>(members.proposers());
+    TreeSet<String> all = new TreeSet<>(members.proposers());
+    all.addAll(members.witnesses());
+    TreeSet<String> learners = new TreeSet<>(all);
     learners.addAll(swarm.learners());
     return new Configuration(
-        epoch, members.from(), members.quorums(), members.disks(), members.proposers(), learners);
+        epoch, members.from(), members.quorums(), members.disks(), all, learners);
   }
 
   /** The nodes that were members before an epoch, but are not members in it. */
   public Set<String> removed(long epoch) {
     Set<String> removed = new TreeSet<>();
-    all.subList(0, (int) epoch).forEach(earlier -> removed.addAll(earlier.proposers()));
-    removed.removeAll(of(epoch).proposers());
+    all.subList(0, (int) epoch)
+        .forEach(earlier -> removed.addAll(roster(earlier.epoch()).proposers()));
+    removed.removeAll(roster(epoch).proposers());
     return removed;
   }
 
@@ -106,8 +109,11 @@ public final class Epochs implements Watcher {
       Epoch epoch, Quorums quorums, SortedMap<String, String> disks, Set<String> joining) {
     TreeSet<String> proposers = new TreeSet<>(quorums.acceptors());
     proposers.addAll(joining);
-    return new Configuration(
-        epoch.number(), epoch.from(), quorums, disks, proposers, new TreeSet<>(swarm.nodes()));
+    TreeSet<String> learners = new TreeSet<>(swarm.nodes());
+    proposers.removeAll(swarm.witnesses());
+    learners.removeAll(swarm.witnesses());
+    return new Configuration(epoch.number(), epoch.from(), quorums, disks, proposers, learners)
+        .withWitnesses(swarm.witnesses().stream().filter(quorums.acceptors()::contains).toList());
   }
 
   /**

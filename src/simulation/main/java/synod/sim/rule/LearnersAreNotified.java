@@ -40,7 +40,9 @@ public final class LearnersAreNotified implements Watcher {
       }
     } else if (send.message() instanceof Message.Heartbeat beat
         && terms.containsKey(beat.ballot())) {
-      from.sim().nodes().forEach(learner -> check(from, terms.get(beat.ballot()), learner.name()));
+      for (String learner : from.sim().watch().epochs().of(beat.ballot()).learnersAndWitnesses()) {
+        check(from, terms.get(beat.ballot()), learner);
+      }
     }
   }
 

@@ -1,6 +1,7 @@
 package synod.store.log;
 
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 import synod.bytes.ByteReader;
 import synod.bytes.ByteWriter;
 import synod.bytes.CodecException;
@@ -70,13 +71,22 @@ public final class EntryCodec {
    * command's session, so a leader can compute it before applying the entry.
    */
   public static boolean endsEpoch(byte[] entry, long epoch) {
+    return change(entry, epoch) != null;
+  }
+
+  /** Returns an entry's first membership change for the given epoch, or null if there is none. */
+  public static Command.@Nullable Configure change(byte[] entry, long epoch) {
     if (isNoOp(entry) || entry[0] != VERSION_WITH_CHANGE) {
-      return false;
+      return null;
     }
-    return decode(entry).batches().stream()
-        .flatMap(batch -> batch.commands().stream())
-        .anyMatch(
-            sent -> sent.command() instanceof Command.Configure change && change.from() == epoch);
+    for (CommandCodec.Batch batch : decode(entry).batches()) {
+      for (SessionCommand sent : batch.commands()) {
+        if (sent.command() instanceof Command.Configure change && change.from() == epoch) {
+          return change;
+        }
+      }
+    }
+    return null;
   }
 
   /** Whether an entry is a no-op, which changes nothing and does not advance the log time. */

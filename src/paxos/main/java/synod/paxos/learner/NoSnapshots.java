@@ -3,7 +3,7 @@ package synod.paxos.learner;
 import java.util.Optional;
 import synod.paxos.Snapshot;
 
-/** An empty snapshot store, for a learner that has never taken or fetched a snapshot. */
+/** An empty snapshot store, for a learner that never takes or fetches a snapshot. */
 public final class NoSnapshots implements Snapshots {
   @Override
   public Optional<Snapshot> newest() {
