@@ -70,7 +70,7 @@ final class TimedCluster {
     private Node(String name) {
       this.name = name;
       acceptor = new Acceptor(name, false, SETTINGS, disk, now);
-      acceptor.enter(CONFIGURATION, true);
+      acceptor.enter(CONFIGURATION, VotingRight.FULL);
       proposer =
           new Proposer(
               name,

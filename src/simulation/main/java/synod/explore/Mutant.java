@@ -7,6 +7,7 @@ import synod.paxos.Ballot;
 import synod.paxos.Effect;
 import synod.paxos.Message;
 import synod.paxos.ValueInspector;
+import synod.paxos.VotingRight;
 
 /**
  * A deliberate bug, injected between the protocol cores and their simulated environment. The
@@ -31,6 +32,11 @@ public interface Mutant {
    */
   default void deliver(String from, Message message, Ballot at, BiConsumer<String, Message> core) {
     core.accept(from, message);
+  }
+
+  /** Returns the right with which an acceptor handles a request. */
+  default VotingRight right(VotingRight granted, Message request) {
+    return granted;
   }
 
   /** Returns the inspector that proposers use to examine values. */

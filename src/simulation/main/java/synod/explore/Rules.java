@@ -42,22 +42,22 @@ public final class Rules {
         }
       }
       if (count >= world.quorum(vote.rank())) {
-        choose(state, vote);
+        choose(state, vote.slot(), vote.value());
       }
     }
   }
 
-  private void choose(Situation state, Messages.Vote vote) {
-    int before = state.header.chosen(vote.slot());
+  private void choose(Situation state, int slot, int value) {
+    int before = state.header.chosen(slot);
     if (before == 0) {
-      state.header = state.header.withChosen(vote.slot(), vote.value());
-    } else if (before != vote.value()) {
+      state.header = state.header.withChosen(slot, value);
+    } else if (before != value) {
       throw new RuleBroken(
           "one value per slot",
           "at slot %d %s was chosen, and now %s",
-          vote.slot(),
+          slot,
           Story.value(messages.valueOf(before)),
-          Story.value(messages.valueOf(vote.value())));
+          Story.value(messages.valueOf(value)));
     }
   }
 
@@ -68,7 +68,7 @@ public final class Rules {
     for (int i = 0; i < before.blocks.length; i++) {
       for (int sent : before.blocks[i].out()) {
         if (messages.rank(sent) == messages.rank(accept)
-            && messages.message(sent) instanceof Message.Promise promise
+            && Message.Provisional.unwrap(messages.message(sent)) instanceof Message.Promise promise
             && promise.from() <= slot
             && (promise.next() == 0 || promise.next() > slot)
             && !promised.contains(World.ACCEPTORS.get(i))) {
@@ -85,10 +85,12 @@ public final class Rules {
     }
   }
 
-  public void claimed(Situation before, int[] claims) {
+  public void claimed(Situation state, int[] claims) {
     for (int claim : claims) {
       int slot = LocalRole.Outcome.slotOf(claim);
-      if (!harmOnly && before.header.chosen(slot) != LocalRole.Outcome.valueOf(claim)) {
+      if (world.has(World.Option.ROLLBACK)) {
+        choose(state, slot, LocalRole.Outcome.valueOf(claim));
+      } else if (!harmOnly && state.header.chosen(slot) != LocalRole.Outcome.valueOf(claim)) {
         throw new RuleBroken(
             "what a proposer calls chosen is chosen",
             "at slot %d it calls %s chosen",

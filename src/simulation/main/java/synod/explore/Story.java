@@ -78,6 +78,12 @@ final class Story {
       return "completes a write";
     } else if (input == Input.ENTER) {
       return "comes to epoch 1";
+    } else if (input == Input.ROLL_BACK) {
+      return "restarts on an older disk";
+    } else if (input == Input.RESTART) {
+      return "restarts on its own disk";
+    } else if (input == Input.DROP) {
+      return "stops waiting for a";
     }
     String message = text(cast.messages.message(Input.message(input)));
     return "takes "
@@ -135,6 +141,8 @@ final class Story {
       return "Accepted " + accepted.slot() + "@" + accepted.ballot();
     } else if (message instanceof Message.Rejected rejected) {
       return "Rejected " + rejected.ballot() + " for " + rejected.promised();
+    } else if (message instanceof Message.Provisional provisional) {
+      return text(provisional.reply()) + " only with " + provisional.companions();
     }
     return message.toString();
   }

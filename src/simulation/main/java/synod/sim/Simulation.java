@@ -79,8 +79,6 @@ public final class Simulation extends Schedule {
     Simulation simulation = new Simulation(random, swarm, mutant, readable);
     try {
       RunStatistics report = simulation.run();
-      simulation.present().forEach(node -> ((SimNode) node).compare());
-      Report report = simulation.run();
       simulation.replicas().forEach(node -> ((SimNode) node).compare());
       return report;
     } catch (SimulationFailure failure) {

@@ -20,6 +20,7 @@ import synod.paxos.Message;
 import synod.paxos.PaxosSettings;
 import synod.paxos.Quorums;
 import synod.paxos.ValueInspector;
+import synod.paxos.VotingRight;
 import synod.paxos.acceptor.Acceptor;
 import synod.paxos.acceptor.MemoryAcceptorLog;
 import synod.paxos.proposer.Proposer;
@@ -104,7 +105,7 @@ final class Stage {
 
   /** Makes a node enter an epoch. */
   void enters(String name, int epoch) {
-    acceptor(name).enter(epochs.get(epoch), true);
+    acceptor(name).enter(epochs.get(epoch), VotingRight.FULL);
   }
 
   /** Replaces a node's disk with an empty one. */
@@ -201,7 +202,7 @@ final class Stage {
     if (!(effect instanceof Effect.Send send) || !send.node().equals(proposer)) {
       return;
     }
-    if (send.message() instanceof Message.Accepted vote) {
+    if (Message.Provisional.unwrap(send.message()) instanceof Message.Accepted vote) {
       votes
           .computeIfAbsent(vote.slot(), any -> new HashMap<>())
           .computeIfAbsent((Message.Accept) question, any -> new HashSet<>())

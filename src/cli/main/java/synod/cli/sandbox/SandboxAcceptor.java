@@ -8,6 +8,7 @@ import synod.paxos.Configuration;
 import synod.paxos.Effect;
 import synod.paxos.Entry;
 import synod.paxos.Message;
+import synod.paxos.VotingRight;
 import synod.paxos.acceptor.Acceptor;
 
 /** Wraps the production acceptor with an in-memory disk, and optionally makes it break a rule. */
@@ -31,7 +32,7 @@ final class SandboxAcceptor {
 
   private void begin() {
     core = new Acceptor(name, false, Sandbox.SETTINGS, disk, 0);
-    core.enter(configuration, hasVote);
+    core.enter(configuration, hasVote ? VotingRight.FULL : VotingRight.NONE);
   }
 
   void restart() {

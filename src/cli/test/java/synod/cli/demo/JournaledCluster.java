@@ -24,6 +24,7 @@ import synod.paxos.ProtocolEvent;
 import synod.paxos.Quorums;
 import synod.paxos.Role;
 import synod.paxos.ValueInspector;
+import synod.paxos.VotingRight;
 import synod.paxos.acceptor.Acceptor;
 import synod.paxos.acceptor.MemoryAcceptorLog;
 import synod.paxos.proposer.Proposer;
@@ -90,7 +91,7 @@ final class JournaledCluster {
       acceptor = acceptor == null ? new Acceptor(name, false, SETTINGS, disk, nanos()) : null;
       changed(Role.ACCEPTOR, acceptor != null);
       if (acceptor != null) {
-        acceptor.enter(CONFIGURATION, true);
+        acceptor.enter(CONFIGURATION, VotingRight.FULL);
         publish(
             Role.ACCEPTOR,
             new ProtocolEvent.AcceptorRecovered(acceptor.promised(), acceptor.lastSlot()));

@@ -19,6 +19,7 @@ import synod.paxos.InvariantViolation;
 import synod.paxos.Message;
 import synod.paxos.ProtocolEvent;
 import synod.paxos.Role;
+import synod.paxos.VotingRight;
 import synod.paxos.acceptor.Acceptor;
 import synod.storage.file.StorageFailure;
 
@@ -117,7 +118,9 @@ public final class AcceptorActor extends RoleActor {
   private Optional<Message.Prepare> enterEpoch() {
     return acceptor.enter(
         participation.members().configuration(),
-        participation.isVoter() && participation.isDiskConfirmed());
+        participation.isVoter() && participation.isDiskConfirmed()
+            ? VotingRight.FULL
+            : VotingRight.NONE);
   }
 
   @Override

@@ -1,11 +1,15 @@
 package synod.paxos.acceptor;
 
+import static java.util.Objects.requireNonNull;
+
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import synod.paxos.Ballot;
 import synod.paxos.Configuration;
@@ -17,6 +21,7 @@ import synod.paxos.Message;
 import synod.paxos.PaxosSettings;
 import synod.paxos.ProtocolEvent;
 import synod.paxos.Role;
+import synod.paxos.VotingRight;
 
 /**
  * The acceptor ("Paxos Made Simple" §2.2), for all slots at once (§3).
@@ -26,9 +31,9 @@ import synod.paxos.Role;
  * the requested slot on. An entry is trimmed only when it is chosen and durably applied on at least
  * one node of every phase-1 quorum.
  *
- * <p>The acceptor answers only ballots of its node's current epoch, and only if that epoch admits
- * its disk. It ignores ballots of later epochs, because the proposer would rely on this node to
- * hold the log before that epoch, possibly as the last remaining copy.
+ * <p>The acceptor answers only ballots of its node's current epoch, and only if it has a {@link
+ * VotingRight} there. It ignores ballots of later epochs, because the proposer would rely on this
+ * node to hold the log before that epoch, possibly as the last remaining copy.
  *
  * <p>Not thread-safe. The caller supplies the time, in nanoseconds of any monotonic clock.
  */
@@ -42,8 +47,7 @@ public final class Acceptor {
   /** Null until the first call of {@link #enter}. Invariant: the epoch never decreases. */
   private @Nullable Configuration configuration;
 
-  /** Whether the configuration allows this acceptor to vote with its current disk. */
-  private boolean admitted;
+  private VotingRight right = VotingRight.NONE;
 
   /**
    * The prepare request with the highest ballot received for a future epoch, deferred until that
@@ -100,22 +104,22 @@ public final class Acceptor {
 
   /**
    * Enters an epoch, once this node has durably applied everything chosen before it. The acceptor
-   * answers no ballot until the first call.
+   * answers no ballot until the first call. A further call for the same epoch changes the right for
+   * the requests that arrive from then on.
    *
    * <p>A node that has lost its replica's state may be in an earlier epoch than the acceptor's
    * promise. The acceptor then stays silent until the node has caught up.
    *
-   * @param isAdmitted whether the configuration {@linkplain Configuration#admits admits} this disk
    * @return a prepare that arrived too early, which the caller passes to {@link #receive} as if it
    *     had just arrived
    */
-  public Optional<Message.Prepare> enter(Configuration next, boolean isAdmitted) {
+  public Optional<Message.Prepare> enter(Configuration next, VotingRight granted) {
     Invariant.check(
         configuration == null || next.epoch() >= configuration.epoch(),
         "back to epoch %d",
         next.epoch());
     configuration = next;
-    admitted = isAdmitted && next.epoch() >= promised.epoch();
+    right = next.epoch() >= promised.epoch() ? granted : VotingRight.NONE;
     if (early == null || early.ballot().epoch() > next.epoch()) {
       return Optional.empty();
     }
@@ -173,11 +177,11 @@ public final class Acceptor {
   public List<Effect> receive(String from, Message message, long now) {
     List<Effect> effects = new ArrayList<>();
     if (message instanceof Message.Accept accept) {
-      if (answers(accept.ballot())) {
+      if (answers(accept.ballot()) && !mustBeLearned(accept.slot())) {
         accept(from, accept, effects);
       }
     } else if (message instanceof Message.Prepare prepare) {
-      if (answers(prepare.ballot())) {
+      if (answers(prepare.ballot()) && !mustBeLearned(prepare.from())) {
         prepare(from, prepare, now, effects);
       } else if (isAhead(prepare.ballot())) {
         keep(prepare, effects);
@@ -200,7 +204,18 @@ public final class Acceptor {
   }
 
   private boolean answers(Ballot ballot) {
-    return admitted && configuration != null && ballot.epoch() == configuration.epoch();
+    return !right.equals(VotingRight.NONE)
+        && configuration != null
+        && ballot.epoch() == configuration.epoch();
+  }
+
+  /**
+   * Whether a reachable member has applied a slot for which this acceptor may have forgotten its
+   * vote. The remaining votes could then lead a proposer to another value.
+   */
+  private boolean mustBeLearned(long slot) {
+    return right instanceof VotingRight.Provisional provisional
+        && slot <= provisional.appliedElsewhere();
   }
 
   /** Whether a ballot belongs to an epoch that this node has not reached. */
@@ -279,7 +294,7 @@ public final class Acceptor {
     }
     Message.Promise promise = promise(prepare);
     release.add(new Effect.Publish(new ProtocolEvent.PromiseSent(ballot, promise.entries())));
-    release.add(toProposer(from, promise));
+    release.add(countedReply(from, promise));
     pendingBytes.add(persist(records, release, effects), settings.partBytes());
   }
 
@@ -339,7 +354,7 @@ public final class Acceptor {
 
   private List<Effect.Released> votes(String proposer, Entry entry) {
     List<Effect.Released> release = new ArrayList<>(3);
-    release.add(toProposer(proposer, new Message.Accepted(entry.ballot(), entry.slot())));
+    release.add(countedReply(proposer, new Message.Accepted(entry.ballot(), entry.slot())));
     if (hasLearner) {
       release.add(new Effect.Send(node, Role.LEARNER, new Message.AcceptedEntries(List.of(entry))));
     }
@@ -356,7 +371,7 @@ public final class Acceptor {
     if (!answers(ballot)) {
       return;
     }
-    effects.add(toProposer(from, new Message.HeartbeatAck(ballot, heartbeat.nonce(), promised)));
+    effects.add(countedReply(from, new Message.HeartbeatAck(ballot, heartbeat.nonce(), promised)));
     if (from.equals(node) && pendingBytes.isStalled(settings.diskTimeout().toNanos(), now)) {
       effects.add(toProposer(node, new Message.DiskStalled()));
     }
@@ -371,6 +386,17 @@ public final class Acceptor {
       List<DurableRecord> records, List<Effect.Released> release, List<Effect> effects) {
     effects.add(new Effect.Persist(++lastWrite, records, release));
     return lastWrite;
+  }
+
+  /** Addresses a reply that counts towards a quorum, with the conditions of a provisional right. */
+  private Effect.Send countedReply(String proposer, Message reply) {
+    if (!(right instanceof VotingRight.Provisional provisional)) {
+      return toProposer(proposer, reply);
+    }
+    SortedSet<String> companions = new TreeSet<>(provisional.companions());
+    companions.retainAll(requireNonNull(configuration).quorums().acceptors());
+    long chosen = Math.max(provisional.chosenElsewhere(), provisional.appliedElsewhere());
+    return toProposer(proposer, new Message.Provisional(companions, chosen, reply));
   }
 
   private static Effect.Send toProposer(String node, Message message) {

@@ -15,6 +15,7 @@ final class AcceptorContacts {
   private final Quorums quorums;
   private final ProposerTimeouts timeouts;
   private final Map<String, Long> heardAt = new HashMap<>();
+  private final Map<String, Voter> heardAs = new HashMap<>();
   private final Map<String, Long> votedUpTo = new HashMap<>();
 
   /** The heartbeat whose round trip is being measured; null if there is none. */
@@ -25,7 +26,12 @@ final class AcceptorContacts {
   AcceptorContacts(Quorums quorums, ProposerTimeouts timeouts, long now) {
     this.quorums = quorums;
     this.timeouts = timeouts;
-    quorums.acceptors().forEach(acceptor -> heardAt.put(acceptor, now));
+    quorums.acceptors().forEach(acceptor -> heard(Voter.full(acceptor), now));
+  }
+
+  private void heard(Voter acceptor, long now) {
+    heardAt.put(acceptor.name(), now);
+    heardAs.put(acceptor.name(), acceptor);
   }
 
   void heartbeatSent(long nonce, long now) {
@@ -34,12 +40,12 @@ final class AcceptorContacts {
     }
   }
 
-  void acknowledged(String acceptor, long nonce, long now) {
-    heardAt.put(acceptor, now);
+  void acknowledged(Voter acceptor, long nonce, long now) {
+    heard(acceptor, now);
     if (probe == null || nonce < probe.nonce()) {
       return;
     }
-    probe.answered().add(acceptor);
+    probe.answered().add(acceptor.name());
     if (quorums.isPhase2(probe.answered())) {
       // A reply to a later heartbeat means that the probe was lost, not that it was slow.
       if (nonce == probe.nonce()) {
@@ -49,9 +55,9 @@ final class AcceptorContacts {
     }
   }
 
-  void voted(String acceptor, long slot, long now) {
-    heardAt.put(acceptor, now);
-    votedUpTo.merge(acceptor, slot, Math::max);
+  void voted(Voter acceptor, long slot, long now) {
+    heard(acceptor, now);
+    votedUpTo.merge(acceptor.name(), slot, Math::max);
   }
 
   /** The highest slot that a node has voted for; 0 if it has not voted. */
@@ -74,6 +80,20 @@ final class AcceptorContacts {
     Map<String, Long> responsive = new HashMap<>(heardAt);
     responsive.values().removeIf(at -> at < since);
     return responsive.keySet();
+  }
+
+  /** Whether the latest replies of the given acceptors form a phase-2 quorum. */
+  boolean isQuorum(Set<String> acceptors) {
+    return quorums.isPhase2(
+        Tally.counted(heardAs.values(), voter -> acceptors.contains(voter.name())));
+  }
+
+  /** Whether the given acceptors form their quorums only with provisional replies. */
+  boolean needsProvisional(Set<String> acceptors) {
+    Set<String> full =
+        Tally.counted(
+            heardAs.values(), voter -> voter.isFull() && acceptors.contains(voter.name()));
+    return full.size() < acceptors.size() && !(quorums.isPhase1(full) && quorums.isPhase2(full));
   }
 
   void discountPause(long pause, long now) {

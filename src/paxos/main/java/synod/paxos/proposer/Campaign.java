@@ -67,7 +67,7 @@ final class Campaign implements ProposerState {
     }
   }
 
-  ProposerState promised(String acceptor, Message.Promise promise, long now, List<Effect> effects) {
+  ProposerState promised(Voter acceptor, Message.Promise promise, long now, List<Effect> effects) {
     if (phase1.promise(acceptor, promise)) {
       effects.addAll(phase1.prepares());
     }

@@ -137,7 +137,7 @@ final class Leadership implements ProposerState {
   }
 
   /** Counts a vote (phase 2b), and announces the slot if it is now chosen. */
-  void accepted(String acceptor, Message.Accepted accepted, long now, List<Effect> effects) {
+  void accepted(Voter acceptor, Message.Accepted accepted, long now, List<Effect> effects) {
     if (!accepted.ballot().equals(ballot)) {
       return;
     }
@@ -174,7 +174,7 @@ final class Leadership implements ProposerState {
   }
 
   /** Handles a heartbeat reply from an acceptor that has promised no higher ballot. */
-  void acknowledged(String acceptor, Message.HeartbeatAck ack, long now, List<Effect> effects) {
+  void acknowledged(Voter acceptor, Message.HeartbeatAck ack, long now, List<Effect> effects) {
     contacts.acknowledged(acceptor, ack.nonce(), now);
     for (Effect.Send readIndex : reads.acknowledge(acceptor, ack)) {
       notices.sendPending(readIndex.node(), effects);
@@ -188,7 +188,7 @@ final class Leadership implements ProposerState {
    * Handles a promise that reports further accepted entries. Once a quorum has reported them, the
    * next {@link #flush} proposes them.
    */
-  void promised(String acceptor, Message.Promise promise, List<Effect> effects) {
+  void promised(Voter acceptor, Message.Promise promise, List<Effect> effects) {
     if (recovery != null && recovery.phase1.promise(acceptor, promise)) {
       effects.addAll(recovery.phase1.prepares());
     }
@@ -276,7 +276,7 @@ final class Leadership implements ProposerState {
   @Override
   public ProposerState tick(long now, List<Effect> effects) {
     Set<String> responsive = contacts.responsive(now);
-    if (!phase2.quorums().isPhase2(responsive)) {
+    if (!contacts.isQuorum(responsive)) {
       Ballot own = ballot;
       context.timeouts.expired(
           context.acceptorsExcept(responsive),
@@ -284,6 +284,11 @@ final class Leadership implements ProposerState {
           now);
       context.resign(effects);
       return stepDown("no quorum heard", now, effects);
+    }
+    if (isOvertakenByReplica() && contacts.needsProvisional(responsive)) {
+      // Provisional acceptors ignore requests for applied slots, so only a new campaign helps.
+      stepDown("the slots in recovery are already applied", now, effects);
+      return Following.briefly(context, now);
     }
     if (phase2.slotsInFlight() == 0 && recovery == null) {
       context.clock.progressed(now);
@@ -307,6 +312,11 @@ final class Leadership implements ProposerState {
     effects.addAll(reads.askOthers(now));
     effects.addAll(notices.overdue(now));
     return flush(now, effects);
+  }
+
+  /** Whether the local replica has learned elsewhere a slot that this leader still waits for. */
+  private boolean isOvertakenByReplica() {
+    return !phase2.isEpochOver() && context.firstUnchosen() > phase2.chosenUpTo() + 1;
   }
 
   @Override
@@ -355,6 +365,10 @@ final class Leadership implements ProposerState {
 
   boolean isEpochOver() {
     return phase2.isEpochOver();
+  }
+
+  boolean isUnawareOf(long chosenElsewhere) {
+    return phase2.isUnawareOf(chosenElsewhere);
   }
 
   boolean isInFlight(long slot) {

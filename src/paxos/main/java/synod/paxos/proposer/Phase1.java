@@ -1,12 +1,12 @@
 package synod.paxos.proposer;
 
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import synod.paxos.Ballot;
 import synod.paxos.Effect;
 import synod.paxos.Entry;
@@ -51,6 +51,9 @@ final class Phase1 {
    */
   private final Map<String, Long> reported = new TreeMap<>();
 
+  /** The senders of the promises in {@code reported}. */
+  private final Tally promises = new Tally();
+
   /**
    * The highest trim point in the promises. Every lower slot is chosen, and may be missing from the
    * promises.
@@ -84,7 +87,7 @@ final class Phase1 {
 
   /** Whether a phase-1 quorum has reported the current piece of the log. */
   boolean isComplete() {
-    return quorums.isPhase1(reported.keySet());
+    return reportedByAQuorum() > 0;
   }
 
   /** The acceptors that have reported the current piece of the log. */
@@ -93,12 +96,13 @@ final class Phase1 {
   }
 
   /**
-   * Returns prepare messages for the acceptors that have not reported the current piece of the log.
+   * Returns prepare messages for the acceptors that have not reported the current piece of the log,
+   * or have done so only provisionally.
    */
   List<Effect.Send> prepares() {
     List<Effect.Send> prepares = new ArrayList<>();
     for (String acceptor : quorums.acceptors()) {
-      if (!reported.containsKey(acceptor)) {
+      if (!promises.isFinal(acceptor)) {
         prepares.add(new Effect.Send(acceptor, Role.ACCEPTOR, new Message.Prepare(ballot, from)));
       }
     }
@@ -111,13 +115,15 @@ final class Phase1 {
    * @return whether the current piece was extended, in which case new {@link #prepares} must be
    *     sent
    */
-  boolean promise(String acceptor, Message.Promise promise) {
+  boolean promise(Voter voter, Message.Promise promise) {
+    String acceptor = voter.name();
     if (!quorums.acceptors().contains(acceptor)
-        || reported.containsKey(acceptor)
+        || promises.isFinal(acceptor)
         || !promise.ballot().equals(ballot)
         || promise.from() != from) {
       return false;
     }
+    promises.add(voter);
     reported.put(acceptor, promise.next() == 0 ? Long.MAX_VALUE : promise.next());
     trimmedBelow = Math.max(trimmedBelow, promise.trimmedBelow());
     for (Entry entry : promise.entries()) {
@@ -142,6 +148,7 @@ final class Phase1 {
     }
     highest.tailMap(end, true).clear();
     reported.clear();
+    promises.clear();
     from = end;
     return true;
   }
@@ -182,6 +189,7 @@ final class Phase1 {
    */
   Piece take() {
     long end = reportedByAQuorum();
+    Invariant.check(end > 0, "no quorum has reported slot %d", from);
     boolean isLast = end == Long.MAX_VALUE;
     long start = Math.max(first, trimmedBelow);
     NavigableMap<Long, Entry> entries = reportedBelow(end);
@@ -192,24 +200,44 @@ final class Phase1 {
     first = Math.max(start, upTo + 1);
     from = first;
     reported.clear();
+    promises.clear();
     highest = new TreeMap<>();
     return new Piece(start, Math.max(start - 1, upTo), entries, isLast);
   }
 
   /**
    * Returns the exclusive end of the slots that a phase-1 quorum has reported for the current
-   * piece.
+   * piece, or 0 if there is no such quorum yet.
    */
   private long reportedByAQuorum() {
-    Set<String> furthest = new HashSet<>();
-    List<Map.Entry<String, Long>> ends = new ArrayList<>(reported.entrySet());
-    ends.sort(Map.Entry.<String, Long>comparingByValue().reversed());
-    for (Map.Entry<String, Long> end : ends) {
-      furthest.add(end.getKey());
-      if (quorums.isPhase1(furthest)) {
-        return end.getValue();
+    for (long end : new TreeSet<>(reported.values()).descendingSet()) {
+      Set<String> reachingEnd =
+          promises.counted(
+              voter ->
+                  reported.getOrDefault(voter.name(), 0L) >= end
+                      && !lacksVotes(voter.chosenElsewhere(), end));
+      if (quorums.isPhase1(reachingEnd)) {
+        return end;
       }
     }
-    throw new IllegalStateException("no quorum has reported slot " + from);
+    return 0;
+  }
+
+  /**
+   * Whether the reports below {@code end} have no value for a slot of this epoch that is known to
+   * be chosen. An acceptor must then have lost its vote, or a higher ballot has chosen the slot.
+   */
+  private boolean lacksVotes(long chosenUpTo, long end) {
+    long start = Math.max(first, trimmedBelow);
+    long last = Math.min(chosenUpTo, end - 1);
+    if (last < start) {
+      return false;
+    }
+    NavigableMap<Long, Entry> entries = reportedBelow(end);
+    long lastOfEpoch = endOfEpoch(entries);
+    if (lastOfEpoch > 0) {
+      last = Math.min(last, lastOfEpoch);
+    }
+    return entries.headMap(last, true).size() <= last - start;
   }
 }

@@ -99,14 +99,19 @@ final class Phase2 {
   private static final class InFlight {
     private final byte[] value;
     private final List<Key> keys;
+
+    /** Whether a promise reported the value. Otherwise no earlier ballot has chosen the slot. */
+    private final boolean wasReported;
+
     private final long startedAt;
-    private final Set<String> votes = new TreeSet<>();
+    private final Tally votes = new Tally();
     private long interval;
     private long repeatAt;
 
-    InFlight(byte[] value, List<Key> keys, long now, long interval) {
+    InFlight(byte[] value, List<Key> keys, boolean wasReported, long now, long interval) {
       this.value = value;
       this.keys = keys;
+      this.wasReported = wasReported;
       this.startedAt = now;
       this.interval = interval;
       this.repeatAt = now + interval;
@@ -195,6 +200,17 @@ final class Phase2 {
     return lastOfEpoch > 0 && chosenUpTo() == lastOfEpoch;
   }
 
+  /**
+   * Whether this leader regards a slot of its epoch as free although all slots up to the given one
+   * are chosen. A higher ballot has then chosen the slot, or phase 1 relied on a lost vote.
+   */
+  boolean isUnawareOf(long chosenElsewhere) {
+    boolean isNextSlotFree = isAllReported && nextSlot > recoverUpTo && lastOfEpoch == 0;
+    return (isNextSlotFree && nextSlot <= chosenElsewhere)
+        || inFlight.headMap(chosenElsewhere, true).values().stream()
+            .anyMatch(proposal -> !proposal.wasReported);
+  }
+
   void submit(String gateway, Message.Submit submit) {
     Key key = new Key(gateway, submit.incarnation(), submit.id());
     if (queuedBytes < MAX_QUEUED_BYTES && present.add(key)) {
@@ -235,11 +251,12 @@ final class Phase2 {
     while (hasRoom()) {
       if (nextSlot <= recoverUpTo) {
         Entry entry = recovered.remove(nextSlot);
-        propose(entry == null ? Entry.NO_OP : entry.value(), List.of(), now, effects);
+        byte[] value = entry == null ? Entry.NO_OP : entry.value();
+        propose(value, List.of(), entry != null, now, effects);
       } else if (!isAllReported || queue.isEmpty()) {
         break;
       } else if (values.needPrimaryOrder() && mayHaveEarlierValueAfter(nextSlot)) {
-        propose(Entry.NO_OP, List.of(), now, effects);
+        propose(Entry.NO_OP, List.of(), false, now, effects);
       } else {
         proposeBatch(now, effects);
       }
@@ -270,10 +287,11 @@ final class Phase2 {
       keys.add(submission.key());
     }
     queuedBytes -= bytes;
-    propose(assemble.apply(batch), keys, now, effects);
+    propose(assemble.apply(batch), keys, false, now, effects);
   }
 
-  private void propose(byte[] value, List<Key> keys, long now, List<Effect.Send> effects) {
+  private void propose(
+      byte[] value, List<Key> keys, boolean wasReported, long now, List<Effect.Send> effects) {
     Invariant.check(
         lastOfEpoch == 0, "slot %d is after slot %d, which ends the epoch", nextSlot, lastOfEpoch);
     long slot = nextSlot++;
@@ -282,7 +300,7 @@ final class Phase2 {
     }
     bytesInFlight += value.length;
     long interval = timeouts.retransmitInterval() * TimeoutBackoff.factor(value);
-    inFlight.put(slot, new InFlight(value, keys, now, interval));
+    inFlight.put(slot, new InFlight(value, keys, wasReported, now, interval));
     for (String acceptor : quorums.acceptors()) {
       effects.add(accept(acceptor, slot, value));
     }
@@ -291,13 +309,14 @@ final class Phase2 {
   /**
    * Counts a vote, and returns the slot if the vote completed its quorum; otherwise returns null.
    */
-  @Nullable ChosenSlot vote(String acceptor, long slot) {
+  @Nullable ChosenSlot vote(Voter acceptor, long slot) {
     InFlight proposal = inFlight.get(slot);
     if (proposal == null) {
       return null;
     }
     proposal.votes.add(acceptor);
-    if (!quorums.isPhase2(proposal.votes)) {
+    Set<String> votes = proposal.votes.counted();
+    if (!quorums.isPhase2(votes)) {
       return null;
     }
     inFlight.remove(slot);
@@ -305,11 +324,13 @@ final class Phase2 {
     proposal.keys.forEach(present::remove);
     Set<String> gateways = new TreeSet<>();
     proposal.keys.forEach(key -> gateways.add(key.gateway()));
-    return new ChosenSlot(
-        slot, proposal.value, Set.copyOf(proposal.votes), gateways, proposal.startedAt);
+    return new ChosenSlot(slot, proposal.value, Set.copyOf(votes), gateways, proposal.startedAt);
   }
 
-  /** Resends timed-out accept requests to the acceptors that have not voted. */
+  /**
+   * Resends timed-out accept requests to the acceptors that have not voted, or have voted only
+   * provisionally.
+   */
   List<Effect> repeat(long now) {
     List<Effect> effects = new ArrayList<>();
     long longest = settings.retransmitInterval().toNanos() * PaxosSettings.MAX_BACKOFF;
@@ -320,7 +341,7 @@ final class Phase2 {
                 Math.min(2 * proposal.interval, longest * TimeoutBackoff.factor(proposal.value));
             proposal.repeatAt = now + proposal.interval;
             for (String acceptor : quorums.acceptors()) {
-              if (!proposal.votes.contains(acceptor)) {
+              if (!proposal.votes.isFinal(acceptor)) {
                 effects.add(accept(acceptor, slot, proposal.value));
               }
             }

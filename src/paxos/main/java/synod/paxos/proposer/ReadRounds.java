@@ -39,7 +39,7 @@ final class ReadRounds {
    * The acceptors that acknowledged the current nonce and have not promised a ballot above the
    * leader's.
    */
-  private final Set<String> confirmedBy = new HashSet<>();
+  private final Tally confirmedBy = new Tally();
 
   /** The acceptors that the current round has not asked yet. */
   private final Set<String> unasked = new HashSet<>();
@@ -93,7 +93,8 @@ final class ReadRounds {
     readIndex = chosenUpTo;
     askAllAt = now + ASK_ALL_AFTER;
     repeatAt = repeatRoundAt;
-    Set<String> first = confirmedBy.isEmpty() ? quorums.acceptors() : Set.copyOf(confirmedBy);
+    Set<String> previous = confirmedBy.counted();
+    Set<String> first = previous.isEmpty() ? quorums.acceptors() : previous;
     confirmedBy.clear();
     unasked.addAll(quorums.acceptors());
     return ask(first::contains);
@@ -104,10 +105,13 @@ final class ReadRounds {
     return isInFlight() && now >= askAllAt ? ask(unasked::contains) : List.of();
   }
 
-  /** Resends the current round's heartbeat to the acceptors that have not answered. */
+  /**
+   * Resends the current round's heartbeat to the acceptors that have not answered, or have answered
+   * only provisionally.
+   */
   List<Effect> repeat(long repeatRoundAt) {
     repeatAt = repeatRoundAt;
-    return ask(acceptor -> !confirmedBy.contains(acceptor));
+    return ask(acceptor -> !confirmedBy.isFinal(acceptor));
   }
 
   private List<Effect> ask(Predicate<String> isAsked) {
@@ -123,12 +127,12 @@ final class ReadRounds {
   }
 
   /** Counts an acknowledgment, and returns the read index replies if it confirms the round. */
-  List<Effect.Send> acknowledge(String acceptor, Message.HeartbeatAck ack) {
+  List<Effect.Send> acknowledge(Voter acceptor, Message.HeartbeatAck ack) {
     if (confirming.isEmpty() || ack.nonce() != nonce || ack.promised().isAbove(ballot)) {
       return List.of();
     }
     confirmedBy.add(acceptor);
-    if (!quorums.blocksPhase1(confirmedBy)) {
+    if (!quorums.blocksPhase1(confirmedBy.counted())) {
       return List.of();
     }
     List<Effect.Send> answers = new ArrayList<>();

@@ -26,6 +26,7 @@ import synod.paxos.PaxosSettings;
 import synod.paxos.ProtocolEvent;
 import synod.paxos.Quorums;
 import synod.paxos.Role;
+import synod.paxos.VotingRight;
 
 class AcceptorTest {
   private static final Ballot LOW = ballot(1, "a");
@@ -236,7 +237,7 @@ class AcceptorTest {
   @Test
   void withoutALocalLearnerTheEntryIsNotPushed() {
     acceptor = new Acceptor("self", false, Effects.SETTINGS, disk, now);
-    acceptor.enter(FIRST, true);
+    acceptor.enter(FIRST, VotingRight.FULL);
 
     assertThat(receivers(complete(accept(LOW, 1, "v")), Message.AcceptedEntries.class)).isEmpty();
   }
@@ -543,7 +544,7 @@ class AcceptorTest {
 
   private Acceptor restarted(PaxosSettings settings) {
     Acceptor begun = new Acceptor("self", true, settings, disk, now);
-    begun.enter(FIRST, true);
+    begun.enter(FIRST, VotingRight.FULL);
     return begun;
   }
 

@@ -63,8 +63,8 @@ class Phase1Test {
 
   @Test
   void promisesForAnotherBallotDoNotCount() {
-    phase1.promise("a", new Message.Promise(ballot(8, "a"), 5, List.of(), 0, 1));
-    phase1.promise("b", new Message.Promise(new Ballot(9, "a", 8), 5, List.of(), 0, 1));
+    phase1.promise(Voter.full("a"), new Message.Promise(ballot(8, "a"), 5, List.of(), 0, 1));
+    phase1.promise(Voter.full("b"), new Message.Promise(new Ballot(9, "a", 8), 5, List.of(), 0, 1));
 
     assertThat(phase1.promisedBy()).isEmpty();
   }
@@ -80,7 +80,7 @@ class Phase1Test {
   @Test
   void aPartialPromiseCountsOnlyForTheSlotsThatItReports() {
     whole("a");
-    phase1.promise("b", part(5, 7, entry(5, 1, "x")));
+    phase1.promise(Voter.full("b"), part(5, 7, entry(5, 1, "x")));
 
     Phase1.Piece first = phase1.take();
     assertThat(first.from()).isEqualTo(5);
@@ -93,8 +93,8 @@ class Phase1Test {
         .hasSize(3)
         .containsOnly(new Message.Prepare(MINE, 7));
 
-    phase1.promise("b", part(7, 0, entry(8, 1, "y")));
-    phase1.promise("c", part(7, 0));
+    phase1.promise(Voter.full("b"), part(7, 0, entry(8, 1, "y")));
+    phase1.promise(Voter.full("c"), part(7, 0));
     Phase1.Piece second = phase1.take();
     assertThat(second.from()).isEqualTo(7);
     assertThat(second.upTo()).isEqualTo(8);
@@ -103,9 +103,9 @@ class Phase1Test {
 
   @Test
   void aPieceEndsWhereNoQuorumHasReportedMore() {
-    phase1.promise("a", part(5, 6, entry(5, 1, "x")));
-    phase1.promise("b", part(5, 9, entry(5, 1, "x"), entry(8, 2, "y")));
-    phase1.promise("c", part(5, 8, entry(7, 1, "z")));
+    phase1.promise(Voter.full("a"), part(5, 6, entry(5, 1, "x")));
+    phase1.promise(Voter.full("b"), part(5, 9, entry(5, 1, "x"), entry(8, 2, "y")));
+    phase1.promise(Voter.full("c"), part(5, 8, entry(7, 1, "z")));
 
     Phase1.Piece piece = phase1.take();
     assertThat(piece.upTo()).isEqualTo(7);
@@ -114,14 +114,14 @@ class Phase1Test {
 
   @Test
   void aDuplicatedOrReorderedPartIsNotMistakenForAnother() {
-    phase1.promise("b", part(5, 6, entry(5, 1, "x")));
-    phase1.promise("b", part(5, 6, entry(5, 1, "x")));
-    phase1.promise("a", part(6, 0));
+    phase1.promise(Voter.full("b"), part(5, 6, entry(5, 1, "x")));
+    phase1.promise(Voter.full("b"), part(5, 6, entry(5, 1, "x")));
+    phase1.promise(Voter.full("a"), part(6, 0));
     assertThat(phase1.promisedBy()).containsExactly("b");
 
-    phase1.promise("a", part(5, 6, entry(5, 1, "x")));
+    phase1.promise(Voter.full("a"), part(5, 6, entry(5, 1, "x")));
     phase1.take();
-    phase1.promise("c", part(5, 0));
+    phase1.promise(Voter.full("c"), part(5, 0));
     assertThat(phase1.promisedBy()).isEmpty();
   }
 
@@ -132,7 +132,7 @@ class Phase1Test {
     for (long slot = 1; slot <= 1_000; slot++) {
       for (String acceptor : THREE.acceptors()) {
         campaign.promise(
-            acceptor,
+            Voter.full(acceptor),
             new Message.Promise(
                 MINE, slot, List.of(entry(slot, 1, "v")), slot == 1_000 ? 0 : slot + 1, 1));
       }
@@ -148,8 +148,8 @@ class Phase1Test {
     List<Entry> ofC = List.of(entry(5, 2, "old"), entry(6, 4, "six"), entry(8, 1, "eight"));
     for (boolean aFirst : List.of(true, false)) {
       Phase1 campaign = new Phase1(MINE, 5, THREE, Effects.VALUES);
-      campaign.promise(aFirst ? "a" : "c", promise(aFirst ? ofA : ofC));
-      campaign.promise(aFirst ? "c" : "a", promise(aFirst ? ofC : ofA));
+      campaign.promise(Voter.full(aFirst ? "a" : "c"), promise(aFirst ? ofA : ofC));
+      campaign.promise(Voter.full(aFirst ? "c" : "a"), promise(aFirst ? ofC : ofA));
 
       assertThat(campaign.take().entries())
           .containsOnlyKeys(5L, 6L, 8L)
@@ -160,8 +160,8 @@ class Phase1Test {
 
   @Test
   void slotsBelowATrimPointAreNeitherReportedNorReproposed() {
-    phase1.promise("a", part(5, 0, entry(7, 1, "lost"), entry(8, 1, "x")));
-    phase1.promise("b", new Message.Promise(MINE, 5, List.of(), 0, 8));
+    phase1.promise(Voter.full("a"), part(5, 0, entry(7, 1, "lost"), entry(8, 1, "x")));
+    phase1.promise(Voter.full("b"), new Message.Promise(MINE, 5, List.of(), 0, 8));
 
     Phase1.Piece piece = phase1.take();
     assertThat(piece.from()).isEqualTo(8);
@@ -170,8 +170,8 @@ class Phase1Test {
 
   @Test
   void aFullyTrimmedPieceIsEmptyAndTheNextBeginsAfterIt() {
-    phase1.promise("a", part(5, 6, entry(5, 1, "x")));
-    phase1.promise("b", new Message.Promise(MINE, 5, List.of(), 0, 9));
+    phase1.promise(Voter.full("a"), part(5, 6, entry(5, 1, "x")));
+    phase1.promise(Voter.full("b"), new Message.Promise(MINE, 5, List.of(), 0, 9));
 
     Phase1.Piece piece = phase1.take();
     assertThat(piece.from()).isEqualTo(9);
@@ -206,7 +206,7 @@ class Phase1Test {
       if (!campaign.isComplete()) {
         Entry entry = held.get(acceptor);
         campaign.promise(
-            acceptor,
+            Voter.full(acceptor),
             new Message.Promise(MINE, 1, entry == null ? List.of() : List.of(entry), 0, 1));
       }
     }
@@ -215,7 +215,7 @@ class Phase1Test {
   }
 
   private void whole(String acceptor) {
-    phase1.promise(acceptor, promise(List.of()));
+    phase1.promise(Voter.full(acceptor), promise(List.of()));
   }
 
   private static Message.Promise promise(List<Entry> entries) {

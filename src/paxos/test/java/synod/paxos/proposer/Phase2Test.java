@@ -199,11 +199,11 @@ class Phase2Test {
     submit(1, "v");
     phase2.propose(now);
 
-    assertThat(phase2.vote("a", 5)).isNull();
-    Phase2.ChosenSlot chosen = phase2.vote("b", 5);
+    assertThat(phase2.vote(Voter.full("a"), 5)).isNull();
+    Phase2.ChosenSlot chosen = phase2.vote(Voter.full("b"), 5);
     assertThat(chosen.votes()).containsExactlyInAnyOrder("a", "b");
     assertThat(chosen.value()).isEqualTo(value("v"));
-    assertThat(phase2.vote("c", 5)).isNull();
+    assertThat(phase2.vote(Voter.full("c"), 5)).isNull();
   }
 
   @Test
@@ -211,9 +211,9 @@ class Phase2Test {
     submit(1, "v");
     phase2.propose(now);
 
-    phase2.vote("a", 5);
-    assertThat(phase2.vote("a", 5)).isNull();
-    assertThat(phase2.vote("x", 5)).isNull();
+    phase2.vote(Voter.full("a"), 5);
+    assertThat(phase2.vote(Voter.full("a"), 5)).isNull();
+    assertThat(phase2.vote(Voter.full("x"), 5)).isNull();
   }
 
   @Test
@@ -236,7 +236,7 @@ class Phase2Test {
   void unansweredAcceptsAreResentAtGrowingIntervals() {
     submit(1, "v");
     phase2.propose(now);
-    phase2.vote("b", 5);
+    phase2.vote(Voter.full("b"), 5);
 
     now = millis(10) - 1;
     assertThat(phase2.repeat(now)).isEmpty();
@@ -266,14 +266,14 @@ class Phase2Test {
   }
 
   private void choose(long slot) {
-    phase2.vote("a", slot);
-    phase2.vote("c", slot);
+    phase2.vote(Voter.full("a"), slot);
+    phase2.vote(Voter.full("c"), slot);
   }
 
   private static Phase2 leader(PaxosSettings settings, long from, Entry... reported) {
     Phase1 phase1 = new Phase1(MINE, from, THREE, Effects.VALUES);
-    phase1.promise("a", new Message.Promise(MINE, from, List.of(reported), 0, 1));
-    phase1.promise("b", new Message.Promise(MINE, from, List.of(), 0, 1));
+    phase1.promise(Voter.full("a"), new Message.Promise(MINE, from, List.of(reported), 0, 1));
+    phase1.promise(Voter.full("b"), new Message.Promise(MINE, from, List.of(), 0, 1));
     return new Phase2(
         MINE,
         phase1.take(),

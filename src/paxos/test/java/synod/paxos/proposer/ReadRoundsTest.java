@@ -94,10 +94,12 @@ class ReadRoundsTest {
     flexible.start(41, 7, 0, 100);
 
     for (String acceptor : List.of("a", "b", "c")) {
-      assertThat(flexible.acknowledge(acceptor, new Message.HeartbeatAck(MINE, 41, MINE)))
+      assertThat(
+              flexible.acknowledge(Voter.full(acceptor), new Message.HeartbeatAck(MINE, 41, MINE)))
           .isEmpty();
     }
-    assertThat(flexible.acknowledge("d", new Message.HeartbeatAck(MINE, 41, MINE))).hasSize(1);
+    assertThat(flexible.acknowledge(Voter.full("d"), new Message.HeartbeatAck(MINE, 41, MINE)))
+        .hasSize(1);
   }
 
   @Test
@@ -155,6 +157,7 @@ class ReadRoundsTest {
   }
 
   private List<Effect.Send> ack(String acceptor, long nonce, Ballot promised) {
-    return rounds.acknowledge(acceptor, new Message.HeartbeatAck(MINE, nonce, promised));
+    return rounds.acknowledge(
+        Voter.full(acceptor), new Message.HeartbeatAck(MINE, nonce, promised));
   }
 }

@@ -1,11 +1,14 @@
 package synod.explore.world;
 
 import java.util.List;
+import java.util.TreeSet;
 import synod.explore.Mutant;
 import synod.paxos.Effect;
 import synod.paxos.Entry;
 import synod.paxos.Message;
+import synod.paxos.VotingRight;
 import synod.paxos.acceptor.Acceptor;
+import synod.paxos.acceptor.MemoryAcceptorLog;
 
 /**
  * An acceptor in the model checker. The acceptor does not know its own name, because acceptors that
@@ -19,6 +22,9 @@ final class AcceptorRole extends LocalRole {
   /** The epoch that the acceptor's node has entered. This value survives crashes. */
   private int epoch;
 
+  /** The right of the acceptor's process. This value survives crashes of the role. */
+  private VotingRight right = VotingRight.FULL;
+
   AcceptorRole(World world, Mutant mutant, Messages messages) {
     super(world, mutant, messages);
     begin();
@@ -27,23 +33,33 @@ final class AcceptorRole extends LocalRole {
   @Override
   void begin() {
     core = new Acceptor("acceptor", false, world.settings(), disk, 0);
-    core.enter(world.configuration(epoch), true);
+    core.enter(world.configuration(epoch), right);
   }
 
   @Override
   void act(int input) {
     if (input == Input.ENTER) {
       epoch = 1;
-      core.enter(world.configuration(epoch), true)
+      core.enter(world.configuration(epoch), right)
           .ifPresent(early -> execute(core.receive(early.ballot().proposer(), early, 0)));
-      return;
+    } else if (input == Input.ROLL_BACK || input == Input.RESTART) {
+      disk = input == Input.ROLL_BACK ? new MemoryAcceptorLog() : disk;
+      right = new VotingRight.Provisional(world.configuration().quorums().acceptors(), 0, 0);
+      restart();
+    } else if (input == Input.DROP) {
+      long applied = world.has(World.Option.APPLIED) ? world.slots() : 0;
+      right = new VotingRight.Provisional(new TreeSet<>(List.of("b")), applied, world.slots());
+      core.enter(world.configuration(epoch), right);
+    } else {
+      String from = World.PROPOSERS.get(Input.from(input));
+      mutant.deliver(from, messages.message(Input.message(input)), disk.promised(), this::receive);
     }
-    String from = World.PROPOSERS.get(Input.from(input));
-    mutant.deliver(
-        from,
-        messages.message(Input.message(input)),
-        disk.promised(),
-        (sender, message) -> execute(core.receive(sender, message, 0)));
+  }
+
+  private void receive(String sender, Message message) {
+    core.enter(world.configuration(epoch), mutant.right(right, message));
+    execute(core.receive(sender, message, 0));
+    core.enter(world.configuration(epoch), right);
   }
 
   @Override
@@ -57,8 +73,9 @@ final class AcceptorRole extends LocalRole {
   @Override
   void release(Effect.Released effect, Outcome to) {
     if (effect instanceof Effect.Send send) {
-      check(send.message());
-      if (isOfThisWorld(send.message())) {
+      Message reply = Message.Provisional.unwrap(send.message());
+      check(reply);
+      if (isOfThisWorld(reply)) {
         to.receivers.add(World.PROPOSERS.indexOf(send.node()));
         to.sent.add(messages.number(send.message()));
       }
@@ -94,7 +111,7 @@ final class AcceptorRole extends LocalRole {
 
   @Override
   List<Object> state() {
-    return List.of(core, epoch);
+    return List.of(core, epoch, right);
   }
 
   @Override

@@ -20,8 +20,9 @@ public final class Cast {
    */
   public Cast(World world, Mutant mutant, boolean alike) {
     this.world = world;
-    // If the epochs have different members, the acceptors are not interchangeable.
-    this.alike = alike && !world.has(World.Option.CHANGE);
+    // If the epochs have different members, or one disk is special, the acceptors are not
+    // interchangeable.
+    this.alike = alike && !world.has(World.Option.CHANGE) && !world.has(World.Option.ROLLBACK);
     acceptors = new Machine(Integer.MAX_VALUE, () -> new AcceptorRole(world, mutant, messages));
     for (int place = 0; place < 2; place++) {
       int p = place;

@@ -26,18 +26,22 @@ final class Forgetting {
   void tidyAcceptor(Situation state, int moved) {
     for (int i = 0; i < state.blocks.length; i++) {
       Block block = state.blocks[i];
-      tidy(state, i, i == moved ? keepIn(state, block) : block.in(), i == moved);
+      tidy(state, i, i == moved ? keepIn(state, i) : block.in(), i == moved);
     }
   }
 
   /** Discards the messages and votes that a proposer's step has made obsolete. */
   void tidyProposer(Situation state) {
     for (int i = 0; i < state.blocks.length; i++) {
-      tidy(state, i, keepIn(state, state.blocks[i]), true);
+      tidy(state, i, keepIn(state, i), true);
     }
   }
 
-  private int[] keepIn(Situation state, Block block) {
+  private int[] keepIn(Situation state, int place) {
+    Block block = state.blocks[place];
+    if (state.header.mayRollBack(place)) {
+      return block.in(); // this acceptor's promise may still decrease
+    }
     return keep(block.in(), message -> !isPastAcceptor(state, block, message));
   }
 
@@ -73,7 +77,7 @@ final class Forgetting {
     int place = messages.proposer(message);
     Machine.ReachedState proposer = cast.proposer(state, place);
     boolean present = proposer.rank() == messages.rank(message);
-    Message content = messages.message(message);
+    Message content = Message.Provisional.unwrap(messages.message(message));
     if (content instanceof Message.Rejected) {
       return !present;
     }

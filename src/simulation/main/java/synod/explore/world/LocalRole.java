@@ -24,7 +24,7 @@ public abstract class LocalRole {
   final World world;
   final Mutant mutant;
   final Messages messages;
-  final MemoryAcceptorLog disk = new MemoryAcceptorLog();
+  MemoryAcceptorLog disk = new MemoryAcceptorLog();
 
   private final Deque<Effect.Persist> writing = new ArrayDeque<>();
   private Outcome outcome = new Outcome();
@@ -93,8 +93,7 @@ public abstract class LocalRole {
     if (input == Input.COMPLETE) {
       complete();
     } else if (input == Input.CRASH) {
-      writing.clear();
-      begin();
+      restart();
     } else {
       act(input);
     }
@@ -104,6 +103,11 @@ public abstract class LocalRole {
       proceed();
     }
     return outcome;
+  }
+
+  final void restart() {
+    writing.clear();
+    begin();
   }
 
   /** Encodes the state that determines all future behavior of the role. */

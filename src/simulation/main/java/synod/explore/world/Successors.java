@@ -92,6 +92,15 @@ public final class Successors {
     if (base.header.acceptorMayCrash()) {
       acceptor(Input.CRASH, base.header.afterAcceptorCrash());
     }
+    if (base.header.mayRollBack(place)) {
+      acceptor(Input.ROLL_BACK, base.header.afterRollback());
+    } else if (place != World.ROLLED_BACK && world.has(World.Option.POWER_CUT)) {
+      acceptor(Input.RESTART, base.header);
+    } else if (place == World.ROLLED_BACK
+        && world.has(World.Option.DROP)
+        && base.header.chosenUpTo() == world.slots()) {
+      acceptor(Input.DROP, base.header);
+    }
   }
 
   private void acceptor(int input, Header header) {
@@ -108,10 +117,11 @@ public final class Successors {
       return; // a duplicate message or a crash that changes nothing
     }
     Situation next = base.with(header);
-    int[] votes = Block.with(block.votes(), step.votes());
+    int[] counted = world.has(World.Option.ROLLBACK) ? new int[0] : step.votes();
+    int[] votes = Block.with(block.votes(), counted);
     next.blocks[actor] = new Block(step.to(), block.in(), out, votes);
     try {
-      rules.voted(next, step.votes());
+      rules.voted(next, counted);
     } catch (RuleBroken e) {
       sink.broken(e.getMessage());
       return;
@@ -216,7 +226,7 @@ public final class Successors {
         int[] in = Block.with(block.in(), message);
         next.blocks[to] = new Block(block.local(), in, block.out(), block.votes());
       }
-      rules.claimed(base, step.claims());
+      rules.claimed(next, step.claims());
     } catch (RuleBroken e) {
       sink.broken(e.getMessage());
       return;

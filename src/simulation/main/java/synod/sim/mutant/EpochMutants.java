@@ -16,6 +16,7 @@ import synod.paxos.Entry;
 import synod.paxos.Message;
 import synod.paxos.Role;
 import synod.paxos.ValueInspector;
+import synod.paxos.VotingRight;
 import synod.paxos.acceptor.Acceptor;
 import synod.sim.node.AcceptorLife;
 import synod.sim.node.SimNode;
@@ -150,7 +151,7 @@ public final class EpochMutants {
               node.sim().swarm().settings(),
               node.disk().acceptorLog(),
               node.now());
-      other.enter(epochs.of(epoch), true);
+      other.enter(epochs.of(epoch), VotingRight.FULL);
       long lastWrite = lastWrites.getOrDefault(node.name() + life.number, 0L);
       List<Effect> effects = new ArrayList<>();
       for (Effect effect : other.receive(from, message, node.now())) {

@@ -7,6 +7,7 @@ import synod.paxos.Effect;
 import synod.paxos.Invariant;
 import synod.paxos.Message;
 import synod.paxos.Role;
+import synod.paxos.VotingRight;
 import synod.paxos.acceptor.Acceptor;
 import synod.testkit.WatchedReads;
 
@@ -47,7 +48,9 @@ public final class AcceptorLife extends RoleLife {
   }
 
   void enter(Configuration configuration, boolean isAdmitted) {
-    acceptor.enter(configuration, isAdmitted).ifPresent(early -> node.here(() -> again(early)));
+    acceptor
+        .enter(configuration, isAdmitted ? VotingRight.FULL : VotingRight.NONE)
+        .ifPresent(early -> node.here(() -> again(early)));
   }
 
   private void again(Message.Prepare early) {

@@ -19,7 +19,6 @@ import synod.sim.SimulationFailure;
 import synod.store.Epoch;
 import synod.store.KvStateMachine;
 import synod.store.Lineage;
-import synod.store.backend.ForwardingStore;
 import synod.store.backend.MemoryStore;
 import synod.store.backend.OrderedStore;
 import synod.store.backend.StoreKeys;

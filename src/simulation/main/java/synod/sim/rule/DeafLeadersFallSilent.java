@@ -38,9 +38,9 @@ public final class DeafLeadersFallSilent implements Watcher {
 
   @Override
   public void received(SimNode node, Role role, String from, Message message) {
-    if (message instanceof Message.HeartbeatAck ack) {
+    if (Message.Provisional.unwrap(message) instanceof Message.HeartbeatAck ack) {
       heard(node, ack.ballot(), from);
-    } else if (message instanceof Message.Accepted vote) {
+    } else if (Message.Provisional.unwrap(message) instanceof Message.Accepted vote) {
       heard(node, vote.ballot(), from);
     }
   }

@@ -29,7 +29,7 @@ public final class PromisesHaveCome implements Watcher {
 
   @Override
   public void received(SimNode node, Role role, String from, Message message) {
-    if (message instanceof Message.Promise promise) {
+    if (Message.Provisional.unwrap(message) instanceof Message.Promise promise) {
       promised.computeIfAbsent(promise.ballot(), any -> new HashSet<>()).add(from);
     }
   }

@@ -5,6 +5,8 @@ import static java.util.Objects.requireNonNull;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.SortedSet;
+import java.util.TreeSet;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 import synod.bytes.ByteReader;
@@ -37,6 +39,7 @@ public final class MessageCodec {
    */
   private record Kind(
       int number,
+      Class<? extends Message> type,
       BiConsumer<ByteWriter, Message> write,
       Function<ByteReader, ? extends Message> read) {}
 
@@ -95,6 +98,7 @@ public final class MessageCodec {
         Message.Rejected.class,
         (to, m) -> ballot(ballot(to, m.ballot()), m.promised()),
         from -> new Message.Rejected(ballot(from), ballot(from)));
+    kind(42, Message.Provisional.class, MessageCodec::provisional, MessageCodec::provisional);
   }
 
   private static void registerLeadershipMessages() {
@@ -234,16 +238,19 @@ public final class MessageCodec {
    */
   private static <M extends Message> void kind(
       int number, Class<M> type, BiConsumer<ByteWriter, M> write, Function<ByteReader, M> read) {
-    Kind kind = new Kind(number, (to, message) -> write.accept(to, type.cast(message)), read);
+    Kind kind = new Kind(number, type, (to, message) -> write.accept(to, type.cast(message)), read);
     BY_TYPE.put(type, kind);
     BY_NUMBER.put(number, kind);
   }
 
   /** Appends a message and its destination role to the writer. */
   static void write(ByteWriter to, Role role, Message message) {
+    writeMessage(to.oneByte(ROLES.indexOf(role)), message);
+  }
 
+  private static void writeMessage(ByteWriter to, Message message) {
     Kind kind = requireNonNull(BY_TYPE.get(message.getClass()));
-    kind.write().accept(to.oneByte(ROLES.indexOf(role)).oneByte(kind.number()), message);
+    kind.write().accept(to.oneByte(kind.number()), message);
   }
 
   /** Reads a destination role and a message, which must consume all remaining bytes. */
@@ -256,14 +263,38 @@ public final class MessageCodec {
   }
 
   private static Message readMessage(ByteReader from) {
+    Message message = readKind(from).read().apply(from);
+    from.end();
+    return message;
+  }
+
+  private static Kind readKind(ByteReader from) {
     int number = from.oneByte();
     Kind kind = BY_NUMBER.get(number);
     if (kind == null) {
       throw from.malformed("no message of kind " + number + " is known");
     }
-    Message message = kind.read().apply(from);
-    from.end();
-    return message;
+    return kind;
+  }
+
+  private static void provisional(ByteWriter to, Message.Provisional message) {
+    to.list(List.copyOf(message.companions()), ByteWriter::string);
+    writeMessage(to.varint(message.chosenElsewhere()), message.reply());
+  }
+
+  private static Message.Provisional provisional(ByteReader from) {
+    List<String> names = from.list(ByteReader::string);
+    SortedSet<String> companions = new TreeSet<>(names);
+    if (!names.equals(List.copyOf(companions))) {
+      throw from.malformed("the companions are not sorted and distinct");
+    }
+    long chosenElsewhere = from.varint();
+    // The kind is checked first, so that nested messages cannot exhaust the stack.
+    Kind kind = readKind(from);
+    if (!Message.Provisional.wraps(kind.type())) {
+      throw from.malformed("a message of kind " + kind.number() + " cannot be provisional");
+    }
+    return new Message.Provisional(companions, chosenElsewhere, kind.read().apply(from));
   }
 
   /** The approximate size of a message in bytes. */
@@ -277,6 +308,8 @@ public final class MessageCodec {
       size += submit.commands().length;
     } else if (message instanceof Message.Promise promise) {
       size += sizeOfEntries(promise.entries());
+    } else if (message instanceof Message.Provisional provisional) {
+      size += sizeOf(provisional.reply());
     } else if (message instanceof Message.AcceptedEntries accepted) {
       size += sizeOfEntries(accepted.entries());
     } else if (message instanceof Message.SnapshotPart part) {
