@@ -21,8 +21,8 @@ import synod.client.WriteOptions;
 import synod.model.KeyValue;
 
 /**
- * Starts a replica on the data directory that each release has written. The option {@code
- * -Drecord.release=VERSION} adds the directory of a new release.
+ * Starts a replica on the data directory that this build and each release has written. The option
+ * {@code -Drecord.release=VERSION} adds the directory of a new release.
  */
 class ReleasedDataTest {
   private static final Path RELEASES = Path.of("src/embedded/test/releases");
@@ -32,20 +32,21 @@ class ReleasedDataTest {
 
   @Test
   void theDataOfEveryReleaseIsReadAndExtended() throws Exception {
+    Path current = directory.resolve("current");
+    run(current, ReleasedDataTest::write);
     String version = System.getProperty("record.release");
     if (version != null) {
-      Path data = directory.resolve("new");
-      run(data, ReleasedDataTest::write);
       Path file = Files.createDirectories(RELEASES).resolve(version + ".zip");
       try (FileSystem zip = FileSystems.newFileSystem(file, Map.of("create", true))) {
-        copy(data.resolve("n1"), zip.getPath("n1"));
+        copy(current.resolve("n1"), zip.getPath("n1"));
       }
     }
+    run(current, ReleasedDataTest::check);
+
     List<Path> releases;
-    try (Stream<Path> files = Files.list(RELEASES)) {
+    try (Stream<Path> files = Files.exists(RELEASES) ? Files.list(RELEASES) : Stream.empty()) {
       releases = files.toList();
     }
-    assertThat(releases).isNotEmpty();
     for (Path release : releases) {
       Path data = Files.createDirectory(directory.resolve(release.getFileName()));
       try (FileSystem zip = FileSystems.newFileSystem(release)) {

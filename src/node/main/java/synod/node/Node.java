@@ -75,6 +75,7 @@ public final class Node {
         node.config(), node.config().dataDirectory(), participation.members().quorums().size());
     warnOfOutdatedNodes();
     observe(storage, loop);
+    storage.whenDamaged().thenAccept(this::onDamage);
     CompletableFuture<NodeGuardian.Started> spawned = new CompletableFuture<>();
     ChannelTransport transport = ChannelTransport.open(node, roles, participation, loop);
     peers = new Peers(node, roles, participation, transport);
@@ -94,6 +95,13 @@ public final class Node {
             .whenComplete((done, error) -> close(loop, storage))
             // A restart in this process binds the same ports at once.
             .thenCompose(done -> loop.whenStopped().thenApply(exited -> done));
+  }
+
+  /** The acceptor keeps voting: it fails as soon as it needs a write that it can no longer read. */
+  private void onDamage(String reason) {
+    node.views().closePermanently();
+    roles.replicaLost(StorageFailure.damage("this replica must not serve: " + reason));
+    node.status().reportDamage();
   }
 
   /**

@@ -79,6 +79,7 @@ public final class DamagedData {
       }
       DurableFiles.syncDirectory(aside);
       DurableFiles.syncDirectory(directory);
+      DataDirectory.createLogAndState(directory);
       return aside;
     } catch (IOException e) {
       throw new StorageRefusedException(

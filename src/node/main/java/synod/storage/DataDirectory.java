@@ -4,24 +4,33 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.EnumSet;
-import java.util.Set;
+import java.util.List;
+import synod.bytes.CodecException;
 import synod.log.Log;
-import synod.paxos.acceptor.Formation.Standing;
+import synod.storage.file.AcknowledgedMark;
 import synod.storage.file.DirectoryLock;
 import synod.storage.file.DirectorySwap;
 import synod.storage.file.DurableFiles;
+import synod.storage.file.FailedStart;
 import synod.storage.file.Identity;
+import synod.storage.file.StorageFailure;
 import synod.storage.file.StorageRefusedException;
 import synod.storage.log.AcceptorStorage;
 import synod.storage.rocksdb.NativeLibrary;
 import synod.storage.rocksdb.StateStorage;
 import synod.storage.snapshot.Checkpoints;
 import synod.storage.snapshot.IncomingSnapshot;
+import synod.store.StoredPosition;
 
 /**
  * A node's data directory, locked for this process until it is closed. It belongs to this node and
- * cluster. Only its owner has access to it.
+ * cluster. Only its owner has access to it. {@link Identity#FORMAT} covers all of its contents.
+ *
+ * <p>Invariant: the log and the state are created before the identity. In a directory with an
+ * identity, a missing log or state is therefore damage, and is never created again.
+ *
+ * <p>Invariant: a start changes nothing but the lock file until {@link #openAcceptor} has checked
+ * the log and the state. The exception is RocksDB's library, which the last of these checks needs.
  *
  * <pre>
  * LOCK         locked by the process that uses the directory; holds its process id
@@ -44,18 +53,16 @@ public final class DataDirectory implements AutoCloseable {
   /** The name of the directory that holds the log. */
   public static final String ACCEPTOR = "acceptor";
 
-  /** The membership states in which a missing acceptor log does not indicate data loss. */
-  private static final Set<Standing> MAY_LACK_LOG =
-      EnumSet.of(Standing.UNFORMED, Standing.DATA_LOST, Standing.LEARNER);
-
   private final Path path;
   private final DirectoryLock lock;
   private final Identity identity;
+  private final FoundDamage damage;
 
   private DataDirectory(Path path, DirectoryLock lock, Identity identity) {
     this.path = path;
     this.lock = lock;
     this.identity = identity;
+    this.damage = new FoundDamage(path);
   }
 
   /**
@@ -82,8 +89,7 @@ public final class DataDirectory implements AutoCloseable {
    * record is durable.
    *
    * @throws StorageRefusedException if the directory is in use, belongs to another node, is
-   *     damaged, cannot be read and written, or has an unsupported format; in the last case it is
-   *     not modified
+   *     damaged, cannot be read and written, or has an unsupported format
    */
   public static DataDirectory open(Path path, String cluster, String node) {
     makeDirectory(path);
@@ -119,6 +125,9 @@ public final class DataDirectory implements AutoCloseable {
       throw new StorageRefusedException(
           "data directory " + path + " can't be read and written by this user");
     }
+  }
+
+  static void restrictToOwner(Path path) {
     try {
       DurableFiles.restrictToOwner(path);
     } catch (IOException e) {
@@ -134,17 +143,33 @@ public final class DataDirectory implements AutoCloseable {
     if (Files.exists(path.resolve(Identity.FILE))) {
       return Identity.read(path, cluster, node);
     }
-    for (String database : new String[] {ACCEPTOR, StateStorage.DIRECTORY}) {
-      if (Files.exists(path.resolve(database))) {
-        throw StorageRefusedException.damage(
-            "data directory "
-                + path
-                + " holds "
-                + database
-                + "/ but no identity file; expected both or none");
+    try {
+      for (String database : List.of(ACCEPTOR, StateStorage.DIRECTORY)) {
+        if (!AcknowledgedMark.isUnused(path.resolve(database))) {
+          throw StorageRefusedException.damage(
+              "data directory "
+                  + path
+                  + " holds "
+                  + database
+                  + "/ but no identity file; expected both or none");
+        }
       }
+      restrictToOwner(path);
+      createLogAndState(path);
+    } catch (IOException e) {
+      throw new StorageRefusedException("data directory " + path + " can't be written to: " + e, e);
     }
     return Identity.create(path, cluster, node);
+  }
+
+  /** Durably creates an empty log and an empty state, in a directory that has no data. */
+  static void createLogAndState(Path path) throws IOException {
+    AcknowledgedMark.createIfMissing(path.resolve(ACCEPTOR));
+    AcknowledgedMark.createIfMissing(path.resolve(StateStorage.DIRECTORY));
+  }
+
+  FoundDamage damage() {
+    return damage;
   }
 
   public Path path() {
@@ -156,25 +181,61 @@ public final class DataDirectory implements AutoCloseable {
   }
 
   /**
-   * Opens the acceptor's log, once per process. The caller must close the log before closing this
-   * directory. Call this method before the node's membership status changes, so that a missing log
-   * is recognized as data loss.
+   * Checks the log and the state, and then opens the log for writing. A start calls this once,
+   * before it opens anything else. The caller must close the log before closing this directory.
    *
-   * @throws StorageRefusedException if the log is corrupt or has lost writes
+   * @throws StorageRefusedException if the log or the state is missing, corrupt or has lost writes
    */
   public AcceptorStorage openAcceptor() {
-    Path log = path.resolve(ACCEPTOR);
-    finishSwap(log);
-    if (!Files.exists(log) && !MAY_LACK_LOG.contains(identity.standing())) {
+    AcceptorStorage log = AcceptorStorage.read(path.resolve(ACCEPTOR), damage::report);
+    try {
+      requireStateAt(log, path, appliedSlot());
+    } catch (RuntimeException e) {
+      FailedStart.close(e, log);
+      throw e;
+    }
+    restrictToOwner(path);
+    return log.resume();
+  }
+
+  /** Checks the state without changing it, and returns its last slot. */
+  private long appliedSlot() {
+    Path database = statePath(path);
+    if (!StateStorage.hasBeenOpened(database)) {
+      return 0;
+    }
+    NativeLibrary.load(path);
+    try (StateStorage state = StateStorage.openReadOnly(database, null)) {
+      return StoredPosition.read(state).applied();
+    } catch (StorageFailure | CodecException e) {
+      String message = "database " + database + " can't be read: " + e.getMessage();
+      throw StorageFailure.isDamage(e)
+          ? StorageRefusedException.damage(message, e)
+          : new StorageRefusedException(message, e);
+    }
+  }
+
+  /**
+   * @throws StorageRefusedException if a state that ends at the given slot is older than the log
+   *     requires
+   */
+  static void requireStateAt(AcceptorStorage log, Path path, long applied) {
+    if (applied < log.stateSlot()) {
       throw StorageRefusedException.damage(
           "data directory "
               + path
-              + " has lost its acceptor's log: there is no "
-              + ACCEPTOR
-              + "/, expected it for a node that is "
-              + identity.standing());
+              + " has lost data: its "
+              + StateStorage.DIRECTORY
+              + "/ ends at slot "
+              + applied
+              + ", expected at least "
+              + log.stateSlot());
     }
-    return AcceptorStorage.open(log);
+  }
+
+  /** The directory with the state, which has another name during a snapshot's installation. */
+  public static Path statePath(Path path) {
+    return new DirectorySwap(path.resolve(StateStorage.DIRECTORY), step -> {}).effective();
   }
 
   /**
@@ -186,7 +247,7 @@ public final class DataDirectory implements AutoCloseable {
   public StateStorage openState() {
     NativeLibrary.load(path);
     finishSwap(path.resolve(StateStorage.DIRECTORY));
-    return StateStorage.open(path.resolve(StateStorage.DIRECTORY));
+    return StateStorage.openExisting(path.resolve(StateStorage.DIRECTORY), damage::report);
   }
 
   private static void finishSwap(Path directory) {
@@ -224,8 +285,7 @@ public final class DataDirectory implements AutoCloseable {
    * @throws StorageRefusedException if the node is running, or there is no readable state
    */
   public static StateStorage openStateReadOnly(Path path) {
-    Path database = path.resolve(StateStorage.DIRECTORY);
-    if (!new DirectorySwap(database, step -> {}).exists()) {
+    if (!Files.isDirectory(statePath(path))) {
       throw new StorageRefusedException(
           "data directory " + path + " holds no " + StateStorage.DIRECTORY + "/ to read");
     }
@@ -234,8 +294,7 @@ public final class DataDirectory implements AutoCloseable {
     try {
       Restore.requireNoneUnfinished(path);
       NativeLibrary.load(path);
-      finishSwap(database);
-      return StateStorage.openReadOnly(database, lock);
+      return StateStorage.openReadOnly(statePath(path), lock);
     } catch (RuntimeException e) {
       lock.close();
       throw e;

@@ -1,6 +1,8 @@
 package synod.storage;
 
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
@@ -8,6 +10,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.function.Supplier;
+import synod.concurrent.Causes;
 import synod.log.Log;
 import synod.paxos.Snapshot;
 import synod.storage.file.StorageFailure;
@@ -33,6 +36,9 @@ final class DiskSnapshots implements SnapshotStore, AutoCloseable {
     /** The last slot applied. */
     long applied();
 
+    /** Records that the state durably holds a slot. Any thread may call this. */
+    void isDurableUpTo(long slot);
+
     /** Closes the state, runs a task, and then opens whichever state is on disk. */
     void replace(Runnable meanwhile);
   }
@@ -48,6 +54,10 @@ final class DiskSnapshots implements SnapshotStore, AutoCloseable {
   private final IncomingSnapshot incoming;
 
   private final ExecutorService worker;
+  private final Consumer<String> onDamage;
+
+  /** The checkpoints that are waiting to be verified. */
+  private final Set<Snapshot> toVerify = ConcurrentHashMap.newKeySet();
 
   private long sinceTaken;
   private volatile boolean taking;
@@ -57,6 +67,7 @@ final class DiskSnapshots implements SnapshotStore, AutoCloseable {
    *     is due
    * @param rate limits how fast parts of a fetched snapshot are written; the learner requests more
    *     only after they have been written
+   * @param onDamage called on the worker thread if this node's state or checkpoint is damaged
    */
   DiskSnapshots(
       String node,
@@ -64,7 +75,9 @@ final class DiskSnapshots implements SnapshotStore, AutoCloseable {
       Checkpoints checkpoints,
       IncomingSnapshot incoming,
       long afterBytes,
-      RateLimiter rate) {
+      RateLimiter rate,
+      Consumer<String> onDamage) {
+    this.onDamage = onDamage;
     this.state = state;
     this.checkpoints = checkpoints;
     this.incoming = incoming;
@@ -102,7 +115,12 @@ final class DiskSnapshots implements SnapshotStore, AutoCloseable {
             attempt(
                 () -> {
                   try {
-                    onTaken.accept(checkpoints.create(pinned.get()));
+                    Snapshot taken = checkpoints.create(pinned.get());
+                    state.isDurableUpTo(taken.slot());
+                    onTaken.accept(taken);
+                  } catch (SnapshotException e) {
+                    reportIfDamage(e);
+                    throw e;
                   } finally {
                     taking = false;
                   }
@@ -130,13 +148,40 @@ final class DiskSnapshots implements SnapshotStore, AutoCloseable {
     return checkpoints.newest();
   }
 
+  /**
+   * {@inheritDoc}
+   *
+   * <p>The receiver verifies a snapshot but does not report the result, so this node also verifies
+   * each checkpoint that it has sent to the end, or failed to send. Verifying every checkpoint when
+   * it is taken would read the whole state far more often.
+   */
   @Override
   public Optional<byte[]> read(Snapshot snapshot, long offset, int length) {
+    Optional<byte[]> part = Optional.empty();
     try {
-      return checkpoints.read(snapshot, offset, length);
+      part = checkpoints.read(snapshot, offset, length);
     } catch (SnapshotException e) {
       LOG.warn("{}; the node that fetches this snapshot needs another one", e.getMessage());
-      return Optional.empty();
+    }
+    if ((part.isEmpty() || offset + length >= snapshot.bytes()) && toVerify.add(snapshot)) {
+      worker.execute(() -> verifyCheckpoint(snapshot));
+    }
+    return part;
+  }
+
+  private void verifyCheckpoint(Snapshot snapshot) {
+    toVerify.remove(snapshot);
+    try {
+      checkpoints.verify(snapshot);
+    } catch (SnapshotException e) {
+      LOG.warn("{}", e.getMessage());
+      reportIfDamage(e);
+    }
+  }
+
+  private void reportIfDamage(SnapshotException failure) {
+    if (StorageFailure.isDamage(failure)) {
+      onDamage.accept(Causes.message(failure));
     }
   }
 
@@ -207,6 +252,7 @@ final class DiskSnapshots implements SnapshotStore, AutoCloseable {
     synchronized (incoming) {
       state.replace(() -> incoming.install(snapshot));
     }
+    state.isDurableUpTo(snapshot.slot());
     sinceTaken = afterBytes;
   }
 

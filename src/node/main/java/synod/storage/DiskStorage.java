@@ -2,13 +2,11 @@ package synod.storage;
 
 import static java.util.Objects.requireNonNull;
 
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -22,7 +20,6 @@ import synod.paxos.acceptor.AcceptorLog;
 import synod.paxos.acceptor.Formation;
 import synod.storage.file.DiskSpace;
 import synod.storage.file.DiskUse;
-import synod.storage.file.DurableFiles;
 import synod.storage.file.FailedStart;
 import synod.storage.file.StorageFailure;
 import synod.storage.file.StorageRefusedException;
@@ -85,7 +82,8 @@ public final class DiskStorage implements NodeStorage {
               directory.openCheckpoints(HOLD),
               directory.openIncoming(),
               config.limits().snapshotAfterBytes(),
-              new RateLimiter(config.limits().snapshotFetchRate()));
+              new RateLimiter(config.limits().snapshotFetchRate()),
+              directory.damage()::report);
       writer =
           new AcceptorLogWriter(
               "acceptor-log-" + config.self().name(),
@@ -213,30 +211,27 @@ public final class DiskStorage implements NodeStorage {
       state = directory.openState();
       return state;
     } catch (StorageRefusedException e) {
+      if (e.isDamage()) {
+        directory.damage().report(Causes.message(e));
+      }
       throw TransientStorageFailure.or(Causes.message(e), e);
     }
   }
 
-  @Override
-  public void markCorrupt(String reason) {
-    try {
-      DurableFiles.replace(corruptionMark(), reason);
-    } catch (IOException e) {
-      LOG.warn("{} can't be written: {}", corruptionMark(), e.toString());
-    }
-  }
-
-  private Path corruptionMark() {
-    return directory.path().resolve(StateStorage.DIRECTORY).resolve("CORRUPT");
+  /**
+   * Completes with the reason when a read, a compaction or a snapshot has found a corrupt or
+   * missing file, in this run or an earlier one. The damage has then been recorded durably, if the
+   * disk allows it. Callbacks must not block.
+   */
+  public CompletionStage<String> whenDamaged() {
+    return directory.damage().whenFound();
   }
 
   /** Returns why the learner's state must not be served, if an earlier run found a reason. */
   public Optional<String> damage() {
     try {
-      return Files.exists(corruptionMark())
-          ? Optional.of(Files.readString(corruptionMark()))
-          : DamageMark.read(state());
-    } catch (IOException | StorageFailure e) {
+      return directory.damage().reason().or(() -> DamageMark.read(state()));
+    } catch (StorageFailure e) {
       return Optional.of(Causes.message(e));
     }
   }
@@ -264,6 +259,11 @@ public final class DiskStorage implements NodeStorage {
     @Override
     public long applied() {
       return StoredPosition.read(opened()).applied();
+    }
+
+    @Override
+    public void isDurableUpTo(long slot) {
+      acceptor.stateIsDurable(slot);
     }
 
     @Override

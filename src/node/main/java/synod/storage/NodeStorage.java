@@ -69,7 +69,4 @@ public interface NodeStorage {
 
   /** Writes all buffered data and releases the data directory. Blocks. */
   void close();
-
-  /** Durably records that the learner's state is corrupt, where the state cannot record this. */
-  default void markCorrupt(String reason) {}
 }

@@ -34,7 +34,10 @@ public final class Restore {
   private static final Set<String> HARMLESS =
       Set.of("LOCK", MARKER + ".tmp", "native", "lost+found");
 
-  /** Names the backup in a restored directory that has not been assigned to a node yet. */
+  /**
+   * Takes the place of the identity in a restored directory that has not been assigned to a node
+   * yet. Its first line is the directory's format, and the rest names the backup.
+   */
   private static final String ORIGIN = "ORIGIN";
 
   /** How the revisions of a restored store continue. */
@@ -87,7 +90,7 @@ public final class Restore {
         data,
         backup,
         revisions,
-        origin -> DurableFiles.replace(data.resolve(ORIGIN), origin),
+        origin -> DurableFiles.replace(data.resolve(ORIGIN), Identity.FORMAT + "\n" + origin),
         step -> {});
   }
 
@@ -95,19 +98,33 @@ public final class Restore {
    * Atomically turns the result of {@link #unassigned} into the configured node's data directory,
    * which must not exist and must have the same parent.
    *
-   * @throws StorageRefusedException if the restore is incomplete, or the directory can't be written
+   * @throws StorageRefusedException if the restore is incomplete or has another format, or if the
+   *     directory can't be written
    */
   public static void assign(Path restored, NodeConfig config) {
     requireNoneUnfinished(restored);
     Path data = config.dataDirectory();
     try {
-      identify(restored, config, Files.readString(restored.resolve(ORIGIN)));
+      identify(restored, config, origin(restored));
       Files.move(restored, data);
       DurableFiles.syncDirectory(DurableFiles.parent(data));
       Files.delete(data.resolve(ORIGIN));
     } catch (IOException e) {
       throw new StorageRefusedException("restored data in " + restored + " can't be used: " + e, e);
     }
+  }
+
+  private static String origin(Path restored) throws IOException {
+    String text = Files.readString(restored.resolve(ORIGIN));
+    String format = Identity.FORMAT + "\n";
+    if (!text.startsWith(format)) {
+      throw new StorageRefusedException(
+          "restored data in "
+              + restored
+              + " was written by another version of this program: delete it, and restore the"
+              + " backup again");
+    }
+    return text.substring(format.length());
   }
 
   private static void identify(Path data, NodeConfig config, String origin) {
@@ -130,8 +147,8 @@ public final class Restore {
     DataDirectory.makeDirectory(data);
     DirectoryLock lock = DirectoryLock.acquire(data);
     try {
-      NativeLibrary.load(data);
       begin(data, step);
+      NativeLibrary.load(data);
       long slot;
       try (StateStorage state = StateStorage.open(data.resolve(StateStorage.DIRECTORY))) {
         step.accept("load");
@@ -145,6 +162,7 @@ public final class Restore {
       }
       step.accept("trim the acceptor's log");
       try (AcceptorStorage acceptor = AcceptorStorage.open(data.resolve(DataDirectory.ACCEPTOR))) {
+        acceptor.stateIsDurable(slot);
         acceptor.write(List.of(new DurableRecord.Trimmed(slot + 1)));
       }
       step.accept("identify");
@@ -180,6 +198,7 @@ public final class Restore {
               + "; a backup is restored only where no node has run");
     }
     step.accept("begin");
+    DataDirectory.restrictToOwner(data);
     String text = "a restore began here and has not ended\n";
     DurableFiles.replace(marker, text);
     step.accept("clear");

@@ -24,6 +24,7 @@ import synod.store.KvStateMachine;
 import synod.store.ReadView;
 import synod.store.ReadViews;
 import synod.store.Renumbering;
+import synod.store.StoredPosition;
 
 /**
  * Takes a backup from the data directory of a stopped node whose cluster has permanently lost its
@@ -47,14 +48,16 @@ public final class StoppedNode {
     Path file = scratch.resolve("snapshot.db");
     // Keeping the state storage open holds the lock on the data directory.
     try (StateStorage original = DataDirectory.openStateReadOnly(data)) {
-      Optional<String> damage = DamageMark.read(original);
+      Optional<String> damage = FoundDamage.recordedIn(data).or(() -> DamageMark.read(original));
       if (damage.isPresent()) {
         throw new StorageRefusedException(
             "data directory " + data + " is damaged; use another member: " + damage.get());
       }
       try (StateStorage state = StateStorage.open(copyOfState(data, scratch));
-          AcceptorStorage log = AcceptorStorage.open(data.resolve(DataDirectory.ACCEPTOR));
+          AcceptorStorage log =
+              AcceptorStorage.read(data.resolve(DataDirectory.ACCEPTOR), reason -> {});
           ReadViews views = new ReadViews()) {
+        DataDirectory.requireStateAt(log, data, StoredPosition.read(state).applied());
         Identity.clusterIdIn(data)
             .ifPresent(id -> Renumbering.carryOut(state, ClusterId.formedAtMillis(id)));
         replay(log, new KvStateMachine(state, FormatVersion.LATEST, views));
@@ -68,7 +71,7 @@ public final class StoppedNode {
 
   private static Path copyOfState(Path data, Path scratch) throws IOException {
     Path copy = Files.createDirectory(scratch.resolve(StateStorage.DIRECTORY));
-    try (Stream<Path> files = Files.list(data.resolve(StateStorage.DIRECTORY))) {
+    try (Stream<Path> files = Files.list(DataDirectory.statePath(data))) {
       for (Path file : files.toList()) {
         Path target = copy.resolve(file.getFileName());
         if (PinnedFiles.isData(file.toString())) {

@@ -11,6 +11,7 @@ import org.junit.jupiter.api.io.TempDir;
 import synod.model.request.Outcome;
 import synod.node.health.NodeEvent;
 import synod.paxos.ProtocolEvent;
+import synod.storage.Directories;
 
 /** Tests real nodes that take snapshots and trim their logs. */
 class SnapshotClusterTest {
@@ -73,6 +74,40 @@ class SnapshotClusterTest {
         TestCluster.await(
             () -> cluster.status(name).revision() == revision, name + " has all changes");
       }
+    }
+  }
+
+  @Test
+  void aDamagedSnapshotStopsItsSenderAndIsFetchedFromAnotherMember() throws Exception {
+    try (TestCluster cluster =
+        new TestCluster(directory, 3, "synod.snapshots.after-bytes = 64 KiB").startAll()) {
+      Queue<ProtocolEvent> n1 = events(cluster.node("n1"));
+      Queue<ProtocolEvent> n2 = events(cluster.node("n2"));
+      put(cluster, "first", 1);
+      cluster.stop("n3");
+      int written = 0;
+      while (!hasTrimmedItsFirstSlots(n1) || !hasTrimmedItsFirstSlots(n2)) {
+        put(cluster, "away" + written++, 10);
+      }
+      cluster.stop("n2");
+      cluster.stop("n1");
+      // The checkpoints get their own files, so that only a transfer can find the damage.
+      Path checkpoints = cluster.dataDirectory("n1").resolve("checkpoints");
+      Directories.copy(Directories.copy(checkpoints, directory.resolve("copy")), checkpoints);
+      for (Path checkpoint : Directories.files(checkpoints, "[0-9]+")) {
+        assertThat(Directories.flip(checkpoint.resolve("state"), ".*sst", VALUE)).isPositive();
+      }
+
+      Node sender = cluster.start("n1");
+      cluster.start("n3");
+      TestCluster.await(() -> !cluster.status("n1").live(), "n1 finds its damage");
+      TestCluster.await(
+          sender.services().status().whenDamaged().toCompletableFuture()::isDone, "n1 reports it");
+      cluster.start("n2");
+
+      TestCluster.await(() -> cluster.status("n3").ready(), "n3 serves");
+      assertThat(cluster.get("n3", "away00")).isEqualTo(VALUE);
+      assertThat(cluster.status("n3").live()).isTrue();
     }
   }
 

@@ -56,7 +56,9 @@ class DataDirectoryTest {
     assertThat(mode(path.resolve(Identity.FILE))).isEqualTo("rw-------");
 
     Files.setPosixFilePermissions(path, PosixFilePermissions.fromString("rwxr-xr-x"));
-    open().close();
+    try (DataDirectory directory = open()) {
+      directory.openAcceptor().close();
+    }
     assertThat(mode(path)).isEqualTo("rwx------");
   }
 
@@ -132,7 +134,7 @@ class DataDirectoryTest {
     assertRefused(this::open)
         .hasMessageContainingAll(path.toString(), "format 4", "export the keys", "not modified");
 
-    assertThat(path.toFile().list()).containsExactly(Identity.FILE);
+    assertThat(path.toFile().list()).containsOnly(Identity.FILE, "acceptor", "state");
     assertThat(Files.getPosixFilePermissions(path)).isEqualTo(permissions);
   }
 
@@ -164,32 +166,6 @@ class DataDirectoryTest {
     Files.delete(path.resolve(Identity.FILE));
     assertRefused(this::open)
         .hasMessageContainingAll(path.toString(), "state/", "no identity file");
-  }
-
-  @Test
-  void ofAMemberThatLostItsAcceptorsLogIsRefused() {
-    try (DataDirectory directory = open()) {
-      directory.openAcceptor().close();
-      directory.identity().advance(Standing.MEMBER, "c1");
-    }
-    Directories.delete(path.resolve("acceptor"));
-    try (DataDirectory directory = open()) {
-      assertRefused(directory::openAcceptor)
-          .hasMessageContainingAll(path.toString(), "lost its acceptor's log", "MEMBER");
-    }
-  }
-
-  @Test
-  void ofAMemberThatLostItsStateBeginsAnew() {
-    try (DataDirectory directory = open()) {
-      directory.openState().close();
-      directory.identity().advance(Standing.MEMBER, "c1");
-    }
-    Directories.delete(path.resolve("state"));
-    try (DataDirectory directory = open();
-        StateStorage state = directory.openState()) {
-      assertThat(state.get(new byte[] {1})).isNull();
-    }
   }
 
   @Test

@@ -1,7 +1,9 @@
 package synod.storage;
 
 import java.io.IOException;
+import java.io.RandomAccessFile;
 import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -107,6 +109,28 @@ public final class Directories {
       throw new AssertionError("expected one " + name + " in " + directory + ": " + files);
     }
     return files.get(0);
+  }
+
+  /**
+   * Flips one bit of a text in place, in each file that contains it.
+   *
+   * @return the number of changed files
+   */
+  public static int flip(Path directory, String name, String text) {
+    int changed = 0;
+    for (Path file : files(directory, name)) {
+      int at = new String(read(file), StandardCharsets.ISO_8859_1).indexOf(text);
+      if (at >= 0) {
+        try (RandomAccessFile open = new RandomAccessFile(file.toFile(), "rw")) {
+          open.seek(at);
+          open.write(text.charAt(0) ^ 1);
+        } catch (IOException e) {
+          throw new UncheckedIOException(e);
+        }
+        changed++;
+      }
+    }
+    return changed;
   }
 
   public static byte[] read(Path file) {

@@ -154,7 +154,7 @@ class DiskStorageTest {
     }
   }
 
-  private static Snapshot taken(DiskStorage storage) throws Exception {
+  static Snapshot taken(DiskStorage storage) throws Exception {
     CompletableFuture<Snapshot> taken = new CompletableFuture<>();
     storage
         .snapshots()

@@ -106,6 +106,12 @@ public final class ReadViews implements AutoCloseable {
     }
   }
 
+  /** Like {@link #close}, but also discards all views that are published later. */
+  public synchronized void closePermanently() {
+    highestSlot = Long.MAX_VALUE;
+    close();
+  }
+
   /** While open, prevents compaction from deleting the data needed for one write's response. */
   public final class Reservation implements AutoCloseable {
     private final long compactionsBefore;

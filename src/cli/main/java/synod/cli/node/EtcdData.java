@@ -186,6 +186,20 @@ record EtcdData(Path directory) {
     }
   }
 
+  /**
+   * Refuses a directory in which a node has stored another format. That format also covers the
+   * files beside the node's own directory, so this must be called before any of them is used.
+   */
+  void requireSupportedFormat() {
+    if (Files.isDirectory(directory)) {
+      try (Stream<Path> files = Files.list(directory)) {
+        files.forEach(Identity::requireSupportedFormat);
+      } catch (IOException e) {
+        throw failure(e);
+      }
+    }
+  }
+
   /** Whether a node of any name has run in the directory. */
   private boolean hasNodeData() {
     try (Stream<Path> files = Files.list(directory)) {

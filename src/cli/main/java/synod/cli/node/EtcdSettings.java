@@ -82,6 +82,7 @@ final class EtcdSettings {
             flags,
             List.copyOf(listeners.keySet()),
             Stream.concat(Stream.of(peerUrl), members.values().stream()).toList());
+    data().requireSupportedFormat();
     cluster =
         new EtcdCluster(
             dataDirectory(),

@@ -16,7 +16,6 @@ import synod.paxos.Role;
 import synod.paxos.acceptor.Formation.Standing;
 import synod.storage.DataDirectory;
 import synod.storage.file.Identity;
-import synod.storage.rocksdb.NativeLibrary;
 
 /**
  * {@code synod init}: initializes an empty data directory for a cluster member. By running this
@@ -49,7 +48,6 @@ public final class InitCommand implements Runnable {
     if (!config.has(Role.ACCEPTOR)) {
       throw new CommandFailedException(node.name() + " runs no acceptor, so it needs no init");
     }
-    config.libraryDirectory().ifPresent(NativeLibrary::loadFrom);
     String id =
         clusterId == null
             ? ClusterId.draw(System.currentTimeMillis(), new SecureRandom())
@@ -65,8 +63,6 @@ public final class InitCommand implements Runnable {
                     identity.standing(),
                     identity.clusterId().orElse("(none)")));
       }
-      // Create the log. A member without a log is assumed to have lost it and refuses to start.
-      directory.openAcceptor().close();
       identity.advance(Standing.MEMBER, id, config.quorums().encode());
     }
     spec.commandLine().getOut().println(id);

@@ -74,7 +74,11 @@ public record DiskAudit(String node, long slot, long revision, String sha256, in
     try (original) {
       for (String name : List.of(StateStorage.DIRECTORY, DataDirectory.ACCEPTOR)) {
         Path target = Files.createDirectories(copy.resolve(name));
-        try (Stream<Path> files = Files.list(data.resolve(name))) {
+        Path source =
+            name.equals(StateStorage.DIRECTORY)
+                ? DataDirectory.statePath(data)
+                : data.resolve(name);
+        try (Stream<Path> files = Files.list(source)) {
           for (Path file : files.toList()) {
             Files.copy(file, target.resolve(file.getFileName()));
           }

@@ -3,12 +3,8 @@ package synod.node.role;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.BehaviorInterceptor;
 import akka.actor.typed.TypedActorContext;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
 import synod.log.Log;
 import synod.node.message.RoleProtocol;
-import synod.node.runtime.NodeContext;
-import synod.node.runtime.NodeDispatchers;
 import synod.node.runtime.RoleLifecycle;
 import synod.paxos.InvariantViolation;
 import synod.paxos.Role;
@@ -20,13 +16,11 @@ final class FailureReporter extends BehaviorInterceptor<RoleProtocol, RoleProtoc
   private static final Log LOG = Log.of(FailureReporter.class);
 
   private final Role role;
-  private final NodeContext node;
   private final RoleLifecycle lifecycle;
 
   FailureReporter(RoleEnvironment env, Role role) {
     super(RoleProtocol.class);
     this.role = role;
-    this.node = env.node();
     this.lifecycle = env.roles().lifecycle(role);
   }
 
@@ -39,12 +33,6 @@ final class FailureReporter extends BehaviorInterceptor<RoleProtocol, RoleProtoc
       return target.apply(context, message);
     } catch (InvariantViolation | StorageFailure fatal) {
       lifecycle.failedPermanently(String.valueOf(fatal.getMessage()));
-      if (role == Role.LEARNER && StorageFailure.isCorruption(fatal)) {
-        Runnable mark = () -> node.storage().markCorrupt(String.valueOf(fatal.getMessage()));
-        Executor threads =
-            context.asJava().getSystem().dispatchers().lookup(NodeDispatchers.STORAGE);
-        CompletableFuture.runAsync(mark, threads).thenRun(node.state().stopReasons()::reportDamage);
-      }
       throw fatal;
     } catch (TransientStorageFailure shortage) {
       lifecycle.failed(shortage, RoleActor.STORAGE_RETRY);

@@ -83,6 +83,11 @@ public final class LocalRoles {
     lifecycle(Role.PROPOSER).storageLost(cause);
   }
 
+  /** Permanently stops the learner, after damage was found. */
+  public void replicaLost(RuntimeException cause) {
+    lifecycle(Role.LEARNER).storageLost(cause);
+  }
+
   /**
    * Shows in the status why the acceptor and the proposer are waiting, such as a stalled disk.
    *

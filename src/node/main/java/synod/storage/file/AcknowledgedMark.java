@@ -5,16 +5,20 @@ import java.io.RandomAccessFile;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.stream.Stream;
 import java.util.zip.CRC32C;
 
 /**
  * A small file that records what the adjacent database or log must contain at a minimum: the last
- * acknowledged write, and the number and length of one file. Without this mark, a truncated or
- * deleted log would look like a log that was never written.
+ * acknowledged write, and the number of one file, and an {@linkplain #extent extent}. Without this
+ * mark, a truncated or deleted log would look like a log that was never written.
  *
  * <p>For a RocksDB database, the recorded file is the manifest. For an {@linkplain
  * synod.storage.log.AcceptorStorage acceptor's log}, it is the first segment.
+ *
+ * <p>A database or log is created by writing an initial mark, which requires no data. From then on,
+ * a missing mark is damage.
  *
  * <p>The mark is advanced only after a write is durable, and is not synced with each write. It
  * survives a process crash and may fall behind after a power failure, but is never ahead of the
@@ -33,49 +37,63 @@ public final class AcknowledgedMark implements AutoCloseable {
     this.file = file;
   }
 
-  static boolean exists(Path database) {
-    return Files.exists(database.resolve(FILE));
+  /**
+   * Durably creates an initial mark, unless there is a mark.
+   *
+   * @param database the database directory, created if it is missing; its parent must exist
+   * @throws StorageRefusedException if the mark is missing although the directory contains data
+   */
+  public static void createIfMissing(Path database) throws IOException {
+    if (Files.exists(database.resolve(FILE))) {
+      return;
+    }
+    if (!isUnused(database)) {
+      throw missing(database);
+    }
+    DurableFiles.createDirectories(database);
+    create(database, 0, 0, 0);
   }
 
   /**
-   * Opens the mark, or durably creates an initial mark that requires no data.
-   *
-   * @param database the database directory, created if it is missing; its parent must exist
-   * @throws StorageRefusedException if the mark is corrupt, or is missing although the directory
-   *     contains data
+   * Whether a directory is missing or holds at most an initial mark, so that it has lost nothing.
    */
-  public static AcknowledgedMark openOrCreate(Path database) throws IOException {
-    if (!exists(database)) {
-      makeDirectory(database);
-      create(database, 0, 0, 0);
-    }
-    return open(database);
-  }
-
-  private static void makeDirectory(Path database) throws IOException {
+  public static boolean isUnused(Path database) throws IOException {
     if (!Files.exists(database)) {
-      Files.createDirectory(database);
-      DurableFiles.syncDirectory(DurableFiles.parent(database));
+      return true;
     }
+    byte[] initial = encode(ByteBuffer.allocate(SIZE), 0, 0, 0);
     try (Stream<Path> files = Files.list(database)) {
-      if (files.anyMatch(file -> !file.getFileName().toString().endsWith(".tmp"))) {
-        throw StorageRefusedException.damage(
-            "database " + database + " is not empty but has no file " + FILE);
+      for (Path file : files.toList()) {
+        boolean isInitial = file.endsWith(FILE) && Arrays.equals(Files.readAllBytes(file), initial);
+        if (!isInitial && !file.endsWith(FILE + ".tmp")) {
+          return false;
+        }
       }
     }
+    return true;
+  }
+
+  private static StorageRefusedException missing(Path database) {
+    return StorageRefusedException.damage(
+        database + " has lost data: its file " + FILE + " is missing");
   }
 
   /** Durably creates a database's mark with the given minimum contents. */
-  public static void create(Path database, long sequence, long fileNumber, long fileLength)
+  public static void create(Path database, long sequence, long fileNumber, long extent)
       throws IOException {
-    byte[] content = encode(ByteBuffer.allocate(SIZE), sequence, fileNumber, fileLength);
+    byte[] content = encode(ByteBuffer.allocate(SIZE), sequence, fileNumber, extent);
     DurableFiles.replace(database.resolve(FILE), content);
   }
 
   /**
-   * @throws StorageRefusedException if the mark is damaged
+   * Opens the mark without changing it.
+   *
+   * @throws StorageRefusedException if the mark is missing or damaged
    */
-  static AcknowledgedMark open(Path database) throws IOException {
+  public static AcknowledgedMark open(Path database) throws IOException {
+    if (Files.notExists(database.resolve(FILE))) {
+      throw missing(database);
+    }
     RandomAccessFile file = new RandomAccessFile(database.resolve(FILE).toFile(), "rw");
     AcknowledgedMark mark = new AcknowledgedMark(database, file);
     if (!mark.read()) {
@@ -96,9 +114,9 @@ public final class AcknowledgedMark implements AutoCloseable {
     return buffer.getInt(SIZE - Integer.BYTES) == checksum(content);
   }
 
-  private static byte[] encode(ByteBuffer buffer, long sequence, long fileNumber, long length) {
+  private static byte[] encode(ByteBuffer buffer, long sequence, long fileNumber, long extent) {
     buffer.clear();
-    buffer.putLong(sequence).putLong(fileNumber).putLong(length);
+    buffer.putLong(sequence).putLong(fileNumber).putLong(extent);
     buffer.putInt(checksum(buffer.array()));
     return buffer.array();
   }
@@ -119,8 +137,12 @@ public final class AcknowledgedMark implements AutoCloseable {
     return buffer.getLong(Long.BYTES);
   }
 
-  /** The length of the file {@link #fileNumber} when the mark was last advanced. */
-  public long fileLength() {
+  /**
+   * For a database, the length of the manifest {@link #fileNumber} when the mark was last advanced.
+   * For a log, the {@linkplain synod.storage.log.AcceptorStorage#stateSlot slot} that the learner's
+   * state must have reached.
+   */
+  public long extent() {
     return buffer.getLong(2 * Long.BYTES);
   }
 
@@ -128,9 +150,9 @@ public final class AcknowledgedMark implements AutoCloseable {
    * Records that all writes up to {@code sequence} are durable. The update survives a process
    * crash, but survives a power failure only after {@link #sync}.
    */
-  public void raise(long sequence, long fileNumber, long fileLength) {
+  public void raise(long sequence, long fileNumber, long extent) {
     try {
-      encode(buffer, sequence, fileNumber, fileLength);
+      encode(buffer, sequence, fileNumber, extent);
       file.seek(0);
       file.write(buffer.array());
     } catch (IOException e) {

@@ -38,9 +38,9 @@ public final class DirectorySwap {
     finish();
   }
 
-  /** Whether the old or the new directory exists, even after an interrupted replacement. */
-  public boolean exists() {
-    return Files.isDirectory(current) || Files.isDirectory(next);
+  /** The directory that {@link #finish} would leave in place, under its present name. */
+  public Path effective() {
+    return Files.exists(next) ? next : current;
   }
 
   /** Finishes a replacement that a crash or an error interrupted. */

@@ -1,5 +1,7 @@
 package synod.storage.file;
 
+import java.io.EOFException;
+import java.nio.file.NoSuchFileException;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.Status;
@@ -11,15 +13,33 @@ import org.rocksdb.Status;
 public final class StorageFailure extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
+  private final boolean isDamage;
+
   public StorageFailure(String message, @Nullable Throwable cause) {
-    super(message, cause);
+    this(message, cause, false);
   }
 
-  /** Whether an error, or one of its causes, is RocksDB's report of a corrupt file. */
-  public static boolean isCorruption(@Nullable Throwable error) {
+  private StorageFailure(String message, @Nullable Throwable cause, boolean isDamage) {
+    super(message, cause);
+    this.isDamage = isDamage;
+  }
+
+  /** Reports that stored data is corrupt or missing. */
+  public static StorageFailure damage(String message) {
+    return new StorageFailure(message, null, true);
+  }
+
+  /** Whether an error, or one of its causes, reports a corrupt, truncated or missing file. */
+  public static boolean isDamage(@Nullable Throwable error) {
     if (error instanceof RocksDBException rocks) {
-      return rocks.getStatus() != null && rocks.getStatus().getCode() == Status.Code.Corruption;
+      // RocksDB's Java binding has no code for a missing file, but this text is not localized.
+      return (rocks.getStatus() != null && rocks.getStatus().getCode() == Status.Code.Corruption)
+          || String.valueOf(rocks.getMessage()).contains("No such file or directory");
     }
-    return error != null && isCorruption(error.getCause());
+    return (error instanceof StorageFailure failure && failure.isDamage)
+        || (error instanceof StorageRefusedException refused && refused.isDamage())
+        || error instanceof NoSuchFileException
+        || error instanceof EOFException
+        || (error != null && isDamage(error.getCause()));
   }
 }

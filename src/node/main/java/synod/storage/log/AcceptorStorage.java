@@ -11,9 +11,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import synod.bytes.CodecException;
+import synod.concurrent.Causes;
 import synod.log.Log;
 import synod.paxos.Ballot;
 import synod.paxos.DiskHistory;
@@ -37,8 +40,8 @@ import synod.storage.file.TransientStorageFailure;
  *
  * <p>The log is a sequence of {@link LogSegment files}. Each starts with the {@link AcceptorState},
  * so earlier files can be deleted once both the acceptor and the learner have released their
- * values. An {@link AcknowledgedMark} records the last acknowledged write and the first file that
- * is needed.
+ * values. An {@link AcknowledgedMark} records the last acknowledged write, the first file that is
+ * needed, and the slot that the learner's state must have reached.
  *
  * <p>{@link #write} and {@link #close} must be called by one thread at a time. Any thread may read,
  * and reads reflect every write that has returned.
@@ -56,6 +59,12 @@ public final class AcceptorStorage implements AcceptorLog, ChosenLog, DurableLog
   private final int segmentBytes;
   private final AcknowledgedMark mark;
   private final SpareFiles spares;
+  private final Consumer<String> onDamage;
+
+  /** The last file's contents until {@link #resume} is called; null if there is no file. */
+  private LogSegment.@Nullable Contents tail;
+
+  /** Null until {@link #resume} is called. */
   private @Nullable SegmentWriter writer;
 
   // These fields may be read by any thread. Each is updated only after the corresponding write is
@@ -63,25 +72,25 @@ public final class AcceptorStorage implements AcceptorLog, ChosenLog, DurableLog
   private volatile AcceptorState state = AcceptorState.NONE;
   private volatile List<LogSegment> segments = List.of(); // oldest first
 
+  private final AtomicLong stateSlot;
   private volatile boolean closed;
 
   /** Why the last write failed; null if it didn't. */
   private @Nullable Exception failure;
 
-  private AcceptorStorage(Path directory, int segmentBytes) throws IOException {
+  private AcceptorStorage(Path directory, int segmentBytes, Consumer<String> onDamage)
+      throws IOException {
     this.directory = directory;
     this.segmentBytes = segmentBytes;
+    this.onDamage = onDamage;
     spares = new SpareFiles(directory);
-    mark = AcknowledgedMark.openOrCreate(directory);
+    mark = AcknowledgedMark.open(directory);
+    stateSlot = new AtomicLong(mark.extent());
     try {
       segments = findSegments();
-      if (segments.isEmpty()) {
-        begin(1, 1, List.of());
-      } else {
-        recover();
+      if (!segments.isEmpty()) {
+        tail = recover();
       }
-      acknowledge();
-      mark.sync();
     } catch (IOException | RuntimeException e) {
       FailedStart.close(e, this);
       throw e;
@@ -89,8 +98,18 @@ public final class AcceptorStorage implements AcceptorLog, ChosenLog, DurableLog
   }
 
   /**
-   * Opens a log, or creates it if the directory has none. All of its contents are durable on
-   * return.
+   * Reads and verifies a log, without changing any file. Call {@link #resume} before writing.
+   *
+   * @param onDamage called by the reading thread if a later read finds damage
+   * @throws StorageRefusedException if the log is missing, corrupt or has lost acknowledged writes
+   */
+  public static AcceptorStorage read(Path directory, Consumer<String> onDamage) {
+    return opening(directory, () -> new AcceptorStorage(directory, SEGMENT, onDamage));
+  }
+
+  /**
+   * Opens a log for writing, or creates it if the directory has none. A node opens its own log with
+   * {@link #read} instead, which never takes a missing log for a new one.
    *
    * @throws StorageRefusedException if the log is corrupt or has lost acknowledged writes
    */
@@ -99,8 +118,58 @@ public final class AcceptorStorage implements AcceptorLog, ChosenLog, DurableLog
   }
 
   static AcceptorStorage open(Path directory, int segmentBytes) {
+    return opening(
+        directory,
+        () -> {
+          AcknowledgedMark.createIfMissing(directory);
+          return new AcceptorStorage(directory, segmentBytes, reason -> {}).resume();
+        });
+  }
+
+  /**
+   * Prepares the log for writing: deletes the files that an interrupted trim has left, and erases a
+   * torn write. All of the log's contents are durable on return. If this fails, the log is closed.
+   *
+   * @return this log
+   * @throws StorageRefusedException if the log can't be written
+   */
+  public AcceptorStorage resume() {
     try {
-      return new AcceptorStorage(directory, segmentBytes);
+      return opening(directory, this::openWriter);
+    } catch (RuntimeException e) {
+      FailedStart.close(e, this);
+      throw e;
+    }
+  }
+
+  private AcceptorStorage openWriter() throws IOException {
+    for (Path file : sortedFiles()) {
+      if (isLeftOver(file)) {
+        Files.delete(file);
+      }
+    }
+    if (tail == null) {
+      begin(1, 1, List.of());
+    } else {
+      LogSegment last = segments.get(segments.size() - 1);
+      if (tail.rest() == LogSegment.Rest.UNFINISHED) {
+        LOG.info("{}: cutting off the unfinished end at byte {}", last.file(), tail.end());
+      }
+      writer = SegmentWriter.resume(last, tail, segmentBytes);
+      tail = null;
+    }
+    acknowledge();
+    mark.sync();
+    return this;
+  }
+
+  private interface Opening {
+    AcceptorStorage run() throws IOException;
+  }
+
+  private static AcceptorStorage opening(Path directory, Opening opening) {
+    try {
+      return opening.run();
     } catch (NoSuchFileException | EOFException | CodecException | InvariantViolation e) {
       throw StorageRefusedException.damage(
           "the acceptor's log " + directory + " can't be read: " + e.getMessage(), e);
@@ -110,14 +179,11 @@ public final class AcceptorStorage implements AcceptorLog, ChosenLog, DurableLog
     }
   }
 
-  /** Returns the log's files, after deleting any left over from an interrupted trim. */
   private List<LogSegment> findSegments() throws IOException {
     List<LogSegment> found = new ArrayList<>();
     long next = mark.fileNumber();
     for (Path file : sortedFiles()) {
-      if (LogSegment.number(file) < next && found.isEmpty()) {
-        Files.delete(file); // don't open the file: reuse may have overwritten part of its header
-      } else {
+      if (!isLeftOver(file)) {
         LogSegment segment = LogSegment.open(file);
         requireFile(next == 0 || segment.number() == next, next);
         found.add(segment);
@@ -126,6 +192,11 @@ public final class AcceptorStorage implements AcceptorLog, ChosenLog, DurableLog
     }
     requireFile(!found.isEmpty() || mark.sequence() == 0, next);
     return found;
+  }
+
+  /** Such a file must not be opened, because reuse may have overwritten a part of its header. */
+  private boolean isLeftOver(Path file) {
+    return LogSegment.number(file) < mark.fileNumber();
   }
 
   private List<Path> sortedFiles() throws IOException {
@@ -141,7 +212,7 @@ public final class AcceptorStorage implements AcceptorLog, ChosenLog, DurableLog
     }
   }
 
-  private void recover() throws IOException {
+  private LogSegment.Contents recover() throws IOException {
     LogSegment last = segments.get(0);
     LogSegment.Contents found = last.read(this::apply);
     for (LogSegment segment : segments.subList(1, segments.size())) {
@@ -149,7 +220,7 @@ public final class AcceptorStorage implements AcceptorLog, ChosenLog, DurableLog
       last = segment;
       found = segment.read(this::apply);
     }
-    requireIntact(found.rest() != LogSegment.Rest.LATER_FRAME, last, found);
+    requireIntact(found.rest() != LogSegment.Rest.DAMAGED, last, found);
     if (found.nextFrame() <= mark.sequence()) {
       throw StorageRefusedException.damage(
           "the acceptor's log "
@@ -159,10 +230,7 @@ public final class AcceptorStorage implements AcceptorLog, ChosenLog, DurableLog
               + ", expected at least "
               + mark.sequence());
     }
-    if (found.rest() == LogSegment.Rest.UNFINISHED) {
-      LOG.info("{}: cutting off the unfinished end at byte {}", last.file(), found.end());
-    }
-    writer = SegmentWriter.resume(last, found, segmentBytes);
+    return found;
   }
 
   private void apply(List<DurableRecord> records) {
@@ -177,7 +245,7 @@ public final class AcceptorStorage implements AcceptorLog, ChosenLog, DurableLog
               + segment.file()
               + " is damaged at byte "
               + found.end()
-              + " but continues after it; it must be intact, because these writes were acknowledged");
+              + ", in a write that was complete and may have been acknowledged");
     }
   }
 
@@ -241,7 +309,20 @@ public final class AcceptorStorage implements AcceptorLog, ChosenLog, DurableLog
   }
 
   private void acknowledge() {
-    mark.raise(requireNonNull(writer).nextFrame() - 1, segments.get(0).number(), 0);
+    mark.raise(requireNonNull(writer).nextFrame() - 1, segments.get(0).number(), stateSlot());
+  }
+
+  /**
+   * The highest slot that the learner's state is known to have held durably. The log and the other
+   * nodes may have deleted the entries up to this slot, so an older state has lost data.
+   */
+  public long stateSlot() {
+    return stateSlot.get();
+  }
+
+  /** Raises {@link #stateSlot}, which is stored with the next write. Any thread may call this. */
+  public void stateIsDurable(long slot) {
+    stateSlot.accumulateAndGet(slot, Math::max);
   }
 
   /** Returns the first slot whose entry the acceptor still needs once the records are written. */
@@ -367,21 +448,29 @@ public final class AcceptorStorage implements AcceptorLog, ChosenLog, DurableLog
         }
       } catch (IOException e) {
         if (!isTrimmed(held)) {
-          throw TransientStorageFailure.or("can't read " + directory + ": " + e.getMessage(), e);
+          throw reported(
+              TransientStorageFailure.or("can't read " + directory + ": " + e.getMessage(), e));
         }
       } catch (RuntimeException e) {
         if (!isTrimmed(held)) {
-          throw e;
+          throw reported(e);
         }
       }
     }
+  }
+
+  private RuntimeException reported(RuntimeException failure) {
+    if (StorageFailure.isDamage(failure)) {
+      onDamage.accept(Causes.message(failure));
+    }
+    return failure;
   }
 
   /**
    * Whether any of the given files may have been deleted or overwritten while it was being read.
    */
   private boolean isTrimmed(List<LogSegment> held) {
-    return held.get(0).number() != segments.get(0).number();
+    return !held.isEmpty() && held.get(0).number() != segments.get(0).number();
   }
 
   @Override

@@ -1,9 +1,7 @@
 package synod.storage.log;
 
 import java.io.BufferedInputStream;
-import java.io.DataInput;
 import java.io.DataInputStream;
-import java.io.EOFException;
 import java.io.FileInputStream;
 import java.io.IOException;
 import java.io.RandomAccessFile;
@@ -15,8 +13,6 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.Consumer;
-import java.util.zip.CRC32C;
-import org.jspecify.annotations.Nullable;
 import synod.paxos.DurableRecord;
 import synod.paxos.learner.ChosenRange;
 import synod.storage.file.StorageFailure;
@@ -27,14 +23,12 @@ import synod.storage.file.StorageRefusedException;
  * what a previous use of the file has left (see {@link SegmentWriter}).
  *
  * <p>The header consists of {@link #FORMAT}, a random mark, the number of the first frame and a
- * checksum, 8 bytes each. A frame consists of the file's mark (8 bytes), the frame's number (8),
- * the length of its records (4), a checksum (4) and the records, padded with zeros to a multiple of
- * 8 bytes.
+ * checksum, 8 bytes each. {@link Frames} describes the frames.
  *
  * <p>Frames are numbered consecutively across all files, and each is durable before the next is
- * written. An unreadable frame that is followed by a later frame was therefore acknowledged and is
- * corrupt; otherwise it may be an incomplete write. A client's value cannot be mistaken for a later
- * frame, because the mark is random.
+ * written. A frame that lacks a sector but is followed by a later frame was therefore acknowledged,
+ * and is damaged. A client's value cannot be mistaken for a later frame, because the mark is
+ * random.
  *
  * <p>Invariant: every use of a file has a new mark, which is durable before the file gets its name.
  * The frames of a previous use are therefore neither frames nor signs of damage.
@@ -43,13 +37,12 @@ import synod.storage.file.StorageRefusedException;
  */
 final class LogSegment {
   static final int FILE_HEADER = 4 * Long.BYTES;
-  static final int FRAME_HEADER = 3 * Long.BYTES;
 
   /** The magic number: the ASCII bytes of "SYNODLOG". */
   private static final long FORMAT = 0x53594e4f444c4f47L;
 
   private final Path file;
-  private final long mark;
+  private final Frames frames;
   private final long firstFrame;
 
   // The lowest and highest slots that have an entry in this file.
@@ -72,7 +65,7 @@ final class LogSegment {
 
   LogSegment(Path file, long mark, long firstFrame) {
     this.file = file;
-    this.mark = mark;
+    this.frames = new Frames(mark);
     this.firstFrame = firstFrame;
   }
 
@@ -102,31 +95,12 @@ final class LogSegment {
 
   ByteBuffer header() {
     ByteBuffer header = ByteBuffer.allocate(FILE_HEADER);
-    header.putLong(FORMAT).putLong(mark).putLong(firstFrame);
-    return header.putLong(checksum(header.array(), header.position())).flip();
+    header.putLong(FORMAT).putLong(frames.mark()).putLong(firstFrame);
+    return header.putLong(Frames.checksum(header.array(), header.position())).flip();
   }
 
-  /**
-   * Builds a frame's header.
-   *
-   * @param records the encoded pieces of the frame's records, including padding
-   */
-  ByteBuffer frameHeader(long number, List<byte[]> records) {
-    ByteBuffer header = ByteBuffer.allocate(FRAME_HEADER);
-    header.putLong(mark).putLong(number);
-    header.putInt(RecordCodec.size(records));
-    return header.putInt(checksum(header.array(), header.position(), records)).flip();
-  }
-
-  private static int checksum(byte[] bytes, int length) {
-    return checksum(bytes, length, List.of());
-  }
-
-  private static int checksum(byte[] header, int length, List<byte[]> records) {
-    CRC32C crc = new CRC32C();
-    crc.update(header, 0, length);
-    records.forEach(crc::update);
-    return (int) crc.getValue();
+  Frames frames() {
+    return frames;
   }
 
   Path file() {
@@ -208,12 +182,12 @@ final class LogSegment {
 
   /** What follows the last intact frame in a file. */
   enum Rest {
-    /** No frame with this file's random mark follows. */
+    /** Nothing was written after it in this use of the file. */
     FREE,
-    /** The beginning of a torn write follows, but no later frame does. */
+    /** Parts of a torn write follow, but no later frame does. */
     UNFINISHED,
-    /** A later frame follows, which shows that the unreadable frame is corrupt. */
-    LATER_FRAME
+    /** A frame follows that was written completely and can no longer be read. */
+    DAMAGED
   }
 
   /**
@@ -234,15 +208,15 @@ final class LogSegment {
     long length = Files.size(file);
     int end = FILE_HEADER;
     long next = firstFrame;
-    Frame frame;
+    Frames.Found found;
     try (DataInputStream in = stream(end)) {
-      for (frame = frame(in, length - end);
-          frame != null && frame.number() == next;
-          frame = frame(in, length - end)) {
+      for (found = frames.read(in, end, length);
+          found instanceof Frames.Intact frame && frame.number() == next;
+          found = frames.read(in, end, length)) {
         List<DurableRecord> records = RecordCodec.decode(frame.records());
         visitor.accept(records);
         add(made, end, records);
-        end += FRAME_HEADER + frame.records().length;
+        end = frame.end();
         next++;
       }
     }
@@ -250,8 +224,9 @@ final class LogSegment {
       throw damagedAt(end);
     }
     index = new SoftReference<>(made);
-    boolean skips = frame != null && frame.number() > next;
-    return new Contents(made, end, next, skips ? Rest.LATER_FRAME : rest(end, next));
+    // A file gets its name only after its first frame is durable.
+    boolean mayBeTorn = found == Frames.Unreadable.UNWRITTEN && next > firstFrame;
+    return new Contents(made, end, next, mayBeTorn ? rest(end, next) : Rest.DAMAGED);
   }
 
   RandomAccessFile open() throws IOException {
@@ -273,15 +248,14 @@ final class LogSegment {
    */
   List<DurableRecord> read(RandomAccessFile in, int place) throws IOException {
     in.seek(place);
-    Frame frame = frame(in, in.length() - place);
-    if (frame == null) {
-      throw damagedAt(place);
+    if (frames.read(in, place, in.length()) instanceof Frames.Intact frame) {
+      return RecordCodec.decode(frame.records());
     }
-    return RecordCodec.decode(frame.records());
+    throw damagedAt(place);
   }
 
   private StorageFailure damagedAt(int place) {
-    return new StorageFailure("the log " + file + " is damaged at byte " + place, null);
+    return StorageFailure.damage("the log " + file + " is damaged at byte " + place);
   }
 
   private DataInputStream stream(long from) throws IOException {
@@ -296,49 +270,19 @@ final class LogSegment {
     }
   }
 
-  private record Frame(long number, byte[] records) {}
-
-  /**
-   * Reads the next frame; returns null if it is unreadable.
-   *
-   * @param available the number of bytes left in the file
-   */
-  private @Nullable Frame frame(DataInput in, long available) throws IOException {
-    if (available < FRAME_HEADER) {
-      return null;
-    }
-    byte[] header = new byte[FRAME_HEADER];
-    in.readFully(header);
-    ByteBuffer fields = ByteBuffer.wrap(header);
-    int length = fields.getInt(16);
-    if (fields.getLong(0) != mark || length < 0 || length > available - FRAME_HEADER) {
-      return null;
-    }
-    byte[] records = new byte[length];
-    in.readFully(records);
-    boolean isIntact = fields.getInt(20) == checksum(header, 20, List.of(records));
-    return isIntact ? new Frame(fields.getLong(8), records) : null;
-  }
-
-  /**
-   * Classifies the bytes after the last intact frame. Frames, and thus their marks and numbers, are
-   * aligned to 8 bytes. The frame number at {@code end} is ignored, because a torn write may leave
-   * a new mark in front of arbitrary old bytes.
-   */
+  /** Classifies the bytes from an unwritten or torn frame to the end of the file. */
   private Rest rest(int end, long next) throws IOException {
     boolean isFree = true;
+    ByteBuffer header = ByteBuffer.allocate(Frames.HEADER);
     try (DataInputStream in = stream(end)) {
-      isFree = in.readLong() != mark;
-      for (long before = 0; ; ) {
-        long number = in.readLong();
-        if (before == mark && number > next) {
-          return Rest.LATER_FRAME;
+      while (in.readNBytes(header.array(), 0, Frames.HEADER) == Frames.HEADER) {
+        long first = header.getLong(0);
+        if (first == frames.mark() && header.getLong(Long.BYTES) > next) {
+          return Rest.DAMAGED;
         }
-        isFree &= number != mark;
-        before = number;
+        isFree &= first != frames.mark() && first != frames.stamp();
       }
-    } catch (EOFException e) {
-      return isFree ? Rest.FREE : Rest.UNFINISHED;
     }
+    return isFree ? Rest.FREE : Rest.UNFINISHED;
   }
 }

@@ -11,9 +11,6 @@ import synod.paxos.Entry;
 
 /** The binary form of the records in an acceptor's log. */
 final class RecordCodec {
-  /** Encoded records are padded with zeros to a multiple of this length. */
-  private static final int ALIGNMENT = 8;
-
   // Record type numbers are part of the file format and must never be reused.
   private static final int END = 0;
   private static final int PROMISED = 1;
@@ -66,7 +63,6 @@ final class RecordCodec {
       }
       pieces.add(to.toBytes());
     }
-    pieces.add(new byte[-size(pieces) & ALIGNMENT - 1]);
     return pieces;
   }
 

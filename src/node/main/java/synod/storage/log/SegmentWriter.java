@@ -108,8 +108,8 @@ final class SegmentWriter implements Closeable {
   }
 
   /**
-   * Resumes writing after a file's last intact frame, overwriting any incomplete write. The
-   * existing frames are durable on return.
+   * Resumes writing after a file's last intact frame, after erasing any torn write, whose stamps
+   * would make a later torn write look complete. The existing frames are durable on return.
    */
   static SegmentWriter resume(LogSegment segment, LogSegment.Contents found, int bytes)
       throws IOException {
@@ -158,7 +158,7 @@ final class SegmentWriter implements Closeable {
    */
   boolean append(List<DurableRecord> records) throws IOException {
     List<byte[]> pieces = RecordCodec.encode(records);
-    long frameEnd = (long) end + LogSegment.FRAME_HEADER + RecordCodec.size(pieces);
+    long frameEnd = Frames.end(end, RecordCodec.size(pieces));
     if (frameEnd > capacity) {
       return false;
     }
@@ -181,20 +181,27 @@ final class SegmentWriter implements Closeable {
   }
 
   private void write(List<byte[]> pieces) throws IOException {
-    ByteBuffer buffer = BUFFER.get().clear().put(segment.frameHeader(nextFrame, pieces));
-    long at = end;
-    for (byte[] piece : pieces) {
-      for (int from = 0; from < piece.length; ) {
-        int length = Math.min(buffer.remaining(), piece.length - from);
-        buffer.put(piece, from, length);
-        from += length;
-        if (!buffer.hasRemaining()) {
-          at = drain(buffer, at);
-        }
-      }
-    }
-    end = Math.toIntExact(drain(buffer, at));
+    Output output = new Output();
+    segment.frames().write(end, nextFrame, pieces, output);
+    end = Math.toIntExact(drain(output.buffer, output.at));
     nextFrame++;
+  }
+
+  /**
+   * Writes a large frame in several calls. Each call ends at a sector boundary, so that a process
+   * that is killed between two calls leaves no sector half written.
+   */
+  private final class Output implements Frames.Sink {
+    private final ByteBuffer buffer = BUFFER.get().clear();
+    private long at = end;
+
+    @Override
+    public ByteBuffer nextSector() throws IOException {
+      if (buffer.remaining() < Frames.SECTOR) {
+        at = drain(buffer, at);
+      }
+      return buffer;
+    }
   }
 
   /**

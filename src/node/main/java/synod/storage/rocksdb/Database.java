@@ -3,13 +3,14 @@ package synod.storage.rocksdb;
 import static java.util.Objects.requireNonNull;
 
 import java.io.IOException;
-import java.nio.file.NoSuchFileException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.RocksDBException;
@@ -53,25 +54,33 @@ final class Database implements AutoCloseable {
     this.reclaimer = flushes == null ? null : new SpaceReclaimer(handle, flushes);
   }
 
+  static void createIfMissing(Path directory) {
+    try {
+      AcknowledgedMark.createIfMissing(directory);
+    } catch (IOException e) {
+      throw refused(directory, e);
+    }
+  }
+
   /**
-   * Opens a database, or creates it if the directory has none.
-   *
    * @param compacts false if existing files must not change
-   * @throws StorageRefusedException if it is corrupt or has lost flushed writes
+   * @param onDamage called, on any thread, if a corrupt or missing file is found
+   * @throws StorageRefusedException if it is missing, corrupt or has lost flushed writes
    */
-  static Database open(Path directory, boolean compacts) {
-    DatabaseOptions options = new DatabaseOptions(compacts);
+  static Database open(Path directory, boolean compacts, Consumer<String> onDamage) {
+    DatabaseOptions options = new DatabaseOptions(compacts, onDamage);
     AcknowledgedMark mark = null;
     Handle handle = null;
     try {
-      mark = AcknowledgedMark.openOrCreate(directory);
-      // The mark records no manifest if the database's creation was interrupted.
-      boolean isNew = mark.fileNumber() == 0;
-      if (!isNew) {
-        Manifest.current(directory).check(directory, mark.fileNumber(), mark.fileLength());
-      }
+      mark = AcknowledgedMark.open(directory);
+      boolean isNew = !checkManifest(directory, mark);
       options.database.setCreateIfMissing(isNew).setCreateMissingColumnFamilies(isNew);
       handle = new Handle(directory, options, false);
+      // Compaction starts when the database is opened, and could delete a file that was just
+      // listed.
+      handle.rocks.disableFileDeletions();
+      requireAllData(handle, mark);
+      handle.rocks.enableFileDeletions();
       return new Database(handle, new Flushes(handle, mark));
     } catch (RocksDBException | IOException | RuntimeException e) {
       FailedStart.close(e, handle, options, mark);
@@ -79,13 +88,55 @@ final class Database implements AutoCloseable {
     }
   }
 
+  /** Makes the same checks as {@link #open}, but changes no file. */
   static Database openReadOnly(Path directory) {
-    DatabaseOptions options = new DatabaseOptions(false);
-    try {
-      return new Database(new Handle(directory, options, true), null);
-    } catch (RocksDBException e) {
-      options.close();
+    DatabaseOptions options = new DatabaseOptions(false, reason -> {});
+    Handle handle = null;
+    try (AcknowledgedMark mark = AcknowledgedMark.open(directory)) {
+      checkManifest(directory, mark);
+      handle = new Handle(directory, options, true);
+      requireAllData(handle, mark);
+      return new Database(handle, null);
+    } catch (RocksDBException | IOException | RuntimeException e) {
+      FailedStart.close(e, handle, options);
       throw refused(directory, e);
+    }
+  }
+
+  static boolean hasBeenOpened(Path directory) {
+    try (AcknowledgedMark mark = AcknowledgedMark.open(directory)) {
+      return checkManifest(directory, mark);
+    } catch (IOException e) {
+      throw refused(directory, e);
+    }
+  }
+
+  /** Returns false if the mark records no manifest, because the database has never been open. */
+  private static boolean checkManifest(Path directory, AcknowledgedMark mark) throws IOException {
+    if (mark.fileNumber() == 0) {
+      return false;
+    }
+    Manifest.current(directory).check(directory, mark.fileNumber(), mark.extent());
+    return true;
+  }
+
+  private static void requireAllData(Handle handle, AcknowledgedMark mark) {
+    long changes = handle.rocks.getLatestSequenceNumber();
+    if (changes < mark.sequence()) {
+      throw StorageRefusedException.damage(
+          "database "
+              + handle.directory
+              + " has lost acknowledged writes: it holds "
+              + changes
+              + " changes, expected at least "
+              + mark.sequence());
+    }
+    // RocksDB checks the tables, but would not notice a missing blob file until it reads a value.
+    for (Path file : LiveFiles.of(handle).data()) {
+      if (!Files.exists(file)) {
+        throw StorageRefusedException.damage(
+            "database " + handle.directory + " has lost the file " + file.getFileName());
+      }
     }
   }
 
@@ -94,9 +145,13 @@ final class Database implements AutoCloseable {
       return refused;
     }
     String message = "database " + directory + " can't be opened: " + e.getMessage();
-    return StorageFailure.isCorruption(e) || e instanceof NoSuchFileException
+    return StorageFailure.isDamage(e)
         ? StorageRefusedException.damage(message, e)
         : new StorageRefusedException(message, e);
+  }
+
+  void verifyTables() {
+    handle.run("verify", handle.rocks::verifyChecksum);
   }
 
   byte @Nullable [] get(byte[] key) {

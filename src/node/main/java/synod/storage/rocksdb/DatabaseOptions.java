@@ -4,6 +4,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Objects;
 import java.util.Properties;
+import java.util.function.Consumer;
 import org.rocksdb.AbstractEventListener;
 import org.rocksdb.BackgroundErrorReason;
 import org.rocksdb.BlockBasedTableConfig;
@@ -73,21 +74,30 @@ final class DatabaseOptions implements AutoCloseable {
   private final BloomFilter bloom = new BloomFilter(BLOOM_BITS);
   private final TablePropertiesCollectorFactory deletions =
       TablePropertiesCollectorFactory.NewCompactOnDeletionCollectorFactory(0, 0, DELETIONS);
-  private final NoRecovery noRecovery = new NoRecovery();
+  private final Errors errors = new Errors();
   private final ColumnFamilyOptions records;
   private final ColumnFamilyOptions values;
 
+  final Consumer<String> onDamage;
   final DBOptions database = new DBOptions();
   final WriteOptions write = new WriteOptions().setDisableWAL(true);
 
   /**
-   * Disables RocksDB's automatic recovery from a full disk, which could flush in the middle of a
-   * commit. For a failed flush, the Java binding does not recognize the reason code and prints an
-   * exception instead of calling this listener. RocksDB skips the recovery in that case too.
+   * Reports the corruption that a compaction finds, and disables RocksDB's automatic recovery from
+   * a full disk, which could flush in the middle of a commit. For a failed flush, the Java binding
+   * does not recognize the reason code and prints an exception instead of calling this listener.
+   * RocksDB skips the recovery in that case too.
    */
-  private static final class NoRecovery extends AbstractEventListener {
-    NoRecovery() {
-      super(EnabledEventCallback.ON_ERROR_RECOVERY_BEGIN);
+  private final class Errors extends AbstractEventListener {
+    Errors() {
+      super(EnabledEventCallback.ON_BACKGROUND_ERROR, EnabledEventCallback.ON_ERROR_RECOVERY_BEGIN);
+    }
+
+    @Override
+    public void onBackgroundError(BackgroundErrorReason reason, Status error) {
+      if (error.getCode() == Status.Code.Corruption) {
+        onDamage.accept("a compaction has found a corrupt file: " + error.getState());
+      }
     }
 
     @Override
@@ -99,8 +109,10 @@ final class DatabaseOptions implements AutoCloseable {
   /**
    * @param compacts false for a database that is opened only briefly and whose files must not
    *     change
+   * @param onDamage called, on any thread, if a corrupt or missing file is found
    */
-  DatabaseOptions(boolean compacts) {
+  DatabaseOptions(boolean compacts, Consumer<String> onDamage) {
+    this.onDamage = onDamage;
     this.compacts = compacts;
     // Set every option that durability depends on explicitly, even if it matches the default.
     database
@@ -109,7 +121,7 @@ final class DatabaseOptions implements AutoCloseable {
         .setAvoidFlushDuringShutdown(true)
         .setDbWriteBufferSize(0)
         .setMaxBgErrorResumeCount(0)
-        .setListeners(List.of(noRecovery));
+        .setListeners(List.of(errors));
     database
         // RocksDB would derive the preallocation size from the memtable size.
         .setAllowFAllocate(false)
@@ -194,7 +206,7 @@ final class DatabaseOptions implements AutoCloseable {
     values.close();
     records.close();
     database.close();
-    noRecovery.close();
+    errors.close();
     deletions.close();
     bloom.close();
     cache.close();

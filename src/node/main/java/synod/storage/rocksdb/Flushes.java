@@ -1,13 +1,10 @@
 package synod.storage.rocksdb;
 
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.concurrent.locks.LockSupport;
 import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.FlushOptions;
 import org.rocksdb.RocksDBException;
 import synod.storage.file.AcknowledgedMark;
-import synod.storage.file.StorageRefusedException;
 import synod.storage.file.TransientStorageFailure;
 
 /**
@@ -32,40 +29,13 @@ final class Flushes {
 
   /**
    * @param handle the handle of a database that has just been opened
-   * @throws StorageRefusedException if the database holds less data than the mark requires
    */
   Flushes(Handle handle, AcknowledgedMark mark) {
     this.handle = handle;
     this.mark = mark;
     started = handle.rocks.getLatestSequenceNumber();
-    if (started < mark.sequence()) {
-      throw StorageRefusedException.damage(
-          "database "
-              + handle.directory
-              + " has lost acknowledged writes: it holds "
-              + started
-              + " changes, expected at least "
-              + mark.sequence());
-    }
-    requireAllFiles();
     acknowledge();
     mark.sync();
-  }
-
-  /** RocksDB checks the tables, but would not notice a missing blob file until it reads a value. */
-  private void requireAllFiles() {
-    // Compaction starts when the database is opened, and could delete a file that was just listed.
-    handle.run("read", handle.rocks::disableFileDeletions);
-    try {
-      for (Path file : LiveFiles.of(handle).data()) {
-        if (!Files.exists(file)) {
-          throw StorageRefusedException.damage(
-              "database " + handle.directory + " has lost the file " + file.getFileName());
-        }
-      }
-    } finally {
-      handle.run("read", handle.rocks::enableFileDeletions);
-    }
   }
 
   /**

@@ -88,8 +88,11 @@ final class Handle implements AutoCloseable {
       }
       return call.run();
     } catch (RocksDBException e) {
-      throw TransientStorageFailure.or(
-          "can't " + action + " " + directory + ": " + e.getMessage(), e);
+      String message = "can't " + action + " " + directory + ": " + e.getMessage();
+      if (StorageFailure.isDamage(e)) {
+        options.onDamage.accept(message);
+      }
+      throw TransientStorageFailure.or(message, e);
     } finally {
       use.readLock().unlock();
     }

@@ -3,6 +3,7 @@ package synod.storage.rocksdb;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -70,18 +71,52 @@ public final class StateStorage implements OrderedStore, AutoCloseable {
     this.nanoTime = nanoTime;
   }
 
+  /** Opens a state, or creates it if the directory has none. */
   public static StateStorage open(Path directory) {
-    return new StateStorage(Database.open(directory, true), null, System::nanoTime);
+    Database.createIfMissing(directory);
+    return openExisting(directory, reason -> {});
+  }
+
+  /**
+   * Opens a state, and refuses a missing one.
+   *
+   * @param onDamage called, on any thread, if a read or a compaction finds a corrupt or missing
+   *     file
+   */
+  public static StateStorage openExisting(Path directory, Consumer<String> onDamage) {
+    return new StateStorage(Database.open(directory, true, onDamage), null, System::nanoTime);
   }
 
   /** Opens a state without compaction, so that its existing files do not change. */
   public static StateStorage openBriefly(Path directory) {
-    return new StateStorage(Database.open(directory, false), null, System::nanoTime);
+    return new StateStorage(Database.open(directory, false, reason -> {}), null, System::nanoTime);
   }
 
-  /** Opens the state for reading only: a commit fails. Takes over the lock, if there is one. */
+  /**
+   * Whether a state has been opened since its creation, which {@link #openReadOnly} requires.
+   * Checks the files that can be checked without RocksDB's library, and changes nothing.
+   *
+   * @throws synod.storage.file.StorageRefusedException if the state is missing or damaged
+   */
+  public static boolean hasBeenOpened(Path directory) {
+    return Database.hasBeenOpened(directory);
+  }
+
+  /**
+   * Opens the state for reading only: no file changes, and a commit fails. Takes over the lock, if
+   * there is one.
+   */
   public static StateStorage openReadOnly(Path directory, @Nullable DirectoryLock lock) {
     return new StateStorage(Database.openReadOnly(directory), lock, System::nanoTime);
+  }
+
+  /**
+   * Verifies the checksums of all blocks in all tables. Blocks.
+   *
+   * @throws StorageFailure if a block is corrupt
+   */
+  public void verifyTables() {
+    database.verifyTables();
   }
 
   @Override

@@ -304,6 +304,29 @@ public final class Checkpoints {
     return unneeded;
   }
 
+  /**
+   * Verifies a checkpoint as its receiver does, unless it has been deleted. Reads all of its files.
+   * Must be called by the thread that creates checkpoints, which also deletes them.
+   *
+   * @throws SnapshotException if it is damaged or can't be read; {@link
+   *     synod.storage.file.StorageFailure#isDamage} distinguishes these cases
+   */
+  public void verify(Snapshot snapshot) {
+    Checkpoint checkpoint;
+    synchronized (this) {
+      checkpoint = checkpoints.get(snapshot.slot());
+    }
+    if (checkpoint == null) {
+      return;
+    }
+    try {
+      SnapshotCheck.verify(checkpoint.contents, checkpoint.path.resolve(STATE));
+    } catch (SnapshotException e) {
+      throw new SnapshotException(
+          "the checkpoint " + checkpoint.path + " can't be used: " + e.getMessage(), e);
+    }
+  }
+
   /** The newest checkpoint. */
   public synchronized Optional<Snapshot> newest() {
     return checkpoints.isEmpty()

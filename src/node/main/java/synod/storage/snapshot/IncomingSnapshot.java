@@ -10,23 +10,17 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.Arrays;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import synod.bytes.CodecException;
 import synod.paxos.Snapshot;
 import synod.storage.file.DirectorySwap;
 import synod.storage.file.DurableFiles;
 import synod.storage.file.Sha256;
 import synod.storage.file.StorageFailure;
-import synod.storage.file.StorageRefusedException;
 import synod.storage.file.TransientStorageFailure;
 import synod.storage.rocksdb.StateStorage;
-import synod.store.DamageMark;
-import synod.store.StoredPosition;
 
 /**
  * Stores a snapshot's stream part by part, also across restarts, and installs it as the node's
@@ -238,9 +232,9 @@ public final class IncomingSnapshot implements AutoCloseable {
   }
 
   /**
-   * Verifies all digests and checks that the files can be opened as a state. On return the snapshot
-   * is durable and may be installed. Reads the whole snapshot; the current state may be in use
-   * meanwhile.
+   * Verifies the files and their contents, as {@link SnapshotCheck} describes. On return the
+   * snapshot is durable and may be installed. Reads the whole snapshot; the current state may be in
+   * use meanwhile.
    *
    * @throws SnapshotException naming the corrupt file; the snapshot is then deleted
    * @throws IllegalStateException if the snapshot is incomplete
@@ -259,51 +253,10 @@ public final class IncomingSnapshot implements AutoCloseable {
     if (contents == null) {
       throw new SnapshotException("the snapshot's contents have no end");
     }
-    deleteUnknownFiles(contents);
-    for (SnapshotContents.Part part : contents.files()) {
-      String checksum = FileChecksum.of(file(part));
-      if (Files.size(file(part)) != part.bytes() || !checksum.equals(part.checksum())) {
-        throw new SnapshotException(
-            "its file "
-                + part.name()
-                + " is damaged: found "
-                + Files.size(file(part))
-                + " bytes with checksum "
-                + checksum
-                + ", expected "
-                + part.bytes()
-                + " with "
-                + part.checksum());
-      }
-    }
     Path state = path().resolve(Checkpoints.STATE);
+    SnapshotCheck.verify(contents, state);
     DurableFiles.syncDirectory(state);
-    try (StateStorage opened = StateStorage.openReadOnly(state, null)) {
-      StoredPosition position = StoredPosition.read(opened);
-      if (position.applied() != contents.slot() || DamageMark.read(opened).isPresent()) {
-        throw new SnapshotException(
-            "its state is not what it says: " + position + DamageMark.read(opened).orElse(""));
-      }
-    } catch (StorageRefusedException
-        | StorageFailure
-        | TransientStorageFailure
-        | CodecException e) {
-      throw new SnapshotException("its state can't be opened: " + e.getMessage(), e);
-    }
     verified = true;
-  }
-
-  /** Deletes the info logs that RocksDB wrote in an earlier {@link #verify}. */
-  private void deleteUnknownFiles(SnapshotContents contents) throws IOException {
-    Set<String> names =
-        contents.files().stream().map(SnapshotContents.Part::name).collect(Collectors.toSet());
-    try (Stream<Path> files = Files.list(path().resolve(Checkpoints.STATE))) {
-      for (Path file : files.toList()) {
-        if (!names.contains(file.getFileName().toString())) {
-          DurableFiles.deleteTree(file);
-        }
-      }
-    }
   }
 
   /**

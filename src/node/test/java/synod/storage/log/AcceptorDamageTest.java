@@ -91,13 +91,14 @@ class AcceptorDamageTest {
     accept(1, 5, 20);
     byte[] mark = mark();
     int before = written();
-    accept(6, 6, 60);
+    accept(6, 6, 1500);
     int after = written();
     byte[] all = log();
     for (int length = before; length < after; length++) {
       assertHolds(take(Arrays.copyOf(all, length), mark), 5);
-      byte[] zeroed = zeroed(all, length, all.length);
-      assertHolds(take(zeroed, mark), Arrays.equals(zeroed, all) ? 6 : 5);
+      if (length == before || length % Frames.SECTOR == 0) {
+        assertHolds(take(zeroed(all, length, all.length), mark), 5);
+      }
     }
     assertHolds(take(all, mark), 6);
   }
@@ -137,8 +138,8 @@ class AcceptorDamageTest {
     storage.write(List.of(new Accepted(new Entry(6, BALLOT, value))));
     int after = written();
     byte[] all = log();
-    for (int length = before; length < after; length += 61) {
-      assertHolds(take(zeroed(all, length, all.length), mark), 5);
+    for (int sector = 0; sector < after; sector += Frames.SECTOR) {
+      assertHolds(take(zeroed(all, Math.max(before, sector), all.length), mark), 5);
     }
     accept(7, 7, 20);
     byte[] acknowledged = log();
@@ -153,7 +154,7 @@ class AcceptorDamageTest {
     byte[] mark = mark();
     int before = written();
     accept(6, 6, 600);
-    take(zeroed(log(), before + 200, SMALL), mark);
+    take(zeroed(log(), (before / Frames.SECTOR + 1) * Frames.SECTOR, SMALL), mark);
     try (AcceptorStorage after = AcceptorStorage.open(copy, SMALL)) {
       after.write(List.of(new Accepted(entry(6, 10))));
       after.write(List.of(new Accepted(entry(7, 10))));
@@ -190,13 +191,11 @@ class AcceptorDamageTest {
   }
 
   @Test
-  void aFlippedByteBeforeTheLastWriteIsNoticedEvenWhenTheMarkIsBehind() {
+  void aFlippedByteInAnyWriteIsNoticedEvenWhenTheMarkIsBehind() {
     byte[] mark = mark();
-    accept(1, 5, 20);
-    int before = written();
-    accept(6, 6, 20);
+    accept(1, 6, 20);
     byte[] all = log();
-    for (int at = 0; at < before; at++) {
+    for (int at = 0; at < written(); at++) {
       assertRefused(take(flip(all, at), mark));
     }
   }
@@ -310,7 +309,7 @@ class AcceptorDamageTest {
     while (end > 0 && log[end - 1] == 0) {
       end--;
     }
-    return (end + 7) / 8 * 8;
+    return (end + Frames.HEADER - 1) & -Frames.HEADER;
   }
 
   private byte[] mark() {

@@ -51,7 +51,7 @@ class RecycledFilesTest {
   }
 
   @Test
-  void aTornWriteAtAnyOffsetOfARecycledFileLosesOnlyThatWrite() {
+  void aTornWriteAtAnySectorOfARecycledFileLosesOnlyThatWrite() {
     Path file = beginRecycledFile();
     while (true) {
       byte[] before = Directories.read(file);
@@ -61,7 +61,7 @@ class RecycledFilesTest {
         break;
       }
       byte[] after = Directories.read(file);
-      for (int at = Arrays.mismatch(before, after); ; at++) {
+      for (int at = 0; ; at += Frames.SECTOR) {
         byte[] head = spliced(after, at, before);
         byte[] tail = spliced(before, at, after);
         assertHolds(crashed(file, head, mark), Arrays.equals(head, after) ? slot : slot - 1);
@@ -83,7 +83,8 @@ class RecycledFilesTest {
     accept();
     byte[] after = Directories.read(file);
 
-    Path copy = crashed(file, spliced(before, Arrays.mismatch(lost, after), after), mark);
+    Path copy =
+        crashed(file, spliced(before, Arrays.mismatch(lost, after) & -Frames.HEADER, after), mark);
 
     assertThatThrownBy(() -> AcceptorStorage.open(copy, fileBytes).close())
         .isInstanceOf(StorageRefusedException.class);
@@ -138,7 +139,7 @@ class RecycledFilesTest {
             .filter(event -> String.valueOf(event.getString("path")).contains(".log"))
             .mapToLong(event -> event.getLong("bytesWritten"))
             .sum();
-    assertThat(written).isBetween(100L * valueBytes, 101L * valueBytes);
+    assertThat(written).isBetween(100L * valueBytes, 102L * valueBytes); // 1.6 % are stamps
     trim();
     assertThat(Directories.files(directory, ".*spare")).hasSize(SpareFiles.MAX);
   }
@@ -154,7 +155,7 @@ class RecycledFilesTest {
 
   /** Returns the log's last file, which has just been recycled and is still full of old frames. */
   private Path beginRecycledFile() {
-    open(320, 10);
+    open(8 * Frames.SECTOR, 600);
     while (Directories.files(directory, LOG).size() < 3) {
       accept();
     }
@@ -164,7 +165,7 @@ class RecycledFilesTest {
       accept();
     }
     byte[] content = Directories.read(lastFile());
-    assertThat(Arrays.copyOfRange(content, 200, 320)).isNotEqualTo(new byte[120]);
+    assertThat(Arrays.copyOfRange(content, 2000, 2120)).isNotEqualTo(new byte[120]);
     assertThat(Directories.files(directory, ".*spare")).hasSize(1);
     return lastFile();
   }

@@ -30,8 +30,8 @@ class FlushesTest {
     NativeLibrary.load(temporary);
     Path directory = Files.createDirectory(temporary.resolve(StateStorage.DIRECTORY));
     StateStorage.open(directory).close();
-    try (AcknowledgedMark mark = AcknowledgedMark.openOrCreate(directory);
-        Handle handle = new Handle(directory, new DatabaseOptions(false), false)) {
+    try (AcknowledgedMark mark = AcknowledgedMark.open(directory);
+        Handle handle = new Handle(directory, new DatabaseOptions(false, reason -> {}), false)) {
       Flushes flushes = new Flushes(handle, mark);
       for (byte value = 0; value < 2; value++) {
         handle.rocks.put(handle.options.write, new byte[] {1}, new byte[] {value});
@@ -67,7 +67,7 @@ class FlushesTest {
     NativeLibrary.load(temporary);
     Path directory = Files.createDirectory(temporary.resolve(StateStorage.DIRECTORY));
     StateStorage.open(directory).close();
-    try (Handle handle = new Handle(directory, new DatabaseOptions(true), false);
+    try (Handle handle = new Handle(directory, new DatabaseOptions(true, reason -> {}), false);
         FlushOptions flush = new FlushOptions()) {
       handle.rocks.put(handle.options.write, new byte[] {1}, new byte[0]);
       List<Path> full = fillFutureTables(directory);

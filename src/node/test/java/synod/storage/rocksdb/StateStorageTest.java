@@ -209,7 +209,8 @@ class StateStorageTest {
   @Test
   void aWriteIsDueByBytesAndByTime() {
     AtomicLong nanos = new AtomicLong();
-    try (StateStorage timed = new StateStorage(Database.open(copied(), true), null, nanos::get)) {
+    try (StateStorage timed =
+        new StateStorage(Database.open(copied(), true, reason -> {}), null, nanos::get)) {
       timed.commit(List.of(new Change(bytes("a"), bytes("1"))));
       assertThat(timed.wantsWrite()).isFalse();
       nanos.addAndGet(StateStorage.WRITE_AGE.toNanos());
@@ -329,7 +330,8 @@ class StateStorageTest {
           return 0;
         };
     storage.close();
-    storage = new StateStorage(Database.open(database(), true), null, closesMeanwhile);
+    storage =
+        new StateStorage(Database.open(database(), true, reason -> {}), null, closesMeanwhile);
 
     storage.commit(List.of(new Change(bytes("a"), bytes("1"))));
 

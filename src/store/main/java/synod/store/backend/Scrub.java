@@ -29,6 +29,11 @@ public final class Scrub {
     this.store = store;
   }
 
+  /** Reads all records of a store that does not change meanwhile, and checks their checksum. */
+  public static boolean isIntact(OrderedStore store) {
+    return new Scrub(store).step(Long.MAX_VALUE, StateRecord.load(store).sum()).orElseThrow();
+  }
+
   /** Accounts for a replaced record, which changes the checksum by {@code difference}. */
   void replaced(byte[] key, long difference) {
     if (position.length > 0 && Arrays.compareUnsigned(key, position) <= 0) {
