@@ -25,7 +25,6 @@ import synod.cli.io.Version;
 import synod.cli.local.NodeLauncher;
 import synod.cli.node.ConfigCommand;
 import synod.cli.node.EtcdCommand;
-import synod.cli.node.InitCommand;
 import synod.cli.node.NodeCommand;
 import synod.cli.node.RestoreCommand;
 import synod.cli.node.VerifyCommand;
@@ -95,7 +94,6 @@ public final class Main {
             new EtcdCommand(),
             new RehearseCommand(),
             new ClusterCommand(NodeLauncher.BESIDE_OTHERS),
-            new InitCommand(),
             new RestoreCommand(),
             new VerifyCommand(),
             new ConfigCommand())

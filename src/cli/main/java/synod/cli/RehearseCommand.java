@@ -195,6 +195,7 @@ final class RehearseCommand implements Runnable {
 
   private static Synod start(Config config, LocalNode local) {
     NodeConfig node = ConfigReader.read(config, local.name());
-    return Synod.start(node, ConfigReader.akkaConfig(config, node), new ClientEndpoint());
+    return Synod.start(
+        node, ConfigReader.akkaConfig(config, node), () -> List.of(new ClientEndpoint()));
   }
 }

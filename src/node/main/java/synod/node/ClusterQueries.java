@@ -1,7 +1,6 @@
 package synod.node;
 
-import static java.util.Objects.requireNonNull;
-
+import akka.actor.typed.ActorRef;
 import akka.actor.typed.Scheduler;
 import akka.actor.typed.javadsl.AskPattern;
 import java.time.Duration;
@@ -9,41 +8,40 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Supplier;
+import synod.membership.Members;
+import synod.membership.PollResult;
 import synod.model.ClusterMember;
 import synod.model.HealthReport;
 import synod.model.Reason;
 import synod.model.internal.Query;
 import synod.model.request.Outcome;
-import synod.node.config.Members;
-import synod.node.config.NodeConfig;
 import synod.node.health.ClusterHealth;
 import synod.node.message.MembersMessage;
 import synod.node.request.Requests;
 import synod.node.runtime.NodeContext;
-import synod.node.runtime.RoleRef;
-import synod.paxos.Role;
 
 /**
  * Answers the Java client's queries about the cluster itself, which need no quorum. Thread-safe.
  */
-record ClusterQueries(
-    NodeContext node,
-    Supplier<Members> members,
-    RoleRef<MembersMessage> membership,
-    Scheduler scheduler)
+record ClusterQueries(NodeContext node, ActorRef<MembersMessage> membership, Scheduler scheduler)
     implements Requests.ClusterAnswers {
   @Override
   public CompletionStage<Outcome> answer(Query.OfCluster query, Duration timeout) {
     if (query instanceof Query.ListMembers) {
+      Members members = node.membership().members();
       List<ClusterMember> listed =
-          members.get().nodes().stream().map(ClusterQueries::member).toList();
+          members.nodes().stream()
+              .map(
+                  each ->
+                      new ClusterMember(
+                          each.name(), each.host(), each.peerPort(), members.hasVote(each.name())))
+              .toList();
       return CompletableFuture.completedFuture(
           new Outcome.Answered(new Query.MembersAnswer(listed, revision()), 0));
     }
     CompletableFuture<Outcome> outcome = new CompletableFuture<>();
-    AskPattern.<MembersMessage, MembersMessage.Seen>ask(
-            requireNonNull(membership.actor()), MembersMessage.Look::new, timeout, scheduler)
+    AskPattern.<MembersMessage, PollResult>ask(
+            membership, MembersMessage.Poll::new, timeout, scheduler)
         // Without an executor, Scala's future may start a thread for each callback.
         .whenCompleteAsync(
             (seen, failure) ->
@@ -53,16 +51,8 @@ record ClusterQueries(
     return outcome;
   }
 
-  private static ClusterMember member(NodeConfig.Node node) {
-    return new ClusterMember(
-        node.name(), node.host(), node.peerPort(), node.roles().contains(Role.ACCEPTOR));
-  }
-
-  private Outcome health(MembersMessage.Seen seen) {
-    if (seen.isOutdated(node.config())) {
-      return unavailable("the node has not caught up with the latest change of members");
-    }
-    ClusterHealth health = ClusterHealth.of(seen);
+  private Outcome health(PollResult seen) {
+    ClusterHealth health = ClusterHealth.of(node.membership().members(), seen.reports());
     HealthReport report =
         new HealthReport(
             HealthReport.Verdict.valueOf(health.verdict().name()),

@@ -28,32 +28,29 @@ import synod.store.mvcc.TransactionReads;
  * is closed or the replica stops.
  */
 public final class LocalWorker implements Worker {
-  private final Requests requests;
-  private final ReadViews views;
-  private final ReaderThreads readers;
-  private final Duration defaultTimeout;
+  private final Synod replica;
+
   private final CompletableFuture<Object> stopped = new CompletableFuture<>();
 
-  public LocalWorker(NodeServices services) {
-    requests = services.requests();
-    views = services.views();
-    readers = ReaderThreads.of(services.system());
-    defaultTimeout = services.config().timing().requestTimeout();
-    services.system().getWhenTerminated().thenAccept(stopped::complete);
+  public LocalWorker(Synod replica) {
+    this.replica = replica;
+    replica.whenEnded().thenAccept(stopped::complete);
   }
 
   @Override
   public void submit(Operation operation, @Nullable Duration timeout, Consumer<Outcome> whenDone) {
-    Duration limit = timeout == null ? defaultTimeout : timeout;
+    NodeServices services = replica.services();
+    Requests requests = services.requests();
+    Duration limit = timeout == null ? services.config().timing().requestTimeout() : timeout;
     CompletionStage<Outcome> outcome;
     if (operation instanceof Operation.Write write
         && write.command() instanceof Command.Transact transact
         && TransactionAnalysis.mayRead(transact.transaction())) {
-      ReadViews.Reservation reservation = views.reserve();
+      ReadViews.Reservation reservation = services.views().reserve();
       outcome =
           requests
               .submitAsNode(operation, null, limit)
-              .thenCompose(done -> withReads(done, transact.transaction(), reservation))
+              .thenCompose(done -> withReads(services, done, transact.transaction(), reservation))
               .whenComplete((done, failure) -> reservation.close());
     } else {
       outcome = requests.submitAsNode(operation, null, limit);
@@ -66,13 +63,17 @@ public final class LocalWorker implements Worker {
                     : new Outcome.Unknown("the reply can't be read: " + failure)));
   }
 
-  private CompletionStage<Outcome> withReads(
-      Outcome outcome, Transaction transaction, ReadViews.Reservation reservation) {
+  private static CompletionStage<Outcome> withReads(
+      NodeServices services,
+      Outcome outcome,
+      Transaction transaction,
+      ReadViews.Reservation reservation) {
     if (!(outcome instanceof Outcome.Written written
         && written.result() instanceof Result.Transacted done)) {
       return CompletableFuture.completedFuture(outcome);
     }
     List<Query.Range> queries = TransactionAnalysis.reads(transaction, done);
+    ReaderThreads readers = ReaderThreads.of(services.system());
     boolean isShort = queries.stream().allMatch(ReaderThreads::isShort);
     return CompletableFuture.supplyAsync(
         () -> written.with(read(queries, reservation, written.slot())),

@@ -20,6 +20,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import scala.concurrent.ExecutionContext;
 import synod.log.Log;
+import synod.membership.Membership;
+import synod.membership.MembershipEffect;
 import synod.model.internal.FormatVersion;
 import synod.node.config.ConfigReader;
 import synod.node.config.NodeConfig;
@@ -29,7 +31,7 @@ import synod.node.health.NodeEvents;
 import synod.node.maintenance.CredentialRenewal;
 import synod.node.maintenance.ScheduledBackups;
 import synod.node.membership.DiskRepair;
-import synod.node.membership.RunningCluster;
+import synod.node.membership.MembershipActor;
 import synod.node.message.GatewayMessage;
 import synod.node.message.ProposerMessage;
 import synod.node.peer.ChannelTransport;
@@ -38,13 +40,15 @@ import synod.node.peer.Peers;
 import synod.node.peer.channel.NodeLoop;
 import synod.node.runtime.LocalRoles;
 import synod.node.runtime.NodeContext;
-import synod.node.runtime.Participation;
 import synod.node.state.NodeFacts;
 import synod.storage.DiskStorage;
 import synod.storage.file.FailedStart;
 import synod.storage.file.StorageFailure;
 import synod.storage.log.AcceptorLogWriter;
+import synod.store.Epoch;
 import synod.store.StoredPosition;
+import synod.store.WitnessState;
+import synod.store.backend.OrderedStore;
 
 /**
  * A running node. Each node has its own actor system, so several nodes may run in one process.
@@ -61,7 +65,7 @@ public final class Node {
 
   private final NodeContext node;
   private final LocalRoles roles;
-  private final Participation participation;
+
   private final ActorSystem<NodeGuardian.Command> system;
   private final Peers peers;
   private final NodeServices services;
@@ -70,16 +74,13 @@ public final class Node {
   private Node(NodeContext node, DiskStorage storage, NodeLoop loop, Config akka) {
     this.node = node;
     roles = new LocalRoles(node);
-    participation = new Participation(node, roles);
-    RunningCluster.refuseForeignData(
-        node.config(), node.config().dataDirectory(), participation.members().quorums().size());
-    warnOfOutdatedNodes();
     observe(storage, loop);
     storage.whenDamaged().thenAccept(this::onDamage);
     CompletableFuture<NodeGuardian.Started> spawned = new CompletableFuture<>();
-    ChannelTransport transport = ChannelTransport.open(node, roles, participation, loop);
-    peers = new Peers(node, roles, participation, transport);
-    system = createSystem(akka, loop, spawned);
+    Membership core = MembershipActor.core(node);
+    ChannelTransport transport = ChannelTransport.open(node, roles, loop);
+    peers = new Peers(node, roles, transport);
+    system = createSystem(akka, loop, core, spawned);
     transport.attach(system);
 
     storage.onFailure(cause -> system.tell(new NodeGuardian.StorageFailed(storageFailure(cause))));
@@ -94,14 +95,16 @@ public final class Node {
             .whenComplete((done, error) -> stopBackups.run())
             .whenComplete((done, error) -> close(loop, storage))
             // A restart in this process binds the same ports at once.
-            .thenCompose(done -> loop.whenStopped().thenApply(exited -> done));
+            .thenCompose(done -> loop.whenStopped().thenApply(exited -> done))
+            .whenComplete((done, error) -> discardIfDue());
+    node.state().stopReasons().whenDiscarded().thenRunAsync(this::stop, system.executionContext());
   }
 
   /** The acceptor keeps voting: it fails as soon as it needs a write that it can no longer read. */
   private void onDamage(String reason) {
     node.views().closePermanently();
     roles.replicaLost(StorageFailure.damage("this replica must not serve: " + reason));
-    node.status().reportDamage();
+    node.membership().reportDamage(reason);
   }
 
   /**
@@ -143,20 +146,24 @@ public final class Node {
     }
   }
 
+  private void discardIfDue() {
+    MembershipEffect.Discard discard =
+        node.state().stopReasons().whenDiscarded().toCompletableFuture().getNow(null);
+    if (discard != null) {
+      DiskRepair.moveAside(node.config(), discard);
+    }
+  }
+
+  /**
+   * Whether the node stops, or has stopped, for a repair, after which it should be started again.
+   */
+  public boolean wantsRestart() {
+    return node.state().stopReasons().whenDiscarded().toCompletableFuture().isDone();
+  }
+
   private static void close(NodeLoop loop, DiskStorage storage) {
     loop.stop();
     storage.close();
-  }
-
-  private void warnOfOutdatedNodes() {
-    List<String> outdated = participation.members().differencesOf(node.config().nodes());
-    if (!outdated.isEmpty()) {
-      LOG.warn(
-          "synod.cluster.nodes differs from the members of epoch {}: {}. The node goes by the"
-              + " members; a client with this file needs one node of it that is still there",
-          participation.members().epoch(),
-          String.join(", ", outdated));
-    }
   }
 
   /**
@@ -192,16 +199,30 @@ public final class Node {
   private static void showStorage(NodeContext node, DiskStorage storage) {
     // Set the disk usage before the first response; NodeGuardian refreshes it every second.
     node.state().space().diskUse(storage.diskUse());
+    node.state().space().whyNoRepair(storage.whyNoRepair());
+    // The acceptor needs its epoch even if the learner cannot start.
+    OrderedStore state = storage.state();
+    Epoch epoch =
+        node.config().self().isWitness()
+            ? new WitnessState(state).reachedEpoch()
+            : Epoch.load(state);
+    if (epoch.number() > 0) {
+      state.flush();
+      node.membership().reach(epoch);
+    }
     // Response headers and watches need the revision even before the learner has started.
-    long revision = StoredPosition.read(storage.state()).revision();
+    long revision = StoredPosition.read(state).revision();
     node.facts().update(view -> view.withLearner(view.leader(), false, 0, 0, revision));
   }
 
   private ActorSystem<NodeGuardian.Command> createSystem(
-      Config akka, NodeLoop loop, CompletableFuture<NodeGuardian.Started> started) {
+      Config akka,
+      NodeLoop loop,
+      Membership core,
+      CompletableFuture<NodeGuardian.Started> started) {
     String cluster = node.config().clusterName();
     return ActorSystem.create(
-        NodeGuardian.create(node, roles, participation, peers, started),
+        NodeGuardian.create(node, roles, core, peers, started),
         cluster,
         BootstrapSetup.create(
                 akka.withValue(SEED_NODES, ConfigValueFactory.fromIterable(List.of())))

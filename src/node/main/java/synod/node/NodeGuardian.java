@@ -18,11 +18,12 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicReference;
+import synod.membership.Membership;
+import synod.node.config.ClusterFile;
 import synod.node.health.NodeEvent;
 import synod.node.maintenance.HousekeepingActor;
-import synod.node.membership.FormationActor;
 import synod.node.membership.LeaderTransferActor;
-import synod.node.membership.ReconfigurationActor;
+import synod.node.membership.MembershipActor;
 import synod.node.message.AcceptorMessage;
 import synod.node.message.ChaosMessage;
 import synod.node.message.MembersMessage;
@@ -37,10 +38,10 @@ import synod.node.role.GatewayActor;
 import synod.node.role.LearnerActor;
 import synod.node.role.ProposerActor;
 import synod.node.role.RoleEnvironment;
+import synod.node.role.WitnessActor;
 import synod.node.runtime.LocalRoles;
 import synod.node.runtime.NodeContext;
 import synod.node.runtime.NodeDispatchers;
-import synod.node.runtime.Participation;
 import synod.node.runtime.ReaderThreads;
 import synod.node.runtime.RoleRef;
 import synod.node.runtime.Supervision;
@@ -49,9 +50,9 @@ import synod.paxos.Role;
 import synod.storage.file.DiskUse;
 
 /**
- * The root of a node's actors. It spawns all other actors, and monitors disk usage. A role that has
- * stopped permanently is not restarted. If the learner stops permanently, the proposer is stopped
- * too.
+ * The root of a node's actors. It spawns all other actors, and monitors disk usage and the list of
+ * nodes. A role that has stopped permanently is not restarted. If the learner stops permanently,
+ * the proposer is stopped too.
  */
 final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
 
@@ -79,13 +80,16 @@ final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
 
   /** The objects that the guardian creates for use by non-actor code. */
   record Started(
-      Requests requests, ActorRef<ChaosMessage> chaos, CompletionStage<Done> rolesEnded) {}
+      Requests requests,
+      ActorRef<MembersMessage> membership,
+      ActorRef<ChaosMessage> chaos,
+      CompletionStage<Done> rolesEnded) {}
 
   private final NodeContext node;
   private final LocalRoles roles;
-  private final Participation participation;
+  private final ClusterFile clusterFile;
   private final Peers peers;
-  private final RoleRef<MembersMessage> membership = new RoleRef<>();
+  private final ActorRef<MembersMessage> membership;
   private final Requests requests;
   private final ActorRef<ChaosMessage> chaos;
   private final Map<ActorRef<?>, Role> roleOf = new HashMap<>();
@@ -99,13 +103,19 @@ final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
       ActorContext<Command> context,
       NodeContext node,
       LocalRoles roles,
-      Participation participation,
+      Membership core,
       Peers peers) {
     super(context);
     this.node = node;
     this.roles = roles;
-    this.participation = participation;
+    clusterFile = new ClusterFile(node.config());
     this.peers = peers;
+    RoleEnvironment env = new RoleEnvironment(node, roles, peers);
+    membership =
+        context.spawn(
+            Supervision.resuming(MembershipActor.create(env, core)),
+            MembershipActor.NAME,
+            NodeDispatchers.LOOP);
     requests =
         new Requests(
             node.config(),
@@ -113,9 +123,8 @@ final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
             node.events(),
             node.nanoClock(),
             ReaderThreads.of(context.getSystem()).shortReads(),
-            new ClusterQueries(
-                node, participation::members, membership, context.getSystem().scheduler()));
-    spawnRolesAndHelpers();
+            new ClusterQueries(node, membership, context.getSystem().scheduler()));
+    spawnRolesAndHelpers(env);
     chaos = spawnResuming(ChaosActor.create(node, roles), "chaos");
   }
 
@@ -125,39 +134,42 @@ final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
   static Behavior<Command> create(
       NodeContext node,
       LocalRoles roles,
-      Participation participation,
+      Membership core,
       Peers peers,
       CompletableFuture<Started> started) {
     return Behaviors.setup(
         context ->
             Behaviors.withTimers(
                 timers -> {
-                  NodeGuardian guardian =
-                      new NodeGuardian(context, node, roles, participation, peers);
+                  NodeGuardian guardian = new NodeGuardian(context, node, roles, core, peers);
                   started.complete(
-                      new Started(guardian.requests, guardian.chaos, guardian.rolesEnded));
+                      new Started(
+                          guardian.requests,
+                          guardian.membership,
+                          guardian.chaos,
+                          guardian.rolesEnded));
                   timers.startTimerWithFixedDelay(Timer.CHECK_SPACE, SPACE_INTERVAL);
                   return guardian;
                 }));
   }
 
-  private void spawnRolesAndHelpers() {
-    ActorContext<Command> context = getContext();
-
-    RoleEnvironment env = new RoleEnvironment(node, roles, participation, peers);
+  private void spawnRolesAndHelpers(RoleEnvironment env) {
+    boolean isWitness = node.config().self().isWitness();
     // The learner advances the log time, which the proposer and the housekeeping actor read.
     AtomicReference<LogTime> logTime = new AtomicReference<>(LogTime.INITIAL);
-    spawn(Role.LEARNER, LearnerActor.create(env, logTime::set), roles.learner());
+    spawn(
+        Role.LEARNER,
+        isWitness ? WitnessActor.create(env) : LearnerActor.create(env, logTime::set),
+        roles.learner());
     spawn(Role.ACCEPTOR, AcceptorActor.create(env), roles.acceptor());
     spawn(Role.PROPOSER, ProposerActor.create(env, logTime::get), roles.proposer());
     spawn(Role.GATEWAY, GatewayActor.create(env), roles.gateway());
-    context.spawn(
-        Supervision.restarting(FormationActor.create(env)),
-        FormationActor.NAME,
-        NodeDispatchers.STORAGE);
-    context.spawn(
-        Supervision.restarting(HousekeepingActor.create(env, requests, logTime::get)),
-        HousekeepingActor.NAME);
+    if (!isWitness) {
+      getContext()
+          .spawn(
+              Supervision.restarting(HousekeepingActor.create(env, requests, logTime::get)),
+              HousekeepingActor.NAME);
+    }
   }
 
   private Behavior<Command> onStartServices(StartServices start) {
@@ -171,29 +183,25 @@ final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
 
   private NodeServices startServices(StartServices start) {
     spawnResuming(
-        AkkaMembershipListener.create(node, participation::members, start.seeds()), "membership");
-    ActorRef<MembersMessage> members =
-        spawnResuming(
-            ReconfigurationActor.create(node, participation, peers, requests),
-            ReconfigurationActor.NAME);
-    membership.bind(members);
+        AkkaMembershipListener.create(node, node.membership()::members, start.seeds()),
+        "akka-membership");
     return new NodeServices(
         getContext().getSystem(),
         start.loop(),
         node.config(),
-        participation::members,
+        node.membership()::members,
         node.state(),
         node.status(),
         node.events(),
         requests,
         chaos,
-        roles.learner().actor(),
-        members,
+        node.config().self().isWitness() ? null : roles.learner().actor(),
+        membership,
         spawnResuming(LeaderTransferActor.create(node, peers), LeaderTransferActor.NAME),
         spawnResuming(
             RelayActor.create(
                 node.config(),
-                participation::members,
+                node.membership()::members,
                 relay -> peers.connect(RelayActor.NAME, relay)),
             RelayActor.NAME));
   }
@@ -203,7 +211,7 @@ final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
   }
 
   private <M> void spawn(Role role, Behavior<M> behavior, RoleRef<M> address) {
-    if (node.config().has(role)) {
+    if (node.config().runs(role)) {
       ActorRef<M> actor = getContext().spawn(behavior, role.label(), NodeDispatchers.LOOP);
       getContext().watch(actor);
       roleOf.put(actor, role);
@@ -261,7 +269,15 @@ final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
         .getSystem()
         .dispatchers()
         .lookup(NodeDispatchers.STORAGE)
-        .execute(() -> self.tell(new SpaceChecked(node.storage().diskUse())));
+        .execute(
+            () -> {
+              node.state().space().whyNoRepair(node.storage().whyNoRepair());
+              self.tell(new SpaceChecked(node.storage().diskUse()));
+              clusterFile
+                  .readIfChanged()
+                  .ifPresent(
+                      settings -> membership.tell(new MembersMessage.Reconfigured(settings)));
+            });
     return this;
   }
 

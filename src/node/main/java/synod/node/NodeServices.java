@@ -4,7 +4,7 @@ import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import synod.node.config.Members;
+import synod.membership.Members;
 import synod.node.config.NodeConfig;
 import synod.node.health.NodeEvents;
 import synod.node.health.NodeStatus;

@@ -3,9 +3,16 @@ package synod.node;
 import com.typesafe.config.Config;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import synod.concurrent.Causes;
+import synod.log.Log;
 import synod.node.config.Addresses;
 import synod.node.config.ConfigFiles;
 import synod.node.config.ConfigReader;
@@ -13,7 +20,6 @@ import synod.node.config.ConfigurationException;
 import synod.node.config.NodeConfig;
 import synod.node.config.StartException;
 import synod.node.peer.NetworkFaults;
-import synod.node.state.FactWaiters;
 import synod.node.state.NodeState;
 import synod.paxos.Role;
 import synod.storage.DataDirectory;
@@ -26,12 +32,72 @@ import synod.storage.file.FailedStart;
  * <p>Thread-safe.
  */
 public final class Synod implements AutoCloseable {
-  private final Node node;
+  private static final Log LOG = Log.of(Synod.class);
 
-  private Synod(Node node) {
-    this.node = node;
-    node.whenTerminated()
-        .whenComplete((done, error) -> node.services().state().facts().waiters().wake());
+  private final NodeConfig config;
+  private final Config akka;
+  private final Supplier<List<Endpoint>> endpoints;
+  private final CompletableFuture<Void> released = new CompletableFuture<>();
+  private final CompletableFuture<Void> ended = new CompletableFuture<>();
+
+  /** The node that was started last. A repair replaces it. */
+  private volatile Node node;
+
+  private volatile boolean isStopRequested;
+  private volatile @Nullable NetworkFaults faults;
+
+  private Synod(NodeConfig config, Config akka, Supplier<List<Endpoint>> endpoints) {
+    this.config = config;
+    this.akka = akka;
+    this.endpoints = endpoints;
+    node = open(config, akka, endpoints.get());
+    follow(node);
+  }
+
+  private void follow(Node started) {
+    started.services().state().stopReasons().whenReleased().thenAccept(released::complete);
+    ClassLoader loader = Thread.currentThread().getContextClassLoader();
+    Executor ownThread =
+        task -> {
+          Thread thread = new Thread(task, "synod-restart");
+          thread.setContextClassLoader(loader);
+          thread.start();
+        };
+    started
+        .whenTerminated()
+        .whenCompleteAsync((done, failure) -> afterEnd(started, failure), ownThread);
+  }
+
+  /** Starts the node again if it has moved its data aside for a repair. */
+  private void afterEnd(Node stopped, @Nullable Throwable failure) {
+    boolean restarts = failure == null && stopped.wantsRestart() && !isStopRequested;
+    try {
+      if (restarts) {
+        restart();
+      } else if (failure != null) {
+        LOG.error(
+            "{} has not stopped cleanly: {}",
+            config.self().name(),
+            Causes.message(Causes.unwrap(failure)));
+      }
+    } catch (RuntimeException e) {
+      restarts = false;
+      LOG.error("{} can't start again for its repair: {}", config.self().name(), Causes.message(e));
+    }
+    if (!restarts) {
+      ended.complete(null);
+    }
+    stopped.services().state().facts().waiters().wake();
+  }
+
+  private void restart() {
+    Node next = open(config, akka, endpoints.get());
+    node = next;
+    Optional.ofNullable(faults).ifPresent(next::disturb);
+    follow(next);
+    if (isStopRequested) {
+      next.stop(); // The request has reached only the previous node.
+    }
   }
 
   /**
@@ -41,12 +107,13 @@ public final class Synod implements AutoCloseable {
    * @param name the node's name in {@code synod.cluster}
    * @param settings the configuration. Only settings under {@code synod} are used; missing settings
    *     take their defaults from Synod's own application.conf
-   * @param endpoints the APIs to serve in addition to the API for Java clients; may be empty
+   * @param endpoints creates the APIs to serve in addition to the API for Java clients. It is
+   *     called again when the replica restarts for a repair
    * @throws ConfigurationException if the settings are invalid; the exception lists every problem
    * @throws StartException if an address can't be bound
    * @throws synod.storage.file.StorageRefusedException if the data directory can't be used
    */
-  public static Synod start(String name, Config settings, Endpoint... endpoints) {
+  public static Synod start(String name, Config settings, Supplier<List<Endpoint>> endpoints) {
     Config config = ConfigFiles.embedded(settings);
     NodeConfig node = ConfigReader.read(config, name);
     return start(node, ConfigReader.akkaConfig(config, node), endpoints);
@@ -57,8 +124,12 @@ public final class Synod implements AutoCloseable {
    *
    * @param akka the actor system's complete configuration, from {@link ConfigReader}
    */
-  public static Synod start(NodeConfig config, Config akka, Endpoint... endpoints) {
-    Addresses.check(config, endpoints.length > 0);
+  public static Synod start(NodeConfig config, Config akka, Supplier<List<Endpoint>> endpoints) {
+    return new Synod(config, akka, endpoints);
+  }
+
+  private static Node open(NodeConfig config, Config akka, List<Endpoint> endpoints) {
+    Addresses.check(config, !endpoints.isEmpty());
     DataDirectory.makeParent(config.dataDirectory());
     Node node =
         Node.start(
@@ -78,15 +149,19 @@ public final class Synod implements AutoCloseable {
       FailedStart.close(failure, () -> node.stop().toCompletableFuture().join());
       throw failure;
     }
-    return new Synod(node);
+    return node;
   }
 
+  /**
+   * The services of the node that was started last. They end when the replica restarts for a
+   * repair.
+   */
   public NodeServices services() {
     return node.services();
   }
 
   /**
-   * Waits until the replica is ready; a replica without a gateway is ready immediately.
+   * Waits until the replica is ready.
    *
    * @return false if the replica stopped first or the thread was interrupted
    */
@@ -101,21 +176,41 @@ public final class Synod implements AutoCloseable {
 
   /** Waits until the replica is ready. Returns false if it stops or the timeout elapses first. */
   public boolean awaitReady(Duration timeout) throws InterruptedException {
-    FactWaiters waiters = services().state().facts().waiters();
-    return waiters.await(() -> hasEnded() || isReady(), timeout) && !hasEnded();
+    long start = System.nanoTime();
+    Node awaited;
+    boolean hasChanged;
+    do {
+      Node present = node;
+      awaited = present;
+      hasChanged =
+          present
+              .services()
+              .state()
+              .facts()
+              .waiters()
+              .await(
+                  () -> hasEnded() || node != present || isReady(),
+                  timeout.minusNanos(System.nanoTime() - start));
+    } while (hasChanged && node != awaited);
+    return hasChanged && !hasEnded();
   }
 
-  /** Returns whether the replica serves requests; a replica without a gateway only has to run. */
+  /** Returns whether the replica has its vote, if it should have one, and serves requests. */
   public boolean isReady() {
     NodeState state = services().state();
     return !hasEnded()
-        && (!services().config().has(Role.GATEWAY)
-            || (state.facts().view().ready() && state.access().isKnown()));
+        && state.facts().view().ready()
+        && (!config.has(Role.GATEWAY) || state.access().isKnown());
+  }
+
+  /** Completes when the replica has been removed from its cluster, and is no longer needed. */
+  public CompletionStage<Void> whenReleased() {
+    return released;
   }
 
   /** Completes when the replica has stopped and its data directory is closed. */
   public CompletionStage<Void> whenEnded() {
-    return node.whenTerminated().thenAccept(done -> {});
+    return ended;
   }
 
   /**
@@ -123,12 +218,13 @@ public final class Synod implements AutoCloseable {
    * application tests. To affect incoming messages, call this method on the sending replica.
    */
   public void disturb(NetworkFaults faults) {
+    this.faults = faults;
     node.disturb(faults);
   }
 
   /** Waits until the replica has stopped and its data directory is closed. */
   public void awaitEnd() {
-    node.whenTerminated().toCompletableFuture().join();
+    ended.join();
   }
 
   /**
@@ -136,6 +232,7 @@ public final class Synod implements AutoCloseable {
    * the requests in flight and stops.
    */
   public void stop() {
+    isStopRequested = true;
     node.stop();
   }
 
@@ -148,6 +245,6 @@ public final class Synod implements AutoCloseable {
 
   /** Returns whether the replica has stopped. */
   public boolean hasEnded() {
-    return node.whenTerminated().toCompletableFuture().isDone();
+    return ended.isDone();
   }
 }

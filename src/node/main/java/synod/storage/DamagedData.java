@@ -3,11 +3,12 @@ package synod.storage;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import synod.paxos.acceptor.Formation;
+import synod.membership.NodeRecord;
 import synod.storage.file.DirectoryLock;
 import synod.storage.file.DurableFiles;
 import synod.storage.file.Identity;
@@ -28,62 +29,85 @@ public final class DamagedData {
   /** The beginnings of the names of the directories with data, including their temporary names. */
   private static final List<String> DATA =
       List.of(
-          DataDirectory.ACCEPTOR, StateStorage.DIRECTORY, DataDirectory.CHECKPOINTS, "incoming");
+          Identity.FILE,
+          DataDirectory.ACCEPTOR,
+          StateStorage.DIRECTORY,
+          DataDirectory.CHECKPOINTS,
+          "incoming");
 
   private DamagedData() {}
 
-  /** Whether no further data may be moved aside in a data directory. */
-  public static boolean isFull(Path directory) {
-    return free(directory).isEmpty();
+  /** Returns why no further data may be moved aside in a data directory; empty if it may. */
+  public static String whyFull(Path directory) {
+    return free(directory).isPresent()
+        ? ""
+        : "This disk has been repaired before, and probably keeps failing. Replace it, or delete the directories "
+            + directory.resolve(PREFIX + "*")
+            + " to allow another repair";
   }
 
   private static Optional<Path> free(Path directory) {
-    return IntStream.rangeClosed(1, MAX_REPAIRS)
-        .mapToObj(number -> directory.resolve(PREFIX + number))
-        .filter(path -> !Files.exists(path))
-        .findFirst();
+    return places(directory).filter(path -> !Files.exists(path)).findFirst();
   }
 
-  /** The ID of the cluster that a directory belongs to; empty if its identity is unreadable. */
-  public static Optional<String> clusterId(Path directory) {
-    try {
-      return Identity.clusterIdIn(directory);
-    } catch (StorageRefusedException e) {
-      return Optional.empty();
-    }
+  private static Stream<Path> places(Path directory) {
+    return IntStream.rangeClosed(1, MAX_REPAIRS)
+        .mapToObj(number -> directory.resolve(PREFIX + number));
+  }
+
+  /** The file that holds the directory's next identity while its data is being moved aside. */
+  private static Path nextIdentity(Path aside) {
+    return aside.resolveSibling(aside.getFileName() + "." + Identity.FILE);
   }
 
   /**
-   * Moves the data aside. The directory first gets a new identity with a new disk ID, so that after
-   * a crash the rest of the data can neither vote nor form a cluster. Blocks.
+   * Moves the data aside, and gives the emptied directory a new record. The record is written
+   * first, so that after a crash the next start {@linkplain #finish finishes} the move. Blocks.
    *
-   * @param lost the status of a member that has lost its data
    * @return the subdirectory that contains the data
    * @throws StorageRefusedException if the directory is in use or cannot be written
    */
   @SuppressWarnings("try") // the lock is only held
-  public static Path moveAside(Path directory, String cluster, String node, Formation.Report lost) {
+  public static Path moveAside(Path directory, String cluster, String node, NodeRecord next) {
     try (DirectoryLock lock = DirectoryLock.acquire(directory)) {
-      Path aside = free(directory).orElseThrow();
-      DurableFiles.createDirectory(aside);
-      if (Files.exists(directory.resolve(Identity.FILE))) {
-        Files.copy(directory.resolve(Identity.FILE), aside.resolve(Identity.FILE));
+      Path aside =
+          free(directory).orElseThrow(() -> new StorageRefusedException(whyFull(directory)));
+      Identity.create(nextIdentity(aside), cluster, node, next);
+      finish(directory);
+      return aside;
+    }
+  }
+
+  /** Completes a move that has begun. The caller must hold the directory's lock. */
+  static void finish(Path directory) {
+    Path aside =
+        places(directory).filter(path -> Files.exists(nextIdentity(path))).findFirst().orElse(null);
+    if (aside == null) {
+      return;
+    }
+    try {
+      if (!Files.exists(aside)) {
+        DurableFiles.createDirectory(aside);
       }
-      Identity.create(directory, cluster, node, lost);
       try (Stream<Path> files = Files.list(directory)) {
         for (Path file : files.toList()) {
-          if (DATA.stream().anyMatch(file.getFileName().toString()::startsWith)) {
-            Files.move(file, aside.resolve(file.getFileName()));
+          // If the target exists, the file belongs to the new, empty data.
+          Path target = aside.resolve(file.getFileName());
+          if (DATA.stream().anyMatch(file.getFileName().toString()::startsWith)
+              && !Files.exists(target)) {
+            Files.move(file, target);
           }
         }
       }
       DurableFiles.syncDirectory(aside);
       DurableFiles.syncDirectory(directory);
       DataDirectory.createLogAndState(directory);
-      return aside;
+      Files.move(
+          nextIdentity(aside), directory.resolve(Identity.FILE), StandardCopyOption.ATOMIC_MOVE);
+      DurableFiles.syncDirectory(directory);
     } catch (IOException e) {
       throw new StorageRefusedException(
-          "the damaged data in " + directory + " can't be moved aside: " + e, e);
+          "the data in " + directory + " can't be moved aside: " + e, e);
     }
   }
 }

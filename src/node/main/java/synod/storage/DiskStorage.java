@@ -4,7 +4,6 @@ import static java.util.Objects.requireNonNull;
 
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.locks.LockSupport;
@@ -13,11 +12,11 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import synod.concurrent.Causes;
 import synod.log.Log;
+import synod.membership.Member;
+import synod.membership.NodeRecord;
 import synod.node.config.NodeConfig;
-import synod.paxos.DiskHistory;
 import synod.paxos.DurableRecord;
 import synod.paxos.acceptor.AcceptorLog;
-import synod.paxos.acceptor.Formation;
 import synod.storage.file.DiskSpace;
 import synod.storage.file.DiskUse;
 import synod.storage.file.FailedStart;
@@ -57,6 +56,7 @@ public final class DiskStorage implements NodeStorage {
   private final AcceptorLogWriter writer;
   private final LearnerLog learnerLog;
   private final DiskSpace space;
+  private boolean isClosed;
   private volatile Consumer<Throwable> onFailure = cause -> {};
   private volatile AcceptorLogWriter.Listener onWrite = (writes, records, nanos) -> {};
 
@@ -71,6 +71,7 @@ public final class DiskStorage implements NodeStorage {
         DataDirectory.open(config.dataDirectory(), config.clusterName(), config.self().name());
     AcceptorStorage opened = null;
     try {
+      requireSameKind(config);
       config.libraryDirectory().ifPresent(NativeLibrary::loadFrom);
       opened = directory.openAcceptor();
       acceptor = opened;
@@ -132,6 +133,28 @@ public final class DiskStorage implements NodeStorage {
     }
   }
 
+  /** The state of a witness is not a replica, and neither can be turned into the other. */
+  private void requireSameKind(NodeConfig config) {
+    Member self = config.self();
+    NodeRecord stored = directory.identity().membership();
+    Optional<Member> recorded =
+        Optional.ofNullable(stored.members()).flatMap(members -> members.node(self.name()));
+    boolean wasWitness =
+        recorded.map(Member::isWitness).orElse(self.isWitness() && stored.origin().isEmpty());
+    if (wasWitness != self.isWitness()) {
+      throw new StorageRefusedException(
+          "data directory "
+              + directory.path()
+              + " holds the data of a "
+              + (wasWitness ? "witness" : "replica")
+              + ", but "
+              + self.name()
+              + " is configured as a "
+              + self.kind().label()
+              + ". Correct the configuration, or use an empty data directory");
+    }
+  }
+
   private void writeFailed(Throwable cause) {
     learnerLog.writesFailed();
     onFailure.accept(cause);
@@ -153,18 +176,21 @@ public final class DiskStorage implements NodeStorage {
   }
 
   @Override
-  public Formation.Report standing() {
-    return directory.identity().status();
+  public NodeRecord membership() {
+    return directory.identity().membership();
   }
 
   @Override
-  public void advance(Formation.Report standing) {
-    directory.identity().advance(standing.standing(), standing.clusterId(), standing.founders());
+  public synchronized void save(NodeRecord membership) {
+    if (isClosed) {
+      throw new StorageFailure("the data directory is closed", null);
+    }
+    directory.identity().save(membership);
   }
 
   @Override
-  public String disk() {
-    return directory.identity().disk();
+  public String whyNoRepair() {
+    return DamagedData.whyFull(directory.path());
   }
 
   @Override
@@ -180,11 +206,6 @@ public final class DiskStorage implements NodeStorage {
   @Override
   public long round() {
     return acceptor.round();
-  }
-
-  @Override
-  public Map<String, DiskHistory> histories() {
-    return acceptor.histories();
   }
 
   @Override
@@ -289,7 +310,8 @@ public final class DiskStorage implements NodeStorage {
   }
 
   @Override
-  public void close() {
+  public synchronized void close() {
+    isClosed = true;
     learnerLog.flush();
     writer.close();
     acceptor.close();

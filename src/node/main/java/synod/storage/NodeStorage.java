@@ -1,11 +1,9 @@
 package synod.storage;
 
 import java.util.List;
-import java.util.Map;
-import synod.paxos.DiskHistory;
+import synod.membership.NodeRecord;
 import synod.paxos.DurableRecord;
 import synod.paxos.acceptor.AcceptorLog;
-import synod.paxos.acceptor.Formation;
 import synod.storage.file.DiskUse;
 import synod.storage.log.LearnerLog;
 import synod.storage.snapshot.SnapshotStore;
@@ -13,17 +11,18 @@ import synod.store.backend.OrderedStore;
 
 /** A node's disk, as its actors see it. Opened once per process; outlives the restarts of roles. */
 public interface NodeStorage {
-  /** Whether this node has joined its cluster, and whether its acceptor may vote. */
-  Formation.Report standing();
-
-  /** Updates this node's membership status. The change is durable on return. Blocks. */
-  void advance(Formation.Report standing);
+  /** The record of the membership core. */
+  NodeRecord membership();
 
   /**
-   * The id of the acceptor's disk. An acceptor that has lost its data gets a new disk id, with
-   * which it can rejoin the cluster.
+   * Replaces the record of the membership core. The change is durable on return. Blocks.
+   *
+   * @throws synod.storage.file.TransientStorageFailure if the write has failed but may be retried
    */
-  String disk();
+  void save(NodeRecord membership);
+
+  /** Returns why the data cannot be moved aside for a repair; empty if it can. Blocks. */
+  String whyNoRepair();
 
   /** The acceptor's log. Only the acceptor may read it, and only after a {@link #barrier}. */
   AcceptorLog acceptorLog();
@@ -33,9 +32,6 @@ public interface NodeStorage {
 
   /** The highest round that this node's proposer has used. */
   long round();
-
-  /** The latest {@link DurableRecord.Marked} record of each acceptor. */
-  Map<String, DiskHistory> histories();
 
   /**
    * Writes records as one atomic batch, after all earlier writes. Does not block.

@@ -3,14 +3,15 @@ package synod.storage;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.SecureRandom;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import synod.membership.NodeRecord;
 import synod.node.config.NodeConfig;
 import synod.paxos.DurableRecord;
-import synod.paxos.acceptor.Formation;
 import synod.storage.backup.BackupFile;
 import synod.storage.file.DirectoryLock;
 import synod.storage.file.DurableFiles;
@@ -129,10 +130,10 @@ public final class Restore {
 
   private static void identify(Path data, NodeConfig config, String origin) {
     Identity.create(
-        data,
+        data.resolve(Identity.FILE),
         config.clusterName(),
         config.self().name(),
-        new Formation.Report(Formation.Standing.UNFORMED, null, origin));
+        NodeRecord.restored(Identity.newDisk(new SecureRandom()), origin, List.of()));
   }
 
   /**

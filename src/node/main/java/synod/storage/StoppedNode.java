@@ -58,7 +58,8 @@ public final class StoppedNode {
               AcceptorStorage.read(data.resolve(DataDirectory.ACCEPTOR), reason -> {});
           ReadViews views = new ReadViews()) {
         DataDirectory.requireStateAt(log, data, StoredPosition.read(state).applied());
-        Identity.clusterIdIn(data)
+        Identity.read(data)
+            .clusterId()
             .ifPresent(id -> Renumbering.carryOut(state, ClusterId.formedAtMillis(id)));
         replay(log, new KvStateMachine(state, FormatVersion.LATEST, views));
         try (ReadView view = requireNonNull(views.pin())) {

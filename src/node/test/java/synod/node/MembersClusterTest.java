@@ -21,9 +21,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import synod.membership.Member;
 import synod.model.internal.Result;
 import synod.model.request.Outcome;
-import synod.node.config.NodeConfig;
 import synod.node.health.MemberStates;
 import synod.node.health.NodeEvent;
 import synod.node.health.NodeStatus;
@@ -43,9 +43,9 @@ class MembersClusterTest {
     try (TestCluster cluster = new TestCluster(directory, 3, "").startAll()) {
       put(cluster, "n1", "before");
       cluster.stop("n3");
-      NodeConfig.Node n4 = TestCluster.newNode("n4");
+      Member n4 = TestCluster.newNode("n4");
 
-      List<NodeConfig.Node> nodes = new ArrayList<>(cluster.members("n1").nodes());
+      List<Member> nodes = new ArrayList<>(cluster.members("n1").nodes());
       nodes.add(asLearner(n4));
       // The other nodes keep serving during the change.
       AtomicBoolean isChanged = new AtomicBoolean();
@@ -95,8 +95,8 @@ class MembersClusterTest {
   void aNodeConfirmsTheChangeOfItsOwnAddress(String name) throws Exception {
     try (TestCluster cluster = new TestCluster(directory, 3, "").startAll()) {
       put(cluster, name, "before");
-      NodeConfig.Node moved = TestCluster.newNode(name);
-      List<NodeConfig.Node> nodes = new ArrayList<>(cluster.members(name).nodes());
+      Member moved = TestCluster.newNode(name);
+      List<Member> nodes = new ArrayList<>(cluster.members(name).nodes());
       nodes.replaceAll(node -> node.name().equals(name) ? moved : node);
 
       assertDone(cluster.change(name, nodes));
@@ -180,7 +180,7 @@ class MembersClusterTest {
                   taken.add(snapshot.slot());
                 }
               });
-      List<NodeConfig.Node> nodes = new ArrayList<>(cluster.members("n1").nodes());
+      List<Member> nodes = new ArrayList<>(cluster.members("n1").nodes());
 
       // No snapshot is needed while the log is untrimmed, or for a change that adds no node.
       nodes.add(asLearner(TestCluster.newNode("n2")));
@@ -233,8 +233,8 @@ class MembersClusterTest {
         .toCompletableFuture();
   }
 
-  private static NodeConfig.Node asLearner(NodeConfig.Node node) {
-    return new NodeConfig.Node(
+  private static Member asLearner(Member node) {
+    return new Member(
         node.name(),
         node.host(),
         node.peerPort(),

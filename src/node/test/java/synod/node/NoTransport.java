@@ -1,7 +1,7 @@
 package synod.node;
 
 import akka.actor.typed.ActorRef;
-import synod.node.config.Members;
+import synod.membership.Members;
 import synod.node.message.CborSerializable;
 import synod.node.peer.PeerTransport;
 import synod.paxos.Message;

@@ -25,6 +25,8 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import scala.Option;
+import synod.membership.Member;
+import synod.membership.Members;
 import synod.model.internal.Command;
 import synod.model.internal.FormatVersion;
 import synod.model.internal.Query;
@@ -34,7 +36,6 @@ import synod.model.request.Request;
 import synod.node.config.ConfigFiles;
 import synod.node.config.ConfigReader;
 import synod.node.config.FreePorts;
-import synod.node.config.Members;
 import synod.node.config.NodeConfig;
 import synod.node.message.ChaosMessage;
 import synod.node.message.LearnerMessage;
@@ -156,14 +157,14 @@ public final class TestCluster implements AutoCloseable {
   }
 
   /** Describes a new node that has all roles and is not in the cluster's configuration. */
-  static NodeConfig.Node newNode(String name) {
+  static Member newNode(String name) {
     List<Integer> ports = FreePorts.find(3);
-    return new NodeConfig.Node(
+    return new Member(
         name,
         "127.0.0.1",
         ports.get(0),
         ports.get(1),
-        new NodeConfig.EtcdPort(ports.get(2), true),
+        new Member.EtcdPort(ports.get(2), true),
         Set.of(Role.values()));
   }
 
@@ -171,7 +172,7 @@ public final class TestCluster implements AutoCloseable {
    * Starts a new node whose configuration lists the given members, plus the new node as an
    * acceptor.
    */
-  Node join(NodeConfig.Node newcomer, Members present) {
+  Node join(Member newcomer, Members present) {
     List<Map<String, Object>> nodes = new ArrayList<>();
     Stream.concat(
             present.nodes().stream().filter(node -> !node.name().equals(newcomer.name())),
@@ -301,7 +302,7 @@ public final class TestCluster implements AutoCloseable {
   }
 
   /** Replaces the members through the given node. */
-  MembersMessage.Changed change(String name, List<NodeConfig.Node> nodes) {
+  MembersMessage.Changed change(String name, List<Member> nodes) {
     NodeServices services = node(name).services();
     return AskPattern.<MembersMessage, MembersMessage.Changed>ask(
             services.membership(),

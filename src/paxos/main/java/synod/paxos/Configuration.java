@@ -2,9 +2,7 @@ package synod.paxos;
 
 import java.util.Collection;
 import java.util.Collections;
-import java.util.SortedMap;
 import java.util.SortedSet;
-import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
@@ -17,9 +15,6 @@ import java.util.TreeSet;
  *
  * @param epoch 0 for the cluster's initial members
  * @param from the first slot of the epoch
- * @param disks the ID of each acceptor's disk. A different disk under the same node name may not
- *     vote, because it lacks the promises of the original disk. Empty while the cluster has its
- *     initial members, for which {@link synod.paxos.acceptor.Formation} enforces the same rule
  * @param proposers the nodes that may lead
  * @param learners the nodes that have a replica
  * @param witnesses the acceptors without a replica or proposer. They learn chosen values and serve
@@ -30,13 +25,12 @@ public record Configuration(
     long epoch,
     long from,
     Quorums quorums,
-    SortedMap<String, String> disks,
     SortedSet<String> proposers,
     SortedSet<String> learners,
     SortedSet<String> witnesses) {
 
   public Configuration {
-    disks = Collections.unmodifiableSortedMap(new TreeMap<>(disks));
+
     proposers = Collections.unmodifiableSortedSet(new TreeSet<>(proposers));
     learners = Collections.unmodifiableSortedSet(new TreeSet<>(learners));
     witnesses = Collections.unmodifiableSortedSet(new TreeSet<>(witnesses));
@@ -48,33 +42,16 @@ public record Configuration(
     }
   }
 
-  /** Creates a configuration without witnesses. */
-  public Configuration(
-      long epoch,
-      long from,
-      Quorums quorums,
-      SortedMap<String, String> disks,
-      SortedSet<String> proposers,
-      SortedSet<String> learners) {
-    this(epoch, from, quorums, disks, proposers, learners, Collections.emptySortedSet());
-  }
-
   /** Returns the configuration of epoch 0. */
   public static Configuration first(
       Quorums quorums, Collection<String> proposers, Collection<String> learners) {
     return new Configuration(
-        0,
-        1,
-        quorums,
-        Collections.emptySortedMap(),
-        new TreeSet<>(proposers),
-        new TreeSet<>(learners));
+        0, 1, quorums, new TreeSet<>(proposers), new TreeSet<>(learners), new TreeSet<>());
   }
 
   /** Returns this configuration with the given acceptors as its witnesses. */
   public Configuration withWitnesses(Collection<String> names) {
-    return new Configuration(
-        epoch, from, quorums, disks, proposers, learners, new TreeSet<>(names));
+    return new Configuration(epoch, from, quorums, proposers, learners, new TreeSet<>(names));
   }
 
   /** The nodes that run a learner, and that the leader notifies of chosen slots. */
@@ -82,10 +59,5 @@ public record Configuration(
     SortedSet<String> all = new TreeSet<>(learners);
     all.addAll(witnesses);
     return all;
-  }
-
-  /** Whether a node's acceptor may vote in this epoch with the given disk. */
-  public boolean admits(String node, String disk) {
-    return quorums.acceptors().contains(node) && disk.equals(disks.getOrDefault(node, disk));
   }
 }

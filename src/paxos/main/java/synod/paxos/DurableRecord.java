@@ -46,10 +46,4 @@ public sealed interface DurableRecord {
 
   /** The highest round that this node's proposer has used. */
   record Round(long round) implements DurableRecord {}
-
-  /**
-   * The marks that this node knows to be on an acceptor's disk. Replaces the previous record for
-   * that acceptor.
-   */
-  record Marked(String acceptor, DiskHistory history) implements DurableRecord {}
 }

@@ -4,11 +4,12 @@ import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashSet;
-import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The configured acceptors, and how many of them form a phase-1 and a phase-2 quorum.
@@ -66,25 +67,6 @@ public class Quorums {
     return new Quorums(acceptors, majority, majority);
   }
 
-  /** Returns one line of text that is equal for equal quorums, such as {@code a,b,c/2/2}. */
-  public String encode() {
-    return String.join(",", acceptors) + "/" + phase1 + "/" + phase2;
-  }
-
-  /**
-   * Reads the result of {@link #encode}.
-   *
-   * @throws IllegalArgumentException if the text is malformed
-   */
-  public static Quorums decode(String text) {
-    String[] parts = text.split("/", -1);
-    if (parts.length != 3) {
-      throw new IllegalArgumentException("malformed quorums: " + text);
-    }
-    return new Quorums(
-        List.of(parts[0].split(",", -1)), Integer.parseInt(parts[1]), Integer.parseInt(parts[2]));
-  }
-
   /** The names of all configured acceptors, sorted. */
   public SortedSet<String> acceptors() {
     return acceptors;
@@ -138,6 +120,19 @@ public class Quorums {
     Set<String> counted = new HashSet<>(votes);
     counted.retainAll(acceptors);
     return counted.size();
+  }
+
+  @Override
+  public boolean equals(@Nullable Object object) {
+    return object instanceof Quorums other
+        && acceptors.equals(other.acceptors)
+        && phase1 == other.phase1
+        && phase2 == other.phase2;
+  }
+
+  @Override
+  public int hashCode() {
+    return Objects.hash(acceptors, phase1, phase2);
   }
 
   @Override

@@ -16,9 +16,9 @@ import synod.http.admin.LocalChaos;
 import synod.http.admin.Metrics;
 import synod.http.live.ClusterView;
 import synod.log.Log;
+import synod.membership.Hosts;
+import synod.membership.Member;
 import synod.node.NodeServices;
-import synod.node.config.Hosts;
-import synod.node.config.NodeConfig;
 import synod.node.security.ClientTls;
 import synod.paxos.Role;
 import synod.server.AuditLog;
@@ -116,7 +116,7 @@ public final class ClientServer {
   }
 
   /** The second port is a convenience: if it was not set explicitly, the node can do without it. */
-  private CompletionStage<?> listenAtPorts(NodeConfig.Node self) {
+  private CompletionStage<?> listenAtPorts(Member self) {
     CompletionStage<Void> first = listen(self, self.clientPort(), "client-port");
     if (self.hasOnePort() || !self.roles().contains(Role.GATEWAY)) {
       return first;
@@ -137,7 +137,7 @@ public final class ClientServer {
         });
   }
 
-  private CompletionStage<Void> listen(NodeConfig.Node self, int port, String setting) {
+  private CompletionStage<Void> listen(Member self, int port, String setting) {
     return listen(
         new InetSocketAddress(self.host(), port),
         services.config().security().clientTls(),

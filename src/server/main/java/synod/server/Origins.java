@@ -11,8 +11,9 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
-import synod.node.config.Hosts;
-import synod.node.config.Members;
+import synod.membership.Hosts;
+import synod.membership.Member;
+import synod.membership.Members;
 import synod.node.config.NodeConfig;
 
 /**
@@ -67,7 +68,7 @@ public final class Origins {
     config.security().hostNames().forEach(name -> names.add(name.toLowerCase(Locale.ROOT)));
     names.add(config.self().host().toLowerCase(Locale.ROOT));
     names.add(config.listening().host().toLowerCase(Locale.ROOT));
-    for (NodeConfig.Node node : present.nodes()) {
+    for (Member node : present.nodes()) {
       names.add(node.host().toLowerCase(Locale.ROOT));
       for (int port : List.of(node.clientPort(), node.etcdPort().number())) {
         all.add(origin(scheme, node.host(), port));

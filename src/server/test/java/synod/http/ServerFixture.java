@@ -32,6 +32,7 @@ import synod.endpoint.ClientServer;
 import synod.etcd.admin.EtcdOptions;
 import synod.http.admin.Metrics;
 import synod.http.io.Json;
+import synod.membership.Member;
 import synod.model.internal.AccessControl;
 import synod.node.NodeControls;
 import synod.node.NodeServices;
@@ -62,7 +63,7 @@ public final class ServerFixture implements AutoCloseable {
   final NodeServices services;
   public final int port;
 
-  private static final NodeConfig.EtcdPort ETCD_PORT = new NodeConfig.EtcdPort(2379, false);
+  private static final Member.EtcdPort ETCD_PORT = new Member.EtcdPort(2379, false);
 
   /** The last request sent to the chaos scheduler, and the reply that the scheduler gives. */
   volatile ChaosMessage lastChaos;
@@ -138,11 +139,10 @@ public final class ServerFixture implements AutoCloseable {
   }
 
   static NodeConfig config(int clientPort, NodeConfig.Security security, Set<Role> roles) {
-    NodeConfig.Node self =
-        new NodeConfig.Node(
-            "n1", "127.0.0.1", 25521, clientPort, new NodeConfig.EtcdPort(clientPort, true), roles);
-    NodeConfig.Node other =
-        new NodeConfig.Node("n2", "127.0.0.1", 25522, 8082, ETCD_PORT, EnumSet.of(Role.LEARNER));
+    Member self =
+        new Member(
+            "n1", "127.0.0.1", 25521, clientPort, new Member.EtcdPort(clientPort, true), roles);
+    Member other = new Member("n2", "127.0.0.1", 25522, 8082, ETCD_PORT, EnumSet.of(Role.LEARNER));
     return new NodeConfig(
         "synod",
         self,

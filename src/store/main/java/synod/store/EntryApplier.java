@@ -122,11 +122,6 @@ final class EntryApplier {
                 sent, new SessionId(opening, index++), batch.origin(), isReported ? results : null);
         if (sent.command() instanceof Command.ReportState report) {
           agreement.compare(batch.origin(), report);
-        } else if (sent.command() instanceof Command.Configure change
-            && executor.takesEffect(change)) {
-          // The session has refused the change. It applies anyway, because a witness has no
-          // sessions and must derive the same members.
-          result = executor.configure(change);
         }
         if (isReported) {
           results.list.add(
@@ -241,6 +236,9 @@ final class EntryApplier {
       Result refusal =
           holder.isClient() ? sessions.refusal(holder.user(), executor.access()) : null;
       return refusal != null ? refusal : sessions.open(opened, open.ttlMillis(), holder, logTime);
+    }
+    if (sent.command() instanceof Command.Configure change) {
+      return executor.configure(change);
     }
     if (!KvLimits.inWindow(sent.sequence(), sent.acknowledged())) {
       return new Result.OutsideWindow();

@@ -19,7 +19,7 @@ import synod.store.log.EntryCodec;
 public record Epoch(long number, long from, byte[] members) {
   private static final int VERSION = 1;
 
-  static final Epoch FIRST = new Epoch(0, 1, new byte[0]);
+  public static final Epoch FIRST = new Epoch(0, 1, new byte[0]);
 
   public Epoch {
     Objects.requireNonNull(members, "members");

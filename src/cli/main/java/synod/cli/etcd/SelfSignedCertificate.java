@@ -15,7 +15,7 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import synod.cli.io.CommandFailedException;
-import synod.node.config.Hosts;
+import synod.membership.Hosts;
 import synod.node.maintenance.CredentialRenewal;
 import synod.storage.file.DurableFiles;
 

@@ -20,7 +20,7 @@ import synod.cli.io.Http;
 import synod.cli.io.HttpAnswer;
 import synod.cli.io.HttpNode;
 import synod.cli.io.Waiting;
-import synod.node.config.NodeConfig;
+import synod.membership.Member;
 import synod.node.security.LocalAccess;
 import synod.paxos.Role;
 
@@ -56,7 +56,7 @@ public final class LocalNode implements HttpNode {
   /** A session ID that is never assigned to a real session. */
   private static final String NO_SESSION = Long.MAX_VALUE + "-0";
 
-  private final NodeConfig.Node config;
+  private final Member config;
 
   private final LocalAccess access;
   private final LocalFiles files;
@@ -68,7 +68,7 @@ public final class LocalNode implements HttpNode {
    */
   private volatile @Nullable Http http;
 
-  LocalNode(NodeConfig.Node config, LocalAccess access, LocalFiles files, NodeLauncher launcher) {
+  LocalNode(Member config, LocalAccess access, LocalFiles files, NodeLauncher launcher) {
     this.config = config;
     this.access = access;
     this.files = files;
@@ -80,7 +80,7 @@ public final class LocalNode implements HttpNode {
     return config.name();
   }
 
-  public NodeConfig.Node config() {
+  public Member config() {
     return config;
   }
 

@@ -6,7 +6,6 @@ import java.util.List;
 import picocli.CommandLine.Command;
 import synod.cli.io.Table;
 import synod.cli.remote.StoreCommand;
-import synod.node.health.MemberStates;
 
 @Command(
     name = "list",
@@ -35,6 +34,17 @@ final class ListMembers extends StoreCommand {
     long acceptors = members.all().stream().filter(MemberEntry::hasVote).count();
     JsonNode quorums = members.json().path("quorums");
     long needed = Math.max(quorums.path("phase1").asLong(), quorums.path("phase2").asLong());
-    return "epoch " + members.epoch() + ": " + MemberStates.tolerance(up, acceptors, needed);
+    String tolerance =
+        up < needed
+            ? needed + " are needed for writes to go on"
+            : up == needed ? "one more failure stops writes" : up - needed + " may fail";
+    return "epoch "
+        + members.epoch()
+        + ": "
+        + up
+        + " of "
+        + acceptors
+        + " acceptors vote; "
+        + tolerance;
   }
 }

@@ -107,7 +107,6 @@ public final class EtcdCommand implements Runnable {
         ConfigReader.akkaConfig(config, node),
         () -> new ClientEndpoint(options),
         () -> {
-          settings.cluster().keep(config);
           log.info(
               "{} serves clients at {}", options.name(), String.join(", ", options.clientUrls()));
         });

@@ -7,6 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
@@ -21,6 +22,7 @@ import synod.storage.backup.BackupFile;
 import synod.storage.backup.EtcdDirectory;
 import synod.storage.file.DurableFiles;
 import synod.storage.file.Identity;
+import synod.storage.file.StorageRefusedException;
 
 /**
  * The directory that etcd's {@code --data-dir} names. A restore prepares the data without knowing
@@ -28,7 +30,6 @@ import synod.storage.file.Identity;
  *
  * <pre>
  * NAME/            the node's data directory
- * cluster.conf     the node's cluster: {@link EtcdCluster}
  * _restored/       restored data that no node has taken over yet
  * _forced          exists while --force-new-cluster is set and has taken effect
  * _scratch/        temporary files of --force-new-cluster
@@ -97,11 +98,6 @@ record EtcdData(Path directory) {
 
   private Path restored() {
     return directory.resolve("_restored");
-  }
-
-  /** Whether the node will start from restored data that it has not taken over yet. */
-  boolean isRestored() {
-    return Files.exists(restored()) || EtcdDirectory.exists(directory);
   }
 
   /** Whether the restored data comes without a list of members, which only etcdutl records. */
@@ -200,13 +196,33 @@ record EtcdData(Path directory) {
     }
   }
 
-  /** Whether a node of any name has run in the directory. */
   private boolean hasNodeData() {
+    return nodeDirectory().isPresent();
+  }
+
+  /** The directory of the node that has run here, whatever its name is. */
+  private Optional<Path> nodeDirectory() {
+    if (!Files.isDirectory(directory)) {
+      return Optional.empty();
+    }
     try (Stream<Path> files = Files.list(directory)) {
-      return files.anyMatch(
-          file -> !file.equals(restored()) && Files.exists(file.resolve(Identity.FILE)));
+      return files
+          .filter(file -> !file.equals(restored()) && Files.exists(file.resolve(Identity.FILE)))
+          .sorted()
+          .findFirst();
     } catch (IOException e) {
       throw failure(e);
+    }
+  }
+
+  /**
+   * The identity of the node that has run here. If it is damaged, the node's start reports that.
+   */
+  Optional<Identity> identity() {
+    try {
+      return nodeDirectory().map(Identity::read);
+    } catch (StorageRefusedException damaged) {
+      return Optional.empty();
     }
   }
 
@@ -226,17 +242,15 @@ record EtcdData(Path directory) {
   /**
    * Replaces the data of a stopped node with a restore of that data, from which a new cluster can
    * form. The old data is deleted only after the restore is durable. Blocks.
-   *
-   * @param storeCluster stores the new cluster's configuration; runs before the old data is deleted
    */
-  void detach(String node, Runnable storeCluster) {
+  void detach(String node) {
     Path old = directory.resolve(node);
     Path scratch = directory.resolve("_scratch");
     try {
       DurableFiles.deleteTree(scratch);
       if (!Files.exists(old)) {
         DataDirectory.makeParent(old);
-        storeCluster.run();
+
         return;
       }
       DurableFiles.createDirectory(scratch);
@@ -245,7 +259,7 @@ record EtcdData(Path directory) {
         DurableFiles.deleteTree(restored());
         // Other members may have acknowledged later revisions, which must not be used again.
         Restore.unassigned(restored(), backup, Restore.Revisions.RAISE);
-        storeCluster.run();
+
         Files.move(old, scratch.resolve("old"));
         DurableFiles.syncDirectory(directory);
         LoggerFactory.getLogger(EtcdData.class)

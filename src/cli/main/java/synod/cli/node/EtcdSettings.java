@@ -19,11 +19,11 @@ import synod.cli.etcd.RetentionFlags;
 import synod.cli.etcd.TlsFlags;
 import synod.cli.io.CommandFailedException;
 import synod.etcd.admin.EtcdOptions;
+import synod.membership.Hosts;
 import synod.model.internal.RequestLimits;
 import synod.node.config.Addresses;
 import synod.node.config.ConfigReader;
 import synod.node.config.FreePorts;
-import synod.node.config.Hosts;
 import synod.server.net.Listener;
 import synod.server.net.Listener.Service;
 import synod.storage.backup.EtcdDirectory;
@@ -85,14 +85,28 @@ final class EtcdSettings {
     data().requireSupportedFormat();
     cluster =
         new EtcdCluster(
-            dataDirectory(),
+            data(),
             name,
             clusterName(),
             members,
+            witnesses(),
             flags.choice("initial-cluster-state", "new", "existing").equals("existing")
                 && !isForced(),
             flags.list(ADVERTISED).stream().findFirst().map(url -> url(ADVERTISED, url)),
             clientUrls.get(0).getPort());
+  }
+
+  private Set<String> witnesses() {
+    Set<String> witnesses = Set.copyOf(flags.list("witnesses"));
+    if (isForced() && witnesses.contains(name)) {
+      throw new CommandFailedException(
+          "--force-new-cluster needs the data of a voter, but " + name + " is a witness");
+    } else if (!isForced() && !members.keySet().containsAll(witnesses)) {
+      throw new CommandFailedException(
+          "--witnesses must name members of --initial-cluster, which has "
+              + String.join(", ", members.keySet()));
+    }
+    return witnesses;
   }
 
   private Path dataDirectory() {
@@ -264,11 +278,11 @@ final class EtcdSettings {
     if (!isForced()) {
       data().setForced(false);
     } else if (!data().wasForced()) {
-      Config alone = cluster.formed(settings);
+
       // Report invalid flags and files before the old data is replaced.
-      ConfigReader.read(alone, name);
+      ConfigReader.read(cluster.ofNewCluster(settings), name);
       options();
-      cluster.leave(alone);
+      data().detach(cluster.node());
       data().setForced(true);
     }
     return cluster.config(settings);

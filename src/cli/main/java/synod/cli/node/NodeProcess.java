@@ -14,13 +14,10 @@ import synod.log.LogQueue;
 import synod.node.Endpoint;
 import synod.node.Synod;
 import synod.node.config.NodeConfig;
-import synod.node.membership.DiskRepair;
-import synod.node.state.StopReasons;
 
 /**
  * Runs a node as this process's only task, until Ctrl-C or SIGTERM. Like etcd, a node also stops
- * after it has been removed from its cluster. A node whose replica is damaged restarts within the
- * process, because the start repairs it.
+ * after it has been removed from its cluster.
  */
 final class NodeProcess {
   /**
@@ -29,18 +26,15 @@ final class NodeProcess {
    */
   private static final Duration STOP_TIMEOUT = Duration.ofSeconds(18);
 
-  private static final Duration REPAIR_INTERVAL = Duration.ofSeconds(5);
-
   /** The time after which the start is over. A node of a short test never gets this far. */
   private static final Duration SETTLING = Duration.ofSeconds(5);
 
   private final NodeConfig config;
 
-  /** The node that was started last. */
+  /** The node; null until it has started. */
   private volatile @Nullable Synod current;
 
   private volatile boolean stopRequested;
-  private volatile boolean restarts;
 
   NodeProcess(NodeConfig config) {
     this.config = config;
@@ -66,9 +60,11 @@ final class NodeProcess {
     NodeProcess process = new NodeProcess(config);
     process.serve(
         () -> {
-          Endpoint[] endpoints =
-              Stream.concat(Stream.of(endpoint.get()), Stream.of(others)).toArray(Endpoint[]::new);
-          Synod node = Synod.start(config, akka, endpoints);
+          Synod node =
+              Synod.start(
+                  config,
+                  akka,
+                  () -> Stream.concat(Stream.of(endpoint.get()), Stream.of(others)).toList());
           Signals.register("TERM", process::stop);
           Signals.register("INT", process::stop);
           return node;
@@ -80,24 +76,15 @@ final class NodeProcess {
     }
   }
 
-  /** Starts a node, and another one for each repair. Returns when the last node has stopped. */
+  /** Starts the node, and returns when it has stopped. */
   void serve(Supplier<Synod> start, Runnable whenReady) {
-    do {
-      restarts = false;
-      Synod node = start.get();
-      current = node;
-      if (stopRequested) {
-        node.close(); // The request arrived during the start, and reached only the previous node.
-      } else {
-        awaitEnd(node, whenReady);
-      }
-    } while (restarts && !stopRequested);
-  }
-
-  private void awaitEnd(Synod node, Runnable whenReady) {
-    StopReasons reasons = node.services().state().stopReasons();
-    reasons.whenReleased().thenRun(this::stopAfterRemoval);
-    reasons.whenDamaged().thenRun(() -> runAsDaemon("repair", () -> restartForRepair(node)));
+    Synod node = start.get();
+    current = node;
+    if (stopRequested) {
+      node.close(); // The request arrived during the start.
+      return;
+    }
+    node.whenReleased().thenRun(this::stopAfterRemoval);
     if (node.awaitReady()) {
       whenReady.run();
       Systemd.notifyReady(config.libraryDirectory().orElse(config.dataDirectory()));
@@ -110,16 +97,6 @@ final class NodeProcess {
     Waiting.pause(SETTLING);
     Archiver.runIfNeeded();
     StartupHeap.releaseWhenIdle();
-  }
-
-  /** The node keeps voting until the other members can do without it. */
-  private void restartForRepair(Synod node) {
-    while (!DiskRepair.isPossible(config)) {
-      Waiting.pause(REPAIR_INTERVAL);
-    }
-    Log.of(NodeProcess.class).warn("The node restarts to repair its damaged replica.");
-    restarts = true;
-    node.stop();
   }
 
   private void stopAfterRemoval() {

@@ -11,7 +11,7 @@ import java.util.regex.Pattern;
 import synod.cli.io.HttpNode;
 import synod.cli.io.UsageException;
 import synod.client.config.ClientSettings;
-import synod.node.config.Hosts;
+import synod.membership.Hosts;
 
 /**
  * Address of a node's HTTP interface.

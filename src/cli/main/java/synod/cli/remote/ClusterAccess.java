@@ -21,9 +21,9 @@ import synod.client.SynodClient;
 import synod.client.config.ClientSettings;
 import synod.client.exception.RefusedException;
 import synod.concurrent.Causes;
+import synod.membership.Member;
 import synod.node.config.ConfigFiles;
 import synod.node.config.ConfigReader;
-import synod.node.config.NodeConfig;
 import synod.node.security.SecretFile;
 import synod.node.security.Tls;
 import synod.node.security.TlsSettings.Identity;
@@ -330,7 +330,7 @@ public final class ClusterAccess implements AutoCloseable {
     return ConfigReader.nodes(config).stream().map(this::address).toList();
   }
 
-  private Address address(NodeConfig.Node node) {
+  private Address address(Member node) {
     return new Address(
         node.name(),
         node.host(),

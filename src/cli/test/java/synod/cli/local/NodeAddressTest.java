@@ -27,6 +27,7 @@ import synod.cli.io.Waiting;
 import synod.client.SynodClient;
 import synod.client.config.ClientSettings;
 import synod.endpoint.ClientEndpoint;
+import synod.membership.Member;
 import synod.node.Synod;
 import synod.node.config.ConfigFiles;
 import synod.node.config.ConfigReader;
@@ -51,7 +52,7 @@ class NodeAddressTest {
     Synod node = start(cluster, "n1");
     try {
       assertThat(node.awaitReady()).isTrue();
-      NodeConfig.Node self = node.services().config().self();
+      Member self = node.services().config().self();
       assertThat(cluster.node("n1").status()).isPresent();
       for (String written : List.of("::1", "[::1]")) {
         ClientSettings settings =

@@ -50,6 +50,7 @@ import synod.client.SynodClient;
 import synod.client.config.ClientSettings;
 import synod.client.exception.RefusedException;
 import synod.endpoint.ClientEndpoint;
+import synod.membership.Member;
 import synod.node.Synod;
 import synod.node.config.ConfigFiles;
 import synod.node.config.ConfigReader;
@@ -74,7 +75,7 @@ class SecureClusterTest {
   private static Path clusterFile;
   private static Path readToken;
   private static Path writeToken;
-  private static List<NodeConfig.Node> nodes;
+  private static List<Member> nodes;
   private static final List<Synod> RUNNING = new ArrayList<>();
   private static Synod first;
 
@@ -260,7 +261,7 @@ class SecureClusterTest {
   // Tests of the Java client
 
   private static ClientSettings.Builder client() {
-    NodeConfig.Node node = nodes.get(0);
+    Member node = nodes.get(0);
     return ClientSettings.builder()
         .node(node.name(), node.host(), node.clientPort())
         .requestTimeout(Duration.ofSeconds(2));

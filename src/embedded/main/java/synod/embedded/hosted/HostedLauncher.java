@@ -32,9 +32,10 @@ public final class HostedLauncher implements ReplicaLauncher {
     try {
       Config config = config(spec);
       return new HostedNode(
-          spec.servesClients()
-              ? Synod.start(spec.name(), config, new ClientEndpoint())
-              : Synod.start(spec.name(), config));
+          Synod.start(
+              spec.name(),
+              config,
+              () -> spec.servesClients() ? List.of(new ClientEndpoint()) : List.of()));
     } catch (ConfigurationException | ConfigException e) {
       throw new IllegalArgumentException(e.getMessage(), e);
     } catch (StartException | StorageRefusedException e) {

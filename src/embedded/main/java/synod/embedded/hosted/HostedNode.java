@@ -65,7 +65,7 @@ final class HostedNode implements NodeHandle {
     if (isStopRequested) {
       return Optional.empty();
     }
-    return Optional.of(NotReady.failedRole(view))
+    return Optional.of(NotReady.failure(view))
         .filter(reason -> !reason.isEmpty())
         .or(
             () ->
@@ -81,7 +81,7 @@ final class HostedNode implements NodeHandle {
   @Override
   public boolean isReconfigured() {
     AccessControl access = node.services().state().access().control();
-    return node.services().members().get().epoch() > 0
+    return node.services().members().get().listedSince() > 0
         || !access.users().isEmpty()
         || !access.roles().isEmpty();
   }
@@ -93,7 +93,7 @@ final class HostedNode implements NodeHandle {
 
   @Override
   public SynodClient client() {
-    return InternalClient.create(new LocalWorker(node.services()));
+    return InternalClient.create(new LocalWorker(node));
   }
 
   @Override

@@ -10,7 +10,7 @@ import java.util.OptionalLong;
 import java.util.function.DoubleBinaryOperator;
 import synod.cli.io.CommandFailedException;
 import synod.cli.io.Http;
-import synod.node.config.Hosts;
+import synod.membership.Hosts;
 
 /**
  * A cluster to be benchmarked. Closing it stops only the processes that it started, and is allowed

@@ -13,7 +13,6 @@ import synod.bench.cluster.Servers.Member;
 import synod.cli.io.Version;
 import synod.node.config.ConfigFiles;
 import synod.node.config.ConfigReader;
-import synod.node.config.NodeConfig;
 import synod.paxos.Role;
 
 /** A Synod cluster, observed over HTTP. {@link LocalSynodServers} also controls its processes. */
@@ -22,9 +21,9 @@ public abstract class SynodServers implements Servers {
   private static final String NO_LEADER =
       "no node reports itself as leader; is the cluster running?";
 
-  private final List<NodeConfig.Node> nodes;
+  private final List<Member> nodes;
 
-  SynodServers(List<NodeConfig.Node> nodes) {
+  SynodServers(List<Member> nodes) {
     this.nodes = nodes;
   }
 
@@ -34,7 +33,7 @@ public abstract class SynodServers implements Servers {
    * @throws synod.node.config.ConfigurationException if the cluster file can't be used
    */
   public static SynodServers running(Path clusterFile) {
-    List<NodeConfig.Node> gateways =
+    List<Member> gateways =
         ConfigReader.nodes(new ConfigFiles(null, clusterFile, Map.of()).load()).stream()
             .filter(node -> node.roles().contains(Role.GATEWAY))
             .toList();
@@ -64,7 +63,7 @@ public abstract class SynodServers implements Servers {
     return nodes.stream().map(this::member).toList();
   }
 
-  private Member member(NodeConfig.Node node) {
+  private Member member(Member node) {
     InetSocketAddress grpc = new InetSocketAddress(node.host(), node.etcdPort().number());
     InetSocketAddress http = new InetSocketAddress(node.host(), node.clientPort());
     return new Member(node.name(), http, grpc, pid(node.name()));

@@ -26,7 +26,7 @@ import synod.cli.local.LocalCluster;
 import synod.cli.local.LocalNode;
 import synod.cli.local.NodeLauncher;
 import synod.client.config.ClientSettings;
-import synod.node.config.Hosts;
+import synod.membership.Hosts;
 import synod.node.config.Ports;
 
 /**

@@ -10,6 +10,8 @@ import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;
 import synod.concurrent.Causes;
 import synod.log.Log;
+import synod.membership.Hosts;
+import synod.membership.Member;
 
 /** Checks whether a node can bind its addresses. */
 public final class Addresses {
@@ -24,7 +26,7 @@ public final class Addresses {
 
   /** Fails early if a port is in use, which usually means that the node is already running. */
   public static void check(NodeConfig config, boolean servesHttp) {
-    NodeConfig.Node self = config.listening();
+    Member self = config.listening();
     if (config.usesEtcdFlags()) {
       // The client URLs have their own hosts, so the etcd command checks them.
       awaitName(self, "--listen-peer-urls");
@@ -61,7 +63,7 @@ public final class Addresses {
   /**
    * Waits until the host name resolves. Right after boot, a machine's own name may not resolve yet.
    */
-  private static void awaitName(NodeConfig.Node self, String setting) {
+  private static void awaitName(Member self, String setting) {
     long deadline = System.nanoTime() + DNS_TIMEOUT.toNanos();
     for (boolean logged = false; !isKnown(self.host()); logged = true) {
       if (System.nanoTime() - deadline > 0) {

@@ -17,6 +17,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import synod.membership.Hosts;
+import synod.membership.Member;
 import synod.model.internal.RequestLimits;
 import synod.node.security.LocalAccess;
 import synod.paxos.Role;
@@ -87,7 +89,7 @@ public final class ConfigReader {
    *
    * @throws ConfigurationException listing all problems
    */
-  public static List<NodeConfig.Node> nodes(Config config) {
+  public static List<Member> nodes(Config config) {
     ConfigReader reader = new ConfigReader(config);
     ClusterReader cluster = new ClusterReader(reader.settings);
     reader.failIfWrong();
@@ -141,15 +143,20 @@ public final class ConfigReader {
     ClusterReader cluster = new ClusterReader(settings);
     String data = settings.text(DATA, ANYTHING, "a path");
     String library = settings.text(LIBRARY, ANYTHING_OR_NOTHING, "a path");
-    boolean autoJoin = settings.flag("synod.auto-join");
+    NodeConfig.Joining joining =
+        new NodeConfig.Joining(
+            settings.flag("synod.auto-join"),
+            settings.flag("synod.forms-cluster"),
+            cluster.allowed(),
+            cluster.file());
     boolean usesEtcdFlags = settings.flag("synod.etcd-flags");
     String etcdVersion = settings.text(ETCD_VERSION, THREE_NUMBERS, "a version such as 3.5.30");
     NodeConfig.Timing timing = timing();
     NodeConfig.Limits limits = limits();
     NodeConfig.Admission admission = admission();
     NodeConfig.Chaos chaos = chaos();
-    NodeConfig.Node self = self(cluster, nodeName);
-    NodeConfig.Node listening = listening(self);
+    Member self = self(cluster, nodeName);
+    Member listening = listening(self);
     NodeConfig.Security security =
         new SecurityReader(settings, self).read(listening == null ? "" : listening.host());
     NodeConfig.Housekeeping housekeeping = housekeeping(backups(self, data));
@@ -167,7 +174,7 @@ public final class ConfigReader {
         library.isEmpty()
             ? Optional.empty()
             : Optional.of(Path.of(library).toAbsolutePath().normalize()),
-        autoJoin,
+        joining,
         usesEtcdFlags,
         etcdVersion,
         timing,
@@ -184,8 +191,8 @@ public final class ConfigReader {
     }
   }
 
-  private NodeConfig.@Nullable Node self(ClusterReader cluster, String nodeName) {
-    List<String> names = cluster.nodes().stream().map(NodeConfig.Node::name).toList();
+  private @Nullable Member self(ClusterReader cluster, String nodeName) {
+    List<String> names = cluster.nodes().stream().map(Member::name).toList();
     int index = names.indexOf(nodeName);
     if (index < 0) {
       settings.problem(
@@ -197,7 +204,7 @@ public final class ConfigReader {
   }
 
   /** Applies the {@code synod.listen} overrides to {@code self}; returns null for a null node. */
-  private NodeConfig.@Nullable Node listening(NodeConfig.@Nullable Node self) {
+  private @Nullable Member listening(@Nullable Member self) {
     boolean elsewhere = !settings.text(LISTEN_HOST, ANYTHING_OR_NOTHING, "text").isEmpty();
     String host = elsewhere ? settings.host(LISTEN_HOST) : "";
     int peerPort = settings.integer(LISTEN_AKKA, 0, 65535);
@@ -211,13 +218,13 @@ public final class ConfigReader {
     if (self == null) {
       return null;
     }
-    NodeConfig.Node listening =
-        new NodeConfig.Node(
+    Member listening =
+        new Member(
             self.name(),
             elsewhere ? host : self.host(),
             peerPort == 0 ? self.peerPort() : peerPort,
             clientPort == 0 ? self.clientPort() : clientPort,
-            etcdPort == 0 ? self.etcdPort() : new NodeConfig.EtcdPort(etcdPort, true),
+            etcdPort == 0 ? self.etcdPort() : new Member.EtcdPort(etcdPort, true),
             self.roles());
     if (listening.clientPort() == 0) {
       settings.problem(
@@ -299,7 +306,7 @@ public final class ConfigReader {
         backups);
   }
 
-  private Optional<NodeConfig.Backups> backups(NodeConfig.@Nullable Node self, String data) {
+  private Optional<NodeConfig.Backups> backups(@Nullable Member self, String data) {
     String directory = settings.text(BACKUP_DIRECTORY, ANYTHING_OR_NOTHING, "a path");
     Duration interval = settings.longDuration(BACKUP_INTERVAL);
     if (settings.valid(BACKUP_INTERVAL) && interval.toSeconds() < 1) {

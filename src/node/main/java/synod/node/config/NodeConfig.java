@@ -7,17 +7,20 @@ import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
-import java.util.EnumSet;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
+import synod.membership.Member;
+import synod.membership.MembershipSettings;
 import synod.model.internal.RequestLimits;
 import synod.node.security.AccessTokens;
 import synod.node.security.ClientTls;
 import synod.node.security.OwnCertificate;
 import synod.node.security.Tls;
+import synod.paxos.PaxosSettings;
 import synod.paxos.Quorums;
 import synod.paxos.Role;
 
@@ -30,20 +33,19 @@ import synod.paxos.Role;
  * @param nodes all nodes, including this one
  * @param seedNodes names of the nodes through which a node joins the Akka cluster
  * @param libraryDirectory where RocksDB's native library is unpacked; empty for the data directory
- * @param autoJoin whether members repair themselves and new nodes join without an operator
  * @param usesEtcdFlags whether the operator configures the node with etcd's flags
  * @param etcdVersion the version that etcd's API reports, as MAJOR.MINOR.PATCH
  */
 public record NodeConfig(
     String clusterName,
-    Node self,
-    Node listening,
-    List<Node> nodes,
+    Member self,
+    Member listening,
+    List<Member> nodes,
     Quorums quorums,
     List<String> seedNodes,
     Path dataDirectory,
     Optional<Path> libraryDirectory,
-    boolean autoJoin,
+    Joining joining,
     boolean usesEtcdFlags,
     String etcdVersion,
     Timing timing,
@@ -56,65 +58,18 @@ public record NodeConfig(
   public static final Duration SHUTDOWN_STEP_TIMEOUT = Duration.ofSeconds(1);
 
   /** The format version of the nodes' messages and files. */
-  private static final int FORMAT = 2;
+  private static final int FORMAT = 3;
 
   /**
-   * A node's name, addresses and roles.
+   * How nodes become members.
    *
-   * @param etcdPort the port for etcd clients
-   * @param roles the node's roles; a proposer or a gateway needs a learner on the same node
+   * @param isAutomatic whether members repair themselves and new nodes join without an operator
+   * @param formsCluster whether this node may form a new cluster with the listed acceptors
+   * @param allowed see {@link MembershipSettings#allowed}
+   * @param file the file that lists the nodes, which a running node reads again when it changes
    */
-  public record Node(
-      String name, String host, int peerPort, int clientPort, EtcdPort etcdPort, Set<Role> roles) {
-    /** Whether etcd's API and the HTTP API share a port. */
-    public boolean hasOnePort() {
-      return etcdPort.number() == clientPort;
-    }
-
-    /** Returns this node with other roles. */
-    public Node withRoles(Set<Role> other) {
-      return new Node(name, host, peerPort, clientPort, etcdPort, Set.copyOf(other));
-    }
-
-    /** Returns this node with an additional role. */
-    public Node with(Role role) {
-      Set<Role> more = EnumSet.of(role);
-      more.addAll(roles);
-      return withRoles(more);
-    }
-
-    /** Returns the address of the node's actor system in the named cluster. */
-    public String akkaAddress(String clusterName) {
-      return "akka://" + clusterName + "@" + Hosts.withPort(host, peerPort);
-    }
-
-    /** The base URL for clients, without a trailing slash. */
-    public String url(boolean tls) {
-      return url(tls, clientPort);
-    }
-
-    /** The base URL for etcd clients, without a trailing slash. */
-    public String etcdUrl(boolean tls) {
-      return url(tls, etcdPort.number());
-    }
-
-    /** The peer address, formatted as a URL. */
-    public String peerUrl(boolean tls) {
-      return url(tls, peerPort);
-    }
-
-    private String url(boolean tls, int port) {
-      return (tls ? "https://" : "http://") + Hosts.withPort(host, port);
-    }
-  }
-
-  /**
-   * The port on which a node serves etcd clients.
-   *
-   * @param isNamed whether the port is configured explicitly. If the default port is in use, the
-   *     node runs without it
-   */
-  public record EtcdPort(int number, boolean isNamed) {}
+  public record Joining(
+      boolean isAutomatic, boolean formsCluster, List<String> allowed, Optional<Path> file) {}
 
   /**
    * The protocol's timeouts and intervals.
@@ -307,7 +262,7 @@ public record NodeConfig(
    *
    * @throws IllegalArgumentException if there is no such node
    */
-  public Node node(String name) {
+  public Member node(String name) {
     return nodes.stream()
         .filter(node -> node.name().equals(name))
         .findFirst()
@@ -321,5 +276,50 @@ public record NodeConfig(
 
   public boolean has(Role role) {
     return self.roles().contains(role);
+  }
+
+  /** Whether this node runs a role. A witness runs a learner that only records what is chosen. */
+  public boolean runs(Role role) {
+    return has(role) || (role == Role.LEARNER && self.isWitness());
+  }
+
+  /** The settings of the Paxos cores. */
+  public PaxosSettings paxos() {
+    return new PaxosSettings(
+        timing.heartbeatInterval(),
+        timing.electionTimeoutMin(),
+        timing.electionTimeoutMax(),
+        timing.retransmitInterval(),
+        limits.pipelineDepth(),
+        limits.maxBatchBytes(),
+        limits.partBytes());
+  }
+
+  /** The settings of the membership core. */
+  public MembershipSettings membership() {
+    return membership(nodes, quorums, joining.allowed());
+  }
+
+  MembershipSettings membership(List<Member> listed, Quorums founders, List<String> allowed) {
+    // With etcd's flags, a node publishes its client URLs through the log instead.
+    UnaryOperator<Member> recorded =
+        node ->
+            usesEtcdFlags
+                ? new Member(
+                    node.name(),
+                    node.host(),
+                    node.peerPort(),
+                    0,
+                    new Member.EtcdPort(0, false),
+                    node.roles())
+                : node;
+    return new MembershipSettings(
+        recorded.apply(self),
+        listed.stream().map(recorded).toList(),
+        joining.formsCluster() ? founders : null,
+        joining.isAutomatic() && !usesEtcdFlags,
+        joining.isAutomatic() ? allowed : List.of(),
+        joining.isAutomatic(),
+        paxos());
   }
 }

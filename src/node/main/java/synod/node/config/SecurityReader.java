@@ -11,6 +11,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import synod.concurrent.Causes;
+import synod.membership.Member;
 import synod.node.security.AccessTokens;
 import synod.node.security.AllowedNames;
 import synod.node.security.ClientTls;
@@ -51,9 +52,9 @@ final class SecurityReader {
   private final Settings settings;
 
   /** This node; null if the configuration does not list it. */
-  private final NodeConfig.@Nullable Node self;
+  private final @Nullable Member self;
 
-  SecurityReader(Settings settings, NodeConfig.@Nullable Node self) {
+  SecurityReader(Settings settings, @Nullable Member self) {
     this.settings = settings;
     this.self = self;
   }
@@ -135,7 +136,7 @@ final class SecurityReader {
   }
 
   private void refuseInsecure(
-      NodeConfig.Node self, String listening, boolean lacksTls, boolean lacksTokens) {
+      Member self, String listening, boolean lacksTls, boolean lacksTokens) {
     Optional<String> reachable =
         Stream.of(self.host(), listening)
             .filter(host -> !LOOPBACK.matcher(host).matches())

@@ -5,6 +5,7 @@ import com.typesafe.config.ConfigException;
 import com.typesafe.config.ConfigOrigin;
 import com.typesafe.config.ConfigValue;
 import com.typesafe.config.ConfigValueType;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -16,6 +17,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
 import synod.concurrent.Causes;
+import synod.membership.Hosts;
 
 /**
  * Reads settings one by one and collects all problems instead of stopping at the first. An invalid
@@ -251,6 +253,11 @@ final class Settings {
   /**
    * Returns the value's file and line as a suffix for error messages; empty if there is no value.
    */
+  /** The file that defines a setting; empty if the setting comes from somewhere else. */
+  Optional<Path> file(String path) {
+    return value(path).map(found -> found.origin().filename()).map(Path::of);
+  }
+
   private String where(String path) {
     return value(path).map(value -> " (" + place(value.origin()) + ")").orElse("");
   }

@@ -1,21 +1,25 @@
 package synod.node.health;
 
+import static java.util.Objects.requireNonNull;
+
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
-import synod.node.config.NodeConfig;
-import synod.node.message.MembersMessage.Report;
-import synod.node.message.MembersMessage.Seen;
+import synod.membership.Member;
+import synod.membership.MemberState;
+import synod.membership.Members;
+import synod.membership.PeerReport;
 import synod.node.message.NodeCondition;
 import synod.paxos.Quorums;
 import synod.paxos.Role;
 
 /**
- * The health of the whole cluster, as a pure function of one poll of its members. The command line,
- * the live page and the metrics all show this verdict. It describes the moment of the poll, from
- * the polling node's side of any network partition, and is never used to count a quorum.
+ * The health of the whole cluster, as a pure function of its members' reports. The command line,
+ * the live page and the metrics all show this verdict. It describes one moment, from one node's
+ * side of any network partition, and is never used to count a quorum.
  *
  * @param summary the verdict and its reason in one line
  * @param leader null if no member that answered is the leader
@@ -32,8 +36,11 @@ public record ClusterHealth(
     int voting,
     int quorum,
     int failuresTolerated,
-    List<Member> members,
+    List<MemberHealth> members,
     List<Finding> findings) {
+
+  /** The state of a member that does not answer. */
+  public static final String SILENT = "silent";
 
   /** The overall result. */
   public enum Verdict {
@@ -52,17 +59,20 @@ public record ClusterHealth(
   /**
    * The health of one member.
    *
-   * @param state a {@link MemberStates.State#label}
+   * @param state a {@link MemberState.Kind#label}, or {@link #SILENT}
+   * @param hasLostDisk whether the member is an acceptor whose vote belongs to another disk
    * @param votes whether the member's acceptor can vote now
    * @param slotsBehind the lag behind the most advanced replica; null if the member did not answer
    *     or has no replica
    * @param backupAgeSeconds the age of the member's last scheduled backup; null if there is none
    * @param cannotStop why stopping the member now would risk an outage; null if it would not
    */
-  public record Member(
+  public record MemberHealth(
       String name,
+      Member.Kind kind,
       String state,
       boolean votes,
+      boolean hasLostDisk,
       @Nullable Long slotsBehind,
       @Nullable Long backupAgeSeconds,
       @Nullable String cannotStop) {}
@@ -77,9 +87,13 @@ public record ClusterHealth(
    */
   public record Finding(String check, @Nullable String member, String problem, String action) {}
 
-  /** A member and its answer to the poll. */
+  /** A member and its report, which is null if the member does not answer. */
   record Polled(
-      NodeConfig.Node node, MemberStates.State state, @Nullable Report report, long highestSlot) {
+      Member node,
+      Members members,
+      @Nullable PeerReport report,
+      @Nullable NodeCondition condition,
+      long highestSlot) {
     /** The lag that counts as a problem. A busy replica is always a few slots behind. */
     private static final long LAG_SLOTS = 1000;
 
@@ -87,29 +101,41 @@ public record ClusterHealth(
       return node.name();
     }
 
-    Optional<NodeCondition> condition() {
-      return Optional.ofNullable(report).map(Report::condition);
+    boolean leads() {
+      return report != null
+          && isOfCluster()
+          && report.progress().leads()
+          && (report.progress().hearsLeader() || !report.progress().learns());
     }
 
-    Optional<NodeCondition.Service> service() {
-      return condition().map(NodeCondition::service);
+    private boolean isOfCluster() {
+      return report != null && !report.state().isIsolated() && report.isOf(members.cluster());
     }
 
     boolean votes() {
-      return state == MemberStates.State.VOTING
-          && service().filter(NodeCondition.Service::accepts).isPresent();
+      return report != null
+          && members.admits(name(), report.disk())
+          && isOfCluster()
+          && (report.state() == MemberState.Kind.VOTING
+              || report.state() == MemberState.Kind.PROVISIONAL)
+          && report.progress().accepts()
+          && requireNonNull(condition).failure().isEmpty();
     }
 
-    /** A node that has not found its cluster yet has no vote either, but has lost nothing. */
+    /**
+     * An empty node that has not found its cluster yet may be a founder, which has lost nothing.
+     */
     boolean hasLostDisk() {
-      return state == MemberStates.State.WITHOUT_DISK
-          && service().filter(NodeCondition.Service::formed).isPresent();
+      return report != null
+          && members.hasVote(name())
+          && !members.admits(name(), report.disk())
+          && report.state() != MemberState.Kind.FORMING;
     }
 
     Optional<Long> slotsBehind() {
       return Optional.ofNullable(report)
-          .filter(answer -> node.roles().contains(Role.LEARNER))
-          .map(answer -> highestSlot - answer.applied());
+          .filter(any -> isOfCluster())
+          .map(answer -> highestSlot - answer.progress().applied());
     }
 
     boolean lags() {
@@ -118,28 +144,28 @@ public record ClusterHealth(
 
     /** Whether the cluster can rely on this member while another member is stopped. */
     boolean isReliable() {
-      return !lags() && service().filter(service -> service.trouble().isEmpty()).isPresent();
+      return !lags() && condition != null && condition.trouble().isEmpty();
     }
   }
 
-  /** Computes the verdict. */
-  public static ClusterHealth of(Seen seen) {
-    List<Polled> all = polled(seen);
-    Quorums quorums = seen.members().quorums();
-    int quorum = Math.max(quorums.phase1(), quorums.phase2());
+  /**
+   * Computes the verdict.
+   *
+   * @param reports the reports of the members that answer, by name
+   */
+  public static ClusterHealth of(Members members, Map<String, PeerReport> reports) {
+    List<Polled> all = polled(members, reports);
+    Quorums quorums = members.quorums();
+    int quorum = members.quorum();
     int voting = (int) all.stream().filter(Polled::votes).count();
-    String leader =
-        all.stream()
-            .filter(member -> member.service().filter(NodeCondition.Service::leads).isPresent())
-            .map(Polled::name)
-            .findFirst()
-            .orElse(null);
+    String leader = all.stream().filter(Polled::leads).map(Polled::name).findFirst().orElse(null);
     // An established leader needs only a phase-2 quorum.
     boolean isAvailable = leader != null && voting >= quorums.phase2();
     List<Finding> findings = new ArrayList<>();
     if (!isAvailable) {
       findings.add(HealthChecks.outage(all, quorums.size(), voting, quorum));
     }
+    findings.addAll(HealthChecks.losses(members));
     findings.addAll(HealthChecks.of(all, isAvailable));
     Verdict verdict =
         !isAvailable
@@ -163,13 +189,19 @@ public record ClusterHealth(
         List.copyOf(findings));
   }
 
-  private static List<Polled> polled(Seen seen) {
-    long highest = seen.reports().values().stream().mapToLong(Report::applied).max().orElse(0);
+  private static List<Polled> polled(Members members, Map<String, PeerReport> reports) {
+    long highest =
+        reports.values().stream()
+            .filter(report -> report.isOf(members.cluster()) && !report.state().isIsolated())
+            .mapToLong(report -> report.progress().applied())
+            .max()
+            .orElse(0);
     List<Polled> all = new ArrayList<>();
-    for (NodeConfig.Node node : seen.members().nodes()) {
-      Report report = seen.reports().get(node.name());
+    for (Member node : members.nodes()) {
+      PeerReport report = reports.get(node.name());
       all.add(
-          new Polled(node, MemberStates.State.of(node, seen.members(), report), report, highest));
+          new Polled(
+              node, members, report, report == null ? null : NodeCondition.of(report), highest));
     }
     return all;
   }
@@ -180,14 +212,16 @@ public record ClusterHealth(
         : "It can tolerate " + failures + (failures == 1 ? " more failure." : " more failures.");
   }
 
-  private static Member member(Polled member, List<Polled> all, int quorum, boolean isAvailable) {
-    return new Member(
+  private static MemberHealth member(
+      Polled member, List<Polled> all, int quorum, boolean isAvailable) {
+    return new MemberHealth(
         member.name(),
-        member.state().label(),
+        member.node().kind(),
+        member.report() == null ? SILENT : member.report().state().label(),
         member.votes(),
+        member.hasLostDisk(),
         member.slotsBehind().orElse(null),
-        member
-            .condition()
+        Optional.ofNullable(member.condition())
             .map(NodeCondition::backup)
             .map(NodeCondition.Backup::ageSeconds)
             .orElse(null),
@@ -195,7 +229,7 @@ public record ClusterHealth(
   }
 
   private static @Nullable String cannotStop(Polled member, List<Polled> all, int quorum) {
-    if (!member.votes() && member.service().filter(NodeCondition.Service::leads).isEmpty()) {
+    if (!member.votes() && !member.leads()) {
       return null; // The cluster is available without this member's vote and leadership.
     }
     List<Polled> others =
@@ -204,7 +238,7 @@ public record ClusterHealth(
     if (voters < quorum) {
       return "a quorum needs " + quorum + " ready acceptors, and " + voters + " would remain";
     }
-    return others.stream().anyMatch(other -> other.node().roles().contains(Role.PROPOSER))
+    return others.stream().anyMatch(other -> other.node().has(Role.PROPOSER))
         ? null
         : "no other member could become the leader";
   }

@@ -15,8 +15,7 @@ public final class EventLogger {
     } else if (event instanceof NodeEvent.RoleChange change) {
       write(change);
     } else if (event instanceof NodeEvent.Formed formed) {
-      LOG.info(
-          "{} belongs to cluster {} as {}", formed.node(), formed.clusterId(), formed.membership());
+      LOG.info("{} belongs to cluster {}", formed.node(), formed.clusterId());
     } else if (event instanceof NodeEvent.Repaired repaired) {
       LOG.info(
           repaired.kind() == NodeEvent.Repair.DISK_REPLACED

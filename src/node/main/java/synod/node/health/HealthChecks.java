@@ -1,11 +1,16 @@
 package synod.node.health;
 
+import static java.util.Objects.requireNonNull;
+
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import synod.membership.MemberState;
+import synod.membership.Members;
 import synod.node.health.ClusterHealth.Finding;
 import synod.node.health.ClusterHealth.Polled;
 import synod.node.message.NodeCondition;
@@ -48,6 +53,26 @@ final class HealthChecks {
         "Wait for the election. If it does not end, check the network between the members.");
   }
 
+  /** Returns the losses of acknowledged writes that no operator has accepted yet. */
+  static List<Finding> losses(Members members) {
+    return members.losses().entrySet().stream()
+        .filter(loss -> !loss.getValue().isAcknowledged())
+        .map(
+            loss ->
+                new Finding(
+                    "lost_writes",
+                    loss.getKey(),
+                    "The cluster has lost acknowledged writes, because a disk was rolled back. Only "
+                        + loss.getKey()
+                        + " holds them, up to its slot "
+                        + loss.getValue().upTo()
+                        + ".",
+                    "Save them with \"synod backup --stale\" at that node. Then run \"synod member acknowledge-loss "
+                        + loss.getKey()
+                        + "\"."))
+        .toList();
+  }
+
   /** Returns the problems of the members, in the order of the members. */
   static List<Finding> of(List<Polled> all, boolean isAvailable) {
     List<Finding> findings = new ArrayList<>();
@@ -57,12 +82,12 @@ final class HealthChecks {
   }
 
   private void check(boolean isAvailable) {
-    NodeCondition condition = member.condition().orElse(null);
+    NodeCondition condition = member.condition();
     if (condition == null) {
       add("silent", "does not answer", "Check its process, its machine and the network.");
       return;
     }
-    checkService(condition.service(), isAvailable);
+    checkService(condition, isAvailable);
     checkSpace(condition.space());
     if (!condition.differing().isEmpty()) {
       add(
@@ -84,25 +109,26 @@ final class HealthChecks {
   }
 
   /** Reports only the first cause, because each of these problems implies the following ones. */
-  private void checkService(NodeCondition.Service service, boolean isAvailable) {
-    if (!service.failure().isEmpty()) {
+  private void checkService(NodeCondition condition, boolean isAvailable) {
+    MemberState.Kind state = requireNonNull(member.report()).state();
+    if (state.isIsolated() || state == MemberState.Kind.DAMAGED) {
+      add(state.label(), "does not serve", "It reports: " + sentence(member.report().problem()));
+    } else if (!condition.failure().isEmpty()) {
       add(
           "failed",
-          "has stopped permanently: " + service.failure(),
+          "has stopped permanently: " + condition.failure(),
           "Fix the cause, and restart the node.");
     } else if (member.hasLostDisk()) {
       add(
           "data_lost",
           "has lost its data and does not vote",
           "It repairs itself while the other members have a quorum, unless synod.auto-join is off."
-              + (service.trouble().isEmpty() || !isAvailable
+              + (condition.trouble().isEmpty() || !isAvailable
                   ? ""
-                  : " It reports: " + sentence(service.trouble())));
-    } else if (!service.trouble().isEmpty() && (isAvailable || !member.votes())) {
+                  : " It reports: " + sentence(condition.trouble())));
+    } else if (!condition.trouble().isEmpty() && (isAvailable || !member.votes())) {
       // During an outage, every voter would repeat that it has no leader.
-      add("not_ready", "is not ready: " + service.trouble(), "If this lasts, read its log.");
-    } else if (member.state() == MemberStates.State.JOINING) {
-      add("not_ready", "has not learned of its vote yet", "If this lasts, read its log.");
+      add("not_ready", "is not ready: " + condition.trouble(), "If this lasts, read its log.");
     } else if (member.lags()) {
       add(
           "lag",
@@ -140,8 +166,7 @@ final class HealthChecks {
   private static void checkVersions(List<Polled> all, List<Finding> findings) {
     Map<String, List<String>> byVersion = new TreeMap<>();
     for (Polled member : all) {
-      member
-          .condition()
+      Optional.ofNullable(member.condition())
           .map(NodeCondition::software)
           .map(software -> (software.release() + " with format " + software.format()).strip())
           .ifPresent(

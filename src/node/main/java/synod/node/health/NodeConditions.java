@@ -4,10 +4,13 @@ import static java.util.Objects.requireNonNullElse;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Arrays;
 import java.util.Locale;
+import synod.model.internal.AccessControl;
 import synod.node.config.NodeConfig;
 import synod.node.message.NodeCondition;
 import synod.node.state.NodeFacts;
+import synod.node.state.NodeState;
 import synod.node.state.ReplicaView;
 import synod.paxos.Role;
 import synod.storage.file.DiskUse;
@@ -19,68 +22,63 @@ public final class NodeConditions {
 
   private NodeConditions() {}
 
-  public static NodeCondition of(NodeConfig config, NodeStatus status, Instant now) {
+  public static NodeCondition of(
+      NodeConfig config, NodeState state, NodeStatus status, long wallMillis) {
+    Instant now = Instant.ofEpochMilli(wallMillis);
+    NodeFacts.View view = status.view();
     ReplicaView replica = status.replica();
     DiskUse disk = status.diskUse();
+    AccessControl access = state.access().control();
+    boolean knowsUsers =
+        config.has(Role.GATEWAY)
+            && state.access().isKnown()
+            && view.membership().kind().isSettled();
     return new NodeCondition(
-        service(status.view()),
+        NotReady.failure(view),
+        trouble(view),
         new NodeCondition.Space(
             disk.low() || disk.nearlyFull(),
+            state.space().exceedsQuota(),
             disk.freeBytes(),
             replica.dataBytes(),
             config.limits().quotaBytes()),
+        new NodeCondition.Memory(
+            config.admission().heap(),
+            state.heaps().indexBytes(),
+            config.admission().requests().maxBytes()),
         new NodeCondition.Software(RELEASE, replica.programVersion()),
         replica.differing().stream().sorted().toList(),
+        knowsUsers ? new NodeCondition.Users(access.revision(), access.isEnabled()) : null,
         config
             .security()
             .certificateExpiry()
             .map(end -> Duration.between(now, end).toSeconds())
             .orElse(null),
-        config
-            .housekeeping()
-            .backups()
-            .map(
-                backups ->
-                    new NodeCondition.Backup(
-                        backups.interval().toSeconds(),
-                        status
-                            .lastBackup()
-                            .map(last -> Duration.between(last, now).toSeconds())
-                            .orElse(null),
-                        status.backupProblem().orElse("")))
-            .orElse(null));
+        config.housekeeping().backups().map(backups -> backup(backups, status, now)).orElse(null));
   }
 
-  private static NodeCondition.Service service(NodeFacts.View view) {
-    // Only a learner tracks whether the leader has a quorum.
-    boolean hasQuorum = view.leadership().isHeard() || !view.isUp(Role.LEARNER);
-    return new NodeCondition.Service(
-        !view.cluster().isForming(),
-        view.leading() && view.isUp(Role.PROPOSER) && hasQuorum,
-        view.isUp(Role.ACCEPTOR) && !view.lowSpace(),
-        NotReady.failedRole(view),
-        trouble(view));
+  private static NodeCondition.Backup backup(
+      NodeConfig.Backups backups, NodeStatus status, Instant now) {
+    return new NodeCondition.Backup(
+        backups.interval().toSeconds(),
+        status.lastBackup().map(last -> Duration.between(last, now).toSeconds()).orElse(null),
+        status.backupProblem().orElse(""));
   }
 
   private static String trouble(NodeFacts.View view) {
-    if (view.cluster().isForming()) {
-      return view.cluster().whyForming();
-    } else if (view.stopping()) {
-      return "the node is stopping";
+    String reason = NotReady.reason(view);
+    if (reason != null) {
+      return reason;
     }
-    // A node without these roles is never ready, which is not a fault.
-    if (view.roles().containsKey(Role.GATEWAY) && view.roles().containsKey(Role.LEARNER)) {
-      String reason = NotReady.reason(view);
-      if (reason != null) {
-        return reason;
-      }
-    }
-    for (Role role : Role.values()) {
-      if (view.roles().containsKey(role) && !view.isUp(role)) {
-        String state = view.role(role).state().name().toLowerCase(Locale.ROOT);
-        return "the " + role.label() + " is " + state;
-      }
-    }
-    return view.cluster().waitingFor();
+    return Arrays.stream(Role.values())
+        .filter(role -> view.roles().containsKey(role) && !view.isUp(role))
+        .map(
+            role ->
+                "the "
+                    + role.label()
+                    + " is "
+                    + view.role(role).state().name().toLowerCase(Locale.ROOT))
+        .findFirst()
+        .orElse("");
   }
 }

@@ -5,9 +5,9 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import synod.membership.MemberState;
+import synod.membership.Members;
 import synod.model.Reason;
-import synod.node.config.Members;
-import synod.node.state.NodeFacts;
 import synod.paxos.ProtocolEvent;
 import synod.paxos.Role;
 
@@ -19,7 +19,7 @@ public sealed interface NodeEvent {
   /** A step of the protocol. */
   record Protocol(String node, Role role, ProtocolEvent event) implements NodeEvent {}
 
-  /** The node's replica has entered an epoch with different members. */
+  /** The node's replica has entered a new epoch. */
   record EpochBegan(String node, Members members) implements NodeEvent {}
 
   /** An event that is only counted, not logged or shown individually. */
@@ -69,8 +69,7 @@ public sealed interface NodeEvent {
   record RoleResumed(String node, Role role, long incarnation) implements RoleChange {}
 
   /** The cluster has formed, or this node has discovered the existing cluster. */
-  record Formed(String node, String clusterId, NodeFacts.Membership membership)
-      implements NodeEvent {}
+  record Formed(String node, String clusterId, MemberState.Kind state) implements NodeEvent {}
 
   /** The ways in which a node gets a vote after its cluster has formed. */
   enum Repair {

@@ -5,10 +5,16 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedSet;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
+import synod.membership.Members;
+import synod.membership.MembershipView;
+import synod.node.message.NodeCondition;
+import synod.node.state.MembershipFacts;
 import synod.node.state.NodeFacts;
 import synod.node.state.NodeState;
 import synod.node.state.ReplicaView;
+import synod.node.state.SpaceFacts;
 import synod.storage.file.DiskUse;
 
 /**
@@ -20,9 +26,7 @@ public final class NodeStatus {
   private final NodeState state;
   private final NodeLoad load = new NodeLoad();
   private volatile Reachability akka = new Reachability(Set.of(), Set.of());
-  private volatile Map<String, Integer> announcedVersions = Map.of();
-  private volatile @Nullable MemberStates memberStates;
-  private volatile @Nullable ClusterHealth health;
+
   private volatile @Nullable Instant lastBackup;
   private volatile @Nullable String backupProblem;
 
@@ -32,6 +36,11 @@ public final class NodeStatus {
 
   public NodeFacts.View view() {
     return state.facts().view();
+  }
+
+  /** See {@link MembershipFacts#members}. */
+  public Members members() {
+    return state.membership().members();
   }
 
   public ReplicaView replica() {
@@ -59,34 +68,23 @@ public final class NodeStatus {
     state.facts().waiters().wake();
   }
 
-  /**
-   * The format versions that nodes report supporting. The leader's node collects them while it
-   * supports a higher version than the cluster uses; nodes that have not answered are absent.
-   */
+  /** The highest format version that each answering member supports, by name. */
   public Map<String, Integer> announcedVersions() {
-    return announcedVersions;
+    Map<String, Integer> versions = new TreeMap<>();
+    state
+        .membership()
+        .view()
+        .reports()
+        .forEach(
+            (name, report) -> versions.put(name, NodeCondition.of(report).software().format()));
+    return versions;
   }
 
-  public void announcedVersions(Map<String, Integer> versions) {
-    announcedVersions = Map.copyOf(versions);
-  }
-
-  /** The members' states, a few seconds old; empty until this node's first poll. */
-  public Optional<MemberStates> memberStates() {
-    return Optional.ofNullable(memberStates);
-  }
-
-  public void memberStates(MemberStates found) {
-    memberStates = found;
-  }
-
-  /** The cluster's health, a few seconds old; empty until this node's first poll. */
+  /** The cluster's health according to the latest reports; empty while this node has no cluster. */
   public Optional<ClusterHealth> health() {
-    return Optional.ofNullable(health);
-  }
-
-  public void health(ClusterHealth found) {
-    health = found;
+    MembershipView view = state.membership().view();
+    return Optional.ofNullable(view.members())
+        .map(members -> ClusterHealth.of(members, view.reports()));
   }
 
   /**

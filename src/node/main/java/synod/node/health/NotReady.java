@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
+import synod.membership.MemberState;
 import synod.node.state.NodeFacts;
 import synod.paxos.Ballot;
 import synod.paxos.Role;
@@ -12,8 +13,11 @@ import synod.paxos.Role;
 public final class NotReady {
   private NotReady() {}
 
-  /** Names a role that has failed permanently, with the cause; empty if there is no such role. */
-  public static String failedRole(NodeFacts.View view) {
+  /** Returns why the node is not {@linkplain NodeFacts.View#live live}; empty if it is. */
+  public static String failure(NodeFacts.View view) {
+    if (view.membership().kind().isIsolated() || view.membership() instanceof MemberState.Damaged) {
+      return view.membership().problem();
+    }
     return view.roles().entrySet().stream()
         .filter(role -> role.getValue().state() == NodeFacts.RoleState.FAILED)
         .map(role -> "the " + role.getKey().label() + " failed: " + role.getValue().detail())
@@ -34,17 +38,16 @@ public final class NotReady {
     if (view.ready()) {
       return null;
     }
-    if (view.cluster().isForming() && view.live()) {
-      return view.cluster().whyForming();
-    }
-    if (view.membership() == NodeFacts.Membership.REMOVED) {
-      return "this node is no longer a member and can be shut down";
+    MemberState membership = view.membership();
+    // A failed role explains more than the states that a start passes through.
+    if (!membership.kind().isSettled()
+        && (view.live()
+            || membership.kind().isIsolated()
+            || membership instanceof MemberState.Damaged)) {
+      return membership.problem();
     }
     for (Role role : List.of(Role.GATEWAY, Role.LEARNER)) {
-      if (!view.roles().containsKey(role)) {
-        return "this node runs no " + role.label();
-      }
-      if (!view.isUp(role)) {
+      if (view.roles().containsKey(role) && !view.isUp(role)) {
         NodeFacts.RoleView down = view.role(role);
         String why = down.detail().isEmpty() ? "" : ": " + down.detail();
         String verb = down.state() == NodeFacts.RoleState.FAILED ? " has " : " is ";
@@ -57,9 +60,7 @@ public final class NotReady {
         return "the " + role.label() + " has failed: " + state.detail();
       }
     }
-    if (!view.cluster().waitingFor().isEmpty()) {
-      return view.cluster().waitingFor();
-    }
+
     if (view.stopping()) {
       return "the node is stopping";
     }

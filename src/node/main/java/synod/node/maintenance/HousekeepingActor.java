@@ -10,23 +10,23 @@ import akka.actor.typed.javadsl.Behaviors;
 import akka.actor.typed.javadsl.Receive;
 import akka.actor.typed.javadsl.TimerScheduler;
 import java.time.Duration;
+import java.util.List;
 import java.util.function.Supplier;
 import synod.log.Log;
-import synod.model.internal.AccessControl;
+import synod.membership.PeerReport;
 import synod.model.internal.Command;
 import synod.model.internal.Query;
 import synod.model.request.Operation;
 import synod.model.request.Outcome;
 import synod.node.health.NodeEvent;
-import synod.node.message.CborSerializable;
 import synod.node.message.LearnerMessage;
-import synod.node.peer.PeerActors;
+import synod.node.message.NodeCondition;
 import synod.node.request.Requests;
 import synod.node.role.RoleEnvironment;
 import synod.node.runtime.LocalRoles;
 import synod.node.runtime.NodeContext;
-import synod.node.runtime.Participation;
 import synod.node.state.LogTime;
+import synod.node.state.NodeFacts;
 import synod.node.state.ReplicaView;
 import synod.paxos.Role;
 
@@ -36,12 +36,9 @@ import synod.paxos.Role;
  * <ul>
  *   <li>Every node verifies its stored records, and reports its replica's state through the log for
  *       the other nodes to compare.
- *   <li>The leader's node raises the format version ({@link VersionPoll}), compacts the history
- *       ({@link SpaceMaintenance}), and advances the log's time while there are leases but no
- *       writes.
- *   <li>Every node reclaims the disk space of removed data. A node that is short of space notifies
- *       the other nodes, so that their gateways can refuse puts.
- *   <li>Nodes with a gateway inform nodes without one whether authentication is enabled.
+ *   <li>The leader's node raises the format version, compacts the history ({@link
+ *       SpaceMaintenance}), and advances the log's time while there are leases but no writes.
+ *   <li>Every node reclaims the disk space of removed data.
  * </ul>
  */
 public final class HousekeepingActor extends AbstractBehavior<HousekeepingActor.Message> {
@@ -66,30 +63,6 @@ public final class HousekeepingActor extends AbstractBehavior<HousekeepingActor.
 
   interface Message {}
 
-  /** Asks for the highest format version that the receiver supports. */
-  record AskVersion(String fingerprint, String from) implements Message, CborSerializable {}
-
-  record Version(String fingerprint, String from, int version)
-      implements Message, CborSerializable {}
-
-  /**
-   * Reports that the sender has exceeded its quota or that its disk is nearly full. The message is
-   * repeated while the condition lasts, and sent once more when it has ended.
-   */
-  public record ShortOfSpace(String fingerprint, String from, boolean overQuota, boolean nearlyFull)
-      implements Message, CborSerializable {}
-
-  /** A request from a removed node for a {@link UsersState}. */
-  public record AskUsersState(String fingerprint, String from)
-      implements Message, CborSerializable {}
-
-  /**
-   * Reports whether authentication is enabled to a node that cannot read this setting itself,
-   * because it has no gateway or was removed.
-   */
-  public record UsersState(String fingerprint, long revision, boolean enabled)
-      implements Message, CborSerializable {}
-
   private record StateReported(Command.ReportState report, long revision) implements Message {}
 
   private record CommandEnded(long id, Outcome outcome) implements Message {}
@@ -106,27 +79,23 @@ public final class HousekeepingActor extends AbstractBehavior<HousekeepingActor.
     /** The size of the replica has changed in a way that cannot wait for the next look. */
     SPACE,
 
-    /** The gateway has started or restarted, or the replica has been confirmed to be up to date. */
-    ACCESS
+    /** The gateway has started or restarted. */
+    GATEWAY_RESUMED
   }
 
   private final NodeContext node;
   private final LocalRoles roles;
-  private final Participation participation;
+
   private final Supplier<LogTime> logTime;
   private final TimerScheduler<Message> timers;
   private final ActorRef<LearnerMessage.ReplicaReport> reports;
   private final Requests requests;
-  private final PeerActors peers;
-  private final VersionPoll versions;
+
   private final SpaceMaintenance space;
-  private final HeapReports heaps;
+
   private final Runnable stopListening;
 
   private long lastId;
-
-  /** The highest auth revision (of users and roles) that another node has reported. */
-  private long usersRevision;
 
   /** The time until which a command of this actor may be in flight. */
   private long busyUntil;
@@ -146,15 +115,10 @@ public final class HousekeepingActor extends AbstractBehavior<HousekeepingActor.
     super(context);
     this.node = env.node();
     this.roles = env.roles();
-    this.participation = env.participation();
+
     this.logTime = logTime;
     this.timers = timers;
-    peers = env.peers().connect(NAME, context.getSelf());
-    versions = new VersionPoll(node);
-    heaps = new HeapReports(node, participation);
-    space =
-        new SpaceMaintenance(
-            node, roles.learner(), () -> participation.members().configuration().quorums());
+    space = new SpaceMaintenance(node, roles.learner());
     busyUntil = node.now();
     reportAt = node.now();
     reports =
@@ -170,7 +134,7 @@ public final class HousekeepingActor extends AbstractBehavior<HousekeepingActor.
                 event -> {
                   if (event instanceof NodeEvent.RoleResumed resumed
                       && resumed.role() == Role.GATEWAY) {
-                    self.tell(Internal.ACCESS);
+                    self.tell(Internal.GATEWAY_RESUMED);
                   }
                 });
     node.state()
@@ -182,7 +146,7 @@ public final class HousekeepingActor extends AbstractBehavior<HousekeepingActor.
               }
             });
     self.tell(Internal.SPACE);
-    shareAccess();
+    catchUp();
   }
 
   public static Behavior<Message> create(
@@ -200,13 +164,7 @@ public final class HousekeepingActor extends AbstractBehavior<HousekeepingActor.
         .onMessageEquals(Internal.TICK, this::onTick)
         .onMessageEquals(Internal.SWEEP, this::onSweep)
         .onMessageEquals(Internal.SPACE, this::onSpace)
-        .onMessageEquals(Internal.ACCESS, this::onAccess)
-        .onMessage(AskVersion.class, this::onAskVersion)
-        .onMessage(Version.class, this::onVersion)
-        .onMessage(HeapReports.Report.class, this::onHeapReport)
-        .onMessage(ShortOfSpace.class, this::onShortOfSpace)
-        .onMessage(AskUsersState.class, this::onAskUsersState)
-        .onMessage(UsersState.class, this::onUsersState)
+        .onMessageEquals(Internal.GATEWAY_RESUMED, this::onGatewayResumed)
         .onMessage(StateReported.class, this::onReport)
         .onMessage(CommandEnded.class, this::onCommandEnded)
         .onSignal(PostStop.class, stopped -> onEnd())
@@ -218,9 +176,9 @@ public final class HousekeepingActor extends AbstractBehavior<HousekeepingActor.
     roles.learner().send(new LearnerMessage.Scrub(SCRUB_STEPS));
     ReplicaView replica = node.state().replica().view();
     boolean isBusy = node.now() < busyUntil;
-    boolean isCoordinator = participation.isCoordinator();
+    boolean isCoordinator = isCoordinator();
     space.followRetention(replica);
-    space.check(replica).ifPresent(peers::sendToOthers);
+    space.checkQuota(replica);
     if (isCoordinator && !isBusy) {
       space.compaction(replica).ifPresent(this::send);
     }
@@ -231,12 +189,9 @@ public final class HousekeepingActor extends AbstractBehavior<HousekeepingActor.
     if (isCoordinator && untilTick < INTERVAL.toNanos()) {
       timers.startSingleTimer(Internal.TICK, Duration.ofNanos(Math.max(0, untilTick)));
     }
-    shareAccess();
-    peers.sendToOthers(heaps.own());
-    versions.finish();
-    if (isCoordinator && replica.clusterVersion() < node.formatVersion()) {
-      peers.sendToOthers(new AskVersion(node.config().fingerprint(), node.name()));
-      heardVersion(node.name(), node.formatVersion());
+    catchUp();
+    if (isCoordinator && node.now() >= busyUntil) {
+      raiseVersion(replica);
     }
     if (node.now() >= reportAt) {
       reportAt = node.now() + node.config().housekeeping().compareInterval().toNanos();
@@ -245,29 +200,24 @@ public final class HousekeepingActor extends AbstractBehavior<HousekeepingActor.
     return this;
   }
 
-  private Behavior<Message> onHeapReport(HeapReports.Report report) {
-    heaps.received(report);
-    return this;
-  }
-
   private Behavior<Message> onTick() {
     long now = node.now();
-    if (participation.isCoordinator() && now >= busyUntil && logTime.get().untilDue(now) <= 0) {
+    if (isCoordinator() && now >= busyUntil && logTime.get().untilDue(now) <= 0) {
       send(new Command.Tick());
     }
     return this;
   }
 
   private Behavior<Message> onSweep() {
-    if (participation.isCoordinator() && node.now() >= busyUntil) {
+    if (isCoordinator() && node.now() >= busyUntil) {
       space.sweep(node.state().replica().view()).ifPresent(this::send);
     }
     return this;
   }
 
-  private Behavior<Message> onAccess() {
+  private Behavior<Message> onGatewayResumed() {
     // The node is not ready until this read is answered, so it must not wait for the next interval.
-    shareAccess();
+    catchUp();
     return this;
   }
 
@@ -277,107 +227,50 @@ public final class HousekeepingActor extends AbstractBehavior<HousekeepingActor.
     return this;
   }
 
-  // The format version
-
-  private Behavior<Message> onAskVersion(AskVersion question) {
-    if (question.fingerprint().equals(node.config().fingerprint())) {
-      peers.send(
-          question.from(), new Version(question.fingerprint(), node.name(), node.formatVersion()));
-    }
-    return this;
-  }
-
-  private Behavior<Message> onVersion(Version answer) {
-    if (answer.fingerprint().equals(node.config().fingerprint())) {
-      heardVersion(answer.from(), answer.version());
-    }
-    return this;
-  }
-
-  private void heardVersion(String from, int version) {
-    versions
-        .heard(from, version, participation.members().nodes())
-        .filter(raise -> participation.isCoordinator() && node.now() >= busyUntil)
-        .ifPresent(this::send);
-  }
-
-  // Authentication state
-
   /**
-   * Brings the replica up to date with a linearizable read, and sends the authentication state to
-   * the nodes that cannot read that state themselves.
+   * Whether this node runs the cluster-wide tasks. They run on the leader's node or, if that node
+   * has no gateway, on the first node that has a gateway.
    */
-  private void shareAccess() {
-    if (isRemoved() && !node.state().access().isKnown()) {
-      peers.sendToOthers(new AskUsersState(node.config().fingerprint(), node.name()));
+  private boolean isCoordinator() {
+    NodeFacts.View view = node.facts().view();
+    if (view.leading()) {
+      return node.config().has(Role.GATEWAY);
     }
-    if (!node.config().has(Role.GATEWAY)) {
+    String leader = view.leader().proposer();
+    List<String> gateways = node.membership().members().nodesWith(Role.GATEWAY);
+    return !leader.isEmpty() && !gateways.contains(leader) && gateways.indexOf(node.name()) == 0;
+  }
+
+  /** Raises the format version if all members answer, and all of them support a higher one. */
+  private void raiseVersion(ReplicaView replica) {
+    if (replica.clusterVersion() >= node.formatVersion()) {
       return;
     }
-    if (!node.state().access().hasBeenCurrent()) {
+    List<PeerReport> reports = node.membership().view().verifiedReports();
+    int common =
+        reports.stream()
+            .mapToInt(report -> NodeCondition.of(report).software().format())
+            .min()
+            .orElse(0);
+    if (reports.size() == node.membership().members().nodes().size()
+        && common > replica.clusterVersion()) {
+      send(new Command.RaiseVersion(common));
+    }
+  }
+
+  /** Brings the replica up to date with a linearizable read, so that its users can be trusted. */
+  private void catchUp() {
+    if (node.config().has(Role.GATEWAY) && !node.state().access().hasBeenCurrent()) {
       Operation read = new Operation.LinearizableRead(new Query.Revisions());
-      ActorRef<Message> self = getContext().getSelf();
-      requests
-          .submitAsNode(read, null, INTERVAL.multipliedBy(2))
-          .thenAccept(
-              outcome -> {
-                if (outcome instanceof Outcome.Answered) {
-                  self.tell(Internal.ACCESS);
-                }
-              });
+      requests.submitAsNode(read, null, INTERVAL.multipliedBy(2)).thenRun(node.facts()::changed);
     }
-    participation.members().nodes().stream()
-        .filter(other -> !other.roles().contains(Role.GATEWAY))
-        .forEach(other -> sendUsersState(other.name()));
-  }
-
-  private void sendUsersState(String to) {
-    if (node.state().access().isKnown()) {
-      AccessControl access = node.state().access().control();
-      peers.send(
-          to, new UsersState(node.config().fingerprint(), access.revision(), access.isEnabled()));
-    }
-  }
-
-  private boolean isRemoved() {
-    return participation.members().node(node.name()).isEmpty();
-  }
-
-  /**
-   * Answers only former members. A new member also sends this request while it replays earlier
-   * epochs, but gets no answer because it must catch up with the log instead.
-   */
-  private Behavior<Message> onAskUsersState(AskUsersState ask) {
-    if (ask.fingerprint().equals(node.config().fingerprint())
-        && node.config().has(Role.GATEWAY)
-        && participation.members().former().stream().anyMatch(it -> it.name().equals(ask.from()))) {
-      sendUsersState(ask.from());
-    }
-    return this;
-  }
-
-  private Behavior<Message> onUsersState(UsersState state) {
-    if (state.fingerprint().equals(node.config().fingerprint())
-        && state.revision() >= usersRevision
-        && (isRemoved() || !node.config().has(Role.GATEWAY))) {
-      usersRevision = state.revision();
-      node.state().access().confirmCurrent(!state.enabled());
-    }
-    return this;
   }
 
   // Disk space
 
   private Behavior<Message> onSpace() {
-    space.check(node.state().replica().view()).ifPresent(peers::sendToOthers);
+    space.checkQuota(node.state().replica().view());
     return onSweep();
-  }
-
-  private Behavior<Message> onShortOfSpace(ShortOfSpace report) {
-    if (report.fingerprint().equals(node.config().fingerprint())) {
-      space.reported(report);
-    }
-    return this;
   }
 
   // Commands for the log

@@ -1,17 +1,13 @@
 package synod.node.maintenance;
 
 import java.util.Optional;
-import java.util.SortedSet;
-import java.util.function.Supplier;
 import synod.model.internal.Command;
 import synod.node.config.NodeConfig;
-import synod.node.health.NodeEvent;
-import synod.node.maintenance.HousekeepingActor.ShortOfSpace;
 import synod.node.message.LearnerMessage;
 import synod.node.runtime.NodeContext;
 import synod.node.runtime.RoleRef;
 import synod.node.state.ReplicaView;
-import synod.paxos.Quorums;
+import synod.node.state.SpaceFacts;
 import synod.storage.DataDirectory;
 import synod.storage.file.DiskUse;
 
@@ -22,24 +18,17 @@ import synod.storage.file.DiskUse;
 final class SpaceMaintenance {
   private final NodeContext node;
   private final RoleRef<LearnerMessage> learner;
-  private final Supplier<Quorums> quorums;
-  private final Shortages shortages = new Shortages();
+
   private final ReclaimSchedule reclaiming = new ReclaimSchedule();
   private final AutoCompaction autoCompaction;
 
   /** The revision up to which {@link #autoCompaction} wants the history compacted. */
   private long compactionDue;
 
-  /** Whether this replica's data has exceeded the quota and not yet dropped to 10% below it. */
-  private boolean overQuota;
-
-  private boolean nearlyFull;
-
-  SpaceMaintenance(NodeContext node, RoleRef<LearnerMessage> learner, Supplier<Quorums> quorums) {
+  SpaceMaintenance(NodeContext node, RoleRef<LearnerMessage> learner) {
     this.node = node;
     this.learner = learner;
     autoCompaction = new AutoCompaction(node.config().housekeeping().retention(), node.now());
-    this.quorums = quorums;
   }
 
   /**
@@ -55,27 +44,13 @@ final class SpaceMaintenance {
         || (!before.sweeping() && after.sweeping());
   }
 
-  /**
-   * Checks this node's space. Returns the report for the other nodes if space is short, or if a
-   * shortage has just ended.
-   */
-  Optional<ShortOfSpace> check(ReplicaView replica) {
-    boolean wasShort = overQuota || nearlyFull;
-    overQuota = node.config().limits().isOverQuota(replica.dataBytes(), overQuota);
-    nearlyFull = node.state().space().diskUse().nearlyFull();
-    ShortOfSpace report =
-        new ShortOfSpace(node.config().fingerprint(), node.name(), overQuota, nearlyFull);
-    reported(report);
-    return overQuota || nearlyFull || wasShort ? Optional.of(report) : Optional.empty();
-  }
-
-  /** Records that a node is short of space. The gateway checks this before it accepts puts. */
-  void reported(ShortOfSpace report) {
-    shortages.report(report.from(), report.overQuota(), report.nearlyFull(), node.now());
-    SortedSet<String> names = shortages.refusingPuts(quorums.get(), node.now());
-    if (!names.equals(node.state().space().overQuota())) {
-      node.state().space().overQuota(names);
-      node.events().publish(new NodeEvent.QuotaExceeded(node.name(), names));
+  /** Checks this node's quota. The node's reports then make all gateways refuse or accept puts. */
+  void checkQuota(ReplicaView replica) {
+    SpaceFacts space = node.state().space();
+    boolean exceeds = node.config().limits().isOverQuota(replica.dataBytes(), space.exceedsQuota());
+    if (exceeds != space.exceedsQuota()) {
+      space.exceedsQuota(exceeds);
+      node.facts().changed();
     }
   }
 

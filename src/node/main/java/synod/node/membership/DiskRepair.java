@@ -1,24 +1,39 @@
 package synod.node.membership;
 
 import java.nio.file.Path;
+import java.security.SecureRandom;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
-import org.jspecify.annotations.Nullable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import synod.concurrent.Causes;
 import synod.log.Log;
+import synod.membership.Address;
+import synod.membership.Clusters;
+import synod.membership.Member;
+import synod.membership.MembershipEffect;
+import synod.membership.NodeRecord;
+import synod.membership.PeerReport;
 import synod.node.config.NodeConfig;
-import synod.node.peer.Introduction;
-import synod.paxos.acceptor.Formation;
+import synod.node.peer.channel.NodeLoop;
+import synod.node.peer.channel.PeerPort;
+import synod.node.peer.channel.ReportChannels;
 import synod.storage.DamagedData;
 import synod.storage.DiskStorage;
+import synod.storage.file.Identity;
 import synod.storage.file.StorageRefusedException;
 
 /**
- * Opens a node's data directory, and moves its contents aside if they are damaged. The node then
- * continues like a member that has lost its disk.
+ * Moves a node's data aside for a repair, after which the node returns like a member that has lost
+ * its disk. The membership core decides this for a running node. A node whose data cannot even be
+ * opened asks its peers before it starts.
  *
- * <p>Invariant: data is moved aside only while other acceptors of the same cluster form a quorum.
- * Without them, the damaged data may be the only copy of a write, and an intact log still votes.
+ * <p>Invariant: data is moved aside only while other acceptors of the cluster form a quorum.
+ * Without them, the damaged data may be the only copy of a write.
  */
 public final class DiskRepair {
   private static final Log LOG = Log.of(DiskRepair.class);
@@ -29,88 +44,113 @@ public final class DiskRepair {
   private DiskRepair() {}
 
   /**
-   * Opens the data directory. Blocks.
+   * Opens the data directory, and repairs it if it is damaged. Blocks.
    *
    * @throws StorageRefusedException if the directory cannot be used or repaired
    */
   public static DiskStorage open(NodeConfig config) {
-    DiskStorage storage;
     try {
-      storage = DiskStorage.openWhenThereIsRoom(config);
+      return DiskStorage.openWhenThereIsRoom(config);
     } catch (StorageRefusedException e) {
       if (!e.isDamage()) {
         throw e;
       }
-      String damage = String.valueOf(e.getMessage());
-      Source source = source(config, PEERS_TIMEOUT);
-      if (source.cluster == null) {
-        throw StorageRefusedException.damage(damage + ". " + source.obstacle, e);
-      }
-      return repair(config, source.cluster, damage);
+      moveAside(config, new MembershipEffect.Discard(next(config, e), Causes.message(e)));
+      return DiskStorage.openWhenThereIsRoom(config);
     }
-    Optional<String> damage = storage.damage();
-    if (damage.isEmpty()) {
-      return storage;
-    }
-    // The acceptor can still vote, so the start does not wait for the peers.
-    Source source = source(config, Duration.ZERO);
-    if (source.cluster == null) {
-      LOG.warn("the replica is damaged: {}. {}", damage.get(), source.obstacle);
-      return storage;
-    }
-    storage.close();
-    return repair(config, source.cluster, damage.get());
   }
 
-  /** Whether a start would now repair a damaged data directory. Blocks. */
-  public static boolean isPossible(NodeConfig config) {
-    return source(config, Duration.ZERO).cluster != null;
+  /** Moves the data of a stopped node aside. Blocks. */
+  public static void moveAside(NodeConfig config, MembershipEffect.Discard discard) {
+    Path aside =
+        DamagedData.moveAside(
+            config.dataDirectory(), config.clusterName(), config.self().name(), discard.next());
+    LOG.warn(
+        "the data was moved to {}, and is fetched from the other members again: {}",
+        aside,
+        discard.reason());
   }
 
   /**
-   * @param cluster the cluster from which the data can be fetched again; null if there is none
-   * @param obstacle why there is none, and what to do
+   * Returns the record for the emptied directory, or throws the damage with the reason against a
+   * repair.
    */
-  private record Source(@Nullable Introduction cluster, String obstacle) {}
-
-  private static Source source(NodeConfig config, Duration timeout) {
-    Path directory = config.dataDirectory();
-    List<NodeConfig.Node> others =
-        config.nodes().stream().filter(node -> !node.name().equals(config.self().name())).toList();
-    if (others.isEmpty()) {
-      return new Source(null, "No other node has a copy. Restore a backup (docs/operations.md)");
-    } else if (!config.autoJoin()) {
-      return new Source(
-          null, "synod.auto-join is off, so the node does not repair itself (docs/operations.md)");
-    } else if (DamagedData.isFull(directory)) {
-      return new Source(
-          null,
-          "This disk has been repaired before, and probably keeps failing. Replace it, or delete the"
-              + " directories "
-              + directory.resolve(DamagedData.PREFIX + "*")
-              + " to allow another repair");
+  private static NodeRecord next(NodeConfig config, StorageRefusedException damage) {
+    Optional<NodeRecord> stored = stored(config.dataDirectory());
+    List<Address> peers =
+        Stream.concat(
+                stored.map(NodeRecord::members).stream().flatMap(each -> each.nodes().stream()),
+                config.nodes().stream())
+            .filter(node -> !node.name().equals(config.self().name()))
+            .map(Member::address)
+            .distinct()
+            .toList();
+    String obstacle = DamagedData.whyFull(config.dataDirectory());
+    if (peers.isEmpty()) {
+      obstacle =
+          stored.isPresent()
+              ? "No other node has a copy. Restore a backup (docs/operations.md)"
+              : "If the cluster has other members, list them and start again. Otherwise restore a backup (docs/operations.md)";
+    } else if (!config.joining().isAutomatic()) {
+      obstacle = "synod.auto-join is off, so the node does not repair itself (docs/operations.md)";
+    } else if (stored.map(NodeRecord::fork).isPresent()) {
+      obstacle =
+          "The data may hold writes that the cluster has lost. To give them up, move the directory aside and start again";
+    } else if (obstacle.isEmpty()) {
+      Optional<NodeRecord> next = ask(config, peers, stored.map(NodeRecord::clusterId).orElse(""));
+      if (next.isPresent()) {
+        return next.get();
+      }
+      obstacle =
+          "The node repairs itself when it starts while the other members have a quorum. If they have lost their data too,"
+              + " see \"Recover from the loss of a majority\" in docs/operations.md";
     }
-    Optional<String> id = DamagedData.clusterId(directory);
-    return new Source(
-        RunningCluster.withQuorum(
-                config, others, one -> id.orElse(one.clusterId()).equals(one.clusterId()), timeout)
-            .orElse(null),
-        "The node repairs itself when it starts while the other members have a quorum. If they"
-            + " have lost their data too, see \"Recover from the loss of a majority\" in docs/operations.md");
+    throw StorageRefusedException.damage(Causes.message(damage) + ". " + obstacle, damage);
   }
 
-  private static DiskStorage repair(NodeConfig config, Introduction cluster, String damage) {
-    Path aside =
-        DamagedData.moveAside(
-            config.dataDirectory(),
-            config.clusterName(),
-            config.self().name(),
-            new Formation.Report(
-                Formation.Standing.DATA_LOST, cluster.clusterId(), "", cluster.founders()));
-    LOG.warn(
-        "the damaged data was moved to {}, and is fetched from the other members again: {}",
-        aside,
-        damage);
-    return DiskStorage.openWhenThereIsRoom(config);
+  private static Optional<NodeRecord> stored(Path directory) {
+    try {
+      return Optional.of(Identity.read(directory).membership());
+    } catch (StorageRefusedException damaged) {
+      return Optional.empty();
+    }
+  }
+
+  /** Listens to the peers' reports until they allow the repair, or the timeout expires. */
+  private static Optional<NodeRecord> ask(NodeConfig config, List<Address> peers, String cluster) {
+    CompletableFuture<Optional<NodeRecord>> next = new CompletableFuture<>();
+    String disk = Identity.newDisk(new SecureRandom());
+    Map<Address, PeerReport> reports = new HashMap<>();
+    ReportChannels.Listener listener =
+        new ReportChannels.Listener() {
+          @Override
+          public void reported(Address from, byte[] report) {
+            reports.put(from, PeerReport.decode(report));
+            Clusters.repair(config.self(), cluster, reports.values(), disk)
+                .ifPresent(found -> next.complete(Optional.of(found)));
+          }
+
+          @Override
+          public void disconnected(Address from) {
+            reports.remove(from);
+          }
+        };
+    NodeLoop loop = new NodeLoop("synod-inquiry");
+    try {
+      PeerPort port = new PeerPort(loop, config.security().tls().map(tls -> tls));
+      new ReportChannels(
+              port,
+              config.self().address(),
+              config.fingerprint(),
+              config.membership().silence(),
+              listener)
+          .contact(peers);
+      return next.completeOnTimeout(
+              Optional.empty(), PEERS_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
+          .join();
+    } finally {
+      loop.stop();
+      loop.terminationFuture().awaitUninterruptibly();
+    }
   }
 }

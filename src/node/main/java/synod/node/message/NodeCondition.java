@@ -3,20 +3,29 @@ package synod.node.message;
 import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import synod.bytes.ByteReader;
+import synod.bytes.ByteWriter;
+import synod.membership.PeerReport;
 
 /**
- * What a node reports about itself for the cluster's health. It contains durations instead of
- * times, so that the receiver's clock does not matter.
+ * What a node adds to its reports for the cluster's health and for admission control. It contains
+ * durations instead of times, so that the receiver's clock does not matter.
  *
+ * @param failure why a role has failed permanently; empty if none has
+ * @param trouble why a role is down or the node is not ready; empty otherwise
  * @param differing the nodes whose replica differed from this node's at the last comparison
+ * @param users null if the node does not know whether users are enabled
  * @param certificateSeconds the time until the certificate expires; null without TLS
  * @param backup null if the node takes no scheduled backups
  */
 public record NodeCondition(
-    Service service,
+    String failure,
+    String trouble,
     Space space,
+    Memory memory,
     Software software,
     List<String> differing,
+    @Nullable Users users,
     @Nullable Long certificateSeconds,
     @Nullable Backup backup) {
 
@@ -24,25 +33,18 @@ public record NodeCondition(
   public static final Duration CERTIFICATE_WARNING = Duration.ofDays(30);
 
   /**
-   * The state of the node's roles.
-   *
-   * @param formed whether the node knows its cluster
-   * @param leads whether the node is the leader and has a quorum
-   * @param accepts whether the acceptor is up and accepts new values
-   * @param failure why a role has failed permanently; empty if none has
-   * @param trouble why a role is down or the node is not ready; empty otherwise
-   */
-  public record Service(
-      boolean formed, boolean leads, boolean accepts, String failure, String trouble) {}
-
-  /**
    * The node's disk space.
    *
    * @param nearlyFull whether the free space is so low that puts are refused
+   * @param overQuota whether the data has exceeded the quota, and not yet dropped to 10% below it
    * @param dataBytes the size that counts against the quota
    * @param quotaBytes 0 for no quota
    */
-  public record Space(boolean nearlyFull, long freeBytes, long dataBytes, long quotaBytes) {}
+  public record Space(
+      boolean nearlyFull, boolean overQuota, long freeBytes, long dataBytes, long quotaBytes) {}
+
+  /** The node's heap, and the sizes that it expects the other members to support, in bytes. */
+  public record Memory(long heap, long indexBytes, int maxRequestBytes) {}
 
   /**
    * The node's software.
@@ -52,6 +54,9 @@ public record NodeCondition(
    */
   public record Software(String release, int format) {}
 
+  /** Whether users are enabled, as of a revision of the users and roles. */
+  public record Users(long revision, boolean areEnabled) {}
+
   /**
    * The state of the node's scheduled backups.
    *
@@ -59,4 +64,45 @@ public record NodeCondition(
    * @param problem why the latest attempt failed; empty if it did not
    */
   public record Backup(long intervalSeconds, @Nullable Long ageSeconds, String problem) {}
+
+  public byte[] encode() {
+    ByteWriter to = new ByteWriter().string(failure).string(trouble);
+    to.bool(space.nearlyFull)
+        .bool(space.overQuota)
+        .varint(space.freeBytes)
+        .varint(space.dataBytes)
+        .varint(space.quotaBytes);
+    to.varint(memory.heap).varint(memory.indexBytes).varint(memory.maxRequestBytes);
+    return to.string(software.release)
+        .varint(software.format)
+        .list(differing, ByteWriter::string)
+        .optional(users, (out, each) -> out.varint(each.revision).bool(each.areEnabled))
+        .optional(certificateSeconds, ByteWriter::varint)
+        .optional(
+            backup,
+            (out, each) ->
+                out.varint(each.intervalSeconds)
+                    .optional(each.ageSeconds, ByteWriter::varint)
+                    .string(each.problem))
+        .toBytes();
+  }
+
+  /**
+   * Reads the condition in a report. A later version may append fields.
+   *
+   * @throws synod.bytes.CodecException if it is malformed
+   */
+  public static NodeCondition of(PeerReport report) {
+    ByteReader from = new ByteReader(report.condition());
+    return new NodeCondition(
+        from.string(),
+        from.string(),
+        new Space(from.bool(), from.bool(), from.varint(), from.varint(), from.varint()),
+        new Memory(from.varint(), from.varint(), from.intVarint()),
+        new Software(from.string(), from.intVarint()),
+        from.list(ByteReader::string),
+        from.optional(in -> new Users(in.varint(), in.bool())),
+        from.optional(ByteReader::varint),
+        from.optional(in -> new Backup(in.varint(), in.optional(ByteReader::varint), in.string())));
+  }
 }

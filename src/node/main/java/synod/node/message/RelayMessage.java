@@ -1,7 +1,6 @@
 package synod.node.message;
 
 import java.util.concurrent.CompletableFuture;
-import synod.node.config.NodeConfig;
 
 /** A message to the relay, from its own node's HTTP interface or from the relays of other nodes. */
 public sealed interface RelayMessage {
@@ -37,12 +36,11 @@ public sealed interface RelayMessage {
   }
 
   /**
-   * @param fingerprint the hash of the sender's configuration: see {@link NodeConfig#fingerprint()}
    * @param from the name of the sending node
    * @param id identifies a request and its answer; for {@link Kind#WATCH}, the moment passed to
    *     {@link LiveView#askedForProgress}; 0 otherwise
    */
-  record FromNode(String fingerprint, String from, Kind kind, long id, byte[] bytes)
+  record FromNode(String from, Kind kind, long id, byte[] bytes)
       implements RelayMessage, CborSerializable {
     @Override
     public boolean yieldsToPaxos() {

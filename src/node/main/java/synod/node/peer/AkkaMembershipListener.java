@@ -21,8 +21,7 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
-import synod.node.config.Members;
-import synod.node.config.NodeConfig;
+import synod.membership.Members;
 import synod.node.health.NodeEvent;
 import synod.node.health.Reachability;
 import synod.node.runtime.NodeContext;
@@ -151,7 +150,11 @@ public final class AkkaMembershipListener extends AbstractBehavior<AkkaMembershi
     ActorRef<Command> self = getContext().getSelf();
     membersChanged.cancel(false);
     membersChanged =
-        node.facts().waiters().until(() -> members.get() != known || isCurrent(known) != isCurrent);
+        node.facts()
+            .waiters()
+            .until(
+                () ->
+                    !members.get().nodes().equals(known.nodes()) || isCurrent(known) != isCurrent);
     membersChanged.thenRun(() -> self.tell(Step.CHANGED));
     return this;
   }
@@ -177,7 +180,7 @@ public final class AkkaMembershipListener extends AbstractBehavior<AkkaMembershi
     }
   }
 
-  private static boolean isAt(NodeConfig.Node node, Address address) {
+  private static boolean isAt(synod.membership.Member node, Address address) {
     return node.akkaAddress(address.system()).equals(address.toString());
   }
 
@@ -199,9 +202,9 @@ public final class AkkaMembershipListener extends AbstractBehavior<AkkaMembershi
 
   private static String name(Members known, Member member) {
     Address address = member.address();
-    return known.allKnown().stream()
+    return Stream.concat(known.nodes().stream(), known.former().stream())
         .filter(peer -> isAt(peer, address))
-        .map(NodeConfig.Node::name)
+        .map(peer -> peer.name())
         .findFirst()
         .orElse(address.toString());
   }

@@ -12,7 +12,8 @@ import io.netty.channel.Channel;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.function.Consumer;
-import synod.node.config.Hosts;
+import synod.membership.Hosts;
+import synod.membership.Member;
 import synod.node.config.NodeConfig;
 import synod.node.config.StartException;
 import synod.node.peer.channel.PeerPort;
@@ -33,7 +34,7 @@ public final class AkkaRemoting {
    * @throws StartException if the port can't be bound
    */
   public static void listen(PeerPort port, NodeConfig config, Consumer<Channel> channels) {
-    NodeConfig.Node at = config.listening();
+    Member at = config.listening();
     try {
       port.listen(new InetSocketAddress(at.host(), at.peerPort()), channels);
     } catch (IOException e) {

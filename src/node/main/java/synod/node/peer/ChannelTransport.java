@@ -7,25 +7,28 @@ import akka.serialization.SerializationExtension;
 import akka.serialization.SerializerWithStringManifest;
 import java.io.NotSerializableException;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 import synod.log.Log;
-import synod.node.config.Members;
-import synod.node.config.NodeConfig;
+import synod.membership.Address;
+import synod.membership.MembershipView;
+import synod.membership.PeerReport;
 import synod.node.health.NodeEvent;
 import synod.node.message.CborSerializable;
+import synod.node.message.MembersMessage;
 import synod.node.message.RoleMessage;
 import synod.node.peer.channel.NodeLoop;
 import synod.node.peer.channel.PeerChannels;
 import synod.node.peer.channel.PeerPort;
+import synod.node.peer.channel.ReportChannels;
 import synod.node.runtime.LocalRoles;
 import synod.node.runtime.NodeContext;
-import synod.node.runtime.Participation;
+import synod.node.state.MembershipFacts;
 import synod.paxos.Message;
 import synod.paxos.Role;
 
@@ -48,9 +51,11 @@ public final class ChannelTransport implements PeerTransport, PeerChannels.Local
 
   private final NodeContext node;
   private final LocalRoles roles;
-  private final Participation participation;
+  private final MembershipFacts membership;
   private final PeerPort port;
   private final PeerChannels channels;
+  private final ReportChannels reports;
+  private final Reports received = new Reports();
   private final Map<String, ActorRef<CborSerializable>> actors = new ConcurrentHashMap<>();
   private final Queue<Runnable> undecoded = new ArrayBlockingQueue<>(MAX_UNDECODED);
 
@@ -60,27 +65,39 @@ public final class ChannelTransport implements PeerTransport, PeerChannels.Local
   /** The node's actor system; null until it has started. */
   private volatile @Nullable ActorSystem<?> system;
 
+  // What the channels were last told. Only the membership actor changes it after the start.
+  private Map<String, PeerChannels.Peer> peers = Map.of();
+  private List<Address> contacts = List.of();
+
   /**
    * Opens the peer port and starts connecting to the other nodes.
    *
    * @throws synod.node.config.StartException if the port can't be bound
    */
-  public static ChannelTransport open(
-      NodeContext node, LocalRoles roles, Participation participation, NodeLoop loop) {
-    ChannelTransport transport = new ChannelTransport(node, roles, participation, loop);
-    AkkaRemoting.listen(transport.port, node.config(), transport.channels::accept);
-    transport.connectTo(participation.members());
+  public static ChannelTransport open(NodeContext node, LocalRoles roles, NodeLoop loop) {
+    ChannelTransport transport = new ChannelTransport(node, roles, loop);
+    AkkaRemoting.listen(
+        transport.port,
+        node.config(),
+        connection -> transport.channels.accept(connection, transport.reports));
+    transport.connectTo(transport.membership.view());
     return transport;
   }
 
-  private ChannelTransport(
-      NodeContext node, LocalRoles roles, Participation participation, NodeLoop loop) {
+  private ChannelTransport(NodeContext node, LocalRoles roles, NodeLoop loop) {
     this.node = node;
     this.roles = roles;
-    this.participation = participation;
+    membership = node.state().membership();
     port = new PeerPort(loop, node.config().security().tls().map(tls -> tls));
     channels =
         new PeerChannels(port, node.name(), node.incarnation(), node.config().fingerprint(), this);
+    reports =
+        new ReportChannels(
+            port,
+            node.config().self().address(),
+            node.config().fingerprint(),
+            node.config().membership().silence(),
+            received);
     node.load().peers(channels.traffic());
   }
 
@@ -91,15 +108,36 @@ public final class ChannelTransport implements PeerTransport, PeerChannels.Local
   }
 
   @Override
-  public void connectTo(Members members) {
-    Map<String, PeerChannels.Peer> peers = new HashMap<>();
-    for (NodeConfig.Node peer : members.allKnown()) {
-      boolean isMember = members.node(peer.name()).isPresent();
-      peers.putIfAbsent(peer.name(), new PeerChannels.Peer(peer.host(), peer.peerPort(), isMember));
+  public void connectTo(MembershipView view) {
+    Map<String, PeerChannels.Peer> next = new HashMap<>();
+    view.peers()
+        .forEach(
+            (name, route) ->
+                next.put(
+                    name,
+                    new PeerChannels.Peer(
+                        route.address().host(),
+                        route.address().port(),
+                        route.isMember() && route.process() != 0)));
+    if (!next.equals(peers)) {
+      peers = next;
+      refusals.clear();
+      channels.connectTo(next);
     }
-    peers.remove(node.name());
-    refusals.clear();
-    channels.connectTo(peers);
+    if (!view.contacts().equals(contacts)) {
+      contacts = view.contacts();
+      reports.contact(contacts);
+    }
+  }
+
+  @Override
+  public void publish(PeerReport report) {
+    reports.publish(report.encode());
+  }
+
+  @Override
+  public void deliverReportsTo(ActorRef<MembersMessage> actor) {
+    received.deliverTo(actor);
   }
 
   @Override
@@ -138,38 +176,29 @@ public final class ChannelTransport implements PeerTransport, PeerChannels.Local
 
   @Override
   public String clusterId() {
-    return participation.standing().standing().isFormed() ? participation.clusterId() : "";
+    return membership.view().stored().clusterId();
   }
 
   @Override
-  public PeerChannels.Peer address() {
-    NodeConfig.Node self = node.config().self();
-    return new PeerChannels.Peer(self.host(), self.peerPort(), false);
+  public void receive(String from, long process, Role role, Message message) {
+    if (membership.view().mayReceive(from, process, message, node.now())) {
+      roles.get(role).send(new RoleMessage.FromPeer(from, message));
+    }
   }
 
   @Override
-  public boolean applies() {
-    return node.config().autoJoin()
-        && participation.shouldVote()
-        && (clusterId().isEmpty() || !participation.isVoter());
+  public void exited(String peer) {
+    roles.acceptor().send(new RoleMessage.FromPeer(peer, new Message.ProposerDown()));
+    roles.proposer().send(new RoleMessage.FromPeer(peer, new Message.ProposerDown()));
   }
 
   @Override
-  public Optional<byte[]> introduction() {
-    return clusterId().isEmpty()
-        ? Optional.empty()
-        : Optional.of(Introduction.of(node, participation).encode());
-  }
-
-  @Override
-  public void receive(String from, Role role, Message message) {
-    roles.get(role).send(new RoleMessage.FromPeer(from, message));
-  }
-
-  @Override
-  public void receive(String from, PeerChannels.ActorMessage message) {
+  public void receive(String from, long process, PeerChannels.ActorMessage message) {
     ActorRef<CborSerializable> actor = actors.get(message.actor());
-    if (actor != null && system != null && undecoded.offer(() -> deliver(from, message, actor))) {
+    if (actor != null
+        && system != null
+        && membership.view().isVerified(from, process)
+        && undecoded.offer(() -> deliver(from, message, actor))) {
       // Deserialize on another thread: Jackson is slow on first use and must not delay the roles.
       system.executionContext().execute(this::deliverNext);
     }
@@ -199,11 +228,6 @@ public final class ChannelTransport implements PeerTransport, PeerChannels.Local
     if (refusals.size() < MAX_LOGGED_REFUSALS && refusals.add(from)) {
       LOG.warn("messages from {} are refused: {}", from, reason);
     }
-  }
-
-  @Override
-  public void claimedBy(String peer) {
-    participation.claimedBy(peer);
   }
 
   @Override

@@ -2,7 +2,7 @@ package synod.node.peer;
 
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
-import synod.node.config.Members;
+import synod.membership.Members;
 import synod.node.message.CborSerializable;
 
 /**
@@ -27,11 +27,6 @@ public final class PeerActors {
 
   /** Sends a message, which may be lost. A message to an unknown node is dropped. */
   public void send(String to, CborSerializable message) {
-    members.get().known(to).ifPresent(node -> sender.accept(to, message));
-  }
-
-  /** Like {@link #send}, but also reaches a node that only asks to become a member. */
-  public void reply(String to, CborSerializable message) {
     sender.accept(to, message);
   }
 

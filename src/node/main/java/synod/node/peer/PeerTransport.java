@@ -1,8 +1,10 @@
 package synod.node.peer;
 
 import akka.actor.typed.ActorRef;
-import synod.node.config.Members;
+import synod.membership.MembershipView;
+import synod.membership.PeerReport;
 import synod.node.message.CborSerializable;
+import synod.node.message.MembersMessage;
 import synod.paxos.Message;
 import synod.paxos.Role;
 
@@ -11,8 +13,20 @@ import synod.paxos.Role;
  * message may be lost or reordered. Thread-safe.
  */
 public interface PeerTransport {
-  /** Sets the nodes that this node sends messages to and accepts messages from. */
-  void connectTo(Members members);
+  /** Connects to the peers and contacts of a view, and disconnects from all other nodes. */
+  void connectTo(MembershipView view);
+
+  /**
+   * Sends a report to the nodes that are connected to this node, or that connect before the next
+   * one.
+   */
+  void publish(PeerReport report);
+
+  /**
+   * Delivers the reports of other nodes to the membership actor, including those that have been
+   * waiting.
+   */
+  void deliverReportsTo(ActorRef<MembersMessage> actor);
 
   void send(String to, Role role, Message message);
 

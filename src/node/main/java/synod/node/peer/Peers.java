@@ -5,7 +5,7 @@ import org.jspecify.annotations.Nullable;
 import synod.node.message.RoleMessage;
 import synod.node.runtime.LocalRoles;
 import synod.node.runtime.NodeContext;
-import synod.node.runtime.Participation;
+import synod.node.state.MembershipFacts;
 import synod.paxos.Message;
 import synod.paxos.Role;
 
@@ -13,19 +13,22 @@ import synod.paxos.Role;
 public final class Peers {
   private final NodeContext node;
   private final LocalRoles roles;
-  private final Participation participation;
+  private final MembershipFacts membership;
   private final PeerTransport transport;
 
   /** The injected network faults; null except in tests. */
   private volatile @Nullable NetworkFaults faults;
 
-  public Peers(
-      NodeContext node, LocalRoles roles, Participation participation, PeerTransport transport) {
+  public Peers(NodeContext node, LocalRoles roles, PeerTransport transport) {
     this.node = node;
     this.roles = roles;
-    this.participation = participation;
+    membership = node.state().membership();
     this.transport = transport;
-    participation.onMembersChanged(() -> transport.connectTo(participation.members()));
+  }
+
+  /** The transport, which also carries the reports of the membership protocol. */
+  public PeerTransport transport() {
+    return transport;
   }
 
   public void disturb(NetworkFaults chosen) {
@@ -38,7 +41,13 @@ public final class Peers {
   public PeerActors connect(String name, ActorRef<?> actor) {
     transport.register(name, actor.unsafeUpcast());
     return new PeerActors(
-        node.name(), participation::members, (to, message) -> transport.send(to, name, message));
+        node.name(),
+        membership::members,
+        (to, message) -> {
+          if (membership.view().knows(to)) {
+            transport.send(to, name, message);
+          }
+        });
   }
 
   /**
@@ -46,9 +55,7 @@ public final class Peers {
    * the role.
    */
   public void send(String to, Role role, Message message) {
-    if (message instanceof Message.Durable && participation.hasLostDisk()) {
-      // Acceptors would attribute the report to the disk that has the vote, and trim entries that
-      // it lacks. That disk may return, for example if its volume is mounted late.
+    if (!membership.view().maySend(to, message)) {
       return;
     }
     if (to.equals(node.name())) {

@@ -17,7 +17,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import synod.node.config.Members;
+import synod.membership.Member;
+import synod.membership.Members;
 import synod.node.config.NodeConfig;
 import synod.node.message.LiveView;
 import synod.node.message.RelayMessage;
@@ -50,7 +51,7 @@ public final class RelayActor extends AbstractBehavior<RelayMessage> {
 
   private final NodeConfig config;
   private final Supplier<Members> members;
-  private final String fingerprint;
+
   private final TimerScheduler<RelayMessage> timers;
   private final PeerActors peers;
 
@@ -85,7 +86,7 @@ public final class RelayActor extends AbstractBehavior<RelayMessage> {
     this.timers = timers;
     this.config = config;
     this.members = members;
-    this.fingerprint = config.fingerprint();
+
     this.peers = peers;
   }
 
@@ -159,7 +160,7 @@ public final class RelayActor extends AbstractBehavior<RelayMessage> {
         renewAt = now + RENEWAL.toNanos();
         long moment = System.currentTimeMillis();
         view().askedForProgress(moment);
-        for (NodeConfig.Node node : members.get().nodes()) {
+        for (Member node : members.get().nodes()) {
           send(node.name(), RelayMessage.Kind.WATCH, moment, NOTHING);
         }
       }
@@ -189,9 +190,7 @@ public final class RelayActor extends AbstractBehavior<RelayMessage> {
   }
 
   private Behavior<RelayMessage> onFromNode(RelayMessage.FromNode message) {
-    if (view == null
-        || !message.fingerprint().equals(fingerprint)
-        || members.get().known(message.from()).isEmpty()) {
+    if (view == null) {
       return this;
     }
     switch (message.kind()) {
@@ -231,7 +230,7 @@ public final class RelayActor extends AbstractBehavior<RelayMessage> {
   private void send(String to, RelayMessage.Kind kind, long id, byte[] bytes) {
     String self = config.self().name();
     if (!to.equals(self)) {
-      peers.send(to, new RelayMessage.FromNode(fingerprint, self, kind, id, bytes));
+      peers.send(to, new RelayMessage.FromNode(self, kind, id, bytes));
     }
   }
 }

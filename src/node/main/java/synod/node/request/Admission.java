@@ -46,13 +46,13 @@ final class Admission {
     // Opening a session may use the reserved part of the memory budget, because a client needs a
     // session to delete keys.
     if (command instanceof Command.OpenSession
-        ? heaps.indexBytes() >= HeapBudget.KEY_INDEX.of(smallest.bytes())
+        ? heaps.indexBytes() >= HeapBudget.KEY_INDEX.of(heaps.smallestReplica().bytes())
         : heaps.isIndexFull() && growsIndex(command)) {
       return Optional.of(
           new Outcome.Refused(
               Reason.QUOTA_EXCEEDED,
               "the key index fills its share of the heap of "
-                  + smallest.member()
+                  + heaps.smallestReplica().member()
                   + ": new keys, leases and sessions are refused until keys are deleted and compacted, or"
                   + " that node has a larger heap"));
     }

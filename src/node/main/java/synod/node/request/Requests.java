@@ -10,6 +10,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
+import synod.membership.MemberState;
 import synod.model.Reason;
 import synod.model.internal.AccessControl;
 import synod.model.internal.Command;
@@ -114,9 +115,10 @@ public final class Requests {
    * check before each slice, so it must be cheap.
    */
   public @Nullable String whyNotServing() {
-    // A removed node's replica is no longer updated, and neither are its users and roles.
-    return state.facts().view().membership() == NodeFacts.Membership.REMOVED
-        ? "this node is no member any more; send the request to one that is"
+    // The replica of such a node is no longer updated, and neither are its users and roles.
+    MemberState membership = state.facts().view().membership();
+    return membership.kind().isIsolated() || membership instanceof MemberState.Removed
+        ? membership.problem()
         : null;
   }
 
@@ -215,7 +217,10 @@ public final class Requests {
   private CompletionStage<Outcome> enter(
       Operation operation, Request.@Nullable Stamp session, Duration timeout) {
     if (!config.has(Role.GATEWAY)) {
-      return refused("this node runs no gateway; send the request to a node that does");
+      return refused(
+          "this node "
+              + (config.self().isWitness() ? "is a witness" : "runs no gateway")
+              + "; send the request to another member");
     }
     String obstacle = whyNotServing();
     if (obstacle != null) {
@@ -289,8 +294,8 @@ public final class Requests {
     if (!state.queue().offer(new RequestQueue.Call(request, caller))) {
       NodeFacts.View view = state.facts().view();
       return refused(
-          view.cluster().isForming() && view.live()
-              ? view.cluster().whyForming()
+          !view.membership().kind().hasCluster() && view.live()
+              ? view.membership().problem()
               : "the gateway of this node is down; nothing was sent");
     }
     // A retried command in a client session may be answered by a lagging replica.

@@ -9,17 +9,16 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import synod.membership.MembershipView;
 import synod.node.health.NodeEvent;
 import synod.node.message.AcceptorMessage;
 import synod.node.message.RoleProtocol;
-import synod.node.runtime.Participation;
 import synod.node.state.NodeFacts;
 import synod.paxos.Effect;
 import synod.paxos.InvariantViolation;
 import synod.paxos.Message;
 import synod.paxos.ProtocolEvent;
 import synod.paxos.Role;
-import synod.paxos.VotingRight;
 import synod.paxos.acceptor.Acceptor;
 import synod.storage.file.StorageFailure;
 
@@ -29,7 +28,7 @@ import synod.storage.file.StorageFailure;
  * log.
  */
 public final class AcceptorActor extends RoleActor {
-  private final Participation participation;
+
   private final Acceptor acceptor;
   private final BlockingWork work = new BlockingWork(false);
 
@@ -48,14 +47,9 @@ public final class AcceptorActor extends RoleActor {
   /** Recovers the promise and the votes from the log. Runs at every start and restart. */
   private AcceptorActor(RoleIncarnation incarnation) {
     super(incarnation);
-    this.participation = incarnation.env().participation();
+
     this.acceptor =
-        new Acceptor(
-            node.name(),
-            node.config().has(Role.LEARNER),
-            node.paxos(),
-            node.storage().acceptorLog(),
-            node.now());
+        new Acceptor(node.name(), true, node.paxos(), node.storage().acceptorLog(), node.now());
     enterEpoch();
     acceptor.setLowSpace(node.facts().view().lowSpace());
   }
@@ -116,11 +110,8 @@ public final class AcceptorActor extends RoleActor {
    * began and can now be handled.
    */
   private Optional<Message.Prepare> enterEpoch() {
-    return acceptor.enter(
-        participation.members().configuration(),
-        participation.isVoter() && participation.isDiskConfirmed()
-            ? VotingRight.FULL
-            : VotingRight.NONE);
+    MembershipView view = node.membership().view();
+    return acceptor.enter(view.configuration(), view.state().right());
   }
 
   @Override

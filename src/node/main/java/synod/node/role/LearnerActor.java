@@ -8,6 +8,7 @@ import akka.actor.typed.javadsl.Receive;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -24,8 +25,9 @@ import synod.node.message.ProposerMessage;
 import synod.node.message.RoleProtocol;
 import synod.node.runtime.LocalRoles;
 import synod.node.runtime.NodeContext;
-import synod.node.runtime.Participation;
 import synod.node.state.LogTime;
+import synod.node.state.MembershipFacts;
+import synod.paxos.Configuration;
 import synod.paxos.Effect;
 import synod.paxos.InvariantViolation;
 import synod.paxos.Message;
@@ -62,7 +64,7 @@ public final class LearnerActor extends RoleActor {
   private static final int SCRUB_REST = 6;
 
   private final LocalRoles roles;
-  private final Participation participation;
+  private final MembershipFacts membership;
   private final Consumer<LogTime> logTime;
   private final SnapshotStore snapshots;
   private final LearnerLog log;
@@ -70,6 +72,9 @@ public final class LearnerActor extends RoleActor {
   // The state machine, which is replaced when a snapshot is installed.
   private KvStateMachine machine;
   private Learner learner;
+
+  /** The configuration of the state machine's epoch. */
+  private Configuration configuration;
 
   private final LearnerSnapshots snapshotting;
   private final LearnerFacts facts;
@@ -98,7 +103,7 @@ public final class LearnerActor extends RoleActor {
   LearnerActor(RoleIncarnation incarnation, Consumer<LogTime> logTime) {
     super(incarnation);
     this.roles = incarnation.env().roles();
-    this.participation = incarnation.env().participation();
+    this.membership = node.membership();
     this.logTime = logTime;
     this.snapshots = node.storage().snapshots();
     this.log = node.storage().learnerLog();
@@ -125,19 +130,17 @@ public final class LearnerActor extends RoleActor {
 
   /** Opens the state machine, replays the log, and creates a core that resumes at the next slot. */
   private void begin() {
-    machine = openState(node, participation);
+    machine = openState(node);
     log.replay(machine.applied(), this::replay);
     showState();
-    if (hasNewEpoch()) {
-      enterEpoch();
-    }
+    enterEpoch();
     NodeConfig config = node.config();
     learner =
         new Learner(
             node.name(),
             config.has(Role.ACCEPTOR),
             config.has(Role.PROPOSER),
-            participation.members().configuration(),
+            configuration,
             EntryCodec::endsEpoch,
             node.paxos(),
             machine.applied(),
@@ -152,17 +155,18 @@ public final class LearnerActor extends RoleActor {
    * @throws InvariantViolation if the state is damaged or can't be read
    * @throws StorageFailure if the key index does not fit
    */
-  private static KvStateMachine openState(NodeContext node, Participation participation) {
+  private static KvStateMachine openState(NodeContext node) {
     DamageMark.read(node.storage().state())
         .ifPresent(
             reason -> {
-              node.state().stopReasons().reportDamage();
+              node.membership().reportDamage(reason);
               throw new InvariantViolation(
                   "this replica must not serve: " + reason + " (found before the last start)");
             });
     try {
       Renumbering.carryOut(
-          node.storage().state(), ClusterId.formedAtMillis(participation.clusterId()));
+          node.storage().state(),
+          ClusterId.formedAtMillis(node.membership().view().stored().clusterId()));
       return loadIndex(node);
     } catch (CodecException e) {
       throw new InvariantViolation("the stored state can't be read: " + e.getMessage());
@@ -321,7 +325,7 @@ public final class LearnerActor extends RoleActor {
   }
 
   private Optional<String> divergence() {
-    return machine.agreement().verdict(participation.members().nodesWith(Role.LEARNER));
+    return machine.agreement().verdict(configuration.learners());
   }
 
   /** Records and applies chosen values, then passes the results to the gateway. */
@@ -332,6 +336,7 @@ public final class LearnerActor extends RoleActor {
         applyToMachine(values.firstSlot(), values.values(), node.name()::equals);
     long applyNanos = node.now() - start;
     showState();
+    membership.lineage(machine.lineage());
     divergence().ifPresent(this::stopServing);
     if (node.events().entriesWanted()) {
       node.events()
@@ -355,7 +360,7 @@ public final class LearnerActor extends RoleActor {
   // Epochs
 
   private boolean hasNewEpoch() {
-    return machine.epoch().number() > participation.members().epoch();
+    return machine.epoch().number() > configuration.epoch();
   }
 
   /**
@@ -363,17 +368,21 @@ public final class LearnerActor extends RoleActor {
    * log entries, so those entries must survive even if all nodes lose power.
    */
   private void enterEpoch() {
-    node.storage().state().flush();
-    participation.enter(machine.epoch());
+    configuration = membership.view().configuration(machine.epoch());
+    if (machine.epoch().number() > membership.reached().number()) {
+      node.storage().state().flush();
+      membership.reach(machine.epoch());
+    }
+    membership.lineage(machine.lineage());
   }
 
   private List<Effect> continueInNewEpoch() {
-    List<String> before = participation.members().nodesWith(Role.LEARNER);
+    Set<String> before = configuration.learners();
     enterEpoch();
-    if (!before.containsAll(participation.members().nodesWith(Role.LEARNER))) {
+    if (!before.containsAll(configuration.learners())) {
       snapshotting.prepareForNewNode();
     }
-    return execute(learner.enter(participation.members().configuration(), node.now()));
+    return execute(learner.enter(configuration, node.now()));
   }
 
   private List<AppliedCommand> applyToMachine(
@@ -402,7 +411,7 @@ public final class LearnerActor extends RoleActor {
   private void stopServing(String reason) {
     node.views().close();
     DamageMark.write(node.storage().state(), reason);
-    node.state().stopReasons().reportDamage();
+    node.membership().reportDamage(reason);
     throw new InvariantViolation(
         "this replica must not serve: " + reason + " (slot " + machine.applied() + ")");
   }
@@ -416,7 +425,7 @@ public final class LearnerActor extends RoleActor {
    */
   private List<Effect> taken(Snapshot snapshot) {
     log.releaseApplied(
-        Math.min(snapshots.oldestSlot(), machine.applied()) + 1, participation.isVoter());
+        Math.min(snapshots.oldestSlot(), machine.applied()) + 1, membership.view().holdsVotes());
     return learner.checkpointed(snapshot);
   }
 

@@ -38,12 +38,17 @@ final class LearnerFacts {
 
   void show(Learner learner, KvStateMachine machine) {
     showReplica(machine);
+    show(learner, machine.applied(), machine.revision());
+  }
+
+  /** Publishes only the progress, as for a witness. */
+  void show(Learner learner, long applied, long stateRevision) {
     NodeFacts.View seen = node.facts().view();
     leaderHeard &= node.now() - leaderHeardAt < LEADER_SILENCE * electionTimeoutNanos();
     // Clients see this revision, so it must not decrease while a reopened state is behind.
-    long revision = Math.max(machine.revision(), seen.revision());
+    long revision = Math.max(stateRevision, seen.revision());
     if (leaderHeard != seen.leadership().isHeard()
-        || machine.applied() != seen.appliedSlot()
+        || applied != seen.appliedSlot()
         || revision != seen.revision()
         || learner.chosenUpTo() != seen.progress().chosenSlot()
         || learner.leader().isAbove(seen.leader())) {
@@ -51,11 +56,7 @@ final class LearnerFacts {
           .update(
               view ->
                   view.withLearner(
-                      learner.leader(),
-                      leaderHeard,
-                      learner.chosenUpTo(),
-                      machine.applied(),
-                      revision));
+                      learner.leader(), leaderHeard, learner.chosenUpTo(), applied, revision));
     }
   }
 

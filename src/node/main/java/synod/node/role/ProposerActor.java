@@ -73,7 +73,7 @@ public final class ProposerActor extends RoleActor {
     super(incarnation);
     RoleEnvironment env = incarnation.env();
     this.peers = env.peers();
-    Configuration configuration = env.participation().members().configuration();
+    Configuration configuration = node.membership().view().configuration();
     long round = node.storage().round();
     this.campaignsEarly = round > 0 || configuration.proposers().headSet(node.name()).isEmpty();
     this.proposer =

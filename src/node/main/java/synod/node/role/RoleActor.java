@@ -103,8 +103,13 @@ abstract class RoleActor extends AbstractBehavior<RoleProtocol> {
 
   /** Returns a builder with the messages that all roles handle. A role adds its own messages. */
   final ReceiveBuilder<RoleProtocol> newRoleReceiveBuilder() {
+    return newRoleReceiveBuilder(newReceiveBuilder());
+  }
+
+  /** Like {@link #newRoleReceiveBuilder()}, for a role that sends messages to itself. */
+  final ReceiveBuilder<RoleProtocol> newRoleReceiveBuilder(ReceiveBuilder<RoleProtocol> internal) {
     ReceiveBuilder<RoleProtocol> frequent =
-        newReceiveBuilder()
+        internal
             .onMessage(RoleMessage.FromHere.class, this::onFromHere)
             .onMessage(RoleMessage.FromPeer.class, this::onFromPeer)
             .onMessage(Flush.class, this::onFlush)

@@ -3,15 +3,12 @@ package synod.node.role;
 import synod.node.peer.Peers;
 import synod.node.runtime.LocalRoles;
 import synod.node.runtime.NodeContext;
-import synod.node.runtime.Participation;
 
 /**
  * The parts of a node that every role actor needs. All of them outlive an actor's restart.
  *
  * @param node the configuration, storage, clocks, shared state and events
  * @param roles the addresses and lifecycles of this node's roles
- * @param participation the cluster's members, and whether this node may vote
  * @param peers sends Paxos messages to the roles of any node
  */
-public record RoleEnvironment(
-    NodeContext node, LocalRoles roles, Participation participation, Peers peers) {}
+public record RoleEnvironment(NodeContext node, LocalRoles roles, Peers peers) {}

@@ -21,7 +21,6 @@ import synod.node.message.ProposerMessage;
 import synod.node.message.RoleMessage;
 import synod.node.message.RoleProtocol;
 import synod.node.runtime.NodeDispatchers;
-import synod.node.runtime.Participation;
 import synod.node.runtime.RoleLifecycle;
 import synod.paxos.Role;
 
@@ -123,11 +122,10 @@ final class RoleIncarnation {
   /** Starts recovery as soon as the role may participate. */
   private Behavior<RoleProtocol> recover() {
     lifecycle.recovering();
-    boolean mayStart = !isExcluded() && env.participation().mayStart(role);
-    return mayStart ? awaitingEarlierWork() : standingBy();
+    return isExcluded() ? standingBy() : awaitingEarlierWork();
   }
 
-  /** The node has not yet joined its cluster, or has lost the data that the role needs. */
+  /** The node's membership does not let the role run. */
   private Behavior<RoleProtocol> standingBy() {
     return notRunning(
         ReceiveBuilder.<RoleProtocol>create()
@@ -142,7 +140,7 @@ final class RoleIncarnation {
         .whenComplete(
             (done, failure) -> {
               Runnable ended = () -> self.tell(new EarlierWorkEnded(number, failure));
-              if (Participation.writesLog(role) && failure == null) {
+              if ((role == Role.ACCEPTOR || role == Role.PROPOSER) && failure == null) {
                 env.node().storage().barrier(ended);
               } else {
                 // Skip the barrier: either the role has no writes to wait for, or a write has
@@ -217,7 +215,7 @@ final class RoleIncarnation {
   }
 
   private boolean isExcluded() {
-    return env.participation().isExcluded(role);
+    return !env.node().membership().view().mayRun(role);
   }
 
   /**

@@ -7,6 +7,7 @@ import synod.node.config.NodeConfig;
 import synod.node.health.NodeEvents;
 import synod.node.health.NodeLoad;
 import synod.node.health.NodeStatus;
+import synod.node.state.MembershipFacts;
 import synod.node.state.NodeFacts;
 import synod.node.state.NodeState;
 import synod.paxos.PaxosSettings;
@@ -16,7 +17,7 @@ import synod.store.ReadViews;
 /**
  * The fixed dependencies of a node's actors. Actors get time and randomness from this context, so
  * that a whole node can run on virtual time. Immutable; state that outlives an actor's restart is
- * in {@link NodeState}, {@link LocalRoles} and {@link Participation}.
+ * in {@link NodeState} and {@link LocalRoles}.
  *
  * @param nanoClock a monotonic clock; see {@link #now}
  * @param wallClock see {@link #wallMillis}
@@ -89,14 +90,12 @@ public record NodeContext(
 
   /** The settings of the Paxos cores. */
   public PaxosSettings paxos() {
-    return new PaxosSettings(
-        config.timing().heartbeatInterval(),
-        config.timing().electionTimeoutMin(),
-        config.timing().electionTimeoutMax(),
-        config.timing().retransmitInterval(),
-        config.limits().pipelineDepth(),
-        config.limits().maxBatchBytes(),
-        config.limits().partBytes());
+    return config.paxos();
+  }
+
+  /** What the membership actor and the roles exchange. */
+  public MembershipFacts membership() {
+    return state.membership();
   }
 
   /** The current time of a monotonic clock, in nanoseconds. */

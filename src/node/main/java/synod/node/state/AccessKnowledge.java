@@ -44,7 +44,7 @@ public final class AccessKnowledge {
 
   /**
    * Records whether the replica is up to date. A quorum's answer to a request confirms this. On a
-   * node that cannot send requests, the housekeeping actor relies on another node's report.
+   * node that cannot send requests, the membership actor relies on another node's report.
    */
   public void confirmCurrent(boolean isCurrent) {
     hasBeenCurrent = isCurrent;

@@ -1,19 +1,24 @@
 package synod.node.state;
 
-import java.util.Collection;
+import java.util.Comparator;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
+import synod.membership.Member;
 import synod.node.config.HeapBudget;
 
 /**
- * The heap sizes of the cluster's members, and the memory used by the key index. Every replica
- * holds the whole index and every log entry, so the smallest heap determines what may be admitted.
- * A member that is down still counts, because it must be able to catch up. The housekeeping actor
- * writes the heaps, and the learner writes the size of the index. Thread-safe.
+ * The heap sizes of the cluster's members, and the memory used by the key index. Every member holds
+ * every log entry, and every replica holds the whole index, so the smallest heaps determine what
+ * may be admitted. A member that is down still counts, because it must be able to catch up.
+ * Thread-safe.
  */
 public final class MemberHeaps {
   /** A member's usable heap, in bytes. */
   public record Heap(String member, long bytes) {
+    private static final Heap UNLIMITED = new Heap("", Long.MAX_VALUE);
+
     /**
      * The index size at which new keys are refused. The rest of the index budget is reserved for
      * writes that have been admitted but not yet applied.
@@ -24,20 +29,33 @@ public final class MemberHeaps {
   }
 
   private final Map<String, Long> heaps = new HashMap<>();
-  private volatile Heap smallest = new Heap("", Long.MAX_VALUE);
+  private volatile Heap smallest = Heap.UNLIMITED;
+  private volatile Heap smallestReplica = Heap.UNLIMITED;
   private volatile long indexBytes;
 
   /** Records the heap that a member has reported, and forgets nodes that are not members. */
-  public synchronized void reported(String member, long bytes, Collection<String> members) {
+  public synchronized void reported(String member, long bytes, List<Member> members) {
     heaps.put(member, bytes);
-    heaps.keySet().retainAll(members);
-    heaps.entrySet().stream()
-        .min(Map.Entry.comparingByValue())
-        .ifPresent(least -> smallest = new Heap(least.getKey(), least.getValue()));
+    heaps.keySet().retainAll(members.stream().map(Member::name).toList());
+    smallest = least(members.stream());
+    smallestReplica = least(members.stream().filter(node -> !node.isWitness()));
   }
 
+  private Heap least(Stream<Member> members) {
+    return members
+        .map(node -> new Heap(node.name(), heaps.getOrDefault(node.name(), Long.MAX_VALUE)))
+        .min(Comparator.comparingLong(Heap::bytes))
+        .orElse(Heap.UNLIMITED);
+  }
+
+  /** The heap that limits the size of a request. */
   public Heap smallest() {
     return smallest;
+  }
+
+  /** The heap that limits the key index. */
+  public Heap smallestReplica() {
+    return smallestReplica;
   }
 
   /** The size of the index in this node's replica. */
@@ -50,6 +68,6 @@ public final class MemberHeaps {
   }
 
   public boolean isIndexFull() {
-    return indexBytes >= smallest.indexLimit();
+    return indexBytes >= smallestReplica.indexLimit();
   }
 }

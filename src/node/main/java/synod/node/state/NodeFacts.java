@@ -3,11 +3,11 @@ package synod.node.state;
 import static java.util.Objects.requireNonNull;
 
 import java.util.EnumMap;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
+import synod.membership.MemberState;
 import synod.paxos.Ballot;
 import synod.paxos.PaxosSettings;
 import synod.paxos.Role;
@@ -30,26 +30,6 @@ public final class NodeFacts {
     DOWN,
     /** Stopped permanently by a violated invariant or failed storage. */
     FAILED
-  }
-
-  /** Whether this node has joined its cluster, and whether its acceptor may vote. */
-  public enum Membership {
-    /** The status is not known yet: the cluster has not formed, or no peer has answered. */
-    FORMING,
-    /** A full member of the cluster. */
-    MEMBER,
-    /**
-     * The acceptor has lost its data. The node applies chosen values, but neither votes nor
-     * campaigns for leadership until its new disk has been admitted.
-     */
-    DATA_LOST,
-    /** The node was removed from the cluster and can be shut down. */
-    REMOVED;
-
-    /** The name of this status in the HTTP API, on which clients depend. */
-    public String label() {
-      return name().toLowerCase(Locale.ROOT);
-    }
   }
 
   /**
@@ -126,6 +106,7 @@ public final class NodeFacts {
   /**
    * The facts at one moment, grouped by the actors that write them.
    *
+   * @param clusterId null until the node belongs to a cluster
    * @param promised the local acceptor's promise. Like the trim point and the accepted slot, it may
    *     not be durable yet
    * @param lowSpace whether accepts are refused because the disk is nearly full
@@ -134,7 +115,8 @@ public final class NodeFacts {
    */
   public record View(
       String node,
-      InCluster cluster,
+      MemberState membership,
+      @Nullable String clusterId,
       Map<Role, RoleView> roles,
       Leadership leadership,
       Ballot promised,
@@ -145,15 +127,6 @@ public final class NodeFacts {
     /** The state of a role, which this node must run. */
     public RoleView role(Role role) {
       return requireNonNull(roles.get(role));
-    }
-
-    public Membership membership() {
-      return cluster.membership();
-    }
-
-    /** See {@link InCluster#id}. */
-    public @Nullable String clusterId() {
-      return cluster.id();
     }
 
     /** See {@link Leadership#leader}. */
@@ -184,14 +157,12 @@ public final class NodeFacts {
      * voter.
      */
     public boolean ready() {
-      return membership() != Membership.FORMING
-          && membership() != Membership.REMOVED
-          && cluster.waitingFor().isEmpty()
+      return membership.kind().isSettled()
           && live()
           && leadership.isHeard
           && hasCaughtUp()
           && !stopping
-          && isUp(Role.GATEWAY)
+          && (isUp(Role.GATEWAY) || !roles.containsKey(Role.GATEWAY))
           && isUp(Role.LEARNER);
     }
 
@@ -200,9 +171,13 @@ public final class NodeFacts {
       return progress.chosenSlot - progress.appliedSlot <= PaxosSettings.CAUGHT_UP_SLOTS;
     }
 
-    /** Whether no role has failed permanently. */
+    /**
+     * Whether the node can serve again without an operator: it is not isolated, and no role has
+     * failed permanently.
+     */
     public boolean live() {
-      return roles.values().stream().noneMatch(role -> role.state() == RoleState.FAILED);
+      return !membership.kind().isIsolated()
+          && roles.values().stream().noneMatch(role -> role.state() == RoleState.FAILED);
     }
 
     public boolean isUp(Role role) {
@@ -217,15 +192,16 @@ public final class NodeFacts {
 
     // Modified copies, for this node's actors
 
-    public View withCluster(InCluster now) {
-      return new View(node, now, roles, leadership, promised, progress, lowSpace, stopping);
+    View withMembership(MemberState state, @Nullable String id) {
+      return new View(node, state, id, roles, leadership, promised, progress, lowSpace, stopping);
     }
 
     public View withRole(Role role, UnaryOperator<RoleView> change) {
       Map<Role, RoleView> changed = new EnumMap<>(roles);
       changed.computeIfPresent(role, (same, view) -> change.apply(view));
       Map<Role, RoleView> now = Map.copyOf(changed);
-      return new View(node, cluster, now, leadership, promised, progress, lowSpace, stopping);
+      return new View(
+          node, membership, clusterId, now, leadership, promised, progress, lowSpace, stopping);
     }
 
     public View withProposer(Ballot heard, boolean leads, boolean isElected) {
@@ -239,7 +215,8 @@ public final class NodeFacts {
       Progress now =
           new Progress(
               trimmedBelow, lastSlot, progress.chosenSlot, progress.appliedSlot, progress.revision);
-      return new View(node, cluster, roles, leadership, promise, now, lowSpace, stopping);
+      return new View(
+          node, membership, clusterId, roles, leadership, promise, now, lowSpace, stopping);
     }
 
     public View withLearner(
@@ -251,19 +228,23 @@ public final class NodeFacts {
     }
 
     private View with(Leadership leading, Progress slots) {
-      return new View(node, cluster, roles, leading, promised, slots, lowSpace, stopping);
+      return new View(
+          node, membership, clusterId, roles, leading, promised, slots, lowSpace, stopping);
     }
 
     public View withLowSpace(boolean low) {
-      return new View(node, cluster, roles, leadership, promised, progress, low, stopping);
+      return new View(
+          node, membership, clusterId, roles, leadership, promised, progress, low, stopping);
     }
 
     public View withStopping() {
-      return new View(node, cluster, roles, leadership, promised, progress, lowSpace, true);
+      return new View(
+          node, membership, clusterId, roles, leadership, promised, progress, lowSpace, true);
     }
   }
 
   private volatile View view;
+  private volatile Runnable onChange = () -> {};
   private final FactWaiters waiters = new FactWaiters(() -> view().revision());
 
   NodeFacts(String node, Set<Role> roles) {
@@ -272,7 +253,8 @@ public final class NodeFacts {
     view =
         new View(
             node,
-            InCluster.STARTING,
+            new MemberState.Forming("this node is starting"),
+            null,
             Map.copyOf(views),
             Leadership.NONE,
             Ballot.NONE,
@@ -292,9 +274,28 @@ public final class NodeFacts {
 
   /** Changes the facts that the caller owns. The function must not block. */
   public void update(UnaryOperator<View> change) {
+    View before;
+    View after;
     synchronized (this) {
-      view = change.apply(view);
+      before = view;
+      after = change.apply(before);
+      view = after;
     }
     waiters.wake();
+    if (!before.leadership.equals(after.leadership)
+        || !before.roles.equals(after.roles)
+        || before.lowSpace != after.lowSpace) {
+      changed();
+    }
+  }
+
+  /** Sets the action for changes that the node's peers should learn at once. It must not block. */
+  public void onChange(Runnable action) {
+    onChange = action;
+  }
+
+  /** Announces a change that the node's peers should learn at once. */
+  public void changed() {
+    onChange.run();
   }
 }

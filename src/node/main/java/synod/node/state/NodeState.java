@@ -1,6 +1,8 @@
 package synod.node.state;
 
+import java.util.Arrays;
 import java.util.List;
+import java.util.stream.Collectors;
 import synod.node.config.NodeConfig;
 import synod.paxos.Role;
 import synod.store.ReadViews;
@@ -14,6 +16,7 @@ import synod.store.ReadViews;
  */
 public record NodeState(
     NodeFacts facts,
+    MembershipFacts membership,
     ReplicaFacts replica,
     ReadViews views,
     AccessKnowledge access,
@@ -24,12 +27,15 @@ public record NodeState(
   /** Returns the state of a node whose roles have not started yet. */
   public static NodeState initial(NodeConfig config) {
     String name = config.self().name();
-    NodeFacts facts = new NodeFacts(name, config.self().roles());
+    NodeFacts facts =
+        new NodeFacts(
+            name, Arrays.stream(Role.values()).filter(config::runs).collect(Collectors.toSet()));
     MemberHeaps heaps = new MemberHeaps();
     // The node's own heap must limit its first request, which can precede all reports of heaps.
-    heaps.reported(name, config.admission().heap(), List.of(name));
+    heaps.reported(name, config.admission().heap(), List.of(config.self()));
     return new NodeState(
         facts,
+        new MembershipFacts(config, facts),
         new ReplicaFacts(),
         new ReadViews(),
         new AccessKnowledge(facts.waiters()),

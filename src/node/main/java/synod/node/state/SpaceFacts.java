@@ -5,11 +5,14 @@ import java.util.SortedSet;
 import synod.storage.file.DiskUse;
 
 /**
- * The disk space on which admission depends. The guardian writes the disk use, and the housekeeping
- * actor writes the nodes that exceed their quota. Any thread may read.
+ * The disk space on which admission depends. The guardian writes what it measures on the disk, the
+ * housekeeping actor writes whether this node exceeds its quota, and the membership actor writes
+ * the nodes that cause puts to be refused. Any thread may read.
  */
 public final class SpaceFacts {
   private volatile DiskUse diskUse = DiskUse.UNKNOWN;
+  private volatile boolean exceedsQuota;
+  private volatile String whyNoRepair = "";
   private volatile SortedSet<String> overQuota = Collections.emptySortedSet();
 
   /**
@@ -22,6 +25,24 @@ public final class SpaceFacts {
 
   public void diskUse(DiskUse measured) {
     diskUse = measured;
+  }
+
+  /** Why the data cannot be moved aside for a repair, at most a second ago; empty if it can. */
+  public String whyNoRepair() {
+    return whyNoRepair;
+  }
+
+  public void whyNoRepair(String reason) {
+    whyNoRepair = reason;
+  }
+
+  /** Whether this replica's data has exceeded the quota, and not yet dropped to 10% below it. */
+  public boolean exceedsQuota() {
+    return exceedsQuota;
+  }
+
+  public void exceedsQuota(boolean exceeds) {
+    exceedsQuota = exceeds;
   }
 
   /** The nodes that exceed their disk quota. Puts are refused while there are any. */

@@ -2,15 +2,16 @@ package synod.node.state;
 
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import synod.membership.MembershipEffect;
 
-/** The reasons for which a node asks the process that runs it to stop it. Thread-safe. */
+/** The reasons for which a node must be stopped. Callbacks must not block. Thread-safe. */
 public final class StopReasons {
   private final CompletableFuture<Void> released = new CompletableFuture<>();
-  private final CompletableFuture<Void> damaged = new CompletableFuture<>();
+  private final CompletableFuture<MembershipEffect.Discard> discarded = new CompletableFuture<>();
 
   /**
    * Completes when this node has been removed and the remaining members have a leader, so that they
-   * no longer need this node. Callbacks must not block.
+   * no longer need this node.
    */
   public CompletionStage<Void> whenReleased() {
     return released;
@@ -21,16 +22,13 @@ public final class StopReasons {
     released.complete(null);
   }
 
-  /**
-   * Completes when this node's replica has been found to be damaged. The node's next start can
-   * repair it. Callbacks must not block.
-   */
-  public CompletionStage<Void> whenDamaged() {
-    return damaged;
+  /** Completes when the node must move its data aside and start again. */
+  public CompletionStage<MembershipEffect.Discard> whenDiscarded() {
+    return discarded;
   }
 
-  /** Completes {@link #whenDamaged}. */
-  public void reportDamage() {
-    damaged.complete(null);
+  /** Completes {@link #whenDiscarded}. */
+  public void discard(MembershipEffect.Discard repair) {
+    discarded.complete(repair);
   }
 }

@@ -1,37 +1,35 @@
 package synod.storage.file;
 
-import static java.util.Objects.requireNonNull;
-
 import java.io.IOException;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
+import java.util.Base64;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
+import java.util.random.RandomGenerator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.zip.CRC32C;
-import org.jspecify.annotations.Nullable;
+import synod.bytes.CodecException;
+import synod.membership.NodeRecord;
 import synod.paxos.Invariant;
-import synod.paxos.acceptor.Formation;
-import synod.paxos.acceptor.Formation.Standing;
 
 /**
- * The file that records which node and cluster a data directory belongs to, and the node's {@link
- * Standing} in the cluster. Every change is atomic and is durable on return. Thread-safe.
+ * The file that records which node a data directory belongs to, and what the node knows of its
+ * cluster. Every change is atomic and is durable on return. Thread-safe.
  */
 public final class Identity {
   /**
    * The format version of the data directory and of everything stored in it. Earlier versions were
    * used by unreleased builds, whose data cannot be read.
    */
-  public static final int FORMAT = 7;
+  public static final int FORMAT = 8;
 
   public static final String FILE = "identity";
   private static final String HEADER = "synod-format";
@@ -41,50 +39,36 @@ public final class Identity {
   private final String cluster;
   private final String node;
 
-  /** See {@link Formation.Report#founders}. */
-  private String founders;
+  private volatile NodeRecord membership;
 
-  private Standing standing;
-
-  /** The cluster's id; empty until the node knows it. Invariant: once set, it never changes. */
-  private String clusterId;
-
-  /** The name of the snapshot that the node was restored from; empty if it started without data. */
-  private final String restoredFrom;
-
-  private String disk;
-
-  private Identity(Path file, String cluster, String node, Formation.Report status, String disk) {
+  private Identity(Path file, String cluster, String node, NodeRecord membership) {
     this.file = file;
     this.cluster = cluster;
     this.node = node;
-    this.standing = status.standing();
-    this.clusterId = Objects.requireNonNullElse(status.clusterId(), "");
-    this.restoredFrom = status.restoredFrom();
-    this.founders = status.founders();
-    this.disk = disk;
+    this.membership = membership;
   }
 
-  private static String newDisk() {
-    return HexFormat.of().toHexDigits(new SecureRandom().nextLong());
+  /** Returns a new random disk ID. */
+  public static String newDisk(RandomGenerator random) {
+    return HexFormat.of().toHexDigits(random.nextLong());
   }
 
   /** Writes the identity file of a new data directory. */
   public static Identity create(Path directory, String cluster, String node) {
-    return create(directory, cluster, node, new Formation.Report(Standing.UNFORMED, null));
+    return create(
+        directory.resolve(FILE), cluster, node, NodeRecord.empty(newDisk(new SecureRandom())));
   }
 
-  /** Writes an identity file with a new disk ID, replacing any existing file. */
-  public static Identity create(
-      Path directory, String cluster, String node, Formation.Report status) {
+  /** Writes an identity to a file, which replaces any existing file. */
+  public static Identity create(Path file, String cluster, String node, NodeRecord membership) {
     requireOneLine(cluster);
     requireOneLine(node);
-    Identity identity = new Identity(directory.resolve(FILE), cluster, node, status, newDisk());
+    Identity identity = new Identity(file, cluster, node, membership);
     try {
-      identity.save();
+      identity.write(membership);
     } catch (IOException e) {
       throw new StorageRefusedException(
-          "data directory " + directory + " can't be written to: " + e, e);
+          "data directory " + file.getParent() + " can't be written to: " + e, e);
     }
     return identity;
   }
@@ -96,31 +80,29 @@ public final class Identity {
    *     another node or cluster
    */
   public static Identity read(Path directory, String cluster, String node) {
-    Path file = directory.resolve(FILE);
-    Map<String, String> fields = fields(directory, file);
-    expect(directory, "cluster", fields.getOrDefault("cluster", "(none)"), cluster);
-    expect(directory, "node", fields.getOrDefault("node", "(none)"), node);
-    try {
-      Standing standing = Standing.ofCode(fields.getOrDefault("standing", "(none)"));
-      Formation.Report status =
-          new Formation.Report(
-              standing,
-              fields.get("cluster-id"),
-              fields.getOrDefault("restored-from", ""),
-              fields.getOrDefault("founders", ""));
-      return new Identity(file, cluster, node, status, requireNonNull(fields.get("disk")));
-    } catch (IllegalArgumentException e) {
-      throw damaged(directory, "its standing is unknown: " + fields.get("standing"));
-    }
+    Identity identity = read(directory);
+    expect(directory, "cluster", identity.cluster, cluster);
+    expect(directory, "node", identity.node, node);
+    return identity;
   }
 
   /**
-   * Returns the ID of the cluster that a directory belongs to; empty if its node has not joined.
+   * Reads the identity of any node.
    *
-   * @throws StorageRefusedException if the file is corrupt or has another format
+   * @throws StorageRefusedException if the file is missing or corrupt, or has another format
    */
-  public static Optional<String> clusterIdIn(Path directory) {
-    return Optional.ofNullable(fields(directory, directory.resolve(FILE)).get("cluster-id"));
+  public static Identity read(Path directory) {
+    Path file = directory.resolve(FILE);
+    Map<String, String> fields = fields(directory, file);
+    try {
+      return new Identity(
+          file,
+          fields.getOrDefault("cluster", "(none)"),
+          fields.getOrDefault("node", "(none)"),
+          NodeRecord.decode(Base64.getDecoder().decode(fields.getOrDefault("membership", ""))));
+    } catch (IllegalArgumentException | CodecException e) {
+      throw damaged(directory, "its membership can't be read");
+    }
   }
 
   private static Map<String, String> fields(Path directory, Path file) {
@@ -231,101 +213,41 @@ public final class Identity {
     return node;
   }
 
-  public synchronized Standing standing() {
-    return standing;
+  /** The record of the membership core. */
+  public NodeRecord membership() {
+    return membership;
   }
 
-  /** The id shared by all nodes of a cluster that has formed; empty until this node knows it. */
-  public synchronized Optional<String> clusterId() {
-    return clusterId.isEmpty() ? Optional.empty() : Optional.of(clusterId);
-  }
-
-  /**
-   * The name of the snapshot that this node was restored from; empty if it started without data.
-   */
-  public String restoredFrom() {
-    return restoredFrom;
+  /** The ID shared by all nodes of a cluster that has formed; empty until this node knows it. */
+  public Optional<String> clusterId() {
+    return Optional.of(membership.clusterId()).filter(id -> !id.isEmpty());
   }
 
   /**
-   * The random id of the acceptor's disk. It changes whenever the disk has lost data that other
-   * nodes rely on.
-   */
-  public synchronized String disk() {
-    return disk;
-  }
-
-  /** The node's status in its cluster. */
-  public synchronized Formation.Report status() {
-    return new Formation.Report(standing, clusterId().orElse(null), restoredFrom, founders);
-  }
-
-  private boolean mayFollow(Standing next) {
-    return switch (standing) {
-      case UNFORMED -> true;
-      case FORMING, JOINED, DATA_LOST, LEARNER -> next == Standing.MEMBER;
-      case MEMBER -> next == Standing.DATA_LOST;
-    };
-  }
-
-  /**
-   * Changes the standing, or records the cluster's id. Durable on return. If the write fails, this
-   * object is unchanged.
+   * Replaces the record. If the write fails, this object is unchanged.
    *
-   * @param id the cluster's id, one line of text; null to keep the current id
-   * @throws synod.paxos.InvariantViolation if the transition is not allowed, the id would change,
-   *     or a member would have no id
+   * @throws synod.paxos.InvariantViolation if the data would change its cluster or its disk ID
    * @throws StorageFailure if the file cannot be written
    * @throws TransientStorageFailure if the write failed but may be retried
    */
-  public synchronized void advance(Standing next, @Nullable String id) {
-    advance(next, id, founders);
-  }
-
-  /** Like {@link #advance(Standing, String)}, but also records the cluster's founders. */
-  public synchronized void advance(Standing next, @Nullable String id, String nextFounders) {
-    if (id != null) {
-      requireOneLine(id);
-    }
-    String nextId = id == null ? clusterId : id;
+  public synchronized void save(NodeRecord next) {
     Invariant.check(
-        next == standing || mayFollow(next),
-        "%s: a node that is %s can't become %s",
+        !membership.isFormed()
+            || (membership.clusterId().equals(next.clusterId())
+                && membership.disk().equals(next.disk())),
+        "%s: the disk %s of the cluster %s can't become another",
         file,
-        standing,
-        next);
-    Invariant.check(
-        clusterId.isEmpty() || clusterId.equals(nextId),
-        "%s: the cluster's id is %s and can't become %s",
-        file,
-        clusterId,
-        nextId);
-    Invariant.check(
-        next != Standing.MEMBER || !nextId.isEmpty(), "%s: a member without a cluster id", file);
-    Invariant.check(
-        founders.isEmpty() || founders.equals(nextFounders),
-        "%s: the founders are %s and can't become %s",
-        file,
-        founders,
-        nextFounders);
-    if (next == standing && nextId.equals(clusterId) && nextFounders.equals(founders)) {
-      return;
-    }
-    String nextDisk = next == Standing.DATA_LOST && standing != next ? newDisk() : disk;
-    Formation.Report status = new Formation.Report(next, nextId, restoredFrom, nextFounders);
-    Identity changed = new Identity(file, cluster, node, status, nextDisk);
+        membership.disk(),
+        membership.clusterId());
     try {
-      changed.save();
+      write(next);
     } catch (IOException e) {
       throw TransientStorageFailure.or("can't write " + file, e);
     }
-    standing = next;
-    founders = nextFounders;
-    clusterId = nextId;
-    disk = nextDisk;
+    membership = next;
   }
 
-  private void save() throws IOException {
+  private void write(NodeRecord next) throws IOException {
     String text =
         HEADER
             + "="
@@ -334,20 +256,9 @@ public final class Identity {
             + cluster
             + "\nnode="
             + node
-            + "\nstanding="
-            + standing.code()
-            + "\n"
-            + (clusterId.isEmpty() ? "" : "cluster-id=" + clusterId + "\n")
-            + (founders.isEmpty() ? "" : "founders=" + founders + "\n")
-            + (restoredFrom.isEmpty() ? "" : "restored-from=" + restoredFrom + "\n")
-            + "disk="
-            + disk
+            + "\nmembership="
+            + Base64.getEncoder().encodeToString(next.encode())
             + "\n";
     DurableFiles.replace(file, text + checksumLine(text));
-  }
-
-  @Override
-  public String toString() {
-    return node + " of " + cluster + ", " + standing;
   }
 }

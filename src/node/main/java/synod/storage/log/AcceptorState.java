@@ -2,10 +2,7 @@ package synod.storage.log;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
 import synod.paxos.Ballot;
-import synod.paxos.DiskHistory;
 import synod.paxos.DurableRecord;
 import synod.paxos.Entry;
 import synod.paxos.Invariant;
@@ -15,20 +12,13 @@ import synod.paxos.learner.ChosenRange;
  * The state that results from a log's records, excluding the values.
  *
  * @param lastSlot the highest slot ever accepted, 0 if there is none
- * @param histories the latest {@link DurableRecord.Marked} record of each acceptor
  * @param chosen the slots that the learner can read
  */
 record AcceptorState(
-    Ballot promised,
-    long round,
-    long lastSlot,
-    long trimmedBelow,
-    Map<String, DiskHistory> histories,
-    ChosenRange chosen) {
+    Ballot promised, long round, long lastSlot, long trimmedBelow, ChosenRange chosen) {
 
   /** The state of an empty log. */
-  static final AcceptorState NONE =
-      new AcceptorState(Ballot.NONE, 0, 0, 1, Map.of(), ChosenRange.NONE);
+  static final AcceptorState NONE = new AcceptorState(Ballot.NONE, 0, 0, 1, ChosenRange.NONE);
 
   /**
    * Returns the state after these records, which are written atomically.
@@ -41,7 +31,7 @@ record AcceptorState(
     long nextRound = round;
     long nextLast = lastSlot;
     long nextTrimmed = trimmedBelow;
-    Map<String, DiskHistory> nextHistories = histories;
+
     Ballot highestAccepted = Ballot.NONE;
     ChosenRange nextChosen = chosen;
     for (DurableRecord record : records) {
@@ -68,9 +58,6 @@ record AcceptorState(
         Invariant.check(
             used.round() >= nextRound, "round %d written after %d", used.round(), nextRound);
         nextRound = used.round();
-      } else if (record instanceof DurableRecord.Marked marked) {
-        nextHistories = new TreeMap<>(nextHistories);
-        nextHistories.put(marked.acceptor(), marked.history());
       }
     }
     Invariant.check(
@@ -78,8 +65,7 @@ record AcceptorState(
         "accepted at %s, above the promise of %s",
         highestAccepted,
         nextPromised);
-    return new AcceptorState(
-        nextPromised, nextRound, nextLast, nextTrimmed, nextHistories, nextChosen);
+    return new AcceptorState(nextPromised, nextRound, nextLast, nextTrimmed, nextChosen);
   }
 
   private static void requireNotBelow(Ballot ballot, Ballot promised, String what) {
@@ -93,7 +79,6 @@ record AcceptorState(
     records.add(new DurableRecord.Promised(promised));
     records.add(new DurableRecord.Round(round));
     records.add(new DurableRecord.Trimmed(trimmedBelow));
-    histories.forEach((name, history) -> records.add(new DurableRecord.Marked(name, history)));
     if (!chosen.equals(ChosenRange.NONE)) {
       records.add(new DurableRecord.Released(chosen.from(), false));
       records.add(new DurableRecord.Chosen(chosen.from(), chosen.upTo()));

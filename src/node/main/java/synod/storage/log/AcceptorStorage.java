@@ -9,7 +9,6 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
@@ -19,7 +18,6 @@ import synod.bytes.CodecException;
 import synod.concurrent.Causes;
 import synod.log.Log;
 import synod.paxos.Ballot;
-import synod.paxos.DiskHistory;
 import synod.paxos.DurableRecord;
 import synod.paxos.Entry;
 import synod.paxos.InvariantViolation;
@@ -34,9 +32,9 @@ import synod.storage.file.TransientStorageFailure;
 
 /**
  * A node's only log. It stores the acceptor's promise and accepted entries, which slots the learner
- * knows to be chosen, the proposer's round, and the known marks of all acceptors' disks. Every
- * write checks these invariants: the promise, round and trim point never decrease, nothing is
- * accepted below the promise, and no accepted entry is above it.
+ * knows to be chosen, and the proposer's round. Every write checks these invariants: the promise,
+ * round and trim point never decrease, nothing is accepted below the promise, and no accepted entry
+ * is above it.
  *
  * <p>The log is a sequence of {@link LogSegment files}. Each starts with the {@link AcceptorState},
  * so earlier files can be deleted once both the acceptor and the learner have released their
@@ -360,11 +358,6 @@ public final class AcceptorStorage implements AcceptorLog, ChosenLog, DurableLog
   /** The highest round that this node's proposer has used, 0 if none. */
   public long round() {
     return state.round();
-  }
-
-  /** The latest {@link DurableRecord.Marked} record of each acceptor. */
-  public Map<String, DiskHistory> histories() {
-    return state.histories();
   }
 
   @Override

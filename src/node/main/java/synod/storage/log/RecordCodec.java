@@ -5,7 +5,6 @@ import java.util.List;
 import synod.bytes.ByteReader;
 import synod.bytes.ByteWriter;
 import synod.paxos.Ballot;
-import synod.paxos.DiskHistory;
 import synod.paxos.DurableRecord;
 import synod.paxos.Entry;
 
@@ -17,7 +16,7 @@ final class RecordCodec {
   private static final int ACCEPTED = 2;
   private static final int TRIMMED = 3;
   private static final int ROUND = 4;
-  private static final int MARKED = 5;
+
   private static final int CHOSEN = 6;
   private static final int LEARNED = 7;
   private static final int RELEASED = 8;
@@ -52,12 +51,6 @@ final class RecordCodec {
         to.oneByte(TRIMMED).varint(trimmed.below());
       } else if (record instanceof DurableRecord.Round round) {
         to.oneByte(ROUND).varint(round.round());
-      } else if (record instanceof DurableRecord.Marked marked) {
-        to.oneByte(MARKED)
-            .string(marked.acceptor())
-            .list(
-                marked.history().marks(),
-                (list, mark) -> list.varint(mark.number()).varint(mark.process()));
       } else {
         throw new IllegalArgumentException("no form for " + record);
       }
@@ -100,11 +93,6 @@ final class RecordCodec {
       case RELEASED -> new DurableRecord.Released(from.varint(), from.oneByte() != 0);
       case TRIMMED -> new DurableRecord.Trimmed(from.varint());
       case ROUND -> new DurableRecord.Round(from.varint());
-      case MARKED ->
-          new DurableRecord.Marked(
-              from.string(),
-              new DiskHistory(
-                  from.list(mark -> new DiskHistory.Mark(mark.varint(), mark.varint()))));
       default -> throw from.malformed("a record of unknown kind " + kind);
     };
   }

@@ -14,6 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import synod.membership.Member;
 import synod.paxos.Role;
 
 /**
@@ -30,12 +31,12 @@ class ConfigReaderTest {
     assertThat(n3.clusterName()).isEqualTo("synod");
     assertThat(n3.self())
         .isEqualTo(
-            new NodeConfig.Node(
+            new Member(
                 "n3",
                 "127.0.0.1",
                 25523,
                 8083,
-                new NodeConfig.EtcdPort(2381, false),
+                new Member.EtcdPort(2381, false),
                 Set.of(Role.values())));
     assertThat(n3.nodes()).hasSize(5).contains(n3.self());
     assertThat(n3.quorums().acceptors()).containsExactly("n1", "n2", "n3", "n4", "n5");
@@ -104,8 +105,7 @@ class ConfigReaderTest {
     assertThat(n1.self().host()).isEqualTo("127.0.0.1");
     assertThat(n1.listening())
         .isEqualTo(
-            new NodeConfig.Node(
-                "n1", "127.0.0.9", 7, 8, new NodeConfig.EtcdPort(9, true), n1.self().roles()));
+            new Member("n1", "127.0.0.9", 7, 8, new Member.EtcdPort(9, true), n1.self().roles()));
     assertThat(artery.getString("canonical.hostname")).isEqualTo("127.0.0.1");
     assertThat(artery.getInt("canonical.port")).isEqualTo(25521);
     assertThat(artery.getString("bind.hostname")).isEqualTo("127.0.0.1");

@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
+import synod.membership.Member;
 import synod.node.health.Reports;
 import synod.node.membership.MembersCheck;
 import synod.node.message.MembersMessage;
@@ -25,20 +26,19 @@ class MembersTest {
   private final Members members =
       members(Map.of("n1", "d1", "n2", "d2", "n3", "d3"), node("n1"), node("n2"), node("n3"));
 
-  private static NodeConfig.Node node(String name) {
+  private static Member node(String name) {
     return node(name, ALL);
   }
 
-  private static NodeConfig.Node node(String name, Set<Role> roles) {
-    return new NodeConfig.Node(
-        name, name + ".lab", 25520, 8080, new NodeConfig.EtcdPort(2379, true), roles);
+  private static Member node(String name, Set<Role> roles) {
+    return new Member(name, name + ".lab", 25520, 8080, new Member.EtcdPort(2379, true), roles);
   }
 
-  private static Members members(Map<String, String> disks, NodeConfig.Node... nodes) {
+  private static Members members(Map<String, String> disks, Member... nodes) {
     List<String> acceptors =
         List.of(nodes).stream()
             .filter(node -> node.roles().contains(Role.ACCEPTOR))
-            .map(NodeConfig.Node::name)
+            .map(Member::name)
             .toList();
     return new Members(
         4,
@@ -69,8 +69,7 @@ class MembersTest {
 
   @Test
   void differencesOfAnOutdatedFileAreReportedPerNode() {
-    NodeConfig.Node beforeItMoved =
-        new NodeConfig.Node("n2", "attic", 25520, 8080, node("n2").etcdPort(), ALL);
+    Member beforeItMoved = new Member("n2", "attic", 25520, 8080, node("n2").etcdPort(), ALL);
 
     assertThat(members.differencesOf(members.nodes())).isEmpty();
     assertThat(members.differencesOf(List.of(node("n0"), node("n1"), beforeItMoved)))
@@ -81,7 +80,7 @@ class MembersTest {
   @Test
   void membersSurviveEncodingAndDecoding() {
     NodeConfig config = RoleActorTest.config();
-    NodeConfig.Node learner = node("n4", EnumSet.of(Role.LEARNER, Role.GATEWAY));
+    Member learner = node("n4", EnumSet.of(Role.LEARNER, Role.GATEWAY));
     Members some =
         new Members(
             4,
@@ -143,8 +142,7 @@ class MembersTest {
     assertThat(MembersCheck.problems(List.of(node("n1")))).isEmpty();
 
     // Invalid addresses must be rejected, because all nodes would read them from the log.
-    NodeConfig.Node odd =
-        new NodeConfig.Node("n1", "a_b:1", 25520, 8080, new NodeConfig.EtcdPort(-1, true), ALL);
+    Member odd = new Member("n1", "a_b:1", 25520, 8080, new Member.EtcdPort(-1, true), ALL);
     assertThat(MembersCheck.problems(List.of(odd)))
         .containsExactly("\"a_b:1\" is not a valid host", "n1 has the invalid port -1");
   }
@@ -155,20 +153,20 @@ class MembersTest {
    */
   @Test
   void nodesStartedByEtcdsFlagsNeedNoKnownPortsForClients() {
-    NodeConfig.EtcdPort byDefault = new NodeConfig.EtcdPort(2380, true);
-    List<NodeConfig.Node> nodes =
+    Member.EtcdPort byDefault = new Member.EtcdPort(2380, true);
+    List<Member> nodes =
         List.of(
-            new NodeConfig.Node("a", "host", 2380, 2379, new NodeConfig.EtcdPort(2379, true), ALL),
-            new NodeConfig.Node("b", "host", 2381, 0, byDefault, ALL),
-            new NodeConfig.Node("c", "host", 2382, 0, byDefault, ALL));
+            new Member("a", "host", 2380, 2379, new Member.EtcdPort(2379, true), ALL),
+            new Member("b", "host", 2381, 0, byDefault, ALL),
+            new Member("c", "host", 2382, 0, byDefault, ALL));
     assertThat(MembersCheck.problems(nodes)).isEmpty();
 
-    NodeConfig.EtcdPort same = new NodeConfig.EtcdPort(65536, true);
+    Member.EtcdPort same = new Member.EtcdPort(65536, true);
     assertThat(
             MembersCheck.problems(
                 List.of(
-                    new NodeConfig.Node("a", "host", 2380, -1, byDefault, ALL),
-                    new NodeConfig.Node("b", "host", 2381, 65536, same, ALL))))
+                    new Member("a", "host", 2380, -1, byDefault, ALL),
+                    new Member("b", "host", 2381, 65536, same, ALL))))
         .containsExactly(
             "a has the invalid port -1",
             "host:2380 is a's Akka port, so a's etcd port must be another",
@@ -207,8 +205,7 @@ class MembersTest {
   /** Without this check, a mistyped address would leave no quorum to undo the change. */
   @Test
   void movingAnAcceptorRequiresAHealthyQuorumWithoutIt() {
-    NodeConfig.Node moved =
-        new NodeConfig.Node("n1", "new.lab", 25520, 8080, new NodeConfig.EtcdPort(2379, true), ALL);
+    Member moved = new Member("n1", "new.lab", 25520, 8080, new Member.EtcdPort(2379, true), ALL);
     Members next = members(members.disks(), moved, node("n2"), node("n3"));
     Report n1 = Reports.of("d1", 4, 5_000, true, true, 4);
     Report n2 = Reports.of("d2", 4, 5_000, true, true, 4);

@@ -7,9 +7,9 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
+import synod.membership.Members;
 import synod.node.config.ConfigFiles;
 import synod.node.config.ConfigReader;
-import synod.node.config.Members;
 import synod.node.message.MembersMessage;
 import synod.node.message.MembersMessage.Report;
 

@@ -30,8 +30,7 @@ class SweepPaceTest {
     RequestQueue queue = node.context.state().queue();
     queue.open(() -> node.roles.gateway().send(new GatewayMessage.RequestsQueued()));
     int version = node.context.formatVersion();
-    node.context.facts().update(
-        view -> TestViews.serving(view, new Ballot(1, "n1", 1)));
+    node.context.facts().update(view -> TestViews.serving(view, new Ballot(1, "n1", 1)));
     node.context.state().access().confirmCurrent(true);
     node.context
         .state()

@@ -6,17 +6,17 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
+import synod.membership.Member;
+import synod.membership.Members;
 import synod.node.config.ConfigFiles;
 import synod.node.config.ConfigReader;
-import synod.node.config.Members;
-import synod.node.config.NodeConfig;
 import synod.node.health.Reports;
 import synod.node.message.MembersMessage.Answer;
 import synod.paxos.Quorums;
 
 /** When a removed node may stop. */
 class MemberPollsTest {
-  private static final List<NodeConfig.Node> NODES =
+  private static final List<Member> NODES =
       ConfigReader.nodes(new ConfigFiles(null, null, Map.of()).load());
 
   /** In epoch 3, n1 is the only member, n2 was removed, and n3 has not been added yet. */

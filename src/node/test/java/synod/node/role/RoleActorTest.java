@@ -35,6 +35,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import synod.gateway.Gateway;
+import synod.membership.Member;
 import synod.model.internal.FormatVersion;
 import synod.model.internal.Query;
 import synod.model.request.Operation;
@@ -106,13 +107,13 @@ public class RoleActorTest {
   private final Queue<NodeEvent> events = new ConcurrentLinkedQueue<>();
 
   public static NodeConfig config() {
-    NodeConfig.Node self =
-        new NodeConfig.Node(
+    Member self =
+        new Member(
             "n1",
             "127.0.0.1",
             25521,
             8081,
-            new NodeConfig.EtcdPort(2379, false),
+            new Member.EtcdPort(2379, false),
             Set.of(Role.values()));
     return new NodeConfig(
         "synod",

@@ -209,6 +209,7 @@ class StateStorageTest {
   @Test
   void aWriteIsDueByBytesAndByTime() {
     AtomicLong nanos = new AtomicLong();
+    Database.createIfMissing(copied());
     try (StateStorage timed =
         new StateStorage(Database.open(copied(), true, reason -> {}), null, nanos::get)) {
       timed.commit(List.of(new Change(bytes("a"), bytes("1"))));

@@ -4,11 +4,9 @@ import static java.util.Objects.requireNonNull;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import synod.paxos.Ballot;
-import synod.paxos.DiskHistory;
 import synod.paxos.DurableRecord;
 import synod.paxos.Entry;
 import synod.paxos.learner.ChosenLog;
@@ -25,7 +23,6 @@ public final class MemoryAcceptorLog implements AcceptorLog, ChosenLog {
   private Ballot promised = Ballot.NONE;
   private long round;
   private long trimmedBelow = 1;
-  private final TreeMap<String, DiskHistory> histories = new TreeMap<>();
 
   /** Makes the records of one write durable. */
   public void write(List<DurableRecord> records) {
@@ -42,8 +39,6 @@ public final class MemoryAcceptorLog implements AcceptorLog, ChosenLog {
         learned.put(value.slot(), value.value());
       } else if (record instanceof DurableRecord.Round used) {
         round = used.round();
-      } else if (record instanceof DurableRecord.Marked marked) {
-        histories.put(marked.acceptor(), marked.history());
       }
       chosen = chosen.after(record);
     }
@@ -62,13 +57,7 @@ public final class MemoryAcceptorLog implements AcceptorLog, ChosenLog {
     copy.promised = promised;
     copy.round = round;
     copy.trimmedBelow = trimmedBelow;
-    copy.histories.putAll(histories);
     return copy;
-  }
-
-  /** The latest {@link DurableRecord.Marked} by acceptor. */
-  public Map<String, DiskHistory> histories() {
-    return Map.copyOf(histories);
   }
 
   /** The highest round that the node's proposer has used. */

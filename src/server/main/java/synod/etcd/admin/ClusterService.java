@@ -5,6 +5,7 @@ import java.net.URI;
 import java.net.URISyntaxException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -12,7 +13,6 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import synod.etcd.kv.MemberIds;
-import synod.etcd.messages.Member;
 import synod.etcd.messages.MemberAddRequest;
 import synod.etcd.messages.MemberAddResponse;
 import synod.etcd.messages.MemberListRequest;
@@ -26,9 +26,12 @@ import synod.etcd.messages.MemberUpdateResponse;
 import synod.etcd.messages.ResponseHeader;
 import synod.etcd.rpc.Answers;
 import synod.etcd.rpc.EtcdError;
+import synod.membership.ChangeRequest;
+import synod.membership.ChangeResult;
+import synod.membership.Hosts;
+import synod.membership.Member;
+import synod.membership.Members;
 import synod.node.NodeServices;
-import synod.node.config.Hosts;
-import synod.node.config.Members;
 import synod.node.config.NodeConfig;
 import synod.node.message.MembersMessage;
 import synod.paxos.Role;
@@ -88,18 +91,20 @@ public final class ClusterService {
   private boolean knowsVoters() {
     return services.members().get().nodes().stream()
         .noneMatch(
-            node -> node.roles().contains(Role.ACCEPTOR) && member(node).getName().isEmpty());
+            node ->
+                node.kind() == Member.Kind.VOTER
+                    && services.members().get().hasVote(node.name())
+                    && member(node).getName().isEmpty());
   }
 
-  private List<Member> members() {
+  private List<synod.etcd.messages.Member> members() {
     return services.members().get().nodes().stream().map(this::member).toList();
   }
 
   /**
    * Adds a member. The new node is identified by its peer URL when it starts. It joins as a
    * non-voting member, so that a node that never starts does not affect the quorum. Unless it is
-   * added as a learner, the node may become leader immediately, and it becomes a voting member when
-   * it has caught up.
+   * added as a learner, it gets its vote when it has caught up.
    */
   public CompletionStage<MemberAddResponse> add(MemberAddRequest request, Answers<?> call) {
     Members present = services.members().get();
@@ -109,19 +114,26 @@ public final class ClusterService {
         .anyMatch(node -> node.host().equals(host) && node.peerPort() == url.getPort())) {
       throw EtcdError.PEER_URL_EXISTS;
     }
-    NodeConfig.Node added =
-        new NodeConfig.Node(
+    Member added =
+        new Member(
             newName(host, url.getPort(), present),
             host,
             url.getPort(),
             0,
-            new NodeConfig.EtcdPort(0, false),
-            request.getIsLearner()
-                ? Set.of(Role.LEARNER, Role.GATEWAY)
-                : Set.of(Role.LEARNER, Role.GATEWAY, Role.PROPOSER));
-    List<NodeConfig.Node> nodes =
-        Stream.concat(present.nodes().stream(), Stream.of(added)).toList();
-    return change(call, present, nodes, EtcdError.TOO_FEW_STARTED)
+            new Member.EtcdPort(0, false),
+            request.getIsLearner() ? Set.of(Role.LEARNER, Role.GATEWAY) : Set.of(Role.values()));
+    List<Member> nodes = Stream.concat(present.nodes().stream(), Stream.of(added)).toList();
+    return change(
+            new ChangeRequest(
+                present.epoch(),
+                nodes,
+                0,
+                0,
+                Map.of(),
+                Set.of(added.name()),
+                Set.of(),
+                call.timeout()),
+            EtcdError.TOO_FEW_STARTED)
         .thenApply(
             header ->
                 MemberAddResponse.newBuilder()
@@ -132,25 +144,18 @@ public final class ClusterService {
   }
 
   /**
-   * Derives a node name from the address, since clients do not supply a name. A node that is
-   * removed and added again gets a new name, because it is a different member.
+   * Derives a placeholder for the name from the address, since clients do not supply a name. A node
+   * that is removed and added again gets a new name, because it is a different member.
    */
   private static String newName(String host, int port, Members present) {
     String address = host.replaceAll("[^a-zA-Z0-9.-]", "-").replaceFirst("^[^a-zA-Z0-9]", "m-");
     String name = address.substring(0, Math.min(address.length(), MAX_HOST_IN_NAME)) + "-" + port;
-    return Stream.iterate(1, count -> count + 1)
-        .map(count -> count == 1 ? name : name + "-" + count)
-        .filter(
-            free ->
-                Stream.concat(present.nodes().stream(), present.former().stream())
-                    .noneMatch(node -> node.name().equals(free)))
-        .findFirst()
-        .orElseThrow();
+    return name + "-" + (present.epoch() + 1);
   }
 
   public CompletionStage<MemberRemoveResponse> remove(
       MemberRemoveRequest request, Answers<?> call) {
-    NodeConfig.Node gone = find(request.getID());
+    Member gone = find(request.getID());
     return change(call, gone, Optional.empty(), EtcdError.TOO_FEW_STARTED)
         .thenApply(
             header ->
@@ -162,7 +167,7 @@ public final class ClusterService {
 
   public CompletionStage<MemberPromoteResponse> promote(
       MemberPromoteRequest request, Answers<?> call) {
-    NodeConfig.Node learner = find(request.getID());
+    Member learner = find(request.getID());
     if (learner.roles().contains(Role.ACCEPTOR)) {
       throw EtcdError.NO_LEARNER;
     }
@@ -176,16 +181,16 @@ public final class ClusterService {
   }
 
   /** Returns a copy of the node as a voting member. */
-  private static NodeConfig.Node voter(NodeConfig.Node node) {
+  private static Member voter(Member node) {
     return node.withRoles(Set.of(Role.values()));
   }
 
   public CompletionStage<MemberUpdateResponse> update(
       MemberUpdateRequest request, Answers<?> call) {
-    NodeConfig.Node before = find(request.getID());
+    Member before = find(request.getID());
     URI url = peerUrl(request.getPeerURLsList());
-    NodeConfig.Node moved =
-        new NodeConfig.Node(
+    Member moved =
+        new Member(
             before.name(),
             Hosts.bare(url.getHost()),
             url.getPort(),
@@ -201,9 +206,9 @@ public final class ClusterService {
                     .build());
   }
 
-  private NodeConfig.Node find(long id) {
+  private Member find(long id) {
     return services.members().get().nodes().stream()
-        .filter(node -> EtcdMembers.id(node.name()) == id)
+        .filter(node -> EtcdMembers.id(services.members().get(), node.name()) == id)
         .findFirst()
         .orElseThrow(() -> EtcdError.MEMBER_NOT_FOUND);
   }
@@ -234,35 +239,26 @@ public final class ClusterService {
    * @param notNow the error to report if the new members are not ready to take over
    */
   private CompletionStage<ResponseHeader> change(
-      Answers<?> call, NodeConfig.Node member, Optional<NodeConfig.Node> next, EtcdError notNow) {
+      Answers<?> call, Member member, Optional<Member> next, EtcdError notNow) {
     Members present = services.members().get();
-    List<NodeConfig.Node> nodes =
+    List<Member> nodes =
         present.nodes().stream()
             .flatMap(node -> node.equals(member) ? next.stream() : Stream.of(node))
             .toList();
-    return change(call, present, nodes, notNow);
+    return change(new ChangeRequest(present.epoch(), nodes, call.timeout()), notNow);
   }
 
-  private CompletionStage<ResponseHeader> change(
-      Answers<?> call, Members present, List<NodeConfig.Node> nodes, EtcdError notNow) {
-    return propose(services, present, nodes, call.timeout())
+  private CompletionStage<ResponseHeader> change(ChangeRequest request, EtcdError notNow) {
+    return AskPattern.<MembersMessage, ChangeResult>ask(
+            services.membership(),
+            replyTo -> new MembersMessage.Change(request, replyTo),
+            request.timeout().plusSeconds(2),
+            services.system().scheduler())
         .thenApplyAsync(changed -> header(changed, notNow), loop);
   }
 
-  /** Asks the cluster to replace its current members with the given nodes. */
-  static CompletionStage<MembersMessage.Changed> propose(
-      NodeServices services, Members present, List<NodeConfig.Node> nodes, Duration timeout) {
-    return AskPattern.ask(
-        services.membership(),
-        replyTo ->
-            new MembersMessage.Change(
-                present.epoch(), nodes, 0, 0, present.disks(), timeout, replyTo),
-        timeout.plusSeconds(2),
-        services.system().scheduler());
-  }
-
-  private ResponseHeader header(MembersMessage.Changed changed, EtcdError notNow) {
-    return switch (changed.result()) {
+  private ResponseHeader header(ChangeResult changed, EtcdError notNow) {
+    return switch (changed.status()) {
       case DONE -> ids.header(0);
       case INVALID -> throw EtcdError.of(EtcdError.Code.INVALID_ARGUMENT, changed.detail());
       case REFUSED -> throw notNow;
@@ -270,11 +266,11 @@ public final class ClusterService {
     };
   }
 
-  private Member member(NodeConfig.Node node) {
+  private synod.etcd.messages.Member member(Member node) {
     NodeConfig.Security security = services.config().security();
     // A node started with etcd's flags publishes its name and URLs, so they are not in the cluster
     // configuration.
-    boolean isKnown = node.clientPort() != 0;
+    boolean isKnown = node.clientPort() != 0 || node.isWitness();
     Optional<PublishedMembers.Attributes> published =
         node.name().equals(services.config().self().name())
             ? options.attributes()
@@ -283,12 +279,12 @@ public final class ClusterService {
     if (urls.isEmpty() && isKnown && node.roles().contains(Role.GATEWAY)) {
       urls = List.of(node.etcdUrl(security.clientTls().isPresent()));
     }
-    return Member.newBuilder()
-        .setID(EtcdMembers.id(node.name()))
+    return synod.etcd.messages.Member.newBuilder()
+        .setID(EtcdMembers.id(services.members().get(), node.name()))
         // An empty name indicates to clients that the member has not started yet.
         .setName(
             published.map(PublishedMembers.Attributes::name).orElse(isKnown ? node.name() : ""))
-        .setIsLearner(EtcdMembers.isLearner(node))
+        .setIsLearner(!node.has(Role.ACCEPTOR))
         .addPeerURLs(node.peerUrl(security.tls().isPresent()))
         .addAllClientURLs(urls)
         .build();

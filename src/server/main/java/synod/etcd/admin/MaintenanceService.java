@@ -32,6 +32,7 @@ import synod.etcd.rpc.Answers;
 import synod.etcd.rpc.CallHandler;
 import synod.etcd.rpc.EtcdError;
 import synod.etcd.rpc.Method.ReservedResponse;
+import synod.membership.Member;
 import synod.model.KeyRange;
 import synod.model.Selection;
 import synod.model.internal.Query;
@@ -81,7 +82,10 @@ public final class MaintenanceService {
             .setDbSize(bytes)
             .setDbSizeInUse(bytes)
             .setDbSizeQuota(services.config().limits().quotaBytes())
-            .setLeader(view.leadership().isHeard() ? EtcdMembers.id(view.leader().proposer()) : 0)
+            .setLeader(
+                view.leadership().isHeard()
+                    ? EtcdMembers.id(services.members().get(), view.leader().proposer())
+                    : 0)
             .setIsLearner(EtcdMembers.isLearner(services))
             .setRaftTerm(view.leader().round())
             .setRaftIndex(view.progress().chosenSlot())
@@ -93,18 +97,15 @@ public final class MaintenanceService {
   private List<String> errors(NodeFacts.View view) {
     List<String> errors = new ArrayList<>();
     for (String node : services.status().overQuota()) {
-      errors.add("memberID:" + EtcdMembers.id(node) + " alarm:NOSPACE ");
+      errors.add("memberID:" + EtcdMembers.id(services.members().get(), node) + " alarm:NOSPACE ");
     }
     if (!view.leadership().isHeard()) {
       errors.add(EtcdError.NO_LEADER.getMessage());
     }
     if (!view.live()) {
-      errors.add(NotReady.failedRole(view));
-    } else if (view.membership() == NodeFacts.Membership.DATA_LOST) {
-      errors.add(
-          "this member lost its data and has no vote; run \"scripts/client member replace "
-              + view.node()
-              + " --http ENDPOINT\"");
+      errors.add(NotReady.failure(view));
+    } else if (!view.membership().kind().isSettled()) {
+      errors.add(view.membership().problem());
     }
     return errors;
   }
@@ -123,7 +124,9 @@ public final class MaintenanceService {
     }
     for (String node : services.status().overQuota()) {
       answer.addAlarms(
-          AlarmMember.newBuilder().setMemberID(EtcdMembers.id(node)).setAlarm(AlarmType.NOSPACE));
+          AlarmMember.newBuilder()
+              .setMemberID(EtcdMembers.id(services.members().get(), node))
+              .setAlarm(AlarmType.NOSPACE));
     }
     return completedFuture(answer.build());
   }
@@ -190,8 +193,8 @@ public final class MaintenanceService {
     }
     String target =
         services.members().get().nodes().stream()
-            .map(NodeConfig.Node::name)
-            .filter(node -> EtcdMembers.id(node) == request.getTargetID())
+            .map(Member::name)
+            .filter(node -> EtcdMembers.id(services.members().get(), node) == request.getTargetID())
             .findFirst()
             .orElseThrow(() -> EtcdError.BAD_LEADER);
     return AskPattern.<LeaderMessage, LeaderMessage.Moved>ask(

@@ -107,8 +107,7 @@ public final class Probes {
     StringBuilder lines = new StringBuilder();
     boolean isHealthy = true;
     for (Check check : checks) {
-      String problem =
-          isLiveness ? NotReady.failedRole(status.view()) : problem(check, isReadServed);
+      String problem = isLiveness ? NotReady.failure(status.view()) : problem(check, isReadServed);
       isHealthy &= problem.isEmpty();
       lines.append(
           problem.isEmpty()
@@ -137,7 +136,7 @@ public final class Probes {
 
   /** A rolling restart waits for the probes, so they fail until this node has its vote. */
   private String whyNoVoter() {
-    String missing = status.view().cluster().waitingFor();
+    String missing = status.view().membership().problem();
     return missing.isEmpty() && EtcdMembers.isLearner(resources.services())
         ? "not supported for learner"
         : missing;
@@ -146,7 +145,7 @@ public final class Probes {
   private String whyNoLocalReads() {
     NodeFacts.View view = status.view();
     if (!view.live()) {
-      return NotReady.failedRole(view);
+      return NotReady.failure(view);
     }
     if (view.stopping()) {
       return "the node is stopping";
@@ -169,13 +168,12 @@ public final class Probes {
       health(exchange, "ALARM CORRUPT");
     } else if (isSerializable) {
       health(
-          exchange,
-          status.view().live() ? "" : "RANGE ERROR:" + NotReady.failedRole(status.view()));
+          exchange, status.view().live() ? "" : "RANGE ERROR:" + NotReady.failure(status.view()));
     } else {
       read(
           exchange,
           isServed ->
-              health(exchange, isServed ? status.view().cluster().waitingFor() : "RAFT NO LEADER"));
+              health(exchange, isServed ? status.view().membership().problem() : "RAFT NO LEADER"));
     }
   }
 

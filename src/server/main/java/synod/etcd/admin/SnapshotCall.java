@@ -12,6 +12,7 @@ import synod.etcd.messages.SnapshotResponse;
 import synod.etcd.rpc.Answers;
 import synod.etcd.rpc.CallHandler;
 import synod.log.Log;
+import synod.membership.MemberState;
 import synod.model.Reason;
 import synod.model.internal.AccessControl;
 import synod.model.internal.AccessControl.Verdict;
@@ -73,7 +74,7 @@ final class SnapshotCall implements CallHandler<SnapshotRequest>, Receiver<Snaps
     if (read instanceof Outcome.Refused refused
         && refused.reason() == Reason.UNAVAILABLE
         && !view.leadership().isHeard()
-        && view.membership() != NodeFacts.Membership.REMOVED) {
+        && !(view.membership() instanceof MemberState.Removed)) {
       LOG.warn(
           "there is no leader, so the snapshot for {} may lack writes after revision {}",
           call.client(),

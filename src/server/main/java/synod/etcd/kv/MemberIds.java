@@ -11,12 +11,11 @@ import synod.server.members.EtcdMembers;
  */
 public final class MemberIds {
   private final NodeStatus status;
-  private final long member;
+  private volatile long member;
   private volatile long cluster;
 
   public MemberIds(NodeStatus status) {
     this.status = status;
-    this.member = EtcdMembers.id(status.view().node());
   }
 
   /**
@@ -45,6 +44,7 @@ public final class MemberIds {
       if (id == null) {
         throw EtcdError.NO_LEADER;
       }
+      member = EtcdMembers.id(status.members(), status.view().node());
       cluster = EtcdMembers.clusterId(id);
     }
     return cluster;

@@ -112,7 +112,8 @@ public final class CallAuthorization {
    * @return the error as etcd reports it for this call
    */
   EtcdError reported(EtcdError error, Exchange call) {
-    if (error == EtcdError.NO_LEADER && (status.view().cluster().isForming() || hasFailed())) {
+    if (error == EtcdError.NO_LEADER
+        && (!status.view().membership().kind().hasCluster() || hasFailed())) {
       // No client depends on this error text, because etcd does not respond at all in these states.
       return cannotServe(call);
     }

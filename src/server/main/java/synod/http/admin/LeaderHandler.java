@@ -13,8 +13,8 @@ import synod.http.io.Json;
 import synod.http.io.Problem;
 import synod.http.io.RequestOptions;
 import synod.http.io.RequestTarget;
+import synod.membership.Member;
 import synod.node.NodeServices;
-import synod.node.config.NodeConfig;
 import synod.node.health.Reachability;
 import synod.node.message.LeaderMessage;
 import synod.paxos.Role;
@@ -54,7 +54,7 @@ public final class LeaderHandler {
     if (name == null) {
       throw Problem.invalid("query parameter node is missing: it names the new leader");
     }
-    Optional<NodeConfig.Node> node = services.members().get().node(name);
+    Optional<Member> node = services.members().get().node(name);
     if (node.isEmpty()) {
       throw Problem.invalid(
           "query parameter node: no node is named "

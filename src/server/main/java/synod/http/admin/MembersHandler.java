@@ -1,10 +1,15 @@
 package synod.http.admin;
 
+import static java.util.Objects.requireNonNull;
+import static java.util.Objects.requireNonNullElse;
+
 import java.time.Duration;
 import java.util.EnumSet;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
@@ -20,12 +25,18 @@ import synod.http.io.RequestOptions;
 import synod.http.io.RequestTarget;
 import synod.http.live.HealthJson;
 import synod.http.live.StatusJson;
+import synod.membership.ChangeRequest;
+import synod.membership.ChangeResult;
+import synod.membership.Member;
+import synod.membership.MemberState;
+import synod.membership.Members;
+import synod.membership.PeerReport;
+import synod.membership.PollResult;
 import synod.node.NodeServices;
-import synod.node.config.Members;
 import synod.node.config.NodeConfig;
 import synod.node.health.ClusterHealth;
-import synod.node.health.MemberStates;
 import synod.node.message.MembersMessage;
+import synod.node.message.NodeCondition;
 import synod.paxos.Role;
 
 /** Handles {@code /v1/members}, whose ETag is the membership epoch, and {@code /v1/health}. */
@@ -55,16 +66,19 @@ public final class MembersHandler {
    * @param cluster the cluster's name
    * @param epoch the number of membership changes so far
    * @param quorums null for majority quorums
+   * @param acknowledgedLosses only in requests: the members whose lost writes the operator gives up
    */
   public record MembersJson(
       String cluster,
       Long epoch,
       StatusJson.@Nullable QuorumsJson quorums,
-      List<MemberJson> members) {}
+      List<MemberJson> members,
+      @Nullable List<String> acknowledgedLosses) {}
 
   /**
-   * @param disk for an acceptor, the ID of the disk that stores its voting state. In a request,
-   *     null means the node's current disk
+   * @param disk the ID of the disk that has the vote; null if the member has no vote. In a request,
+   *     null keeps the recorded disk
+   * @param kind voter, replica or witness; ignored in requests
    * @param state null if the node doesn't respond; ignored in requests
    */
   record MemberJson(
@@ -74,40 +88,55 @@ public final class MembersHandler {
       int clientPort,
       int etcdPort,
       List<String> roles,
+      @Nullable String kind,
       @Nullable String disk,
       @Nullable StateJson state) {}
 
   /**
+   * @param name a {@link MemberState.Kind#label}
    * @param disk the ID of the node's current disk
    * @param votes whether the node's acceptor is a voting member with its current disk
    * @param failed whether the node is a voting member whose acceptor or learner has failed
    *     permanently
    * @param slotsBehind the number of slots by which the node lags the most advanced member
    */
-  record StateJson(String disk, boolean votes, boolean failed, long epoch, long slotsBehind) {}
+  record StateJson(
+      String name, String disk, boolean votes, boolean failed, long epoch, long slotsBehind) {}
 
   public CompletionStage<HttpResponse> get(HttpRequest request, RequestTarget target) {
-    return poll().thenApply(seen -> response(seen.members(), seen.reports()));
+    return poll()
+        .thenApply(this::requireCurrent)
+        .thenApply(seen -> response(requireNonNull(seen.members()), seen.reports()));
   }
 
   /** Answers with status 200 for every verdict, so that the caller always gets the findings. */
   public CompletionStage<HttpResponse> health(HttpRequest request, RequestTarget target) {
     return poll()
-        .thenApply(seen -> Json.response(200, HealthJson.of(services, ClusterHealth.of(seen))));
+        .thenApply(
+            seen ->
+                Json.response(
+                    200,
+                    HealthJson.of(
+                        services, ClusterHealth.of(services.members().get(), seen.reports()))));
   }
 
-  private CompletionStage<MembersMessage.Seen> poll() {
-    return Actors.<MembersMessage, MembersMessage.Seen>ask(
-            services, WHO, services.membership(), TIMEOUT, MembersMessage.Look::new)
-        .thenApply(this::requireCurrent);
+  private CompletionStage<PollResult> poll() {
+    return Actors.<MembersMessage, PollResult>ask(
+        services, WHO, services.membership(), TIMEOUT, MembersMessage.Poll::new);
   }
 
   /**
-   * Fails if this node's member list is outdated. A client would mistake an outdated list for the
+   * Fails if this node's member list may not be the cluster's. A client would mistake it for the
    * current one and skip necessary steps.
    */
-  private MembersMessage.Seen requireCurrent(MembersMessage.Seen seen) {
-    if (seen.isOutdated(services.config())) {
+  private PollResult requireCurrent(PollResult seen) {
+    MemberState state = services.status().view().membership();
+    Members members = seen.members();
+    if (members == null || state.kind().isIsolated()) {
+      throw new Problem(Problem.Type.UNAVAILABLE, state.problem());
+    } else if (seen.reports().values().stream()
+        .filter(report -> report.isOf(members.cluster()) && !report.state().isIsolated())
+        .anyMatch(report -> report.cluster().orElseThrow().listedSince() > members.epoch())) {
       throw new Problem(
           Problem.Type.UNAVAILABLE,
           "this node hasn't caught up with the latest change of members; ask another one");
@@ -131,59 +160,62 @@ public final class MembersHandler {
         .forEach(member -> disks.put(member.name, member.disk));
     StatusJson.QuorumsJson quorums =
         wanted.quorums == null ? new StatusJson.QuorumsJson(0, 0) : wanted.quorums;
-    return Actors.<MembersMessage, MembersMessage.Changed>ask(
+    ChangeRequest change =
+        new ChangeRequest(
+            epoch,
+            wanted.members.stream().map(MembersHandler::node).toList(),
+            quorums.phase1(),
+            quorums.phase2(),
+            disks,
+            Set.of(),
+            wanted.acknowledgedLosses == null ? Set.of() : new HashSet<>(wanted.acknowledgedLosses),
+            timeout);
+    return Actors.<MembersMessage, ChangeResult>ask(
             services,
             WHO,
             services.membership(),
             timeout.plus(TIMEOUT),
-            replyTo ->
-                new MembersMessage.Change(
-                    epoch,
-                    wanted.members.stream().map(MembersHandler::node).toList(),
-                    quorums.phase1(),
-                    quorums.phase2(),
-                    disks,
-                    timeout,
-                    replyTo))
+            replyTo -> new MembersMessage.Change(change, replyTo))
         .thenApply(this::answer);
   }
 
-  private HttpResponse answer(MembersMessage.Changed done) {
-    long epoch = done.members().epoch();
-    return switch (done.result()) {
-      case DONE -> response(done.members(), Map.of());
+  private HttpResponse answer(ChangeResult done) {
+    Members members = requireNonNullElse(done.members(), services.members().get());
+    long epoch = members.epoch();
+    return switch (done.status()) {
+      case DONE -> response(members, Map.of());
       case INVALID -> throw Problem.invalid(done.detail());
       case OTHER_EPOCH ->
           throw new Problem(Problem.Type.CONDITION_FAILED, done.detail())
               .with("epoch", epoch)
-              .with("members", shown(done.members(), Map.of()))
+              .with("members", shown(members, Map.of()))
               .withHeader("ETag", Conditions.tag(epoch));
       case REFUSED -> throw new Problem(Problem.Type.CONFLICT, done.detail());
       case UNKNOWN -> throw new Problem(Problem.Type.OUTCOME_UNKNOWN, done.detail());
     };
   }
 
-  private static List<MemberJson> shown(
-      Members members, Map<String, MembersMessage.Report> reports) {
+  private static List<MemberJson> shown(Members members, Map<String, PeerReport> reports) {
     long highest =
-        reports.values().stream().mapToLong(MembersMessage.Report::applied).max().orElse(0);
+        reports.values().stream().mapToLong(report -> report.progress().applied()).max().orElse(0);
     return members.nodes().stream()
         .map(node -> shown(node, members, reports.get(node.name()), highest))
         .toList();
   }
 
-  private HttpResponse response(Members members, Map<String, MembersMessage.Report> reports) {
+  private HttpResponse response(Members members, Map<String, PeerReport> reports) {
     StatusJson.QuorumsJson quorums =
         new StatusJson.QuorumsJson(members.quorums().phase1(), members.quorums().phase2());
     NodeConfig config = services.config();
     MembersJson all =
-        new MembersJson(config.clusterName(), members.epoch(), quorums, shown(members, reports));
+        new MembersJson(
+            config.clusterName(), members.epoch(), quorums, shown(members, reports), null);
 
     return Json.response(200, all).addHeader("ETag", Conditions.tag(members.epoch()));
   }
 
   private static MemberJson shown(
-      NodeConfig.Node node, Members members, MembersMessage.@Nullable Report report, long highest) {
+      Member node, Members members, @Nullable PeerReport report, long highest) {
     return new MemberJson(
         node.name(),
         node.host(),
@@ -191,18 +223,21 @@ public final class MembersHandler {
         node.clientPort(),
         node.etcdPort().number(),
         node.roles().stream().sorted().map(Role::label).toList(),
-        members.disks().get(node.name()),
+        node.kind().label(),
+        Optional.ofNullable(members.votes().get(node.name())).map(Members.Vote::disk).orElse(null),
         report == null
             ? null
             : new StateJson(
+                report.state().label(),
                 report.disk(),
-                report.hasVote(),
-                MemberStates.State.of(node, members, report) == MemberStates.State.FAILED,
-                report.epoch(),
-                highest - report.applied()));
+                members.admits(node.name(), report.disk())
+                    && report.progress().epoch() >= members.listedSince(),
+                !NodeCondition.of(report).failure().isEmpty(),
+                report.progress().epoch(),
+                highest - report.progress().applied()));
   }
 
-  private static NodeConfig.Node node(MemberJson member) {
+  private static Member node(MemberJson member) {
     if (member == null || member.name == null || member.host == null || member.roles == null) {
       throw Problem.invalid("a member needs name, host, peerPort, clientPort, etcdPort and roles");
     }
@@ -210,12 +245,12 @@ public final class MembersHandler {
     for (String label : member.roles) {
       roles.add(Parameters.role("a member's role", label));
     }
-    return new NodeConfig.Node(
+    return new Member(
         member.name,
         member.host,
         member.peerPort,
         member.clientPort,
-        new NodeConfig.EtcdPort(member.etcdPort, true),
+        new Member.EtcdPort(member.etcdPort, true),
         Set.copyOf(roles));
   }
 }

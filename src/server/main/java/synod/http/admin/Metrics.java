@@ -45,7 +45,7 @@ public final class Metrics implements AutoCloseable {
     StatusMetrics.addTo(scrape, services, ready);
     events.addTo(scrape, services.status().view().leader());
     TrafficMetrics.addClients(scrape, shared.traffic());
-    TrafficMetrics.addPeers(scrape, services.status().load().peers());
+    TrafficMetrics.addPeers(scrape, services.status().members(), services.status().load().peers());
     ProcessMetrics.addTo(scrape);
     AuditLog.Counts audit = shared.authenticator().audit().counts();
     scrape.counter(

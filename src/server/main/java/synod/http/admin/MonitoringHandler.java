@@ -46,7 +46,7 @@ public final class MonitoringHandler {
   }
 
   public CompletionStage<HttpResponse> live(HttpRequest request, RequestTarget target) {
-    String fault = NotReady.failedRole(services.status().view());
+    String fault = NotReady.failure(services.status().view());
     if (!fault.isEmpty()) {
       throw new Problem(Problem.Type.NOT_LIVE, fault);
     }

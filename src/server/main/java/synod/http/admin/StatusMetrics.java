@@ -3,26 +3,34 @@ package synod.http.admin;
 import io.prometheus.metrics.model.snapshots.Labels;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import synod.membership.MemberState;
 import synod.node.NodeServices;
 import synod.node.config.NodeConfig;
 import synod.node.health.ClusterHealth;
-import synod.node.health.MemberStates;
 import synod.node.health.NodeLoad;
 import synod.node.health.NodeStatus;
 import synod.node.state.MemberHeaps;
 import synod.node.state.NodeFacts;
-import synod.node.state.NodeFacts.Membership;
 import synod.paxos.Role;
 import synod.paxos.proposer.Proposer;
 import synod.server.members.EtcdMembers;
 
 /** The metrics of a node's status at one scrape. They have etcd's names where etcd has one. */
 final class StatusMetrics {
+  private static final List<String> STATES =
+      Stream.concat(
+              Arrays.stream(MemberState.Kind.values()).map(MemberState.Kind::label),
+              Stream.of(ClusterHealth.SILENT))
+          .toList();
+
   private final Scrape scrape;
   private final NodeServices services;
   private final NodeConfig config;
@@ -121,11 +129,11 @@ final class StatusMetrics {
     scrape.gauge(
         "synod_removed",
         "1 if this node has been removed from the cluster and can be shut down",
-        view.membership() == Membership.REMOVED);
+        view.membership() instanceof MemberState.Removed);
     scrape.gauge(
         "synod_data_lost",
         "1 for an acceptor that lost its data and has no vote",
-        view.membership() == Membership.DATA_LOST);
+        EtcdMembers.hasLostDisk(services));
     scrape.gauge(
         "synod_unreachable",
         "Members that the Akka cluster can't reach",
@@ -134,15 +142,23 @@ final class StatusMetrics {
         "synod_replicas_differing",
         "Nodes whose replica was found to differ from this node's",
         status.replica().differing().size());
+    Optional<ClusterHealth> health = status.health();
     scrape.gauge(
         "synod_members",
-        "Members that are voting, learning, silent, joining, without_disk or failed; polled every 5 s, and NaN before the first poll",
+        "Members by their state, as in synod health; NaN while this node has no cluster",
         by(
             "state",
-            List.of(MemberStates.State.values()),
-            MemberStates.State::label,
-            state ->
-                status.memberStates().map(all -> (double) all.count(state)).orElse(Double.NaN)));
+            STATES,
+            state -> state,
+            state -> members(health, member -> member.state().equals(state))));
+    scrape.gauge(
+        "synod_members_without_disk",
+        "Acceptors whose vote belongs to a lost disk; NaN while this node has no cluster",
+        members(health, ClusterHealth.MemberHealth::hasLostDisk));
+    scrape.gauge(
+        "synod_lost_writes",
+        "Members that hold acknowledged writes which the cluster has lost, until an operator acknowledges the loss",
+        status.members().losses().values().stream().filter(loss -> !loss.isAcknowledged()).count());
     scrape.gauge(
         "synod_certificate_valid_seconds",
         "Time until the node's certificate expires; NaN without TLS",
@@ -151,6 +167,13 @@ final class StatusMetrics {
             .certificateExpiry()
             .map(end -> (double) Duration.between(Instant.now(), end).toSeconds())
             .orElse(Double.NaN));
+  }
+
+  private static double members(
+      Optional<ClusterHealth> health, Predicate<ClusterHealth.MemberHealth> condition) {
+    return health
+        .map(now -> (double) now.members().stream().filter(condition).count())
+        .orElse(Double.NaN);
   }
 
   private void backups() {
@@ -173,7 +196,7 @@ final class StatusMetrics {
     Optional<ClusterHealth> health = status.health();
     scrape.gauge(
         "synod_health",
-        "1 for the verdict of synod health (healthy, degraded or unavailable) as seen from this node; polled every 5 s, and NaN before the first poll",
+        "1 for the verdict of synod health (healthy, degraded or unavailable) as seen from this node; NaN while this node has no cluster",
         by(
             "verdict",
             List.of(ClusterHealth.Verdict.values()),
@@ -181,7 +204,7 @@ final class StatusMetrics {
             verdict -> health.map(now -> now.verdict() == verdict ? 1.0 : 0.0).orElse(Double.NaN)));
     scrape.gauge(
         "synod_failures_tolerated",
-        "Acceptors that may still fail without an outage; NaN before the first poll",
+        "Acceptors that may still fail without an outage; NaN while this node has no cluster",
         health.map(now -> (double) now.failuresTolerated()).orElse(Double.NaN));
   }
 

@@ -7,6 +7,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.function.Function;
 import synod.concurrent.LatencyHistogram;
+import synod.membership.Members;
 import synod.node.peer.channel.PeerTraffic;
 import synod.server.members.EtcdMembers;
 import synod.server.metrics.ClientTraffic;
@@ -88,32 +89,36 @@ final class TrafficMetrics {
         latencies);
   }
 
-  static void addPeers(Scrape scrape, Map<String, PeerTraffic> peers) {
+  static void addPeers(Scrape scrape, Members members, Map<String, PeerTraffic> peers) {
     scrape.counter(
         "etcd_network_peer_sent_bytes",
         "Size of the messages sent to each peer, by member ID",
-        byMember("To", peers, PeerTraffic::sentBytes));
+        byMember("To", members, peers, PeerTraffic::sentBytes));
     scrape.counter(
         "etcd_network_peer_received_bytes",
         "Size of the messages received from each peer, by member ID",
-        byMember("From", peers, PeerTraffic::receivedBytes));
+        byMember("From", members, peers, PeerTraffic::receivedBytes));
     scrape.counter(
         "etcd_network_peer_sent_failures",
         "Messages that were dropped because the peer was disconnected or too slow",
-        byMember("To", peers, PeerTraffic::droppedMessages));
+        byMember("To", members, peers, PeerTraffic::droppedMessages));
     scrape.histogram(
         "etcd_network_peer_round_trip_time_seconds",
         "Round-trip time of the pings to each peer, which are sent twice a second",
-        byMember("To", peers, PeerTraffic::roundTrips));
+        byMember("To", members, peers, PeerTraffic::roundTrips));
   }
 
   private static <T> Map<Labels, T> byMember(
-      String label, Map<String, PeerTraffic> peers, Function<PeerTraffic, T> value) {
+      String label,
+      Members members,
+      Map<String, PeerTraffic> peers,
+      Function<PeerTraffic, T> value) {
     Map<Labels, T> series = new HashMap<>();
     peers.forEach(
         (name, peer) ->
             series.put(
-                Labels.of(label, Long.toHexString(EtcdMembers.id(name))), value.apply(peer)));
+                Labels.of(label, Long.toHexString(EtcdMembers.id(members, name))),
+                value.apply(peer)));
     return series;
   }
 }

@@ -24,14 +24,14 @@ public record HealthJson(
     int voting,
     int quorum,
     int failuresTolerated,
-    List<ClusterHealth.Member> members,
+    List<ClusterHealth.MemberHealth> members,
     Map<String, String> etcdNames,
     List<ClusterHealth.Finding> findings) {
 
   public static HealthJson of(NodeServices services, ClusterHealth health) {
     PublishedMembers published = PublishedMembers.read(services);
     Map<String, String> etcdNames = new TreeMap<>();
-    for (ClusterHealth.Member member : health.members()) {
+    for (ClusterHealth.MemberHealth member : health.members()) {
       published.of(member.name()).ifPresent(it -> etcdNames.put(member.name(), it.name()));
     }
     return new HealthJson(

@@ -10,8 +10,9 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
+import synod.membership.Member;
+import synod.membership.Members;
 import synod.node.NodeServices;
-import synod.node.config.Members;
 import synod.node.config.NodeConfig;
 import synod.node.health.NodeStatus;
 import synod.node.health.NotReady;
@@ -172,7 +173,7 @@ public record StatusJson(
       List<String> seeds) {}
 
   record NodeJson(String name, String host, int peerPort, int clientPort, List<String> roles) {
-    static NodeJson of(NodeConfig.Node node) {
+    static NodeJson of(Member node) {
       return new NodeJson(
           node.name(),
           node.host(),
@@ -198,7 +199,7 @@ public record StatusJson(
     }
     return new StatusJson(
         view.node(),
-        new Cluster(config.clusterName(), view.clusterId(), view.membership().label()),
+        new Cluster(config.clusterName(), view.clusterId(), view.membership().kind().label()),
         view.live(),
         view.ready(),
         NotReady.reason(view),

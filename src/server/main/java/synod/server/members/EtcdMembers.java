@@ -5,10 +5,10 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
+import synod.membership.MemberState;
+import synod.membership.Members;
+import synod.membership.MembershipView;
 import synod.node.NodeServices;
-import synod.node.config.NodeConfig;
-import synod.node.state.NodeFacts;
-import synod.paxos.Role;
 
 /** Describes nodes in etcd's terms, which both the etcd API and the metrics use. Thread-safe. */
 public final class EtcdMembers {
@@ -21,9 +21,9 @@ public final class EtcdMembers {
     return number("cluster " + id);
   }
 
-  /** The member ID of the node with this name. */
-  public static long id(String node) {
-    return number("member " + node);
+  /** The member ID of the named node. It stays the same when an added member gets its name. */
+  public static long id(Members members, String node) {
+    return number("member " + members.firstName(node));
   }
 
   /**
@@ -41,17 +41,20 @@ public final class EtcdMembers {
   }
 
   /**
-   * Whether this node is a learner in etcd's sense: it neither votes nor leads, either because of
-   * its roles or because it has lost its data.
+   * Whether this node is a learner in etcd's sense: it has no vote, or its vote belongs to a lost
+   * disk.
    */
   public static boolean isLearner(NodeServices services) {
-    String self = services.config().self().name();
-    return services.status().view().membership() == NodeFacts.Membership.DATA_LOST
-        || services.members().get().node(self).filter(EtcdMembers::isLearner).isPresent();
+    MemberState state = services.status().view().membership();
+    return state instanceof MemberState.Replicating || hasLostDisk(services);
   }
 
-  /** Whether the roles of a node make it a learner. */
-  public static boolean isLearner(NodeConfig.Node node) {
-    return !node.roles().contains(Role.ACCEPTOR) && !node.roles().contains(Role.PROPOSER);
+  /** Whether this node is an acceptor whose vote belongs to another disk. */
+  public static boolean hasLostDisk(NodeServices services) {
+    MembershipView view = services.state().membership().view();
+    Members members = view.members();
+    return members != null
+        && members.hasVote(view.name())
+        && !members.admits(view.name(), view.stored().disk());
   }
 }

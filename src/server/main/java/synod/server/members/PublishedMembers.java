@@ -11,14 +11,15 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import synod.bytes.ByteReader;
 import synod.bytes.ByteWriter;
+import synod.membership.Hosts;
+import synod.membership.Member;
 import synod.model.internal.Command;
 import synod.model.internal.Principal;
 import synod.model.request.Operation;
 import synod.model.request.Outcome;
 import synod.node.NodeServices;
-import synod.node.config.Hosts;
-import synod.node.config.NodeConfig;
 import synod.node.state.NodeState;
+import synod.paxos.Role;
 import synod.server.SharedResources;
 import synod.store.MemberAttributes;
 
@@ -69,7 +70,7 @@ public final class PublishedMembers {
    * they are known. The configuration has no client port for other members that were started with
    * etcd's flags.
    */
-  public Optional<String> httpAddress(NodeConfig.Node node, String scheme) {
+  public Optional<String> httpAddress(Member node, String scheme) {
     Attributes published = byNode.get(node.name());
     if (published == null) {
       return Optional.of(Hosts.withPort(node.host(), node.clientPort()))
@@ -104,6 +105,9 @@ public final class PublishedMembers {
    * the local replica. Thread-safe.
    */
   public static void publish(SharedResources resources, Attributes attributes) {
+    if (!resources.services().config().has(Role.GATEWAY)) {
+      return;
+    }
     NodeState state = resources.services().state();
     state
         .facts()
@@ -117,8 +121,7 @@ public final class PublishedMembers {
     String self = services.config().self().name();
     PublishedMembers present = read(services);
     if (!present.of(self).equals(Optional.of(attributes))) {
-      List<String> removed =
-          services.members().get().former().stream().map(NodeConfig.Node::name).toList();
+      List<String> removed = services.members().get().former().stream().map(Member::name).toList();
       Command publish = present.with(self, attributes, removed);
       resources
           .requests()

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
+import synod.membership.Member;
 import synod.model.internal.Command;
-import synod.node.config.NodeConfig;
 import synod.paxos.Role;
 import synod.store.MemberAttributes;
 
@@ -43,13 +43,13 @@ class PublishedMembersTest {
     assertThat(both.httpAddress(node("n3", 8081), "http")).contains("peer:8081");
   }
 
-  private static NodeConfig.Node node(String name, int clientPort) {
-    return new NodeConfig.Node(
+  private static Member node(String name, int clientPort) {
+    return new Member(
         name,
         "peer",
         2380,
         clientPort,
-        new NodeConfig.EtcdPort(clientPort, true),
+        new Member.EtcdPort(clientPort, true),
         Set.of(Role.GATEWAY));
   }
 

@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
+import synod.membership.Member;
 import synod.model.request.Reply;
 import synod.model.request.Request;
 import synod.node.VirtualNode;
@@ -230,7 +231,7 @@ final class ActorSimulation extends Schedule {
 
   /** The configuration of a process on this host. */
   NodeConfig config(Host host) {
-    List<NodeConfig.Node> nodes = nodes().stream().map(each -> describe((Host) each)).toList();
+    List<Member> nodes = nodes().stream().map(each -> describe((Host) each)).toList();
     PaxosSettings settings = swarm().settings();
     return new NodeConfig(
         "synod",
@@ -268,9 +269,8 @@ final class ActorSimulation extends Schedule {
             20, 4 << 10, NodeConfig.Retention.DEFAULT, Duration.ofSeconds(2), Optional.empty()));
   }
 
-  private static NodeConfig.Node describe(Host host) {
-    return new NodeConfig.Node(
-        host.name(), host.name(), 1, 2, new NodeConfig.EtcdPort(3, false), host.roles());
+  private static Member describe(Host host) {
+    return new Member(host.name(), host.name(), 1, 2, new Member.EtcdPort(3, false), host.roles());
   }
 
   private NodeConfig.Chaos calm() {

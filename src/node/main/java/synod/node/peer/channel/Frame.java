@@ -6,10 +6,7 @@ import synod.bytes.ByteWriter;
 final class Frame {
   static final int HELLO = 1;
 
-  /**
-   * Accepts a {@link #HELLO}, with the receiver's incarnation and the address at which it reaches
-   * the sender; messages may follow.
-   */
+  /** Accepts a {@link #HELLO}, with the receiver's incarnation; messages may follow. */
   static final int WELCOME = 2;
 
   /** Rejects a {@link #HELLO}, with the reason as text; the connection is then closed. */
@@ -24,20 +21,17 @@ final class Frame {
   /** Confirms that bytes have arrived. */
   static final int PONG = 6;
 
-  /** The id of the cluster to which the following {@link #MESSAGE}s belong. */
-  static final int CLUSTER = 7;
-
   /** A {@link PeerChannels.ActorMessage}. */
   static final int ACTOR_MESSAGE = 8;
 
   /** Returns the content of a {@link #PING}, which is a reading of its sender's clock. */
   static final int ECHO = 9;
 
-  /** Takes the place of a {@link #HELLO} in an {@link Inquiry}, with the sender's fingerprint. */
+  /** Takes the place of a {@link #HELLO} on a connection for reports: see {@link Inquiry}. */
   static final int INQUIRY = 10;
 
-  /** Answers an {@link #INQUIRY}; the connection is then closed. */
-  static final int INTRODUCTION = 11;
+  /** An encoded {@link synod.membership.PeerReport}. */
+  static final int REPORT = 11;
 
   private Frame() {}
 

@@ -1,29 +1,21 @@
 package synod.node.peer.channel;
 
-import org.jspecify.annotations.Nullable;
 import synod.bytes.ByteReader;
 import synod.bytes.ByteWriter;
 
 /**
- * The first frame of a connection, sent by the node that opened it. The reply is a {@link
+ * The first frame of a channel, sent by the node that opened it. The reply is a {@link
  * Frame#WELCOME} or a {@link Frame#REFUSED}.
  *
  * @param fingerprint the hash of the configuration that all nodes must share
  * @param from the sender's name
  * @param to the intended receiver's name, since another process may have taken over the address
  * @param incarnation identifies the sender's process; positive
- * @param cluster the ID of the sender's cluster; empty if it has none
- * @param applicant the sender's address if it asks to become a member; null otherwise
+ * @param cluster the ID of the sender's cluster
  */
-record Hello(
-    String fingerprint,
-    String from,
-    String to,
-    long incarnation,
-    String cluster,
-    PeerChannels.@Nullable Peer applicant) {
+record Hello(String fingerprint, String from, String to, long incarnation, String cluster) {
   /** Incremented for incompatible changes to the wire format. */
-  static final int VERSION = 6;
+  static final int VERSION = 7;
 
   byte[] toBytes() {
     return new ByteWriter()
@@ -34,18 +26,11 @@ record Hello(
         .string(to)
         .varint(incarnation)
         .string(cluster)
-        .optional(applicant, (out, peer) -> out.string(peer.host()).varint(peer.port()))
         .toBytes();
   }
 
   /** Reads a hello whose frame kind and version have already been consumed. */
   static Hello read(ByteReader from) {
-    return new Hello(
-        from.string(),
-        from.string(),
-        from.string(),
-        from.varint(),
-        from.string(),
-        from.optional(in -> new PeerChannels.Peer(in.string(), in.intVarint(), false)));
+    return new Hello(from.string(), from.string(), from.string(), from.varint(), from.string());
   }
 }

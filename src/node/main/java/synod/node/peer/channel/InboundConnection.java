@@ -36,10 +36,15 @@ final class InboundConnection extends SimpleChannelInboundHandler<byte[]> {
   private static final long REDELIVERY_SECONDS = 3;
 
   private final PeerChannels channels;
+  private final ReportChannels reports;
   private final FrameCodec frames;
   private @Nullable String from;
   private @Nullable PeerTraffic traffic;
-  private String cluster = "";
+  private long process;
+
+  /** Whether the peer has opened this connection to receive reports. */
+  private boolean isForReports;
+
   private boolean isRefused;
   private long pongAt = System.nanoTime();
 
@@ -48,14 +53,15 @@ final class InboundConnection extends SimpleChannelInboundHandler<byte[]> {
 
   private long heartbeatAt;
 
-  private InboundConnection(PeerChannels channels, FrameCodec frames) {
+  private InboundConnection(PeerChannels channels, ReportChannels reports, FrameCodec frames) {
+    this.reports = reports;
     this.channels = channels;
     this.frames = frames;
   }
 
-  static void begin(Channel channel, PeerChannels channels) {
+  static void begin(Channel channel, PeerChannels channels, ReportChannels reports) {
     FrameCodec frames = new FrameCodec(MAX_HELLO_BYTES);
-    InboundConnection inbound = new InboundConnection(channels, frames);
+    InboundConnection inbound = new InboundConnection(channels, reports, frames);
     channel
         .pipeline()
         .addLast(new ReadTimeoutHandler(READ_TIMEOUT_SECONDS, TimeUnit.SECONDS))
@@ -76,16 +82,16 @@ final class InboundConnection extends SimpleChannelInboundHandler<byte[]> {
       onMessage(from, traffic, reader);
     } else if (kind == Frame.PING && context.channel().isWritable()) {
       channels.loop().write(context.channel(), Frame.of(Frame.ECHO, reader.varint()));
-    } else if (kind == Frame.CLUSTER) {
-      cluster = reader.string();
+
     } else if (kind == Frame.ACTOR_MESSAGE
-        && frame.length <= PeerChannels.MAX_ACTOR_MESSAGE_BYTES
-        && !isOfAnotherCluster(from)) {
+        && frame.length <= PeerChannels.MAX_ACTOR_MESSAGE_BYTES) {
       traffic.received.addAndGet(frame.length);
       channels
           .local()
           .receive(
-              from, new PeerChannels.ActorMessage(reader.string(), reader.string(), reader.rest()));
+              from,
+              process,
+              new PeerChannels.ActorMessage(reader.string(), reader.string(), reader.rest()));
     }
   }
 
@@ -112,17 +118,14 @@ final class InboundConnection extends SimpleChannelInboundHandler<byte[]> {
         && from != null
         && heartbeat != null
         && System.nanoTime() - heartbeatAt < TimeUnit.SECONDS.toNanos(REDELIVERY_SECONDS)) {
-      channels.local().receive(from, Role.PROPOSER, heartbeat);
+      channels.local().receive(from, process, Role.PROPOSER, heartbeat);
     }
     confirmProgress(context.channel());
     context.fireChannelReadComplete();
   }
 
   private void onHello(ChannelHandlerContext context, int kind, ByteReader reader) {
-    if (kind == Frame.INQUIRY) {
-      introduce(context, reader.string());
-      return;
-    } else if (kind != Frame.HELLO) {
+    if (kind != Frame.INQUIRY && (kind != Frame.HELLO || isForReports)) {
       throw reader.malformed("a connection begins with a hello, not with a frame of kind " + kind);
     }
     int version = reader.oneByte();
@@ -134,48 +137,41 @@ final class InboundConnection extends SimpleChannelInboundHandler<byte[]> {
               + ", and the receiver supports only version "
               + Hello.VERSION);
       return;
+    } else if (kind == Frame.INQUIRY) {
+      onInquiry(context, Inquiry.read(reader));
+      return;
     }
     Hello hello = Hello.read(reader);
     Optional<String> refusal = channels.refusal(hello);
     if (refusal.isPresent()) {
-      channels.local().refused(hello.from(), refusal.get());
+      // A peer of this cluster may know a later epoch, which this node is about to learn.
+      if (!hello.cluster().equals(channels.local().clusterId())) {
+        channels.local().refused(hello.from(), refusal.get());
+      }
       refuse(context, refusal.get());
       return;
     }
     from = hello.from();
+    process = hello.incarnation();
     channels.known(hello, context.channel());
     traffic = channels.traffic(from);
     frames.maxBytes(PeerChannels.MAX_FRAME_BYTES);
     ByteWriter welcome = new ByteWriter().oneByte(Frame.WELCOME).varint(channels.incarnation());
-    channels.loop().write(context.channel(), welcome.string(channels.addressOf(from)).toBytes());
+    channels.loop().write(context.channel(), welcome.toBytes());
   }
 
-  private void introduce(ChannelHandlerContext context, String fingerprint) {
-    Optional<byte[]> answer =
-        channels.hasFingerprint(fingerprint) ? channels.local().introduction() : Optional.empty();
-    isRefused = true;
-    context
-        .writeAndFlush(
-            answer
-                .map(bytes -> new ByteWriter().oneByte(Frame.INTRODUCTION).raw(bytes).toBytes())
-                .orElse(Frame.of(Frame.REFUSED, "this node belongs to no such cluster")))
-        .addListener(sent -> context.close());
-  }
-
-  /** Whether both sides belong to clusters, and these differ. Reports the sender if so. */
-  private boolean isOfAnotherCluster(String sender) {
-    String own = channels.local().clusterId();
-    boolean differs = !own.isEmpty() && !cluster.isEmpty() && !cluster.equals(own);
-    if (differs) {
-      channels
-          .local()
-          .refused(
-              sender,
-              "it belongs to the cluster "
-                  + cluster
-                  + ". Check the data directories and the addresses of both nodes");
+  private void onInquiry(ChannelHandlerContext context, Inquiry inquiry) {
+    Optional<String> refusal = channels.refusal(inquiry.fingerprint());
+    if (refusal.isPresent()) {
+      channels.local().refused(inquiry.from().toString(), refusal.get());
+      refuse(context, refusal.get());
+      return;
+    } else if (!isForReports) {
+      isForReports = true;
+      // The peer only listens. If it has gone, writing the next reports fails.
+      context.pipeline().remove(ReadTimeoutHandler.class);
     }
-    return differs;
+    reports.inquired(context.channel(), inquiry);
   }
 
   private void refuse(ChannelHandlerContext context, String reason) {
@@ -183,17 +179,8 @@ final class InboundConnection extends SimpleChannelInboundHandler<byte[]> {
     context.writeAndFlush(Frame.of(Frame.REFUSED, reason)).addListener(sent -> context.close());
   }
 
-  /**
-   * Handles a message. Drops messages from other clusters, and messages of unknown kinds, which a
-   * newer version may send.
-   */
+  /** Handles a message. Drops messages of unknown kinds, which a newer version may send. */
   private void onMessage(String from, PeerTraffic traffic, ByteReader reader) {
-    if (channels.local().clusterId().isEmpty()
-        || cluster.isEmpty()
-        || isOfAnotherCluster(from)
-        || channels.isApplicant(from)) {
-      return;
-    }
     try {
       MessageCodec.Addressed message = MessageCodec.read(reader);
       if (message.message() instanceof Message.ProposerDown) {
@@ -205,7 +192,7 @@ final class InboundConnection extends SimpleChannelInboundHandler<byte[]> {
           heartbeatAt = System.nanoTime();
         }
       }
-      channels.local().receive(from, message.role(), message.message());
+      channels.local().receive(from, process, message.role(), message.message());
     } catch (CodecException e) {
       LOG.warn(
           "a message from {} can't be decoded and is dropped as if it were lost: {}",

@@ -1,65 +1,26 @@
 package synod.node.peer.channel;
 
-import io.netty.channel.ChannelHandlerContext;
-import io.netty.channel.SimpleChannelInboundHandler;
-import io.netty.handler.timeout.ReadTimeoutHandler;
-import java.net.InetSocketAddress;
-import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import synod.bytes.ByteReader;
+import synod.bytes.ByteWriter;
+import synod.membership.Address;
 
 /**
- * A connection that asks a node to describe its cluster. Unlike a channel, it needs no names and no
- * port of its own, so a process can use it before it knows which member it is.
+ * The first frame of a connection on which the node that opened it receives {@link Frame#REPORT}s.
+ * Unlike a {@link Hello}, it names no node, so it works between nodes that do not know each other.
+ *
+ * @param fingerprint the hash of the configuration that all nodes must share
+ * @param from the address at which the sender says it can be reached
+ * @param callsBack whether the sender has connected only because the receiver did
  */
-public final class Inquiry extends SimpleChannelInboundHandler<byte[]> {
-  private final String fingerprint;
-  private final CompletableFuture<Optional<byte[]>> answer = new CompletableFuture<>();
-
-  private Inquiry(String fingerprint) {
-    this.fingerprint = fingerprint;
+record Inquiry(String fingerprint, Address from, boolean callsBack) {
+  byte[] toBytes() {
+    ByteWriter to = new ByteWriter().oneByte(Frame.INQUIRY).oneByte(Hello.VERSION);
+    from.write(to.string(fingerprint));
+    return to.bool(callsBack).toBytes();
   }
 
-  /**
-   * Asks the node at a resolved address.
-   *
-   * @return completes with the node's {@link PeerChannels.Local#introduction}; empty if the node is
-   *     unreachable, belongs to no cluster or has another fingerprint
-   */
-  public static CompletableFuture<Optional<byte[]>> send(
-      PeerPort port, InetSocketAddress address, String fingerprint) {
-    Inquiry inquiry = new Inquiry(fingerprint);
-    int maxBytes = PeerChannels.MAX_ACTOR_MESSAGE_BYTES;
-    port.connect(
-            address,
-            maxBytes,
-            new ReadTimeoutHandler(PeerPort.HANDSHAKE_SECONDS, TimeUnit.SECONDS),
-            new FrameCodec(maxBytes),
-            inquiry)
-        .channel()
-        .closeFuture()
-        .addListener(closed -> inquiry.answer.complete(Optional.empty()));
-    return inquiry.answer.completeOnTimeout(
-        Optional.empty(), 2 * PeerPort.HANDSHAKE_SECONDS, TimeUnit.SECONDS);
-  }
-
-  @Override
-  public void channelActive(ChannelHandlerContext context) {
-    context.writeAndFlush(Frame.of(Frame.INQUIRY, fingerprint));
-  }
-
-  @Override
-  protected void channelRead0(ChannelHandlerContext context, byte[] frame) {
-    ByteReader reader = new ByteReader(frame);
-    if (reader.oneByte() == Frame.INTRODUCTION) {
-      answer.complete(Optional.of(reader.rest()));
-    }
-    context.close();
-  }
-
-  @Override
-  public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
-    context.close();
+  /** Reads an inquiry whose frame kind and version have already been consumed. */
+  static Inquiry read(ByteReader from) {
+    return new Inquiry(from.string(), Address.read(from), from.bool());
   }
 }

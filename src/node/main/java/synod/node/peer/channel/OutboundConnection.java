@@ -7,7 +7,6 @@ import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ConnectTimeoutException;
 import io.netty.channel.SimpleChannelInboundHandler;
-import io.netty.handler.ssl.SslHandler;
 import io.netty.util.concurrent.Future;
 import java.io.IOException;
 import java.net.ConnectException;
@@ -80,9 +79,6 @@ final class OutboundConnection {
 
   /** The incarnation of the process whose connection was closed as unresponsive; 0 if none. */
   private long silentIncarnation;
-
-  private String lastRefusal = "";
-  private String lastWrongAddress = "";
 
   OutboundConnection(PeerChannels channels, String name, PeerChannels.Peer peer) {
     this.channels = channels;
@@ -169,24 +165,13 @@ final class OutboundConnection {
 
   /** Starts a connection attempt, unless one is in progress, already scheduled or not needed. */
   void connect() {
-    if (attempt == null && retry == null && peer != null && (peer.isMember() || isRequested)) {
+    if (attempt == null
+        && retry == null
+        && peer != null
+        && (peer.staysConnected() || isRequested)) {
       isRequested = false;
       attempt = new Attempt();
-      channels.resolve(peer, attempt::dial);
-    }
-  }
-
-  /** A node at another address than its peers expect can send to them, but receives nothing. */
-  private void checkOwnAddress(String expected) {
-    String own = channels.local().address().address();
-    if (!expected.equals(own) && !expected.equals(lastWrongAddress)) {
-      lastWrongAddress = expected;
-      LOG.warn(
-          "{} sends this member's messages to {}, but this process is at {}. If the member has"
-              + " moved, update its address; otherwise two processes have the same name",
-          name,
-          expected,
-          own);
+      channels.port().resolve(peer.host(), peer.port(), attempt::dial);
     }
   }
 
@@ -213,7 +198,6 @@ final class OutboundConnection {
     private @Nullable Future<?> pings;
     private int silentPings;
     private long peerIncarnation;
-    private String announcedCluster = "";
 
     void dial(InetSocketAddress address) {
       if (attempt != this) {
@@ -281,11 +265,6 @@ final class OutboundConnection {
 
     void write(ByteWriter frame) {
       Channel channel = channel();
-      String cluster = channels.local().clusterId();
-      if (!cluster.equals(announcedCluster)) {
-        announcedCluster = cluster;
-        channels.loop().write(channel, Frame.of(Frame.CLUSTER, cluster));
-      }
       channels.loop().write(channel, FrameCodec.encoded(frame, channel.alloc()));
     }
 
@@ -300,21 +279,19 @@ final class OutboundConnection {
       if (kind == Frame.WELCOME) {
         LOG.debug("the channel to {} is up", name);
         peerIncarnation = reader.varint();
-        checkOwnAddress(reader.string());
+
         if (silentIncarnation != 0 && silentIncarnation != peerIncarnation) {
           channels.local().vanished(name);
         }
         silentIncarnation = 0;
-        lastRefusal = "";
         setUp(true);
       } else if (kind == Frame.ECHO) {
         traffic.roundTrips().record(System.nanoTime() - createdAt - reader.varint());
       } else if (kind == Frame.REFUSED) {
-        String reason = reader.string();
-        if (!reason.equals(lastRefusal)) {
-          LOG.warn("{} refused the channel: {}", name, reason);
-          lastRefusal = reason;
-        }
+
+        // The peer may not have learned of this node yet. Its reports show any lasting cause.
+        LOG.debug("{} refused the channel: {}", name, reader.string());
+
         end(REFUSED_RETRY_MILLIS);
       }
     }
@@ -354,10 +331,7 @@ final class OutboundConnection {
         pings.cancel(false);
       }
       if (dialed != null && dialed.channel().isRegistered()) {
-        // Bypass the TLS handler when closing, to free the queue without waiting for a dead peer to
-        // read it.
-        ChannelHandlerContext tls = dialed.channel().pipeline().context(SslHandler.class);
-        (tls == null ? dialed.channel() : tls).close();
+        PeerPort.abort(dialed.channel());
       }
       retryAfter(retryMillis);
     }

@@ -3,15 +3,12 @@ package synod.node.peer.channel;
 import static java.util.Objects.requireNonNull;
 
 import io.netty.channel.Channel;
-import java.net.InetSocketAddress;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Executor;
 import java.util.function.BiConsumer;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import synod.bytes.ByteWriter;
 import synod.log.Log;
@@ -46,25 +43,15 @@ public final class PeerChannels {
    */
   private static final int MAX_INBOUND_PER_PEER = 2;
 
-  /** Maximum number of unknown nodes that may ask to become members at the same time. */
-  private static final int MAX_APPLICANTS = 8;
-
   /**
    * Where a peer listens.
    *
-   * @param isMember whether to stay connected. Other nodes are dialed only when there is a message
-   *     for them, or when they connect to this node
+   * @param staysConnected whether to keep a connection open. Other nodes are dialed only when there
+   *     is a message for them, or when they connect to this node
    */
-  public record Peer(String host, int port, boolean isMember) {
-    String address() {
-      return host + ":" + port;
-    }
-  }
+  public record Peer(String host, int port, boolean staysConnected) {}
 
-  /**
-   * A serialized message for an actor other than a role. Unlike a Paxos message, it is delivered
-   * while the sender or the receiver has no cluster id, so that nodes can form a cluster.
-   */
+  /** A serialized message for an actor other than a role. */
   public record ActorMessage(String actor, String type, byte[] content) {}
 
   /** This node's side of the connections. Called on the loop's thread. */
@@ -72,27 +59,22 @@ public final class PeerChannels {
     /** Returns this node's cluster id, or an empty string while it is unknown. */
     String clusterId();
 
-    /** This node's address, as its own configuration has it. */
-    Peer address();
+    /**
+     * Delivers a message to a local role.
+     *
+     * @param process the sender's incarnation, as its {@link Hello} has claimed it
+     */
+    void receive(String from, long process, Role role, Message message);
 
-    /** Whether this node asks to become a member if its peers do not know it. */
-    boolean applies();
+    void receive(String from, long process, ActorMessage message);
 
-    /** Describes this node's cluster for an {@link Inquiry}; empty if it belongs to none. */
-    Optional<byte[]> introduction();
-
-    /** Delivers a message from a node of the same cluster to a local role. */
-    void receive(String from, Role role, Message message);
-
-    void receive(String from, ActorMessage message);
+    /** Reports that nothing listens at a peer's address, so that its process must have exited. */
+    void exited(String peer);
 
     /**
      * Reports a refused connection or message. The sender's name is unverified and may be forged.
      */
     void refused(String from, String reason);
-
-    /** Reports that a node of another or unknown cluster takes this node for one of its members. */
-    void claimedBy(String peer);
 
     /** Reports that a new process has replaced a peer that never closed its connections. */
     void vanished(String peer);
@@ -104,16 +86,10 @@ public final class PeerChannels {
   private final long incarnation;
   private final String fingerprint;
   private final Local local;
-  private final Executor lookups = PeerPort.threads("synod-dns", 8);
+
   private final Map<String, OutboundConnection> links = new ConcurrentHashMap<>();
 
   private final Map<String, PeerTraffic> traffic = new ConcurrentHashMap<>();
-
-  /**
-   * The unknown nodes that are connected and ask to become members. They exchange only actor
-   * messages. Confined to the loop's thread.
-   */
-  private final Map<String, Peer> applicants = new HashMap<>();
 
   private Map<String, Peer> known = Map.of();
 
@@ -135,8 +111,8 @@ public final class PeerChannels {
   }
 
   /** Takes over a connection from {@link PeerPort#listen}. */
-  public void accept(Channel connection) {
-    InboundConnection.begin(connection, this);
+  public void accept(Channel connection, ReportChannels reports) {
+    InboundConnection.begin(connection, this, reports);
   }
 
   /** Sets the peers by name. Connections to peers that are absent or have moved are closed. */
@@ -144,14 +120,11 @@ public final class PeerChannels {
     loop.execute(
         () -> {
           known = peers;
-          applicants.keySet().removeAll(peers.keySet());
-          updateLinks();
+          updateLinks(peers);
         });
   }
 
-  private void updateLinks() {
-    Map<String, Peer> peers = new HashMap<>(applicants);
-    peers.putAll(known);
+  private void updateLinks(Map<String, Peer> peers) {
     links.values().removeIf(link -> !link.update(peers.get(link.name())));
     traffic.keySet().retainAll(peers.keySet());
     inbound.keySet().retainAll(peers.keySet());
@@ -160,19 +133,6 @@ public final class PeerChannels {
             links
                 .computeIfAbsent(name, same -> new OutboundConnection(this, same, peer))
                 .connect());
-  }
-
-  /** The address at which this node reaches a connected peer. */
-  String addressOf(String peer) {
-    return requireNonNull(known.getOrDefault(peer, applicants.get(peer))).address();
-  }
-
-  boolean isApplicant(String peer) {
-    return !known.containsKey(peer);
-  }
-
-  boolean hasFingerprint(String other) {
-    return fingerprint.equals(other);
   }
 
   /** A read-only, thread-safe view of the traffic with each known peer. */
@@ -250,21 +210,7 @@ public final class PeerChannels {
    * closes. A timeout proves nothing, and a live peer may close an established connection.
    */
   void reportDown(String peer) {
-    local.receive(peer, Role.ACCEPTOR, new Message.ProposerDown());
-    local.receive(peer, Role.PROPOSER, new Message.ProposerDown());
-  }
-
-  /**
-   * Resolves a peer's address on another thread, and runs the callback on the event loop thread.
-   */
-  void resolve(Peer peer, Consumer<InetSocketAddress> then) {
-    lookups.execute(
-        () -> {
-          InetSocketAddress address = new InetSocketAddress(peer.host(), peer.port());
-          if (!loop.isShuttingDown()) {
-            loop.execute(() -> then.accept(address));
-          }
-        });
+    local.exited(peer);
   }
 
   PeerPort port() {
@@ -284,75 +230,38 @@ public final class PeerChannels {
   }
 
   Hello hello(String to) {
-    return new Hello(
-        fingerprint,
-        self,
-        to,
-        incarnation,
-        local.clusterId(),
-        local.applies() ? local.address() : null);
+    return new Hello(fingerprint, self, to, incarnation, local.clusterId());
   }
 
-  /**
-   * Returns the reason for refusing an inbound connection, or empty if the connection is accepted.
-   */
+  /** Returns the reason for refusing an inbound channel, or empty if the channel is accepted. */
   Optional<String> refusal(Hello hello) {
     if (!hello.to().equals(self)) {
       return Optional.of("this is " + self + ", not " + hello.to());
-    } else if (!hello.cluster().isEmpty()
-        && !local.clusterId().isEmpty()
-        && !hello.cluster().equals(local.clusterId())) {
-      local.claimedBy(hello.from());
-      return Optional.of(
-          hello.from()
-              + " belongs to the cluster "
-              + hello.cluster()
-              + ", but "
-              + self
-              + " to the cluster "
-              + local.clusterId()
-              + ". Check the addresses and data directories of both. A node whose cluster was replaced needs an empty data directory");
-    } else if (applicants.containsKey(hello.from())) {
-      return Optional.of("another process has connected under the name " + hello.from());
-    } else if (!known.containsKey(hello.from())
-        && (hello.applicant() == null
-            || hello.from().equals(self)
-            || local.clusterId().isEmpty()
-            || applicants.size() >= MAX_APPLICANTS)) {
-      if (!hello.cluster().isEmpty() && hello.fingerprint().equals(fingerprint)) {
-        local.claimedBy(hello.from());
-      }
+    } else if (!hello.cluster().equals(local.clusterId())) {
+      return Optional.of(hello.from() + " and " + self + " do not belong to the same cluster");
+    } else if (!known.containsKey(hello.from())) {
       return Optional.of("no node named " + hello.from() + " is known to " + self);
-    } else if (!hello.fingerprint().equals(fingerprint)) {
-      return Optional.of(
-          hello.from()
-              + " has a different configuration (fingerprint "
-              + hello.fingerprint()
-              + ") from "
-              + self
-              + " ("
-              + fingerprint
-              + "): all nodes need the same cluster name and message format");
     }
-    return Optional.empty();
+    return refusal(hello.fingerprint());
+  }
+
+  /** Returns the reason for refusing a node with this fingerprint, or empty if it is accepted. */
+  Optional<String> refusal(String other) {
+    return fingerprint.equals(other)
+        ? Optional.empty()
+        : Optional.of(
+            "the configuration (fingerprint "
+                + other
+                + ") differs from that of "
+                + self
+                + " ("
+                + fingerprint
+                + "): all nodes need the same cluster name and message format");
   }
 
   /** Registers a peer's connection after its {@link Hello} has been accepted. */
   void known(Hello hello, Channel connection) {
     port.identified(connection);
-    if (!known.containsKey(hello.from())) {
-      // With TLS, dialing this address checks that the applicant has a certificate for it.
-      applicants.put(hello.from(), requireNonNull(hello.applicant()));
-      updateLinks();
-      connection
-          .closeFuture()
-          .addListener(
-              closed -> {
-                if (applicants.remove(hello.from()) != null) {
-                  updateLinks();
-                }
-              });
-    }
     inbound
         .computeIfAbsent(hello.from(), peer -> new ConnectionLimit(MAX_INBOUND_PER_PEER))
         .add(connection);

@@ -49,6 +49,7 @@ public final class PeerPort {
   private final NodeLoop loop;
   private final Optional<Encryption> encryption;
   private final Executor handshakes = threads("synod-handshake", 2);
+  private final Executor lookups = threads("synod-dns", 8);
   private final ConnectionLimit unidentified = new ConnectionLimit(MAX_UNIDENTIFIED);
 
   /** The destination of forwarded Akka connections; null until Akka is listening. */
@@ -60,7 +61,7 @@ public final class PeerPort {
   }
 
   /** Returns a pool of daemon threads that exit when idle, so the pool needs no shutdown. */
-  static Executor threads(String name, int count) {
+  private static Executor threads(String name, int count) {
     ThreadPoolExecutor pool =
         new ThreadPoolExecutor(
             count,
@@ -179,6 +180,26 @@ public final class PeerPort {
               }
             })
         .connect(address);
+  }
+
+  /** Resolves an address on another thread, and runs the callback on the loop's thread. */
+  void resolve(String host, int port, Consumer<InetSocketAddress> then) {
+    lookups.execute(
+        () -> {
+          InetSocketAddress address = new InetSocketAddress(host, port);
+          if (!loop.isShuttingDown()) {
+            loop.execute(() -> then.accept(address));
+          }
+        });
+  }
+
+  /**
+   * Closes a connection without its TLS handler, which would wait for a dead peer to read the
+   * queue.
+   */
+  static void abort(Channel connection) {
+    ChannelHandlerContext tls = connection.pipeline().context(SslHandler.class);
+    (tls == null ? connection : tls).close();
   }
 
   NodeLoop loop() {

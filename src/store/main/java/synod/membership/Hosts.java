@@ -1,4 +1,4 @@
-package synod.node.config;
+package synod.membership;
 
 import java.net.URI;
 import java.net.URISyntaxException;

@@ -1,0 +1,74 @@
+package synod.node.config;
+
+import static java.util.Objects.requireNonNull;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import synod.log.Log;
+import synod.membership.MembershipSettings;
+
+/**
+ * Reads the list of nodes again while a node runs, so that the members can list a new node without
+ * a restart. Thread-safe.
+ */
+public final class ClusterFile {
+  private static final Log LOG = Log.of(ClusterFile.class);
+
+  private final NodeConfig config;
+
+  /** The file's content at the last check; null before the first check. */
+  private @Nullable String content;
+
+  public ClusterFile(NodeConfig config) {
+    this.config = config;
+  }
+
+  /** Returns the membership settings if the file has changed and is valid. Blocks. */
+  public synchronized Optional<MembershipSettings> readIfChanged() {
+    Path file = config.joining().file().orElse(null);
+    if (file == null) {
+      return Optional.empty();
+    }
+    String before = content;
+    content = read(file);
+    if (content.equals(before)) {
+      return Optional.empty();
+    }
+    try {
+      Settings settings =
+          new Settings(
+              new ConfigFiles(null, file, Map.of("synod.cluster.name", config.clusterName()))
+                  .loadCluster());
+      ClusterReader cluster = new ClusterReader(settings);
+      if (!settings.problems().isEmpty()) {
+        throw new ConfigurationException(settings.problems());
+      }
+      // A node that is no longer listed is about to be removed, and has no say in who joins.
+      return Optional.of(
+              config.membership(
+                  cluster.nodes(), requireNonNull(cluster.quorums()), cluster.allowed()))
+          .filter(
+              next ->
+                  next.listed().stream()
+                      .anyMatch(node -> node.name().equals(config.self().name())));
+    } catch (ConfigurationException e) {
+      // At the start, other sources of settings may have completed the file.
+      if (before != null) {
+        LOG.warn("{} has changed, but is not used: {}", file, e.getMessage());
+      }
+      return Optional.empty();
+    }
+  }
+
+  private static String read(Path file) {
+    try {
+      return Files.readString(file);
+    } catch (IOException e) {
+      return e.toString(); // The parser reports the problem, once.
+    }
+  }
+}

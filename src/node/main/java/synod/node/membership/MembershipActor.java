@@ -1,0 +1,292 @@
+package synod.node.membership;
+
+import static java.util.Objects.requireNonNull;
+
+import akka.actor.typed.ActorRef;
+import akka.actor.typed.Behavior;
+import akka.actor.typed.javadsl.AbstractBehavior;
+import akka.actor.typed.javadsl.ActorContext;
+import akka.actor.typed.javadsl.Behaviors;
+import akka.actor.typed.javadsl.Receive;
+import akka.actor.typed.javadsl.TimerScheduler;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
+import synod.concurrent.Causes;
+import synod.log.Log;
+import synod.membership.ChangeResult;
+import synod.membership.LocalState;
+import synod.membership.MemberState;
+import synod.membership.Membership;
+import synod.membership.MembershipEffect;
+import synod.membership.MembershipView;
+import synod.membership.NodeRecord;
+import synod.membership.PollResult;
+import synod.membership.Progress;
+import synod.node.config.ClusterId;
+import synod.node.health.NodeConditions;
+import synod.node.message.MembersMessage;
+import synod.node.message.NodeCondition;
+import synod.node.message.RoleMessage;
+import synod.node.peer.PeerTransport;
+import synod.node.peer.Peers;
+import synod.node.role.RoleEnvironment;
+import synod.node.runtime.LocalRoles;
+import synod.node.runtime.NodeContext;
+import synod.node.runtime.NodeDispatchers;
+import synod.node.state.MembershipFacts;
+import synod.node.state.NodeFacts;
+import synod.paxos.Role;
+import synod.storage.file.Identity;
+import synod.store.Epoch;
+import synod.store.Lineage;
+
+/**
+ * The shell around the {@link Membership} core. It passes reports, requests and the state of the
+ * roles to the core, carries out the effects, and publishes the view that the roles follow. It runs
+ * on the node's loop, so reports flow whenever Paxos messages do.
+ */
+public final class MembershipActor extends AbstractBehavior<MembersMessage> {
+  /** The name of this actor below the guardian. */
+  public static final String NAME = "membership";
+
+  private static final Log LOG = Log.of("synod.members");
+  private static final Duration SAVE_RETRY = Duration.ofSeconds(1);
+
+  private enum Signal implements MembersMessage.Internal {
+    TICK,
+    FACTS_CHANGED,
+    SAVED
+  }
+
+  private record SaveFailed(NodeRecord stored, Throwable cause)
+      implements MembersMessage.Internal {}
+
+  private record SaveAgain(NodeRecord stored) implements MembersMessage.Internal {}
+
+  private final NodeContext node;
+  private final Membership core;
+  private final LocalRoles roles;
+  private final Peers peers;
+  private final PeerTransport transport;
+  private final TimerScheduler<MembersMessage> timers;
+  private final PeerConditions conditions;
+  private final MembershipLog log;
+  private final AtomicBoolean isChangeQueued = new AtomicBoolean();
+  private final Map<Long, ActorRef<PollResult>> polls = new HashMap<>();
+  private final Map<Long, ActorRef<ChangeResult>> changes = new HashMap<>();
+  private long lastRequest;
+
+  /** The time for which the timer is set; null if it is not running. */
+  private @Nullable Long timerDue;
+
+  /**
+   * Creates the core of a new process, and publishes its first view. Call this when the peer port
+   * is about to open. Blocks.
+   */
+  public static Membership core(NodeContext node) {
+    Membership core =
+        new Membership(
+            node.config().membership(),
+            node.storage().membership(),
+            node.incarnation(),
+            node.now(),
+            () -> ClusterId.draw(node.wallMillis(), node.random()),
+            () -> Identity.newDisk(node.random()));
+    node.membership().view(core.view());
+    return core;
+  }
+
+  /** Returns the actor, which must not be restarted, because the core belongs to the process. */
+  public static Behavior<MembersMessage> create(RoleEnvironment env, Membership core) {
+    return Behaviors.setup(
+        context -> Behaviors.withTimers(timers -> new MembershipActor(context, timers, env, core)));
+  }
+
+  private MembershipActor(
+      ActorContext<MembersMessage> context,
+      TimerScheduler<MembersMessage> timers,
+      RoleEnvironment env,
+      Membership core) {
+    super(context);
+    this.node = env.node();
+    this.core = core;
+    this.roles = env.roles();
+    this.peers = env.peers();
+    this.transport = peers.transport();
+    this.timers = timers;
+    conditions = new PeerConditions(node);
+    log = new MembershipLog(node);
+    ActorRef<MembersMessage> self = context.getSelf();
+    transport.deliverReportsTo(self);
+    node.facts()
+        .onChange(
+            () -> {
+              if (isChangeQueued.compareAndSet(false, true)) {
+                self.tell(Signal.FACTS_CHANGED);
+              }
+            });
+    self.tell(Signal.TICK);
+  }
+
+  @Override
+  public Receive<MembersMessage> createReceive() {
+    return newReceiveBuilder()
+        .onMessage(MembersMessage.Reported.class, this::onReported)
+        .onMessageEquals(Signal.TICK, this::onTick)
+        .onMessageEquals(Signal.FACTS_CHANGED, this::onFactsChanged)
+        .onMessageEquals(Signal.SAVED, () -> perform(core.saved(local(), node.now())))
+        .onMessage(MembersMessage.Disconnected.class, this::onDisconnected)
+        .onMessage(MembersMessage.Called.class, this::onCalled)
+        .onMessage(MembersMessage.Reconfigured.class, this::onReconfigured)
+        .onMessage(MembersMessage.Poll.class, this::onPoll)
+        .onMessage(MembersMessage.Change.class, this::onChange)
+        .onMessage(SaveFailed.class, this::onSaveFailed)
+        .onMessage(SaveAgain.class, again -> save(again.stored()))
+        .build();
+  }
+
+  private Behavior<MembersMessage> onReported(MembersMessage.Reported reported) {
+    return perform(core.received(reported.from(), reported.report(), local(), node.now()));
+  }
+
+  private Behavior<MembersMessage> onTick() {
+    timerDue = null;
+    return tick();
+  }
+
+  private Behavior<MembersMessage> tick() {
+    return perform(core.tick(local(), node.now()));
+  }
+
+  private Behavior<MembersMessage> onFactsChanged() {
+    isChangeQueued.set(false);
+    core.conditionChanged();
+    return tick();
+  }
+
+  private Behavior<MembersMessage> onDisconnected(MembersMessage.Disconnected disconnected) {
+    core.disconnected(disconnected.from());
+    return tick();
+  }
+
+  private Behavior<MembersMessage> onCalled(MembersMessage.Called called) {
+    core.called(called.from());
+    return this;
+  }
+
+  private Behavior<MembersMessage> onReconfigured(MembersMessage.Reconfigured reconfigured) {
+    core.configure(reconfigured.settings());
+    return tick();
+  }
+
+  private Behavior<MembersMessage> onPoll(MembersMessage.Poll poll) {
+    polls.put(++lastRequest, poll.replyTo());
+    return perform(core.poll(lastRequest, local(), node.now()));
+  }
+
+  private Behavior<MembersMessage> onChange(MembersMessage.Change change) {
+    changes.put(++lastRequest, change.replyTo());
+    return perform(core.change(lastRequest, change.request(), local(), node.now()));
+  }
+
+  /**
+   * Reads the state of the roles. The trim point is read first, so it never lies in a later epoch.
+   */
+  private LocalState local() {
+    NodeFacts.View view = node.facts().view();
+    MembershipFacts membership = node.membership();
+    Epoch epoch = membership.reached();
+    Lineage lineage = membership.lineage();
+    boolean hasFailed = view.role(Role.LEARNER).state() == NodeFacts.RoleState.FAILED;
+    Progress progress =
+        new Progress(
+            epoch.number(),
+            // The learner enters an epoch at once, but publishes its slot only after the current
+            // batch.
+            Math.max(view.appliedSlot(), epoch.from() - 1),
+            view.progress().chosenSlot(),
+            view.progress().acceptedSlot(),
+            view.progress().trimmedBelow(),
+            view.leader(),
+            view.leading(),
+            view.leadership().isHeard(),
+            view.isUp(Role.ACCEPTOR) && !view.lowSpace(),
+            view.isUp(Role.LEARNER),
+            lineage == null && hasFailed ? Lineage.EMPTY : lineage);
+    NodeCondition condition =
+        NodeConditions.of(node.config(), node.state(), node.status(), node.wallMillis());
+    return new LocalState(
+        epoch,
+        progress,
+        membership.damage(),
+        node.state().space().whyNoRepair(),
+        condition.encode());
+  }
+
+  // Effects
+
+  private Behavior<MembersMessage> perform(List<MembershipEffect> effects) {
+    long due = core.wakeUpAt();
+    if (timerDue == null || due - timerDue < 0) {
+      timerDue = due;
+      timers.startSingleTimer(Signal.TICK, Duration.ofNanos(Math.max(1_000_000, due - node.now())));
+    }
+    publish(core.view());
+    effects.forEach(this::execute);
+    return this;
+  }
+
+  private void publish(MembershipView view) {
+    MembershipView before = node.membership().view();
+    node.membership().view(view);
+    transport.connectTo(view);
+    if (view.differsForRoles(before)) {
+      roles.broadcast(new RoleMessage.MembershipChanged());
+    }
+    conditions.apply(view);
+    log.show(before, view);
+    if (view.state() instanceof MemberState.Removed removed && removed.isReleased()) {
+      node.state().stopReasons().release();
+    }
+  }
+
+  private void execute(MembershipEffect effect) {
+    if (effect instanceof MembershipEffect.Publish publish) {
+      transport.publish(publish.report());
+    } else if (effect instanceof MembershipEffect.Save save) {
+      save(save.stored());
+    } else if (effect instanceof MembershipEffect.Submit submit) {
+      peers.send(submit.leader(), Role.PROPOSER, submit.message());
+    } else if (effect instanceof MembershipEffect.Discard discard) {
+      node.state().stopReasons().discard(discard);
+    } else if (effect instanceof MembershipEffect.Polled polled) {
+      requireNonNull(polls.remove(polled.request())).tell(polled.result());
+    } else if (effect instanceof MembershipEffect.Changed changed) {
+      log.show(changed.result());
+      requireNonNull(changes.remove(changed.request())).tell(changed.result());
+    }
+  }
+
+  private Behavior<MembersMessage> save(NodeRecord stored) {
+    Executor threads = getContext().getSystem().dispatchers().lookup(NodeDispatchers.STORAGE);
+    getContext()
+        .pipeToSelf(
+            CompletableFuture.runAsync(() -> node.storage().save(stored), threads),
+            (done, failure) -> failure == null ? Signal.SAVED : new SaveFailed(stored, failure));
+    return this;
+  }
+
+  private Behavior<MembersMessage> onSaveFailed(SaveFailed failed) {
+    LOG.warn(
+        "the node's membership can't be stored, and is tried again: {}",
+        Causes.message(Causes.unwrap(failed.cause())));
+    timers.startSingleTimer(new SaveAgain(failed.stored()), SAVE_RETRY);
+    return this;
+  }
+}

@@ -1,0 +1,122 @@
+package synod.node.membership;
+
+import java.time.Duration;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import synod.log.Log;
+import synod.membership.ChangeResult;
+import synod.membership.Member;
+import synod.membership.MemberState;
+import synod.membership.Members;
+import synod.membership.MembershipView;
+import synod.node.health.ClusterHealth;
+import synod.node.health.NodeEvent;
+import synod.node.runtime.NodeContext;
+
+/**
+ * Turns the changes of the membership core's view into events and log lines. A problem is logged
+ * once, and only if it needs attention or has lasted for some time. Used only by the {@link
+ * MembershipActor}.
+ */
+final class MembershipLog {
+  private static final Log LOG = Log.of("synod.members");
+
+  /** How long a problem that every start passes through must last before it is logged. */
+  private static final long DELAY_NANOS = Duration.ofSeconds(5).toNanos();
+
+  private final NodeContext node;
+  private String problem = "";
+  private long problemSince;
+  private String loggedProblem = "";
+  private String loggedRefusal = "";
+  private String loggedHealth = "";
+  private long healthDue;
+  private boolean hasAnnouncedCluster;
+
+  /** Why this node lacks its vote; null if it has it, or is not meant to have one. */
+  private NodeEvent.@Nullable Repair pending;
+
+  MembershipLog(NodeContext node) {
+    this.node = node;
+    healthDue = node.now() + 2 * DELAY_NANOS;
+  }
+
+  void show(MembershipView before, MembershipView view) {
+    MemberState state = view.state();
+    Members members = view.members();
+    showProblem(state);
+    if (members == null) {
+      return;
+    } else if (!hasAnnouncedCluster) {
+      hasAnnouncedCluster = true;
+      node.events().publish(new NodeEvent.Formed(node.name(), members.cluster(), state.kind()));
+    }
+    Members reached = view.reached();
+    if (reached != null && before.reached() != null && reached.epoch() > before.reached().epoch()) {
+      node.events().publish(new NodeEvent.EpochBegan(node.name(), reached));
+    }
+    if (state instanceof MemberState.CatchingUp && pending == null) {
+      boolean isReplaced =
+          members.hasVote(node.name()) && !members.admits(node.name(), view.stored().disk());
+      pending = isReplaced ? NodeEvent.Repair.DISK_REPLACED : NodeEvent.Repair.MEMBER_ADDED;
+    } else if (state instanceof MemberState.Voting && pending != null) {
+      node.events().publish(new NodeEvent.Repaired(node.name(), pending));
+      pending = null;
+    }
+    showHealth();
+  }
+
+  private void showProblem(MemberState state) {
+    if (!state.problem().equals(problem)) {
+      problem = state.problem();
+      problemSince = node.now();
+    }
+    boolean isUsual =
+        switch (state.kind()) {
+          case FORMING, APPLYING, CHECKING, PROVISIONAL -> true;
+          case VOTING, REPLICATING, CATCHING_UP, DAMAGED, FENCED, DIVERGED, REMOVED -> false;
+        };
+    if (!problem.equals(loggedProblem) && (!isUsual || node.now() - problemSince >= DELAY_NANOS)) {
+      loggedProblem = problem;
+      if (!problem.isEmpty()) {
+        LOG.warn("{}: {}", node.name(), problem);
+      }
+    }
+  }
+
+  /** Logs the acceptors that do not vote, because the cluster then tolerates fewer failures. */
+  private void showHealth() {
+    if (node.now() - healthDue < 0) {
+      return;
+    }
+    healthDue = node.now() + DELAY_NANOS;
+    ClusterHealth health = node.status().health().orElseThrow();
+    String line =
+        health.voting()
+            + " of "
+            + health.acceptors()
+            + " acceptors vote, and "
+            + health.quorum()
+            + " are needed"
+            + health.members().stream()
+                .filter(member -> member.kind() != Member.Kind.REPLICA && !member.votes())
+                .map(member -> "; " + member.name() + " is " + member.state().replace('_', ' '))
+                .collect(Collectors.joining());
+    if (!line.equals(loggedHealth)) {
+      loggedHealth = line;
+      if (health.voting() < health.acceptors()) {
+        LOG.warn(line);
+      } else {
+        LOG.info(line);
+      }
+    }
+  }
+
+  /** Logs each reason only once, because a client that waits for a new node keeps retrying. */
+  void show(ChangeResult result) {
+    if (!result.detail().isEmpty() && !result.detail().equals(loggedRefusal)) {
+      LOG.info("a change of members: {}, {}", result.status(), result.detail());
+    }
+    loggedRefusal = result.detail();
+  }
+}

@@ -1,0 +1,127 @@
+package synod.node.membership;
+
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.LongPredicate;
+import org.jspecify.annotations.Nullable;
+import synod.log.Log;
+import synod.membership.MemberState;
+import synod.membership.Members;
+import synod.membership.MembershipView;
+import synod.node.config.HeapBudget;
+import synod.node.health.NodeEvent;
+import synod.node.message.NodeCondition;
+import synod.node.runtime.NodeContext;
+import synod.node.state.AccessKnowledge;
+import synod.node.state.MemberHeaps;
+import synod.paxos.Quorums;
+import synod.paxos.Role;
+
+/**
+ * Derives from the members' reports what this node may admit: the limits of the smallest heap,
+ * whether puts must be refused for lack of space, and whether users are enabled. Used only by the
+ * {@link MembershipActor}.
+ */
+final class PeerConditions {
+  private static final Log LOG = Log.of(PeerConditions.class);
+
+  private final NodeContext node;
+  private boolean hasWarnedOfHeap;
+  private boolean wasIndexFull;
+
+  /** The highest revision of the users and roles that another node has reported. */
+  private long usersRevision;
+
+  PeerConditions(NodeContext node) {
+    this.node = node;
+  }
+
+  void apply(MembershipView view) {
+    Members members = view.members();
+    if (members == null) {
+      return;
+    }
+    Map<String, NodeCondition> conditions = new TreeMap<>();
+    view.verifiedReports()
+        .forEach(report -> conditions.put(report.name(), NodeCondition.of(report)));
+    SortedSet<String> refusing = refusingPuts(members.quorums(), conditions);
+    if (!refusing.equals(node.state().space().overQuota())) {
+      node.state().space().overQuota(refusing);
+      node.events().publish(new NodeEvent.QuotaExceeded(node.name(), refusing));
+    }
+    conditions.forEach((name, condition) -> applyMemory(name, condition.memory(), members));
+    // Such a node cannot confirm its own replica with a linearizable read.
+    if (!node.config().has(Role.GATEWAY) || view.state() instanceof MemberState.Removed) {
+      conditions.remove(node.name());
+      conditions.values().forEach(condition -> applyUsers(condition.users()));
+    }
+  }
+
+  /**
+   * Returns the nodes that cause puts to be refused. A node that exceeds its quota is always
+   * included. A node with a nearly full disk is included if the acceptors with free space do not
+   * form a quorum. The remaining space is reserved for deletes and membership changes.
+   *
+   * @param conditions the conditions of the members that answer, by name
+   */
+  static SortedSet<String> refusingPuts(Quorums quorums, Map<String, NodeCondition> conditions) {
+    SortedSet<String> refusing = new TreeSet<>();
+    Set<String> nearlyFull = new HashSet<>();
+    Set<String> withRoom = new HashSet<>();
+    conditions.forEach(
+        (name, condition) -> {
+          (condition.space().nearlyFull() ? nearlyFull : withRoom).add(name);
+          if (condition.space().overQuota()) {
+            refusing.add(name);
+          }
+        });
+    if (!quorums.isPhase2(withRoom)) {
+      refusing.addAll(nearlyFull);
+    }
+    return refusing;
+  }
+
+  private void applyMemory(String name, NodeCondition.Memory memory, Members members) {
+    MemberHeaps heaps = node.state().heaps();
+    heaps.reported(name, memory.heap(), members.nodes());
+    if (heaps.isIndexFull() != wasIndexFull) {
+      wasIndexFull = !wasIndexFull;
+      if (wasIndexFull) {
+        LOG.warn(
+            "the key index fills the heap of {}: new keys are refused",
+            heaps.smallestReplica().member());
+      } else {
+        LOG.info("the key index has room again: new keys are accepted");
+      }
+    }
+    long heap = node.config().admission().heap();
+    long indexBytes = node.config().self().isWitness() ? 0 : memory.indexBytes();
+    LongPredicate isSufficient =
+        size ->
+            HeapBudget.largestRequest(size) >= memory.maxRequestBytes()
+                && HeapBudget.KEY_INDEX.of(size) >= indexBytes;
+    if (!hasWarnedOfHeap && !name.equals(node.name()) && !isSufficient.test(heap)) {
+      hasWarnedOfHeap = true;
+      LOG.warn(
+          "this node is too small for {}, which has a key index of {} MiB and admits requests of {} bytes, so the cluster admits less: {}",
+          name,
+          memory.indexBytes() >> 20,
+          memory.maxRequestBytes(),
+          HeapBudget.advice(heap, isSufficient));
+    }
+  }
+
+  private void applyUsers(NodeCondition.@Nullable Users users) {
+    AccessKnowledge access = node.state().access();
+    if (users != null && users.revision() >= usersRevision) {
+      usersRevision = users.revision();
+      if (access.hasBeenCurrent() == users.areEnabled()) {
+        access.confirmCurrent(!users.areEnabled());
+      }
+    }
+  }
+}

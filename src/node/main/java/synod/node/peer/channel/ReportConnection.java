@@ -1,0 +1,143 @@
+package synod.node.peer.channel;
+
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.SimpleChannelInboundHandler;
+import io.netty.handler.timeout.ReadTimeoutHandler;
+import io.netty.util.concurrent.Future;
+import java.net.InetSocketAddress;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import synod.bytes.ByteReader;
+import synod.log.Log;
+import synod.membership.Address;
+import synod.membership.Membership;
+
+/**
+ * This node's connection to one address, on which it receives reports. It reconnects until it is
+ * closed, and resolves the host name for every attempt. Confined to the loop's thread.
+ */
+final class ReportConnection {
+  private static final Log LOG = Log.of(ReportConnection.class);
+
+  /**
+   * Shorter than {@link Membership#LISTEN}, so that a starting node hears of its cluster in time.
+   */
+  private static final long RETRY_NANOS = Membership.LISTEN * 2 / 5;
+
+  private final ReportChannels channels;
+  private final Address address;
+  private Inquiry inquiry;
+  private @Nullable Channel channel;
+  private @Nullable Future<?> retry;
+  private boolean isClosed;
+  private String lastRefusal = "";
+
+  ReportConnection(ReportChannels channels, Address address, Inquiry inquiry) {
+    this.channels = channels;
+    this.address = address;
+    this.inquiry = inquiry;
+    connect();
+  }
+
+  void update(Inquiry next) {
+    if (!next.equals(inquiry) && channel != null) {
+      channel.writeAndFlush(next.toBytes());
+    }
+    inquiry = next;
+  }
+
+  /** Ends the pause between two attempts, because the node at the address is known to run. */
+  void retryNow() {
+    if (retry != null && retry.cancel(false)) {
+      connect();
+    }
+  }
+
+  void close() {
+    isClosed = true;
+    if (channel != null) {
+      channel.close();
+    }
+  }
+
+  private void connect() {
+    retry = null;
+    channels.port.resolve(address.host(), address.port(), this::dial);
+  }
+
+  private void dial(InetSocketAddress resolved) {
+    if (isClosed) {
+      return;
+    } else if (resolved.isUnresolved()) {
+      retryLater();
+      return;
+    }
+    int maxBytes = ReportChannels.MAX_REPORT_BYTES;
+    ChannelFuture dialed =
+        channels.port.connect(
+            resolved,
+            maxBytes,
+            new ReadTimeoutHandler(channels.silenceNanos, TimeUnit.NANOSECONDS),
+            new FrameCodec(maxBytes),
+            new Handler());
+    // If no socket could be created, Netty notifies the listener on another thread.
+    dialed.addListener(
+        done -> {
+          if (done.isSuccess()) {
+            dialed.channel().closeFuture().addListener(closed -> ended());
+          } else if (!channels.port.loop().isShuttingDown()) {
+            channels.port.loop().execute(this::retryLater);
+          }
+        });
+  }
+
+  private void ended() {
+    if (channel != null) {
+      channel = null;
+      channels.listener.disconnected(address);
+    }
+    retryLater();
+  }
+
+  private void retryLater() {
+    NodeLoop loop = channels.port.loop();
+    if (!isClosed && !loop.isShuttingDown()) {
+      retry = loop.schedule(this::connect, RETRY_NANOS, TimeUnit.NANOSECONDS);
+    }
+  }
+
+  private final class Handler extends SimpleChannelInboundHandler<byte[]> {
+    @Override
+    public void channelActive(ChannelHandlerContext context) {
+      if (isClosed) {
+        context.close();
+      } else {
+        channel = context.channel();
+        context.writeAndFlush(inquiry.toBytes());
+      }
+    }
+
+    @Override
+    protected void channelRead0(ChannelHandlerContext context, byte[] frame) {
+      ByteReader reader = new ByteReader(frame);
+      int kind = reader.oneByte();
+      if (kind == Frame.REPORT && !isClosed) {
+        channels.listener.reported(address, reader.rest());
+      } else if (kind == Frame.REFUSED) {
+        String reason = reader.string();
+        if (!reason.equals(lastRefusal)) {
+          LOG.warn("the node at {} refuses this node: {}", address, reason);
+          lastRefusal = reason;
+        }
+      }
+    }
+
+    @Override
+    public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+      LOG.debug("the connection for the reports of {} ends", address, cause);
+      PeerPort.abort(context.channel());
+    }
+  }
+}

@@ -1,0 +1,85 @@
+package synod.membership;
+
+import static java.util.Objects.requireNonNull;
+
+import java.util.HashMap;
+import java.util.Map;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import synod.paxos.VotingRight;
+
+/**
+ * Decides how an acceptor may vote while its disk is not confirmed.
+ *
+ * <p>The disk may be an old copy, which lacks promises and votes. Every quorum that it was part of
+ * also had another member. Its votes are therefore safe in a quorum that includes all other
+ * acceptors, its <em>companions</em>. Three members cannot distinguish "one is dead and one has
+ * restarted" from "one is slow and one was rolled back", so a companion that cannot vote is dropped
+ * after a deadline. What a peer has reported as chosen is never dropped.
+ */
+final class Companions {
+  /**
+   * Number of {@linkplain MembershipSettings#silence silences} without progress after which all
+   * companions are dropped. A companion may answer this node, but have a stalled disk or no
+   * connection to the leader.
+   */
+  static final int STALLED_AFTER = 4;
+
+  /**
+   * When each acceptor was last able to vote. A missing acceptor counts from this process's start.
+   */
+  private final Map<String, Long> ableAt = new HashMap<>();
+
+  private SortedSet<String> companions = new TreeSet<>();
+  private long applied;
+  private long progressAt;
+
+  /** Returns the right of an acceptor whose disk has a vote in the epoch that it has reached. */
+  VotingRight right(Knowledge known) {
+    Members reached = requireNonNull(known.reached());
+    long awake = known.table().awake();
+    SortedSet<String> next = new TreeSet<>();
+    for (String name : reached.quorums().acceptors()) {
+      if (!name.equals(known.name()) && !known.isConfirmed() && isCompanion(known, reached, name)) {
+        next.add(name);
+      }
+    }
+    if (!next.equals(companions) || known.progress().applied() != applied) {
+      progressAt = awake;
+    }
+    companions = next;
+    applied = known.progress().applied();
+
+    // Every slot before a later epoch is chosen, even if this process was cut off when it began.
+    long chosen = Math.max(known.stored().chosenElsewhere(), known.latest().from() - 1);
+    boolean isUnchallenged = known.latest().epoch() == reached.epoch() && chosen <= applied;
+    if (isUnchallenged && (known.isConfirmed() || reached.quorums().size() == 1)) {
+      return VotingRight.FULL;
+    } else if (awake - progressAt >= STALLED_AFTER * known.settings().silence()) {
+      return new VotingRight.Provisional(new TreeSet<>(), applied, chosen);
+    }
+    long appliedElsewhere =
+        known.ownPeers().stream()
+            .filter(peer -> peer.isCompared && peer.isConnected && peer.progress().learns())
+            .mapToLong(peer -> peer.progress().applied())
+            .reduce(applied, Math::max);
+    return new VotingRight.Provisional(companions, appliedElsewhere, chosen);
+  }
+
+  private boolean isCompanion(Knowledge known, Members reached, String name) {
+    Member member = known.latest().node(name).or(() -> reached.node(name)).orElseThrow();
+    Peer peer = known.answering(member).orElse(null);
+    if (peer != null && peer.report.stage() != NodeRecord.Stage.AGREED) {
+      boolean isLoading = peer.progress().lineage() == null;
+      if (!peer.isEvidenceFor(reached.cluster())
+          || !reached.admits(name, peer.report.disk())
+          || (!isLoading && peer.progress().epoch() != reached.epoch())) {
+        return false; // This acceptor holds no votes of the epoch, or no longer answers its
+        // ballots.
+      } else if (isLoading || peer.progress().accepts()) {
+        ableAt.put(name, peer.heardAt);
+      }
+    }
+    return known.table().awake() - ableAt.getOrDefault(name, 0L) < known.settings().silence();
+  }
+}

@@ -1,0 +1,255 @@
+package synod.membership;
+
+import static java.util.Objects.requireNonNull;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import synod.paxos.Role;
+
+/**
+ * Makes the membership changes that need no operator. It runs on the leader's node, and each of its
+ * decisions is an ordinary change, which a quorum of the current epoch must choose.
+ *
+ * <p>Invariants:
+ *
+ * <ul>
+ *   <li>No decision removes a member.
+ *   <li>A new name is added only if a majority of the members endorse it, and never if an operator
+ *       has removed that name or address.
+ *   <li>A vote goes only to the process that answers at the member's recorded address. A new disk
+ *       gets the vote only after it has caught up.
+ * </ul>
+ */
+final class Coordinator {
+  /**
+   * How long a new acceptor must keep up before it gets a vote, in nanoseconds. Its vote can raise
+   * the quorum. A replaced disk cannot, so a replacement does not wait.
+   */
+  static final long PROBATION = Duration.ofSeconds(1).toNanos();
+
+  private long submittedIn = -1;
+  private long submittedAt;
+
+  /** Returns the nodes that this node's configuration would add to the cluster, or move. */
+  static List<String> endorsed(Knowledge known) {
+    Members members = known.latest();
+    MembershipSettings settings = known.settings();
+    Stream<Member> added =
+        applicants(known)
+            .filter(
+                node -> (settings.admitsListed() && settings.lists(node)) || settings.allows(node));
+    Stream<Member> moved =
+        settings.listed().stream()
+            .filter(
+                node ->
+                    members
+                        .node(node.name())
+                        .filter(old -> !old.address().equals(node.address()))
+                        .isPresent());
+    return Stream.concat(added, moved).map(PeerReport::endorsement).toList();
+  }
+
+  /** The nodes without a cluster that answer at their own address, and that nobody has removed. */
+  private static Stream<Member> applicants(Knowledge known) {
+    Members members = known.latest();
+    return known.fresh().stream()
+        .filter(peer -> peer.isConnected && peer.report.cluster().isEmpty())
+        .filter(peer -> peer.address.equals(peer.report.self().address()))
+        .map(peer -> peer.report.self())
+        .filter(node -> members.node(node.name()).isEmpty() && members.at(node.address()).isEmpty())
+        .filter(node -> !members.hasRemoved(node.name()) && !members.hasRemoved(node.address()));
+  }
+
+  /**
+   * Submits a change, if one is due.
+   *
+   * @param answering the members that answer, including this node, by name
+   */
+  Optional<MembershipEffect> step(Knowledge known, Map<String, Peer> answering) {
+    Members members = known.latest();
+    Progress progress = known.progress();
+    long awake = known.table().awake();
+    boolean isInFlight =
+        submittedIn == members.epoch() && awake - submittedAt < known.settings().reportInterval();
+    if (!progress.leads() || progress.leader().epoch() != members.epoch() || isInFlight) {
+      return Optional.empty();
+    }
+    // One kind of change that cannot be made now must not hold up the others.
+    List<Predicate<Draft>> kinds =
+        List.of(
+            draft -> confirmRestarts(known, draft),
+            draft -> recordLosses(draft, answering),
+            draft -> replaceDisks(known, draft),
+            draft -> recordNames(known, draft, answering),
+            draft -> add(known, draft),
+            draft -> promote(known, draft, Member.Kind.VOTER),
+            draft -> promote(known, draft, Member.Kind.WITNESS));
+    for (Predicate<Draft> kind : kinds) {
+      Draft draft = new Draft(known, answering);
+      Optional<Members> next = kind.test(draft) ? viable(draft) : Optional.empty();
+      if (next.isPresent()) {
+        submittedIn = members.epoch();
+        submittedAt = awake;
+        return next.map(draft::submit);
+      }
+    }
+    return Optional.empty();
+  }
+
+  private static Optional<Members> viable(Draft draft) {
+    try {
+      return Optional.of(draft.build(0, 0)).filter(next -> draft.objection(next).isEmpty());
+    } catch (IllegalArgumentException invalid) {
+      return Optional.empty(); // For example, a witness must wait for its second voter.
+    }
+  }
+
+  /**
+   * Names the new processes of restarted acceptors. That is safe whatever their disks have lost,
+   * because they enter the next epoch only with all earlier slots, and have never voted in it.
+   */
+  private static boolean confirmRestarts(Knowledge known, Draft draft) {
+    Members members = known.latest();
+    boolean isDue = false;
+    for (Member node : members.nodes()) {
+      Peer peer = draft.peer(node.name()).orElse(null);
+      Members.Vote vote = members.votes().get(node.name());
+      if (peer == null
+          || vote == null
+          || !vote.disk().equals(peer.report.disk())
+          || vote.process() == peer.report.process()) {
+        continue;
+      }
+      Member self = peer.report.self();
+      boolean moves = !self.address().equals(node.address()) && isEndorsed(self, members, draft);
+      if (moves
+          || peer.address.equals(node.address())
+          || peer.report.process() == known.process()) {
+        Member updated = updated(node, self, moves);
+        draft.nodes.set(draft.nodes.indexOf(node), updated);
+        draft.giveVote(peer);
+        isDue |=
+            !updated.equals(node)
+                || (members.votes().size() > 1 && draft.whyUnfit(node.name()).isEmpty());
+      }
+    }
+    return isDue;
+  }
+
+  /** Returns a member with the ports that its restarted node uses. */
+  private static Member updated(Member recorded, Member self, boolean moves) {
+    Member peerSide = moves ? self : recorded;
+    Member clientSide = self.clientPort() == 0 ? recorded : self;
+    return new Member(
+        recorded.name(),
+        peerSide.host(),
+        peerSide.peerPort(),
+        clientSide.clientPort(),
+        clientSide.etcdPort(),
+        recorded.roles());
+  }
+
+  private static boolean isEndorsed(Member node, Members members, Draft draft) {
+    long endorsements =
+        members.nodes().stream()
+            .flatMap(member -> draft.peer(member.name()).stream())
+            .filter(peer -> peer.report.endorsed().contains(PeerReport.endorsement(node)))
+            .count();
+    return 2 * endorsements > members.nodes().size();
+  }
+
+  private static boolean recordLosses(Draft draft, Map<String, Peer> answering) {
+    boolean isDue = false;
+    for (Map.Entry<String, Peer> each : answering.entrySet()) {
+      Peer peer = each.getValue();
+      Members.Loss recorded = draft.losses.get(each.getKey());
+      if (peer.report.state() == MemberState.Kind.DIVERGED
+          && peer.fork != null
+          && Recovery.holdsLostWrites(peer.progress(), peer.fork)
+          && (recorded == null || !recorded.disk().equals(peer.report.disk()))) {
+        draft.losses.put(
+            each.getKey(),
+            new Members.Loss(peer.report.disk(), peer.progress().lastWrite(), false));
+        isDue = true;
+      }
+    }
+    return isDue;
+  }
+
+  private static boolean replaceDisks(Knowledge known, Draft draft) {
+    Members members = known.latest();
+    List<Peer> replacements =
+        members.nodes().stream()
+            .filter(node -> members.hasVote(node.name()) && draft.whyUnfit(node.name()).isEmpty())
+            .flatMap(
+                node ->
+                    draft
+                        .peer(node.name())
+                        .filter(peer -> peer.address.equals(node.address()))
+                        .stream())
+            .filter(peer -> !members.admits(peer.report.name(), peer.report.disk()))
+            .filter(peer -> known.settings().repairs() && peer.report.repairs())
+            .toList();
+    replacements.forEach(draft::giveVote);
+    return !replacements.isEmpty();
+  }
+
+  /**
+   * Gives a member that was added by its address the name, and the kind, of the node that runs
+   * there.
+   */
+  private static boolean recordNames(Knowledge known, Draft draft, Map<String, Peer> answering) {
+    Members members = known.latest();
+    for (Member node : members.nodes()) {
+      Peer peer = answering.get(node.name());
+      if (members.isUnnamed(node.name())
+          && peer != null
+          && (peer.report.cluster().isEmpty() || peer.report.isOf(members.cluster()))
+          && members.node(peer.report.name()).isEmpty()) {
+        Member self = peer.report.self();
+        Set<Role> roles = self.isWitness() && node.has(Role.ACCEPTOR) ? self.roles() : node.roles();
+        draft.nodes.set(
+            draft.nodes.indexOf(node),
+            new Member(
+                self.name(),
+                node.host(),
+                node.peerPort(),
+                self.clientPort(),
+                self.etcdPort(),
+                roles));
+        draft.addedAs.put(self.name(), node.name());
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private static boolean add(Knowledge known, Draft draft) {
+    return draft.nodes.addAll(
+        applicants(known)
+            .filter(node -> isEndorsed(node, known.latest(), draft))
+            .limit(1)
+            .toList());
+  }
+
+  private static boolean promote(Knowledge known, Draft draft, Member.Kind kind) {
+    Members members = known.latest();
+    List<Peer> ready =
+        members.nodes().stream()
+            .filter(
+                node ->
+                    members.isJoining(node)
+                        && node.kind() == kind
+                        && draft.whyUnfit(node.name()).isEmpty())
+            .map(node -> draft.peer(node.name()).orElseThrow())
+            .filter(peer -> peer.heardAt - requireNonNull(peer.keepsUpSince) >= PROBATION)
+            .toList();
+    ready.forEach(draft::giveVote);
+    return !ready.isEmpty();
+  }
+}

@@ -1,0 +1,188 @@
+package synod.membership;
+
+import static java.util.Objects.requireNonNull;
+
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import synod.model.internal.Command;
+import synod.paxos.Message;
+import synod.paxos.Quorums;
+import synod.store.log.CommandCodec;
+import synod.store.log.SessionCommand;
+
+/** The members of the next epoch, while a change is being put together. */
+final class Draft {
+  private final Knowledge known;
+  private final Members present;
+
+  /** The reports of the members that answer, including this node, by name. */
+  private final Map<String, Peer> answering;
+
+  final List<Member> nodes;
+  final SortedMap<String, Members.Vote> votes;
+  final SortedMap<String, String> addedAs;
+  final SortedMap<String, Members.Loss> losses;
+
+  Draft(Knowledge known, Map<String, Peer> answering) {
+    this.known = known;
+    this.answering = answering;
+    present = known.latest();
+    nodes = new ArrayList<>(present.nodes());
+    votes = new TreeMap<>(present.votes());
+    addedAs = new TreeMap<>(present.addedAs());
+    losses = new TreeMap<>(present.losses());
+  }
+
+  /** Returns the member's process, if it answers and belongs to this cluster. */
+  Optional<Peer> peer(String name) {
+    return Optional.ofNullable(answering.get(name))
+        .filter(peer -> peer.report.name().equals(name))
+        .filter(
+            peer ->
+                peer.report.process() == known.process()
+                    || peer.isVerified(present.cluster(), known.process()));
+  }
+
+  void giveVote(Peer peer) {
+    votes.put(peer.report.name(), new Members.Vote(peer.report.disk(), peer.report.process()));
+  }
+
+  /** Returns why a member could not vote in the next epoch now; empty if it could. */
+  String whyUnfit(String name) {
+    Peer peer = peer(name).orElse(null);
+    if (peer == null) {
+      return answering.containsKey(name) ? "has not joined the cluster" : "doesn't answer";
+    } else if (!peer.progress().accepts() || !peer.progress().learns()) {
+      return "has a role that doesn't run or a full disk; its log says why";
+    }
+    boolean keepsUp = peer.keepsUpSince != null && peer.progress().epoch() == present.epoch();
+    return keepsUp
+        ? ""
+        : "is "
+            + Math.max(1, known.progress().chosen() - peer.progress().applied())
+            + " slots behind";
+  }
+
+  /**
+   * Returns the next epoch.
+   *
+   * @param phase1 see {@link ChangeRequest#phase1}
+   * @throws IllegalArgumentException if the members cannot be a cluster
+   */
+  Members build(int phase1, int phase2) {
+    requireNone(MemberRules.problems(nodes));
+    Quorums before = present.quorums();
+    boolean isSameSize = votes.size() == before.size();
+    int majority = votes.size() / 2 + 1;
+    Quorums quorums =
+        new Quorums(
+            votes.keySet(),
+            phase1 != 0 ? phase1 : isSameSize ? before.phase1() : majority,
+            phase2 != 0 ? phase2 : isSameSize ? before.phase2() : majority);
+    requireNone(MemberRules.problems(nodes, quorums));
+    Set<String> names = nodes.stream().map(Member::name).collect(Collectors.toSet());
+    List<Member> former =
+        Stream.concat(present.former().stream(), present.nodes().stream())
+            .filter(old -> !names.contains(old.name()) && !present.isUnnamed(old.name()))
+            .toList();
+    addedAs.keySet().retainAll(names);
+    // An acknowledged loss is kept until its member has moved the data aside.
+    losses
+        .entrySet()
+        .removeIf(
+            loss ->
+                loss.getValue().isAcknowledged()
+                    && (!names.contains(loss.getKey()) || peer(loss.getKey()).isPresent()));
+    long epoch = present.epoch() + 1;
+    boolean isSameList = nodes.equals(present.nodes()) && quorums.equals(before);
+    return new Members(
+        present.cluster(),
+        present.origin(),
+        epoch,
+        0,
+        isSameList ? present.listedSince() : epoch,
+        nodes,
+        former,
+        quorums,
+        votes,
+        addedAs,
+        losses);
+  }
+
+  private static void requireNone(List<String> problems) {
+    if (!problems.isEmpty()) {
+      throw new IllegalArgumentException(String.join("; ", problems));
+    }
+  }
+
+  /**
+   * Returns why the next epoch should not begin now; empty if it may. Without a working quorum the
+   * cluster would stall permanently, since only the new members can change the membership again.
+   */
+  String objection(Members next) {
+    List<String> fit = new ArrayList<>();
+    List<String> unfit = new ArrayList<>();
+    for (Member node : next.nodes().stream().filter(each -> next.hasVote(each.name())).toList()) {
+      String why = whyUnfit(node, next);
+      if (why.isEmpty()) {
+        fit.add(node.name());
+      } else if (present.admits(
+          node.name(), requireNonNull(next.votes().get(node.name())).disk())) {
+        unfit.add(node.name() + " " + why);
+      } else {
+        return node.name() + " " + why + ": it gets a vote only once it runs and has caught up";
+      }
+    }
+    if (fit.size() < next.quorum()) {
+      String healthy =
+          fit.isEmpty()
+              ? "none is"
+              : "only " + String.join(", ", fit) + (fit.size() == 1 ? " is" : " are");
+      return next.quorum()
+          + " acceptors must be healthy to continue, but "
+          + healthy
+          + " ("
+          + String.join("; ", unfit)
+          + ")";
+    }
+    boolean canLead =
+        next.configuration().proposers().stream().anyMatch(name -> peer(name).isPresent());
+    return canLead ? "" : "none of the members that could become the leader answers";
+  }
+
+  private String whyUnfit(Member node, Members next) {
+    String why = whyUnfit(node.name());
+    if (!why.isEmpty()) {
+      return why;
+    }
+    Peer peer = peer(node.name()).orElseThrow();
+    if (!next.admits(node.name(), peer.report.disk())) {
+      return "has the disk " + peer.report.disk();
+    }
+    // A sole acceptor can undo a wrong address without being reachable.
+    boolean moves = !present.node(node.name()).orElseThrow().address().equals(node.address());
+    return moves && !peer.address.equals(node.address()) && next.quorum() > 1
+        ? "isn't known to be at its new address"
+        : "";
+  }
+
+  /** Returns the effect that submits the next epoch to the leader. */
+  MembershipEffect submit(Members next) {
+    Command change = new Command.Configure(present.epoch(), next.toEpoch().members());
+    // No gateway has the empty name, so no gateway takes the result for one of its own.
+    byte[] batch =
+        CommandCodec.encode(
+            known.process(), "", List.of(new SessionCommand(0, null, 0, 0, change)));
+    Message.Submit message =
+        new Message.Submit(known.process(), Arrays.hashCode(batch) & Integer.MAX_VALUE, batch);
+    return new MembershipEffect.Submit(known.progress().leader().proposer(), message);
+  }
+}

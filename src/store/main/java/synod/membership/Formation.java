@@ -1,0 +1,330 @@
+package synod.membership;
+
+import static java.util.Objects.requireNonNull;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import synod.paxos.Quorums;
+import synod.paxos.Role;
+
+/**
+ * Brings a disk that belongs to no cluster into one: into a running cluster that has admitted it,
+ * or into a new cluster of the listed acceptors.
+ *
+ * <p>An empty acceptor cannot know whether it is new or has lost its promises. A cluster therefore
+ * forms only when <em>all</em> listed acceptors report that they belong to none. The founder, which
+ * is the first voter by name, proposes epoch 0 with their disks. The others agree durably. When all
+ * have agreed, the founder forms the cluster, and the others follow.
+ *
+ * <p>Invariant: no acceptor votes before all founders have agreed. An empty disk that hears of a
+ * cluster that has formed is therefore not a founder's disk, and joins with a new ID.
+ */
+final class Formation {
+  private final Supplier<String> newCluster;
+  private final Supplier<String> newDisk;
+
+  /** The founder's proposal. It need not be durable, because nobody votes before it has formed. */
+  private @Nullable Members proposal;
+
+  Formation(Supplier<String> newCluster, Supplier<String> newDisk) {
+    this.newCluster = newCluster;
+    this.newDisk = newDisk;
+  }
+
+  @Nullable Members proposal() {
+    return proposal;
+  }
+
+  /** See {@link PeerReport#founders}. */
+  static String founders(Knowledge known) {
+    Quorums quorums = known.settings().founders();
+    if (quorums == null || known.stored().claim() != null) {
+      return "";
+    }
+    return quorums + " " + acceptors(known).stream().map(node -> node.kind().label()).toList();
+  }
+
+  private static List<Member> acceptors(Knowledge known) {
+    return known.settings().listed().stream()
+        .filter(node -> node.has(Role.ACCEPTOR))
+        .sorted(Comparator.comparing(Member::name))
+        .toList();
+  }
+
+  private static Member founder(Knowledge known) {
+    return acceptors(known).stream().filter(node -> !node.isWitness()).findFirst().orElseThrow();
+  }
+
+  /**
+   * Returns the next record.
+   *
+   * @param hasListened whether the listed peers, and the nodes that know this node, have had the
+   *     time to report
+   */
+  NodeRecord next(Knowledge known, boolean hasListened) {
+    NodeRecord stored = known.stored();
+    Members agreed = stored.members();
+    if (agreed != null
+        && known.reports().stream().anyMatch(report -> report.isOf(agreed.cluster()))) {
+      return stored.in(NodeRecord.Stage.FORMED, agreed, stored.disk());
+    }
+    Knowledge claimed = known.with(stored.withClaim(claim(known)));
+    Members earlier = proposal;
+    proposal = null;
+    Optional<Members> admitting = hasListened ? admitting(claimed) : Optional.empty();
+    if (admitting.isPresent()) {
+      return stored.in(NodeRecord.Stage.FORMED, admitting.get(), newDisk.get());
+    } else if (!hasListened
+        || founders(claimed).isEmpty()
+        || !known.settings().self().has(Role.ACCEPTOR)) {
+      return claimed.stored();
+    }
+    return founder(known).name().equals(known.name()) ? found(claimed, earlier) : agree(claimed);
+  }
+
+  /**
+   * A restored node ignores all claims, because an operator has decided that it starts a cluster.
+   */
+  private static NodeRecord.@Nullable Claim claim(Knowledge known) {
+    NodeRecord.Claim claim = known.stored().origin().isEmpty() ? Evidence.claim(known) : null;
+    boolean isGone =
+        claim != null
+            && claim.members().nodes().stream()
+                .filter(node -> !node.address().equals(known.address()))
+                .allMatch(
+                    node ->
+                        known
+                            .freshAt(node.address())
+                            .filter(peer -> peer.report.cluster().isEmpty())
+                            .isPresent());
+    return isGone ? null : claim; // If every member is empty, no data is left to protect.
+  }
+
+  // Joining a running cluster
+
+  /** Returns the cluster that this node joins now. */
+  private static Optional<Members> admitting(Knowledge known) {
+    return candidate(known)
+        .filter(members -> obstacle(known, members).isEmpty())
+        .filter(
+            members ->
+                Clusters.hasQuorum(
+                    members,
+                    known.reports(),
+                    report -> obstacle(known, report.cluster().orElseThrow()).isEmpty()));
+  }
+
+  /**
+   * Returns the running cluster that this node is meant to join: the cluster of its listed peers
+   * or, if they know none, a cluster that has recorded the node as an acceptor.
+   */
+  static Optional<Members> candidate(Knowledge known) {
+    SortedMap<String, Members> clusters = Clusters.latest(known.reports());
+    List<Member> listed = known.settings().listedPeers();
+    Map<String, Integer> counts = new TreeMap<>();
+    listed.stream()
+        .flatMap(node -> known.freshAt(node.address()).stream())
+        .filter(peer -> !peer.report.state().isIsolated())
+        .flatMap(peer -> peer.report.cluster().stream())
+        .forEach(members -> counts.merge(members.cluster(), 1, Integer::sum));
+    NodeRecord.Claim claim = known.stored().claim();
+    if (counts.isEmpty() && claim != null) {
+      return Optional.of(clusters.getOrDefault(claim.members().cluster(), claim.members()));
+    }
+    return counts.entrySet().stream()
+        .filter(each -> counts.size() == 1 || 2 * each.getValue() > listed.size())
+        .findFirst()
+        .map(each -> clusters.get(each.getKey()));
+  }
+
+  /** Returns why an epoch does not admit this node; empty if it does. */
+  private static String obstacle(Knowledge known, Members members) {
+    Member self = known.settings().self();
+    String origin = known.stored().origin();
+    Optional<Member> named = members.node(self.name());
+    Optional<Member> here = members.at(self.address());
+    if (!origin.isEmpty() && !origin.equals(members.origin())) {
+      return "this node was restored from "
+          + origin
+          + ", but its peers belong to a running cluster with other data."
+          + " A single node needs no backup: start it with an empty data directory";
+    } else if (named.isPresent() && !named.equals(here)) {
+      return "the member "
+          + self.name()
+          + " is recorded at "
+          + named.get().address()
+          + ", not at "
+          + self.address()
+          + ". If it has moved, run \"synod member update\"; otherwise give this node another name";
+    } else if (named.isPresent()) {
+      return named.get().isWitness() == self.isWitness()
+          ? ""
+          : self.name()
+              + " is recorded as a "
+              + named.get().kind().label()
+              + ", but is configured as a "
+              + self.kind().label()
+              + ". Correct its configuration, or remove the member and add it again";
+    } else if (here.isPresent()) {
+      return members.isUnnamed(here.get().name())
+          ? "this node has been added, and waits for the leader to record its name"
+          : "the member at "
+              + self.address()
+              + " is named "
+              + here.get().name()
+              + ". Start this node with that name";
+    } else if (members.hasRemoved(self.name()) || members.hasRemoved(self.address())) {
+      return "an operator has removed this node, so it is not added automatically. To add it again, run "
+          + ADD;
+    }
+    return "this node is not a member of the running cluster. To add it, run "
+        + ADD
+        + (known.settings().admitsListed()
+            ? ", or list it in the configuration of a majority of the members"
+            : "");
+  }
+
+  private static final String ADD = "\"synod member add\" or \"etcdctl member add\"";
+
+  // Forming a new cluster
+
+  private NodeRecord found(Knowledge known, @Nullable Members earlier) {
+    NodeRecord stored = known.stored();
+    SortedMap<String, Members.Vote> votes = new TreeMap<>();
+    votes.put(known.name(), new Members.Vote(stored.disk(), known.process()));
+    List<PeerReport> others = new ArrayList<>();
+    for (Member node : acceptors(known)) {
+      if (!node.name().equals(known.name())) {
+        if (!objection(known, node).isEmpty()) {
+          return stored;
+        }
+        PeerReport report = known.freshAt(node.address()).orElseThrow().report;
+        votes.put(node.name(), new Members.Vote(report.disk(), report.process()));
+        others.add(report);
+      }
+    }
+    MembershipSettings settings = known.settings();
+    Members proposed =
+        earlier != null
+                && earlier.votes().equals(votes)
+                && earlier.nodes().equals(settings.listed())
+            ? earlier
+            : Members.founding(
+                newCluster.get(),
+                stored.origin(),
+                settings.listed(),
+                requireNonNull(settings.founders()),
+                votes);
+    proposal = proposed;
+    boolean haveAllAgreed = others.stream().allMatch(report -> proposed.equals(report.members()));
+    return haveAllAgreed ? stored.in(NodeRecord.Stage.FORMED, proposed, stored.disk()) : stored;
+  }
+
+  private static NodeRecord agree(Knowledge known) {
+    NodeRecord stored = known.stored();
+    Member founder = founder(known);
+    Members proposed =
+        objection(known, founder).isEmpty()
+            ? known.freshAt(founder.address()).orElseThrow().report.members()
+            : null;
+    return proposed != null && proposed.admits(known.name(), stored.disk())
+        ? stored.in(NodeRecord.Stage.AGREED, proposed, stored.disk())
+        : stored;
+  }
+
+  /** Returns why this node cannot form a cluster with another listed acceptor; empty if it can. */
+  private static String objection(Knowledge known, Member node) {
+    PeerReport report = known.freshAt(node.address()).map(peer -> peer.report).orElse(null);
+    if (report == null) {
+      return "waiting for " + node.name();
+    } else if (!report.name().equals(node.name())) {
+      return "the node at "
+          + node.address()
+          + " is named "
+          + report.name()
+          + ", not "
+          + node.name();
+    } else if (report.cluster().isPresent() || report.founders().isEmpty()) {
+      return node.name() + " belongs to another cluster, or waits for one; see its log";
+    } else if (!report.founders().equals(founders(known))) {
+      return "the acceptors or quorums in the configuration of "
+          + node.name()
+          + " differ from those of this node. All nodes of a new cluster need the same list";
+    }
+    // All replicas must apply the log to the same state. A witness has no state.
+    boolean hasSameState =
+        node.isWitness()
+            || known.settings().self().isWitness()
+            || report.origin().equals(known.stored().origin());
+    return hasSameState
+        ? ""
+        : "this node "
+            + origin(known.stored().origin())
+            + ", but "
+            + node.name()
+            + " "
+            + origin(report.origin())
+            + "; restore all nodes from the same backup";
+  }
+
+  private static String origin(String origin) {
+    return origin.isEmpty() ? "started empty" : "was restored from " + origin;
+  }
+
+  // The state
+
+  /** Explains what a node without a cluster is waiting for. */
+  static MemberState state(Knowledge known) {
+    Optional<Members> running = candidate(known);
+    if (running.isPresent()) {
+      String obstacle = obstacle(known, running.get());
+      return new MemberState.Applying(
+          obstacle.isEmpty() ? withoutQuorum(known, running.get()) : obstacle);
+    } else if (Clusters.latest(known.reports()).size() > 1) {
+      return new MemberState.Applying(
+          "the listed peers belong to different clusters, and no majority of them agrees. Check their data directories");
+    } else if (founders(known).isEmpty() || !known.settings().self().has(Role.ACCEPTOR)) {
+      return new MemberState.Forming(
+          "waiting for a running cluster at "
+              + known.settings().listedPeers().stream().map(Member::address).toList());
+    }
+    List<Member> others =
+        acceptors(known).stream().filter(node -> !node.name().equals(known.name())).toList();
+    Map<Boolean, List<Member>> byAnswer =
+        others.stream()
+            .collect(Collectors.partitioningBy(node -> known.freshAt(node.address()).isPresent()));
+    String silent =
+        requireNonNull(byAnswer.get(false)).stream()
+            .map(Member::name)
+            .collect(Collectors.joining(", "));
+    return new MemberState.Forming(
+        requireNonNull(byAnswer.get(true)).stream()
+            .map(node -> objection(known, node))
+            .filter(objection -> !objection.isEmpty())
+            .findFirst()
+            .orElse(
+                silent.isEmpty()
+                    ? "waiting for all initial members to agree"
+                    : "waiting for "
+                        + silent
+                        + ". A new cluster needs all of its initial members, not only a majority. Start "
+                        + silent
+                        + "; docs/operations.md says what to do if that is impossible"));
+  }
+
+  private static String withoutQuorum(Knowledge known, Members members) {
+    return (members.hasVote(known.name())
+            ? "this acceptor has lost its data, and waits"
+            : "this node waits")
+        + " until a quorum of the acceptors of its cluster have confirmed that it is a member. "
+        + Advice.LOST_MAJORITY;
+  }
+}

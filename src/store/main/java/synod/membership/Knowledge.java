@@ -1,0 +1,102 @@
+package synod.membership;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Everything that one step of the core decides from.
+ *
+ * @param stored the node's record, including changes that are not durable yet
+ * @param reached see {@link MembershipView#reached}
+ */
+record Knowledge(
+    MembershipSettings settings,
+    long process,
+    NodeRecord stored,
+    LocalState local,
+    @Nullable Members reached,
+    PeerTable table) {
+
+  Knowledge with(NodeRecord next) {
+    return new Knowledge(settings, process, next, local, reached, table);
+  }
+
+  String name() {
+    return settings.name();
+  }
+
+  Address address() {
+    return settings.self().address();
+  }
+
+  Progress progress() {
+    return local.progress();
+  }
+
+  /** The latest known epoch of a cluster that has formed. */
+  Members latest() {
+    return stored.latest();
+  }
+
+  List<Peer> fresh() {
+    return table.fresh(settings);
+  }
+
+  List<PeerReport> reports() {
+    return fresh().stream().map(peer -> peer.report).toList();
+  }
+
+  Optional<Peer> freshAt(Address address) {
+    return table.at(address).filter(peer -> table.isFresh(peer, settings));
+  }
+
+  /** The recently heard nodes that speak for this node's cluster. */
+  List<Peer> ownPeers() {
+    return fresh().stream().filter(peer -> peer.isEvidenceFor(stored.clusterId())).toList();
+  }
+
+  /**
+   * Returns the process that speaks for a member: the one at its recorded address or, if the member
+   * has moved, the one at the address that this node's configuration lists.
+   */
+  Optional<Peer> verified(Member member) {
+    Stream<Address> listed =
+        settings.listed().stream()
+            .filter(node -> node.name().equals(member.name()))
+            .map(Member::address);
+    List<Peer> found =
+        Stream.concat(Stream.of(member.address()), listed)
+            .flatMap(address -> table.at(address).stream())
+            .filter(peer -> peer.report.name().equals(member.name()))
+            .filter(peer -> peer.isVerified(stored.clusterId(), process))
+            .toList();
+    return found.stream()
+        .filter(this::isAnswering)
+        .findFirst()
+        .or(() -> found.stream().findFirst());
+  }
+
+  /** Returns the node that answers for a member now, whether or not it has joined the cluster. */
+  Optional<Peer> answering(Member member) {
+    return verified(member)
+        .filter(this::isAnswering)
+        .or(() -> table.at(member.address()).filter(this::isAnswering));
+  }
+
+  boolean isAnswering(Peer peer) {
+    return peer.isConnected && table.isFresh(peer, settings);
+  }
+
+  /** Whether the epoch that the roles are in gives a vote to this node's disk. */
+  boolean holdsVotes() {
+    return reached != null && reached.admits(name(), stored.disk());
+  }
+
+  /** Whether the epoch that the roles are in names this process. */
+  boolean isConfirmed() {
+    return reached != null
+        && new Members.Vote(stored.disk(), process).equals(reached.votes().get(name()));
+  }
+}

@@ -1,0 +1,15 @@
+package synod.membership;
+
+import synod.store.Epoch;
+
+/**
+ * What the membership core needs to know about the rest of its node. The caller passes the current
+ * value with every call.
+ *
+ * @param epoch the epoch whose number is {@link Progress#epoch}
+ * @param damage why the node's data must not be served; empty if it is intact
+ * @param cannotDiscard why the node's data cannot be moved aside; empty if it can
+ * @param condition further details for the node's reports, which the core does not read
+ */
+public record LocalState(
+    Epoch epoch, Progress progress, String damage, String cannotDiscard, byte[] condition) {}

@@ -1,0 +1,120 @@
+package synod.membership;
+
+import java.util.Arrays;
+import java.util.Locale;
+import java.util.Set;
+import java.util.stream.Collectors;
+import synod.bytes.ByteReader;
+import synod.bytes.ByteWriter;
+import synod.paxos.Role;
+
+/**
+ * A node's name, addresses and roles, as a configuration or an epoch lists them.
+ *
+ * @param clientPort the port for all clients; 0 if it is not known
+ * @param etcdPort a second port for etcd's tools
+ * @param roles the roles that the node is meant to have. An acceptor votes only once an epoch gives
+ *     it a {@linkplain Members#votes vote}
+ */
+public record Member(
+    String name, String host, int peerPort, int clientPort, EtcdPort etcdPort, Set<Role> roles) {
+
+  /** The three kinds of members. {@link MemberRules} refuses other combinations of roles. */
+  public enum Kind {
+    /** A member with an acceptor, a learner and a gateway, and optionally a proposer. */
+    VOTER,
+    /** A member with a learner and without an acceptor. */
+    REPLICA,
+    /** A member with only an acceptor. It stores no keys. */
+    WITNESS;
+
+    /** The name in messages and in JSON. */
+    public String label() {
+      return name().toLowerCase(Locale.ROOT);
+    }
+  }
+
+  /**
+   * The port on which a node serves etcd clients.
+   *
+   * @param isNamed whether the port is configured explicitly. If the default port is in use, the
+   *     node runs without it
+   */
+  public record EtcdPort(int number, boolean isNamed) {}
+
+  public Member {
+    roles = Set.copyOf(roles);
+  }
+
+  public Address address() {
+    return new Address(host, peerPort);
+  }
+
+  public boolean has(Role role) {
+    return roles.contains(role);
+  }
+
+  public Kind kind() {
+    return !has(Role.ACCEPTOR) ? Kind.REPLICA : has(Role.LEARNER) ? Kind.VOTER : Kind.WITNESS;
+  }
+
+  public boolean isWitness() {
+    return kind() == Kind.WITNESS;
+  }
+
+  /** Whether etcd's API and the HTTP API share a port. */
+  public boolean hasOnePort() {
+    return etcdPort.number() == clientPort;
+  }
+
+  /** Returns this node with other roles. */
+  public Member withRoles(Set<Role> other) {
+    return new Member(name, host, peerPort, clientPort, etcdPort, other);
+  }
+
+  /** Returns the address of the node's actor system in the named cluster. */
+  public String akkaAddress(String clusterName) {
+    return "akka://" + clusterName + "@" + address();
+  }
+
+  /** The base URL for clients, without a trailing slash. */
+  public String url(boolean tls) {
+    return url(tls, clientPort);
+  }
+
+  /** The base URL for etcd clients, without a trailing slash. */
+  public String etcdUrl(boolean tls) {
+    return url(tls, etcdPort.number());
+  }
+
+  /** The peer address, formatted as a URL. */
+  public String peerUrl(boolean tls) {
+    return url(tls, peerPort);
+  }
+
+  private String url(boolean tls, int port) {
+    return (tls ? "https://" : "http://") + Hosts.withPort(host, port);
+  }
+
+  void write(ByteWriter to) {
+    to.string(name).string(host).varint(peerPort).varint(clientPort);
+    to.varint(etcdPort.number()).bool(etcdPort.isNamed());
+    to.varint(roles.stream().mapToInt(role -> 1 << role.ordinal()).sum());
+  }
+
+  static Member read(ByteReader from) {
+    return new Member(
+        from.string(),
+        from.string(),
+        from.intVarint(),
+        from.intVarint(),
+        new EtcdPort(from.intVarint(), from.bool()),
+        roles(from.intVarint()));
+  }
+
+  private static Set<Role> roles(int bits) {
+    return Arrays.stream(Role.values())
+        .filter(role -> (bits >> role.ordinal() & 1) == 1)
+        .collect(Collectors.toSet());
+  }
+}

@@ -1,0 +1,106 @@
+package synod.membership;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.regex.Pattern;
+import synod.paxos.Quorums;
+import synod.paxos.Role;
+
+/** The validator of member lists. The configuration and every membership change must pass it. */
+public final class MemberRules {
+  /** The syntax of a node's name. */
+  public static final Pattern NAME = Pattern.compile("[a-zA-Z0-9][a-zA-Z0-9_.-]{0,63}");
+
+  private MemberRules() {}
+
+  /** Returns one sentence fragment for each reason why these nodes cannot be a cluster. */
+  public static List<String> problems(List<Member> nodes) {
+    List<String> problems = new ArrayList<>();
+    Set<String> names = new HashSet<>();
+    Map<String, String> uses = new HashMap<>();
+    for (Member node : nodes) {
+      if (!NAME.matcher(node.name()).matches()) {
+        problems.add(
+            "\""
+                + node.name()
+                + "\" is not a valid node name: use 1 to 64 letters, digits, \"-\", \"_\" or \".\"");
+      } else if (!names.add(node.name())) {
+        problems.add("two nodes are named " + node.name());
+      }
+      if (!Hosts.isValid(node.host())) {
+        problems.add("\"" + node.host() + "\" is not a valid host");
+      }
+      checkPorts(node, uses, problems);
+      checkRoles(node, problems);
+    }
+    if (nodes.stream().noneMatch(node -> node.kind() == Member.Kind.VOTER)) {
+      problems.add("no node is a voter, with the roles acceptor, learner and gateway");
+    }
+    if (nodes.stream().noneMatch(node -> node.has(Role.PROPOSER))) {
+      problems.add("no node has the role proposer");
+    }
+    return problems;
+  }
+
+  /** Like {@link #problems(List)}, but also checks the acceptors that vote. */
+  public static List<String> problems(List<Member> nodes, Quorums quorums) {
+    List<String> problems = problems(nodes);
+    long witnesses =
+        nodes.stream()
+            .filter(node -> node.isWitness() && quorums.acceptors().contains(node.name()))
+            .count();
+    if (problems.isEmpty() && witnesses >= quorums.phase1()) {
+      // An entry is trimmed only when every phase-1 quorum includes a replica that has stored it.
+      problems.add(
+          "the witnesses alone would be a quorum ("
+              + witnesses
+              + " of "
+              + quorums.size()
+              + " acceptors), so the log could never be trimmed: use more voters than witnesses");
+    }
+    return problems;
+  }
+
+  private static void checkPorts(Member node, Map<String, String> uses, List<String> problems) {
+    Map<String, Integer> ports = new LinkedHashMap<>(Map.of("peer", node.peerPort()));
+    if (node.clientPort() != 0) {
+      ports.put("client", node.clientPort());
+      if (node.etcdPort().isNamed() && !node.hasOnePort()) {
+        ports.put("etcd", node.etcdPort().number());
+      }
+    }
+    ports.forEach(
+        (kind, port) -> {
+          String address = Hosts.withPort(node.host(), port);
+          String use = node.name() + "'s " + kind + " port";
+          String other = uses.putIfAbsent(address, use);
+          if (port < 1 || port > 65535) {
+            problems.add(node.name() + " has the invalid port " + port);
+          } else if (other != null) {
+            problems.add(address + " is " + other + ", so " + use + " must be another");
+          }
+        });
+  }
+
+  private static void checkRoles(Member node, List<String> problems) {
+    boolean isValid =
+        switch (node.kind()) {
+          case VOTER -> node.has(Role.GATEWAY);
+          case REPLICA -> node.has(Role.LEARNER);
+          case WITNESS -> node.roles().size() == 1;
+        };
+    if (!isValid) {
+      problems.add(
+          node.name()
+              + " has the roles "
+              + node.roles().stream().sorted().map(Role::label).toList()
+              + ", but a member is a voter (acceptor, learner, gateway and optionally proposer), a replica"
+              + " (learner, and optionally gateway and proposer) or a witness (only acceptor)");
+    }
+  }
+}

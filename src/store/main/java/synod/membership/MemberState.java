@@ -1,0 +1,179 @@
+package synod.membership;
+
+import java.util.Locale;
+import synod.paxos.VotingRight;
+
+/**
+ * A node's place in its cluster. Whether the node votes, serves and is ready, and what it reports
+ * to operators, are functions of this state. {@link Membership} is its only writer.
+ *
+ * <pre>
+ * empty disk:    Forming ─────────────────────────────────► Voting
+ *                   └──► Applying ──► CatchingUp ─────────► Voting
+ *                            └──────► Replicating
+ * every restart: Checking ──► Provisional ────────────────► Voting
+ * from any state with data:   Removed, Fenced, Diverged, Damaged
+ * Fenced, Diverged, Damaged ──(the data is moved aside)───► Applying
+ * </pre>
+ */
+public sealed interface MemberState {
+  /** The kinds of states, as reports carry them. The order is part of the wire format. */
+  enum Kind {
+    FORMING,
+    APPLYING,
+    CHECKING,
+    PROVISIONAL,
+    VOTING,
+    REPLICATING,
+    CATCHING_UP,
+    DAMAGED,
+    FENCED,
+    DIVERGED,
+    REMOVED;
+
+    /** The name in JSON and in metrics. */
+    public String label() {
+      return name().toLowerCase(Locale.ROOT);
+    }
+
+    /** Whether the node belongs to a cluster, so that its learner and its gateway may run. */
+    public boolean hasCluster() {
+      return this != FORMING && this != APPLYING;
+    }
+
+    /** Whether the node must neither exchange Paxos messages nor serve its data. */
+    public boolean isIsolated() {
+      return this == FENCED || this == DIVERGED;
+    }
+
+    /** Whether the node has every right that it should have. */
+    public boolean isSettled() {
+      return this == VOTING || this == REPLICATING;
+    }
+  }
+
+  Kind kind();
+
+  /** What the node lacks, and what an operator can do about it; empty if it lacks nothing. */
+  default String problem() {
+    return "";
+  }
+
+  /** How the node's acceptor may vote in the epoch that the node has reached. */
+  default VotingRight right() {
+    return VotingRight.NONE;
+  }
+
+  /** The disk is empty or restored, and the node waits for the other founders of a new cluster. */
+  record Forming(String waitingFor) implements MemberState {
+    @Override
+    public Kind kind() {
+      return Kind.FORMING;
+    }
+
+    @Override
+    public String problem() {
+      return "the cluster has not formed yet, or has not been found: " + waitingFor;
+    }
+  }
+
+  /** The disk is empty, and the node waits until a running cluster has admitted it. */
+  record Applying(String problem) implements MemberState {
+    @Override
+    public Kind kind() {
+      return Kind.APPLYING;
+    }
+  }
+
+  /** The process has just started, and asks its peers whether they know more than its disk. */
+  record Checking() implements MemberState {
+    @Override
+    public Kind kind() {
+      return Kind.CHECKING;
+    }
+
+    @Override
+    public String problem() {
+      return "this node has just started, and asks the other members whether its disk is up to date";
+    }
+  }
+
+  /**
+   * The epoch names this disk, but an earlier process. The disk may have been rolled back, so its
+   * votes count only together with those of all reachable acceptors.
+   */
+  record Provisional(VotingRight right, String problem) implements MemberState {
+    @Override
+    public Kind kind() {
+      return Kind.PROVISIONAL;
+    }
+  }
+
+  /** The epoch names this process, or this node is the only acceptor. */
+  record Voting(VotingRight right) implements MemberState {
+    @Override
+    public Kind kind() {
+      return Kind.VOTING;
+    }
+  }
+
+  /** The node is a member that is not meant to vote. */
+  record Replicating() implements MemberState {
+    @Override
+    public Kind kind() {
+      return Kind.REPLICATING;
+    }
+  }
+
+  /** The node is a new acceptor, or one with a new disk. It gets its vote when it has caught up. */
+  record CatchingUp(String problem) implements MemberState {
+    @Override
+    public Kind kind() {
+      return Kind.CATCHING_UP;
+    }
+  }
+
+  /**
+   * The replica is damaged. The acceptor keeps voting until the other members can do without it.
+   */
+  record Damaged(VotingRight right, String problem) implements MemberState {
+    @Override
+    public Kind kind() {
+      return Kind.DAMAGED;
+    }
+  }
+
+  /** Another cluster has recorded this node as an acceptor, and no peer confirms this disk. */
+  record Fenced(String problem) implements MemberState {
+    @Override
+    public Kind kind() {
+      return Kind.FENCED;
+    }
+  }
+
+  /** The node has applied entries that its cluster's log lacks. */
+  record Diverged(String problem) implements MemberState {
+    @Override
+    public Kind kind() {
+      return Kind.DIVERGED;
+    }
+  }
+
+  /**
+   * An operator has removed the node.
+   *
+   * @param right the node still votes in an earlier epoch until it has applied its removal
+   * @param isReleased whether the remaining members have a leader, so that the node may stop
+   */
+  record Removed(VotingRight right, boolean isReleased) implements MemberState {
+    @Override
+    public Kind kind() {
+      return Kind.REMOVED;
+    }
+
+    @Override
+    public String problem() {
+      return "this node is no longer a member and can be shut down; send requests to another node";
+    }
+  }
+}

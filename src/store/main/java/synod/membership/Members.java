@@ -1,0 +1,241 @@
+package synod.membership;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+import synod.bytes.ByteReader;
+import synod.bytes.ByteWriter;
+import synod.paxos.Configuration;
+import synod.paxos.Quorums;
+import synod.paxos.Role;
+import synod.store.Epoch;
+
+/**
+ * The members of a cluster in one epoch. The founders agree on epoch 0, and the log defines all
+ * later epochs. Immutable.
+ *
+ * @param cluster the cluster's ID
+ * @param origin the backup from which the cluster was restored; empty if it began without data
+ * @param from the first slot that these members decide
+ * @param listedSince the last epoch that changed {@code nodes} or {@code quorums}. The epochs after
+ *     it have only confirmed restarted members
+ * @param nodes the current members
+ * @param former the members that an operator has removed. Their names and addresses are never
+ *     admitted automatically
+ * @param quorums the quorums, whose acceptors are the keys of {@code votes}
+ * @param votes the disk and process of each acceptor that votes. An acceptor in {@code nodes}
+ *     without an entry has been added, and gets its vote when it has caught up
+ * @param addedAs the placeholder names of the members that were added by their address alone. Such
+ *     a member gets its node's name when that node first starts
+ * @param losses the members that have shown acknowledged writes that this cluster lacks
+ */
+public record Members(
+    String cluster,
+    String origin,
+    long epoch,
+    long from,
+    long listedSince,
+    List<Member> nodes,
+    List<Member> former,
+    Quorums quorums,
+    SortedMap<String, Vote> votes,
+    SortedMap<String, String> addedAs,
+    SortedMap<String, Loss> losses) {
+
+  /**
+   * Who holds an acceptor's vote.
+   *
+   * @param disk the only disk that may vote
+   * @param process the only process whose votes count without conditions, because no other process
+   *     can prove that the disk was not rolled back
+   */
+  public record Vote(String disk, long process) {}
+
+  /**
+   * Acknowledged writes that only one member's disk still holds.
+   *
+   * @param upTo the slot of the last of these writes
+   * @param isAcknowledged whether an operator has accepted the loss, which lets the member rejoin
+   */
+  public record Loss(String disk, long upTo, boolean isAcknowledged) {}
+
+  public Members {
+    nodes = List.copyOf(nodes);
+    former = List.copyOf(former);
+    votes = Fields.frozen(votes);
+    addedAs = Fields.frozen(addedAs);
+    losses = Fields.frozen(losses);
+  }
+
+  /** Returns the members of epoch 0. */
+  public static Members founding(
+      String cluster, String origin, List<Member> nodes, Quorums quorums, Map<String, Vote> votes) {
+    return new Members(
+        cluster,
+        origin,
+        0,
+        1,
+        0,
+        nodes,
+        List.of(),
+        quorums,
+        new TreeMap<>(votes),
+        new TreeMap<>(),
+        new TreeMap<>());
+  }
+
+  /** Returns the current member with this name. */
+  public Optional<Member> node(String name) {
+    return nodes.stream().filter(node -> node.name().equals(name)).findFirst();
+  }
+
+  /** Returns the current member at this address. */
+  public Optional<Member> at(Address address) {
+    return nodes.stream().filter(node -> node.address().equals(address)).findFirst();
+  }
+
+  /** The sorted names of the members that have a role. */
+  public List<String> nodesWith(Role role) {
+    return names(node -> node.has(role));
+  }
+
+  private List<String> names(Predicate<Member> condition) {
+    return nodes.stream().filter(condition).map(Member::name).sorted().toList();
+  }
+
+  /** Whether the named member is one of the acceptors over which quorums are counted. */
+  public boolean hasVote(String name) {
+    return votes.containsKey(name);
+  }
+
+  /** Whether the named acceptor may vote with this disk. */
+  public boolean admits(String name, String disk) {
+    Vote vote = votes.get(name);
+    return vote != null && vote.disk.equals(disk);
+  }
+
+  /** Whether an operator has removed the node with this name, and has not added it again. */
+  public boolean hasRemoved(String name) {
+    return former.stream().anyMatch(node -> node.name().equals(name));
+  }
+
+  /**
+   * Whether an operator has removed the node at this address, and no member has taken its place.
+   */
+  boolean hasRemoved(Address address) {
+    return at(address).isEmpty()
+        && former.stream().anyMatch(node -> node.address().equals(address));
+  }
+
+  /** Whether these members count the node at this address among their acceptors. */
+  boolean claims(Address address) {
+    return at(address).filter(node -> hasVote(node.name())).isPresent();
+  }
+
+  /** Whether a member still has the placeholder name with which it was added. */
+  public boolean isUnnamed(String name) {
+    return name.equals(addedAs.get(name));
+  }
+
+  /** The name under which a member was added, which never changes. */
+  public String firstName(String name) {
+    return addedAs.getOrDefault(name, name);
+  }
+
+  /** The number of acceptors that suffice for both phases of Paxos. */
+  public int quorum() {
+    return Math.max(quorums.phase1(), quorums.phase2());
+  }
+
+  /** Converts the members to the form that the Paxos roles use. */
+  public Configuration configuration() {
+    return configuration(epoch, from, names(node -> node.has(Role.PROPOSER) && !isJoining(node)));
+  }
+
+  Configuration configuration(long number, long firstSlot, List<String> proposers) {
+    // A witness without a vote follows the log like a learner.
+    Predicate<Member> isWitness = node -> node.isWitness() && hasVote(node.name());
+    return new Configuration(
+        number,
+        firstSlot,
+        quorums,
+        new TreeSet<>(proposers),
+        new TreeSet<>(names(isWitness.negate())),
+        new TreeSet<>(names(isWitness)));
+  }
+
+  /** Whether a member is an acceptor that has not been given its vote yet. */
+  public boolean isJoining(Member node) {
+    return node.has(Role.ACCEPTOR) && !hasVote(node.name());
+  }
+
+  /** Returns the members of an epoch after epoch 0. */
+  public static Members of(Epoch epoch) {
+    ByteReader from = new ByteReader(epoch.members());
+    Members members = read(from, epoch.number(), epoch.from());
+    from.end();
+    return members;
+  }
+
+  /** Returns these members as the state machine stores them. */
+  public Epoch toEpoch() {
+    ByteWriter to = new ByteWriter();
+    writeContent(to);
+    return new Epoch(epoch, from, epoch == 0 ? new byte[0] : to.toBytes());
+  }
+
+  void write(ByteWriter to) {
+    writeContent(to.varint(epoch).varint(from));
+  }
+
+  private void writeContent(ByteWriter to) {
+    to.string(cluster).string(origin).varint(listedSince);
+    to.list(nodes, (out, node) -> node.write(out)).list(former, (out, node) -> node.write(out));
+    to.varint(quorums.phase1()).varint(quorums.phase2());
+    Fields.writeMap(to, votes, (vote, out) -> out.string(vote.disk).varint(vote.process));
+    Fields.writeMap(to, addedAs, (name, out) -> out.string(name));
+    Fields.writeMap(
+        to,
+        losses,
+        (loss, out) -> out.string(loss.disk).varint(loss.upTo).bool(loss.isAcknowledged));
+  }
+
+  static Members read(ByteReader from) {
+    return read(from, from.varint(), from.varint());
+  }
+
+  private static Members read(ByteReader from, long epoch, long firstSlot) {
+    String cluster = from.string();
+    String origin = from.string();
+    long listedSince = from.varint();
+    List<Member> nodes = from.list(Member::read);
+    List<Member> former = from.list(Member::read);
+    int phase1 = from.intVarint();
+    int phase2 = from.intVarint();
+    SortedMap<String, Vote> votes = Fields.readMap(from, in -> new Vote(in.string(), in.varint()));
+    SortedMap<String, String> addedAs = Fields.readMap(from, ByteReader::string);
+    SortedMap<String, Loss> losses =
+        Fields.readMap(from, in -> new Loss(in.string(), in.varint(), in.bool()));
+    try {
+      Quorums quorums = new Quorums(votes.keySet(), phase1, phase2);
+      return new Members(
+          cluster,
+          origin,
+          epoch,
+          firstSlot,
+          listedSince,
+          nodes,
+          former,
+          quorums,
+          votes,
+          addedAs,
+          losses);
+    } catch (IllegalArgumentException e) {
+      throw from.malformed(String.valueOf(e.getMessage()));
+    }
+  }
+}

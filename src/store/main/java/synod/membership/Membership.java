@@ -1,0 +1,514 @@
+package synod.membership;
+
+import static java.util.Objects.requireNonNull;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import synod.paxos.PaxosSettings;
+import synod.paxos.Quorums;
+import synod.paxos.Role;
+import synod.paxos.VotingRight;
+import synod.store.Epoch;
+
+/**
+ * The membership protocol of one process. It decides which cluster the node belongs to, how its
+ * acceptor may vote, whom its roles may talk to, and when the members change. docs/membership.md
+ * describes the protocol, and {@link MemberState} lists the states.
+ *
+ * <p>Nodes exchange only {@link PeerReport}s. Each call of this class is one step, which derives
+ * everything from the node's {@link NodeRecord}, its {@link LocalState} and the latest reports:
+ *
+ * <ol>
+ *   <li>{@link Formation} or {@link Evidence} updates the record.
+ *   <li>The state follows from the record, and {@link Companions} adds the right to vote.
+ *   <li>{@link Recovery}, {@link Coordinator} and {@link OperatorChange} may start a repair or a
+ *       change.
+ * </ol>
+ *
+ * <p>Invariant: a change of the record that grants something takes effect when it is durable, and a
+ * change that forbids something takes effect at once.
+ *
+ * <p>Not thread-safe. The caller supplies the time, in nanoseconds of any monotonic clock, carries
+ * out the returned effects in order, and then publishes the {@link #view}.
+ */
+public final class Membership {
+  /**
+   * How long a node that needs no peer for a quorum listens before it serves, in nanoseconds.
+   * Members that know its address connect within this time, and may show that it is not alone.
+   */
+  public static final long LISTEN = Duration.ofMillis(500).toNanos();
+
+  private final long process;
+  private final long listensSince;
+  private final Supplier<String> newDisk;
+  private final PeerTable table;
+  private final Formation formation;
+  private final Companions companions = new Companions();
+  private final Coordinator coordinator = new Coordinator();
+  private final Polls polls = new Polls();
+  private final Map<Long, OperatorChange> changes = new LinkedHashMap<>();
+  private final List<MembershipEffect> effects = new ArrayList<>();
+
+  /** The nodes that have connected to this node while it was starting. */
+  private final Set<Address> callers = new HashSet<>();
+
+  private MembershipSettings settings;
+  private NodeRecord durable;
+  private NodeRecord wanted;
+  private @Nullable NodeRecord saving;
+  private @Nullable Members reached;
+
+  /** Whether the peers have had the time to report since the start. Never reset. */
+  private boolean hasListened;
+
+  /** Whether what they have reported is durable too. Never reset. */
+  private boolean hasChecked;
+
+  private boolean isDiscarded;
+  private List<Object> published = List.of();
+  private long reportAt;
+  private MembershipView view;
+
+  /**
+   * @param process a positive random number that is new for each start of the process
+   * @param listensSince the time since which the node has accepted connections
+   * @param newCluster generates the ID of a new cluster
+   * @param newDisk generates a random disk ID
+   */
+  public Membership(
+      MembershipSettings settings,
+      NodeRecord stored,
+      long process,
+      long listensSince,
+      Supplier<String> newCluster,
+      Supplier<String> newDisk) {
+    this.settings = settings;
+    this.process = process;
+    this.listensSince = listensSince;
+    this.newDisk = newDisk;
+    table = new PeerTable(process, listensSince);
+    formation = new Formation(newCluster, newDisk);
+    durable = stored;
+    wanted = stored;
+    reportAt = listensSince;
+    LocalState none = new LocalState(Epoch.FIRST, Progress.NONE, "", "", new byte[0]);
+    Knowledge known = new Knowledge(settings, process, stored, none, null, table);
+    view =
+        view(
+            known,
+            stored.isFormed()
+                ? isolated(known).orElse(new MemberState.Checking())
+                : Formation.state(known),
+            Map.of());
+  }
+
+  /** The conclusions of the latest step. */
+  public MembershipView view() {
+    return view;
+  }
+
+  /** The time at which {@link #tick} is next due. */
+  public long wakeUpAt() {
+    return reportAt;
+  }
+
+  /**
+   * Handles the passage of time. Also call it when the local state has changed, except for its
+   * slots.
+   */
+  public List<MembershipEffect> tick(LocalState local, long now) {
+    table.advance(now, settings);
+    if (!isDiscarded) {
+      step(local, now);
+    }
+    List<MembershipEffect> result = List.copyOf(effects);
+    effects.clear();
+    return result;
+  }
+
+  /** Handles a report that has arrived on this node's connection to an address. */
+  public List<MembershipEffect> received(
+      Address from, PeerReport report, LocalState local, long now) {
+    table.advance(now, settings);
+    table.heard(from, report, local.progress().chosen(), now);
+    return tick(local, now);
+  }
+
+  /** Notes that this node's connection to an address has ended or was refused. */
+  public void disconnected(Address from) {
+    table.disconnected(from);
+  }
+
+  /** Notes that a node has connected to this node, and that its report has been requested. */
+  public void called(Address from) {
+    if (!hasListened) {
+      callers.add(from);
+    }
+  }
+
+  /** Makes the next step publish a report, because the {@link LocalState#condition} has changed. */
+  public void conditionChanged() {
+    published = List.of();
+  }
+
+  /** Replaces the settings after the configuration has been read again. */
+  public void configure(MembershipSettings next) {
+    settings = next;
+  }
+
+  /** Reports that the record of the latest {@link MembershipEffect.Save} is durable. */
+  public List<MembershipEffect> saved(LocalState local, long now) {
+    durable = requireNonNull(saving);
+    saving = null;
+    return tick(local, now);
+  }
+
+  /**
+   * Asks all members for a new report. {@link MembershipEffect.Polled} answers within about a
+   * second.
+   */
+  public List<MembershipEffect> poll(long request, LocalState local, long now) {
+    polls.start(
+        now,
+        answers ->
+            effects.add(
+                new MembershipEffect.Polled(
+                    request, new PollResult(view.members(), reports(answers)))));
+    return tick(local, now);
+  }
+
+  /**
+   * Starts an operator's change. {@link MembershipEffect.Changed} answers by the request's timeout.
+   */
+  public List<MembershipEffect> change(
+      long request, ChangeRequest change, LocalState local, long now) {
+    MemberState.Kind kind = view.state().kind();
+    List<String> problems = MemberRules.problems(change.nodes());
+    if (!problems.isEmpty()) {
+      answer(request, ChangeResult.Status.INVALID, String.join("; ", problems));
+    } else if (!kind.hasCluster() || kind.isIsolated() || kind == MemberState.Kind.REMOVED) {
+      answer(request, ChangeResult.Status.REFUSED, view.state().problem());
+    } else {
+      changes.put(request, new OperatorChange(change, now));
+    }
+    return tick(local, now);
+  }
+
+  private void answer(long request, ChangeResult.Status status, String detail) {
+    effects.add(
+        new MembershipEffect.Changed(request, new ChangeResult(status, view.members(), detail)));
+  }
+
+  // One step
+
+  private void step(LocalState local, long now) {
+    Knowledge known = learn(local, now);
+    MemberState state = state(known);
+    Map<String, Peer> answering = answering(known, report(known, state), now);
+    view = view(known, state, answering);
+    table.retain(view.contacts(), settings);
+    polls.step(answering, process, now);
+    if (durable.isFormed()) {
+      act(known, answering, now);
+    }
+    // Progress matters while this node waits for its rights, or somebody waits for an answer.
+    boolean isWaiting = !state.kind().isSettled() || polls.isOpen() || !changes.isEmpty();
+    long next =
+        now
+            + (isWaiting
+                ? settings.paxos().heartbeatInterval().toNanos()
+                : settings.reportInterval());
+    PeerReport report = report(known, state);
+    if (now - reportAt >= 0 || !report.essence().equals(published)) {
+      published = report.essence();
+      effects.add(new MembershipEffect.Publish(report));
+      reportAt = next;
+    }
+  }
+
+  /** Updates the record from the reports, and saves it. */
+  private Knowledge learn(LocalState local, long now) {
+    if (local.epoch().number() == 0) {
+      reached = durable.isFormed() ? wanted.founding() : null;
+    } else if (reached == null || reached.epoch() != local.epoch().number()) {
+      reached = Members.of(local.epoch());
+    }
+    Knowledge known = new Knowledge(settings, process, wanted, local, reached, table);
+    hasListened |= hasListened(known, now);
+    if (!wanted.isFormed()) {
+      wanted = formation.next(known, hasListened);
+    } else if (durable.isFormed()) {
+      wanted = Evidence.next(known, hasListened);
+    }
+    if (saving == null && !wanted.equals(durable)) {
+      saving = wanted;
+      effects.add(new MembershipEffect.Save(wanted));
+    }
+    hasChecked |=
+        hasListened && durable.isFormed() && saving == null && local.progress().lineage() != null;
+    return known.with(durable.isFormed() ? wanted : durable);
+  }
+
+  /** Whether every node that could know better has reported, or has missed the deadline. */
+  private boolean hasListened(Knowledge known, long now) {
+    Quorums quorums = wanted.isFormed() ? wanted.latest().quorums() : settings.founders();
+    boolean isAlone = quorums != null && quorums.size() == 1;
+    if (isAlone && now - listensSince < LISTEN) {
+      return false;
+    }
+    Predicate<Peer> isComplete =
+        peer -> peer.isCompared || !wanted.isFormed() || !peer.report.isOf(wanted.clusterId());
+    return table.awake() >= settings.silence()
+        || Stream.concat(contacts(known).stream(), callers.stream())
+            .allMatch(address -> table.at(address).filter(isComplete).isPresent());
+  }
+
+  private void act(Knowledge known, Map<String, Peer> answering, long now) {
+    changes
+        .entrySet()
+        .removeIf(
+            change -> {
+              Optional<ChangeResult> result = change.getValue().step(known, polls, now, effects);
+              result.ifPresent(
+                  ended -> effects.add(new MembershipEffect.Changed(change.getKey(), ended)));
+              return result.isPresent();
+            });
+    if (!view.state().kind().isIsolated()) {
+      coordinator.step(known, answering).ifPresent(effects::add);
+    }
+    // A save that is still in flight would overwrite the record of the emptied disk.
+    Optional<MembershipEffect.Discard> discard =
+        saving == null ? Recovery.discard(known, newDisk) : Optional.empty();
+    discard.ifPresent(effects::add);
+    isDiscarded = discard.isPresent();
+  }
+
+  /** The members that answer now, by name. This node is always among them. */
+  private Map<String, Peer> answering(Knowledge known, PeerReport own, long now) {
+    Map<String, Peer> answering = new TreeMap<>();
+    if (known.stored().isFormed()) {
+      known
+          .latest()
+          .nodes()
+          .forEach(
+              node -> known.answering(node).ifPresent(peer -> answering.put(node.name(), peer)));
+    }
+    Progress progress = known.progress();
+
+    Peer self = new Peer(known.address(), own, progress.chosen() - PaxosSettings.CAUGHT_UP_SLOTS);
+    self.heard(own, progress.chosen(), table.awake(), now);
+    answering.put(known.name(), self);
+    return answering;
+  }
+
+  // The state
+
+  private MemberState state(Knowledge known) {
+    if (!known.stored().isFormed()) {
+      return Formation.state(known);
+    }
+    Optional<MemberState> isolated = isolated(known);
+    if (isolated.isPresent()) {
+      return isolated.get();
+    }
+    boolean isChecking = !hasChecked && !known.isConfirmed();
+    VotingRight right =
+        known.holdsVotes() && !isChecking ? companions.right(known) : VotingRight.NONE;
+    Members latest = known.latest();
+    Member self = latest.node(known.name()).orElse(null);
+    if (self == null) {
+      return new MemberState.Removed(right, isReleased(known));
+    } else if (!known.local().damage().isEmpty()) {
+      return Recovery.damaged(known, right);
+    } else if (!known.holdsVotes()) {
+      return self.has(Role.ACCEPTOR) ? catchingUp(known) : new MemberState.Replicating();
+    } else if (isChecking) {
+      return new MemberState.Checking();
+    }
+    return known.isConfirmed() || right == VotingRight.FULL
+        ? new MemberState.Voting(right)
+        : new MemberState.Provisional(right, whyProvisional(known, self));
+  }
+
+  private Optional<MemberState> isolated(Knowledge known) {
+    NodeRecord.Claim claim = wanted.claim() != null ? wanted.claim() : durable.claim();
+    Long fork = wanted.fork();
+    return claim != null
+        ? Optional.of(Recovery.fenced(known, claim))
+        : Optional.ofNullable(fork).map(slot -> Recovery.diverged(known, slot));
+  }
+
+  /**
+   * The new members need the removed acceptors until they have a leader. A peer with a later epoch
+   * may be about to show that the node has been added again.
+   */
+  private static boolean isReleased(Knowledge known) {
+    long epoch = known.latest().epoch();
+    List<Peer> peers = known.ownPeers();
+    return peers.stream().anyMatch(peer -> peer.progress().leader().epoch() >= epoch)
+        && peers.stream().allMatch(peer -> peer.report.cluster().orElseThrow().epoch() <= epoch);
+  }
+
+  private static MemberState catchingUp(Knowledge known) {
+    Members latest = known.latest();
+    if (!latest.hasVote(known.name()) || latest.admits(known.name(), known.stored().disk())) {
+      return new MemberState.CatchingUp(
+          "this member has no vote yet, and gets it when it has caught up");
+    }
+    boolean repairs =
+        known.settings().repairs()
+            && known.ownPeers().stream()
+                .allMatch(peer -> peer.report.repairs() || !peer.progress().leads());
+    return new MemberState.CatchingUp(
+        "this acceptor has lost its data, and "
+            + (repairs
+                ? "gets its vote when it has caught up with a quorum of the other acceptors"
+                : "automatic repairs are off. Check its data directory. If the data is lost, run \"synod member replace "
+                    + known.name()
+                    + "\""));
+  }
+
+  private static String whyProvisional(Knowledge known, Member recorded) {
+    long chosen = known.stored().chosenElsewhere();
+    boolean isHeld =
+        Stream.concat(Stream.of(known.progress()), known.ownPeers().stream().map(Peer::progress))
+            .anyMatch(progress -> Math.max(progress.applied(), progress.accepted()) >= chosen);
+    if (!isHeld) {
+      return "a member has reported slot "
+          + chosen
+          + " as chosen, but this disk and all reachable members lack it,"
+          + " so a disk was rolled back. "
+          + Advice.LOST_MAJORITY;
+    } else if (!recorded.address().equals(known.address())) {
+      return "this node is at "
+          + known.address()
+          + ", but is recorded at "
+          + recorded.address()
+          + ". If it has moved, run \"synod member update\"; otherwise two processes have the same name";
+    }
+    return "this acceptor has restarted, and waits until the other members have confirmed it";
+  }
+
+  // What the rest of the node and the peers see
+
+  private PeerReport report(Knowledge known, MemberState state) {
+    NodeRecord stored = known.stored();
+    Members proposal = stored.isFormed() ? null : formation.proposal();
+    return new PeerReport(
+        settings.self(),
+        process,
+        stored.stage(),
+        stored.disk(),
+        proposal != null ? proposal : stored.members(),
+        stored.origin(),
+        stored.isFormed() ? "" : Formation.founders(known.with(wanted)),
+        state.kind(),
+        state.problem(),
+        known.progress(),
+        settings.repairs(),
+        stored.isFormed() ? Coordinator.endorsed(known) : List.of(),
+        polls.number(),
+        table.echoes(),
+        known.local().condition());
+  }
+
+  private MembershipView view(Knowledge known, MemberState state, Map<String, Peer> answering) {
+    Members latest = known.stored().isFormed() ? known.latest() : null;
+    boolean communicates = latest != null && !state.kind().isIsolated();
+    return new MembershipView(
+        settings.name(),
+        state,
+        durable,
+        latest,
+        reached,
+        communicates ? routes(known) : Collections.emptySortedMap(),
+        reports(answering),
+        contacts(known),
+        communicates && settings.self().isWitness() ? skip(known) : null);
+  }
+
+  private static SortedMap<String, PeerReport> reports(Map<String, Peer> peers) {
+    SortedMap<String, PeerReport> reports = new TreeMap<>();
+    peers.forEach((name, peer) -> reports.put(name, peer.report));
+    return Collections.unmodifiableSortedMap(reports);
+  }
+
+  private SortedMap<String, MembershipView.Route> routes(Knowledge known) {
+    SortedMap<String, MembershipView.Route> routes = new TreeMap<>();
+    List<Member> members = members(known).toList();
+    for (Member node : Stream.concat(members.stream(), known.latest().former().stream()).toList()) {
+      Peer peer = known.verified(node).orElse(null);
+      boolean isMember = members.contains(node);
+      if (peer != null) {
+        routes.putIfAbsent(
+            node.name(),
+            new MembershipView.Route(
+                peer.address,
+                isMember,
+                peer.report.process(),
+                peer.receivedAt + settings.silence()));
+      } else if (isMember) {
+        routes.putIfAbsent(node.name(), new MembershipView.Route(node.address(), true, 0, 0));
+      }
+    }
+    routes.remove(known.name());
+    return Collections.unmodifiableSortedMap(routes);
+  }
+
+  /** The members of the latest epoch, and then those of the epoch that the roles are still in. */
+  private Stream<Member> members(Knowledge known) {
+    return Stream.of(known.stored().members(), reached)
+        .filter(Objects::nonNull)
+        .flatMap(each -> each.nodes().stream());
+  }
+
+  /**
+   * A node without a cluster also contacts the members that it hears of, since they decide on it.
+   */
+  private List<Address> contacts(Knowledge known) {
+    NodeRecord.Claim claim = known.stored().claim();
+    Stream<Members> others =
+        Stream.concat(
+            Stream.ofNullable(claim).map(NodeRecord.Claim::members),
+            known.stored().isFormed() ? Stream.empty() : Formation.candidate(known).stream());
+    Stream<Member> peers =
+        Stream.concat(members(known), settings.listed().stream())
+            .filter(node -> !node.name().equals(known.name()));
+    return Stream.concat(peers, others.flatMap(each -> each.nodes().stream()))
+        .map(Member::address)
+        .filter(address -> !address.equals(known.address()))
+        .distinct()
+        .toList();
+  }
+
+  /** Every slot below a trim point is stored by enough replicas, so a witness need not hold it. */
+  private static MembershipView.@Nullable Skip skip(Knowledge known) {
+    return known.latest().nodes().stream()
+        .filter(node -> node.kind() == Member.Kind.VOTER)
+        .flatMap(node -> known.verified(node).stream())
+        .filter(peer -> peer.progress().trimmedBelow() - 1 > known.progress().applied())
+        .filter(peer -> peer.progress().epoch() == peer.report.cluster().orElseThrow().epoch())
+        .max(Comparator.comparingLong(peer -> peer.progress().trimmedBelow()))
+        .map(
+            peer ->
+                new MembershipView.Skip(
+                    peer.progress().trimmedBelow() - 1,
+                    peer.report.cluster().orElseThrow().toEpoch()))
+        .orElse(null);
+  }
+}

@@ -1,0 +1,72 @@
+package synod.membership;
+
+import java.util.List;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+import synod.paxos.PaxosSettings;
+import synod.paxos.Quorums;
+
+/**
+ * What a node's current configuration says about membership. The configuration forms a cluster and
+ * finds peers, but it never changes a quorum by itself.
+ *
+ * @param self this node, with its advertised address
+ * @param listed the nodes in the configuration, including this node
+ * @param founders the quorums of a new cluster of the listed acceptors; null if this node only
+ *     joins a running cluster
+ * @param admitsListed whether this node endorses a new member because it is in {@code listed}
+ * @param allowed patterns of the form {@code NAME@HOST:PORT} for further nodes that this node
+ *     endorses. A {@code *} matches any characters except a period, an at sign and a colon
+ * @param repairs whether a lost or damaged disk is replaced without an operator
+ * @param paxos the timeouts from which the protocol's deadlines are derived
+ */
+public record MembershipSettings(
+    Member self,
+    List<Member> listed,
+    @Nullable Quorums founders,
+    boolean admitsListed,
+    List<String> allowed,
+    boolean repairs,
+    PaxosSettings paxos) {
+
+  public MembershipSettings {
+    listed = List.copyOf(listed);
+    allowed = List.copyOf(allowed);
+  }
+
+  String name() {
+    return self.name();
+  }
+
+  /** The listed nodes other than this node. */
+  List<Member> listedPeers() {
+    return listed.stream().filter(node -> !node.name().equals(name())).toList();
+  }
+
+  /** Whether the configuration lists a node under its name and at its address. */
+  boolean lists(Member node) {
+    return listed.stream()
+        .anyMatch(
+            entry ->
+                entry.name().equals(node.name())
+                    && entry.address().equals(node.address())
+                    && entry.kind() == node.kind());
+  }
+
+  /** Whether one of the {@link #allowed} patterns matches a node. */
+  boolean allows(Member node) {
+    return allowed.stream()
+        .map(pattern -> Pattern.quote(pattern).replace("*", "\\E[^.@:]*\\Q"))
+        .anyMatch(PeerReport.endorsement(node)::matches);
+  }
+
+  /** The longest time between two reports, in nanoseconds. */
+  long reportInterval() {
+    return paxos.electionTimeoutMax().toNanos() / 2;
+  }
+
+  /** The time in nanoseconds after which a peer that sends no report counts as unreachable. */
+  public long silence() {
+    return 6 * reportInterval();
+  }
+}

@@ -1,0 +1,141 @@
+package synod.membership;
+
+import static java.util.Objects.requireNonNull;
+
+import java.util.List;
+import java.util.Objects;
+import java.util.SortedMap;
+import org.jspecify.annotations.Nullable;
+import synod.paxos.Configuration;
+import synod.paxos.Message;
+import synod.paxos.Role;
+import synod.store.Epoch;
+
+/**
+ * The conclusions of the {@link Membership} core at one moment, which the rest of the node follows.
+ * Immutable, so any thread may read it.
+ *
+ * @param stored the node's record, as far as it is durable
+ * @param members the latest epoch that the node has heard of; null until it belongs to a cluster
+ * @param reached the members of the epoch that the node's roles are in; null if they are unknown
+ * @param peers the nodes with which the roles may communicate, by name
+ * @param reports the latest reports of this node and of the members that answer, by name
+ * @param contacts the addresses from which the node needs reports
+ * @param skip set if this node is a witness that cannot fetch its next slot, because it is trimmed
+ */
+public record MembershipView(
+    String name,
+    MemberState state,
+    NodeRecord stored,
+    @Nullable Members members,
+    @Nullable Members reached,
+    SortedMap<String, Route> peers,
+    SortedMap<String, PeerReport> reports,
+    List<Address> contacts,
+    @Nullable Skip skip) {
+
+  /**
+   * How a peer is reached.
+   *
+   * @param process the process that has been verified at the address; 0 if there is none
+   * @param servedUntil the time until which the peer's requests for data are answered. A peer that
+   *     has been silent for longer may have applied another log meanwhile
+   */
+  public record Route(Address address, boolean isMember, long process, long servedUntil) {}
+
+  /** The slot up to which a witness skips, and the epoch that it then works towards. */
+  public record Skip(long slot, Epoch epoch) {}
+
+  /** Whether the roles must react to the step from an earlier view to this one. */
+  public boolean differsForRoles(MembershipView before) {
+    return state.kind() != before.state.kind()
+        || !state.right().equals(before.state.right())
+        || !Objects.equals(reached, before.reached)
+        || skip != null;
+  }
+
+  /** Whether a role may run. A role that may not loses its messages, like a crashed process. */
+  public boolean mayRun(Role role) {
+    MemberState.Kind kind = state.kind();
+    return kind.hasCluster()
+        && switch (role) {
+          case LEARNER, GATEWAY -> true;
+          case ACCEPTOR -> !kind.isIsolated();
+          case PROPOSER ->
+              !kind.isIsolated()
+                  && kind != MemberState.Kind.CHECKING
+                  && kind != MemberState.Kind.CATCHING_UP;
+        };
+  }
+
+  /** Like {@link #reports}, but without the nodes that have not been verified as members. */
+  public List<PeerReport> verifiedReports() {
+    return reports.values().stream()
+        .filter(report -> report.name().equals(name) || isVerified(report.name(), report.process()))
+        .toList();
+  }
+
+  /** Whether a process has been verified to speak for the named peer. */
+  public boolean isVerified(String peer, long process) {
+    Route route = peers.get(peer);
+    return route != null && process != 0 && route.process == process;
+  }
+
+  /** Whether the epoch that the roles are in gives a vote to this node's disk. */
+  public boolean holdsVotes() {
+    return reached != null && reached.admits(name, stored.disk());
+  }
+
+  /** Returns the configuration of an epoch that this node's learner has reached. */
+  public Configuration configuration(Epoch epoch) {
+    Members known = epoch.number() == 0 ? stored.founding() : Members.of(epoch);
+    // A node that has joined late never knows the founders, but it only fetches their slots.
+    return known != null
+        ? known.configuration()
+        : requireNonNull(members).configuration(0, 1, List.of());
+  }
+
+  /**
+   * The configuration of the epoch that the roles are in, to which {@link MemberState#right}
+   * applies.
+   */
+  public Configuration configuration() {
+    return reached != null ? reached.configuration() : configuration(Epoch.FIRST);
+  }
+
+  /** Whether a role may send a message to a role of the named node, which may be this node. */
+  public boolean maySend(String to, Message message) {
+    if (message instanceof Message.Durable
+        && !(holdsVotes() && requireNonNull(members).admits(name, stored.disk()))) {
+      // Acceptors would attribute the report to the disk that has the vote, and trim entries that
+      // it lacks. That disk may return, for example if its volume is mounted late.
+      return false;
+    }
+    return to.equals(name) || knows(to);
+  }
+
+  /** Whether some process has been verified to speak for the named peer. */
+  public boolean knows(String peer) {
+    Route route = peers.get(peer);
+    return route != null && route.process != 0;
+  }
+
+  /** Whether a role may receive a message that a process has sent under another node's name. */
+  public boolean mayReceive(String from, long process, Message message, long now) {
+    Route route = peers.get(from);
+    if (route == null || !isVerified(from, process)) {
+      return false;
+    }
+    boolean asksForData =
+        message instanceof Message.ReadIndexRequest
+            || message instanceof Message.FetchChosen
+            || message instanceof Message.FetchAccepted
+            || message instanceof Message.FetchSnapshot;
+    if (asksForData) {
+      return route.isMember && now - route.servedUntil < 0;
+    }
+    // A leader that has removed itself must still be able to hand over.
+    return route.isMember
+        || !(message instanceof Message.Submit || message instanceof Message.Prepare);
+  }
+}

@@ -1,0 +1,163 @@
+package synod.membership;
+
+import static java.util.Objects.requireNonNull;
+
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import synod.bytes.ByteReader;
+import synod.bytes.ByteWriter;
+import synod.bytes.CodecException;
+
+/**
+ * What the membership core keeps on a node's disk. Nothing that a node has learned about its
+ * cluster is lost in a restart. Immutable.
+ *
+ * @param disk a random ID, which is replaced whenever the node joins a running cluster
+ * @param origin the backup from which the node was restored; empty if it started without data
+ * @param ignored the IDs of the clusters whose claims do not count, because this node's cluster has
+ *     replaced them or because an operator has said so
+ * @param members the proposed cluster while the stage is {@link Stage#AGREED}, and afterwards the
+ *     latest epoch that the node has heard of; null while the stage is {@link Stage#EMPTY}
+ * @param founding the members of epoch 0, which are not in the log; null once the node has left
+ *     that epoch, and if it joined later
+ * @param chosenElsewhere the highest slot that a peer has reported as applied while this disk was
+ *     not confirmed; 0 if there is none
+ * @param claim a cluster that counts this node among its acceptors, although this disk is not part
+ *     of it. A node with a claim forms no cluster and serves no client
+ * @param fork the slot from which this node's log differs from its cluster's log; null if it does
+ *     not
+ */
+public record NodeRecord(
+    Stage stage,
+    String disk,
+    String origin,
+    List<String> ignored,
+    @Nullable Members members,
+    @Nullable Members founding,
+    long chosenElsewhere,
+    @Nullable Claim claim,
+    @Nullable Long fork) {
+
+  /** How far a disk has come in joining a cluster. */
+  public enum Stage {
+    /** The disk belongs to no cluster. */
+    EMPTY,
+    /** The disk has agreed to the founder's proposal of a new cluster, but has never voted. */
+    AGREED,
+    /** The disk belongs to a cluster that has formed. */
+    FORMED
+  }
+
+  /**
+   * The evidence that another cluster has recorded this node as an acceptor.
+   *
+   * @param wasServing whether that cluster has been seen with a leader
+   */
+  public record Claim(Members members, boolean wasServing) {}
+
+  public NodeRecord {
+    ignored = List.copyOf(ignored);
+  }
+
+  /** Returns the record of a disk without data. */
+  public static NodeRecord empty(String disk) {
+    return restored(disk, "", List.of());
+  }
+
+  /**
+   * Returns the record of a disk that holds a restored backup.
+   *
+   * @param replaced the IDs of the clusters that the restored cluster replaces
+   */
+  public static NodeRecord restored(String disk, String origin, List<String> replaced) {
+    return new NodeRecord(Stage.EMPTY, disk, origin, replaced, null, null, 0, null, null);
+  }
+
+  /** Returns the record of an emptied disk that must return to this cluster. */
+  static NodeRecord returningTo(Members cluster, String disk) {
+    return empty(disk).withClaim(new Claim(cluster, true));
+  }
+
+  public boolean isFormed() {
+    return stage == Stage.FORMED;
+  }
+
+  /** The ID of the node's cluster; empty until the cluster has formed. */
+  public String clusterId() {
+    return isFormed() ? latest().cluster() : "";
+  }
+
+  /** The {@link #members} of a record that is not empty. */
+  Members latest() {
+    return requireNonNull(members);
+  }
+
+  /** Returns this record after an operator has decided that the claim does not count. */
+  public NodeRecord ignoringClaim() {
+    List<String> more = new ArrayList<>(ignored);
+    more.add(requireNonNull(claim).members.cluster());
+    return new NodeRecord(
+        stage, disk, origin, more, members, founding, chosenElsewhere, null, fork);
+  }
+
+  NodeRecord in(Stage next, Members cluster, String nextDisk) {
+    Members first = cluster.epoch() == 0 ? cluster : null;
+    return new NodeRecord(next, nextDisk, origin, ignored, cluster, first, 0, null, null);
+  }
+
+  NodeRecord withMembers(Members latest, @Nullable Members first) {
+    return new NodeRecord(
+        stage, disk, origin, ignored, latest, first, chosenElsewhere, claim, fork);
+  }
+
+  NodeRecord withChosenElsewhere(long slot) {
+    return new NodeRecord(stage, disk, origin, ignored, members, founding, slot, claim, fork);
+  }
+
+  NodeRecord withClaim(@Nullable Claim next) {
+    return new NodeRecord(
+        stage, disk, origin, ignored, members, founding, chosenElsewhere, next, fork);
+  }
+
+  NodeRecord withFork(long slot) {
+    return new NodeRecord(
+        stage, disk, origin, ignored, members, founding, chosenElsewhere, claim, slot);
+  }
+
+  /** Encodes this record. The data directory's format version covers the encoding. */
+  public byte[] encode() {
+    ByteWriter to = new ByteWriter().oneByte(stage.ordinal()).string(disk).string(origin);
+    return to.list(ignored, ByteWriter::string)
+        .optional(members, (out, each) -> each.write(out))
+        .optional(founding, (out, each) -> each.write(out))
+        .varint(chosenElsewhere)
+        .optional(claim, (out, each) -> each.members.write(out.bool(each.wasServing)))
+        .optional(fork, ByteWriter::varint)
+        .toBytes();
+  }
+
+  /**
+   * @throws CodecException if the bytes are not the result of {@link #encode}
+   */
+  public static NodeRecord decode(byte[] bytes) {
+    ByteReader from = new ByteReader(bytes);
+    NodeRecord decoded =
+        new NodeRecord(
+            Fields.readEnum(from, Stage.values()),
+            from.string(),
+            from.string(),
+            from.list(ByteReader::string),
+            from.optional(Members::read),
+            from.optional(Members::read),
+            from.varint(),
+            from.optional(
+                in -> {
+                  boolean wasServing = in.bool();
+                  return new Claim(Members.read(in), wasServing);
+                }),
+            from.optional(ByteReader::varint));
+    from.end();
+    return decoded;
+  }
+}

@@ -1,0 +1,195 @@
+package synod.membership;
+
+import static java.util.Objects.requireNonNull;
+import static synod.membership.ChangeResult.Status.DONE;
+import static synod.membership.ChangeResult.Status.INVALID;
+import static synod.membership.ChangeResult.Status.OTHER_EPOCH;
+import static synod.membership.ChangeResult.Status.REFUSED;
+import static synod.membership.ChangeResult.Status.UNKNOWN;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import synod.paxos.Ballot;
+import synod.paxos.Role;
+
+/**
+ * One {@link ChangeRequest}, from its arrival to its answer. It may run on any member. The change
+ * is checked against a new poll and submitted to the leader, and its outcome is read from the next
+ * epoch.
+ */
+final class OperatorChange {
+  private static final String KEEP_RUNNING =
+      ". Leave all machines running until the members are known again";
+
+  private enum Stage {
+    NEW,
+    POLLING,
+    POLLED,
+    SUBMITTED,
+    /** The change is chosen, but the old members are needed until the new epoch has a leader. */
+    CHOSEN
+  }
+
+  private final ChangeRequest request;
+  private final long deadline;
+  private Stage stage = Stage.NEW;
+  private Map<String, Peer> answers = Map.of();
+  private @Nullable Draft draft;
+  private @Nullable Members next;
+  private long resendAt;
+
+  OperatorChange(ChangeRequest request, long now) {
+    this.request = request;
+    deadline = now + request.timeout().toNanos();
+  }
+
+  /** Advances the change, and returns its result once it has ended. */
+  Optional<ChangeResult> step(
+      Knowledge known, Polls polls, long now, List<MembershipEffect> effects) {
+    if (stage == Stage.SUBMITTED && known.latest().epoch() >= requireNonNull(next).epoch()) {
+      if (isInEffect(known.latest())) {
+        stage = Stage.CHOSEN;
+      } else if (known.latest().listedSince() > next.epoch()) {
+        return end(known, UNKNOWN, "the members have changed again, so the outcome is not known");
+      } else {
+        stage = Stage.NEW; // Another change came first. It may only have confirmed a restart.
+      }
+    }
+    if (stage == Stage.NEW) {
+      stage = Stage.POLLING;
+      polls.start(now, this::polled);
+    } else if (stage == Stage.POLLED) {
+      Optional<ChangeResult> refusal = plan(known);
+      if (refusal.isPresent()) {
+        return refusal;
+      }
+      stage = Stage.SUBMITTED;
+      resendAt = now;
+    }
+    if (stage == Stage.CHOSEN && hasLeader(known, requireNonNull(next).epoch())) {
+      return end(known, DONE, "");
+    } else if (now - deadline >= 0) {
+      return timedOut(known);
+    } else if (stage == Stage.SUBMITTED
+        && now - resendAt >= 0
+        && !known.progress().leader().equals(Ballot.NONE)) {
+      resendAt = now + known.settings().reportInterval();
+      effects.add(requireNonNull(draft).submit(requireNonNull(next)));
+    }
+    return Optional.empty();
+  }
+
+  private void polled(Map<String, Peer> answered) {
+    answers = answered;
+    stage = Stage.POLLED;
+  }
+
+  private Optional<ChangeResult> timedOut(Knowledge known) {
+    return switch (stage) {
+      case SUBMITTED ->
+          end(known, UNKNOWN, "no answer in time: the change may still take effect" + KEEP_RUNNING);
+      case CHOSEN ->
+          end(
+              known,
+              UNKNOWN,
+              "the new epoch has begun, but no leader of it is heard" + KEEP_RUNNING);
+      case NEW, POLLING, POLLED -> end(known, REFUSED, "the members have not answered in time");
+    };
+  }
+
+  /**
+   * Whether this node, or one of its peers, knows a leader of the given epoch or of a later one.
+   */
+  static boolean hasLeader(Knowledge known, long epoch) {
+    return known.progress().leader().epoch() >= epoch
+        || known.ownPeers().stream().anyMatch(peer -> peer.progress().leader().epoch() >= epoch);
+  }
+
+  private boolean isInEffect(Members latest) {
+    Members wanted = requireNonNull(next);
+    return latest.nodes().equals(wanted.nodes())
+        && latest.quorums().equals(wanted.quorums())
+        && request.disks().entrySet().stream()
+            .filter(disk -> wanted.hasVote(disk.getKey()))
+            .allMatch(disk -> latest.admits(disk.getKey(), disk.getValue()))
+        && request.acknowledged().stream()
+            .map(latest.losses()::get)
+            .allMatch(loss -> loss == null || loss.isAcknowledged());
+  }
+
+  /** Prepares the next epoch, or returns why the change is refused. */
+  private Optional<ChangeResult> plan(Knowledge known) {
+    Members present = known.latest();
+    if (present.epoch() < request.from()) {
+      return end(
+          known, REFUSED, known.name() + " hasn't heard of epoch " + request.from() + " yet");
+    } else if (present.listedSince() > request.from()) {
+      return end(known, OTHER_EPOCH, "the members have changed meanwhile");
+    }
+    draft = new Draft(known, answers);
+    try {
+      String objection = edit(present, draft);
+      if (objection.isEmpty()) {
+        next = draft.build(request.phase1(), request.phase2());
+        objection = draft.objection(next);
+      }
+      return objection.isEmpty() ? Optional.empty() : end(known, REFUSED, objection);
+    } catch (IllegalArgumentException e) {
+      return end(known, INVALID, String.valueOf(e.getMessage()));
+    }
+  }
+
+  /**
+   * Applies the request to a draft, and returns why that is impossible now; empty if it is done.
+   */
+  private String edit(Members present, Draft draft) {
+    draft.nodes.clear();
+    draft.nodes.addAll(request.nodes());
+    draft.votes.clear();
+    request.unnamed().forEach(name -> draft.addedAs.put(name, name));
+    for (String name : request.acknowledged()) {
+      Members.Loss loss = draft.losses.get(name);
+      if (loss == null) {
+        throw new IllegalArgumentException("no loss is recorded for " + name);
+      }
+      draft.losses.put(name, new Members.Loss(loss.disk(), loss.upTo(), true));
+    }
+    for (Member node : request.nodes()) {
+      Member before = present.node(node.name()).orElse(null);
+      if (before != null && before.isWitness() != node.isWitness()) {
+        throw new IllegalArgumentException(
+            node.name()
+                + " cannot change from a "
+                + before.kind().label()
+                + " to a "
+                + node.kind().label()
+                + ": remove it, and add it again with an empty data directory");
+      } else if (before == null || !node.has(Role.ACCEPTOR) || present.isJoining(before)) {
+        continue;
+      }
+      Members.Vote vote = present.votes().get(node.name());
+      String disk = request.disks().get(node.name());
+      Peer peer = draft.peer(node.name()).orElse(null);
+      if (vote != null && (disk == null || disk.equals(vote.disk()))) {
+        draft.votes.put(node.name(), vote);
+      } else if (peer == null) {
+        return node.name()
+            + " "
+            + draft.whyUnfit(node.name())
+            + ": it gets a vote only once it runs and has caught up";
+      } else {
+        draft.votes.put(
+            node.name(),
+            new Members.Vote(disk == null ? peer.report.disk() : disk, peer.report.process()));
+      }
+    }
+    return "";
+  }
+
+  private static Optional<ChangeResult> end(
+      Knowledge known, ChangeResult.Status status, String detail) {
+    return Optional.of(new ChangeResult(status, known.latest(), detail));
+  }
+}

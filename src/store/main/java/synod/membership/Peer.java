@@ -1,0 +1,75 @@
+package synod.membership;
+
+import org.jspecify.annotations.Nullable;
+import synod.paxos.PaxosSettings;
+
+/** The latest report of the process at one address, and what this node has concluded from it. */
+final class Peer {
+  final Address address;
+  PeerReport report;
+
+  /** When the report arrived, on the clock of {@link PeerTable#awake}. */
+  long heardAt;
+
+  /** When the report arrived, on the caller's clock. */
+  long receivedAt;
+
+  boolean isConnected = true;
+
+  /** Whether this node has compared the peer's log with its own. */
+  boolean isCompared;
+
+  /** The slot from which the two logs differ, as either node has found. Never reset. */
+  @Nullable Long fork;
+
+  /** Whether the peer's applied slot has been noted in {@link NodeRecord#chosenElsewhere}. */
+  boolean isNoted;
+
+  /** Since when the peer has kept up with the chosen slots; null if it lags. */
+  @Nullable Long keepsUpSince;
+
+  /** The slot that the peer's next report must have reached. */
+  private long dueSlot;
+
+  /**
+   * @param chosen the highest slot that this node knows to be chosen
+   */
+  Peer(Address address, PeerReport report, long chosen) {
+    this.address = address;
+    this.report = report;
+    dueSlot = chosen;
+  }
+
+  /**
+   * A peer keeps up if it has applied what was chosen when this node first heard of it, and nearly
+   * everything that was chosen at its previous report. This works at any write rate.
+   */
+  void heard(PeerReport latest, long chosen, long awake, long now) {
+    report = latest;
+    heardAt = awake;
+    receivedAt = now;
+    isConnected = true;
+    if (latest.progress().applied() < dueSlot) {
+      keepsUpSince = null;
+    } else if (keepsUpSince == null) {
+      keepsUpSince = awake;
+    }
+    dueSlot = Math.max(dueSlot, chosen - PaxosSettings.CAUGHT_UP_SLOTS);
+  }
+
+  Progress progress() {
+    return report.progress();
+  }
+
+  /** Whether the peer speaks for the named cluster, and nothing is known against its log. */
+  boolean isEvidenceFor(String cluster) {
+    return report.isOf(cluster) && !report.state().isIsolated() && fork == null;
+  }
+
+  /** Like {@link #isEvidenceFor}, but both nodes must have finished comparing their logs. */
+  boolean isVerified(String cluster, long process) {
+    return isEvidenceFor(cluster)
+        && isCompared
+        && report.echoOf(process).filter(PeerReport.Echo::isCompared).isPresent();
+  }
+}

@@ -1,0 +1,133 @@
+package synod.membership;
+
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import synod.bytes.ByteReader;
+import synod.bytes.ByteWriter;
+import synod.bytes.CodecException;
+
+/**
+ * The only message of the membership protocol. A node sends its report to every node that connects
+ * to it: periodically, and whenever anything other than a slot number changes. The receiver has
+ * opened the connection, so it knows at which address the sender really is.
+ *
+ * @param self the sender, as its own configuration describes it
+ * @param process the random ID of the sender's process
+ * @param members the cluster that the sender proposes, has agreed to or belongs to, in the latest
+ *     epoch that the sender knows; null if the stage is {@link NodeRecord.Stage#EMPTY}
+ * @param origin see {@link NodeRecord#origin}
+ * @param founders the acceptors and quorums with which the sender would form a cluster; empty if it
+ *     must not form one
+ * @param state the kind of the sender's {@link MemberState}
+ * @param problem see {@link MemberState#problem}
+ * @param repairs see {@link MembershipSettings#repairs}
+ * @param endorsed the nodes that the sender's configuration would add or move: see {@link
+ *     #endorsement}
+ * @param poll the number of the sender's latest poll, which every peer echoes
+ * @param echoes what the sender has concluded from the reports of other nodes
+ * @param condition details for the cluster's health and for admission control, opaque to the core
+ */
+public record PeerReport(
+    Member self,
+    long process,
+    NodeRecord.Stage stage,
+    String disk,
+    @Nullable Members members,
+    String origin,
+    String founders,
+    MemberState.Kind state,
+    String problem,
+    Progress progress,
+    boolean repairs,
+    List<String> endorsed,
+    long poll,
+    List<Echo> echoes,
+    byte[] condition) {
+
+  /** Maximum number of list elements in a report. */
+  private static final int MAX_ELEMENTS = 10_000;
+
+  /**
+   * The sender's conclusion from the latest report of one process.
+   *
+   * @param isCompared whether the sender has compared its log with the log of that process
+   * @param fork the slot from which the two logs differ; null if no difference was found
+   */
+  public record Echo(long process, long poll, boolean isCompared, @Nullable Long fork) {}
+
+  public String name() {
+    return self.name();
+  }
+
+  /** The sender's cluster; empty if the sender has not joined a cluster that has formed. */
+  public Optional<Members> cluster() {
+    return stage == NodeRecord.Stage.FORMED ? Optional.ofNullable(members) : Optional.empty();
+  }
+
+  /** Whether the sender has joined the cluster with this ID. */
+  public boolean isOf(String clusterId) {
+    return cluster().filter(own -> own.cluster().equals(clusterId)).isPresent();
+  }
+
+  Optional<Echo> echoOf(long other) {
+    return echoes.stream().filter(echo -> echo.process == other).findFirst();
+  }
+
+  /** Returns the text with which a report endorses a node: {@code NAME@HOST:PORT}. */
+  static String endorsement(Member node) {
+    return node.name() + "@" + node.address();
+  }
+
+  /** The parts whose change is reported at once. */
+  List<Object> essence() {
+    return Arrays.asList(
+        self, stage, disk, members, founders, state, progress.essence(), endorsed, poll, echoes);
+  }
+
+  public byte[] encode() {
+    ByteWriter to = new ByteWriter();
+    self.write(to);
+    to.varint(process).oneByte(stage.ordinal()).string(disk);
+    to.optional(members, (out, each) -> each.write(out)).string(origin).string(founders);
+    progress.write(to.oneByte(state.ordinal()).string(problem));
+    to.bool(repairs).list(endorsed, ByteWriter::string).varint(poll);
+    to.list(
+        echoes,
+        (out, echo) ->
+            out.varint(echo.process)
+                .varint(echo.poll)
+                .bool(echo.isCompared)
+                .optional(echo.fork, ByteWriter::varint));
+    return to.bytes(condition).toBytes();
+  }
+
+  /**
+   * @throws CodecException if the bytes are not the result of {@link #encode}
+   */
+  public static PeerReport decode(byte[] bytes) {
+    ByteReader from = new ByteReader(bytes, MAX_ELEMENTS);
+    PeerReport report =
+        new PeerReport(
+            Member.read(from),
+            from.varint(),
+            Fields.readEnum(from, NodeRecord.Stage.values()),
+            from.string(),
+            from.optional(Members::read),
+            from.string(),
+            from.string(),
+            Fields.readEnum(from, MemberState.Kind.values()),
+            from.string(),
+            Progress.read(from),
+            from.bool(),
+            from.list(ByteReader::string),
+            from.varint(),
+            from.list(
+                in ->
+                    new Echo(in.varint(), in.varint(), in.bool(), in.optional(ByteReader::varint))),
+            from.bytes());
+    from.end();
+    return report;
+  }
+}

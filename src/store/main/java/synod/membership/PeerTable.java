@@ -1,0 +1,98 @@
+package synod.membership;
+
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import synod.store.Lineage;
+
+/** The latest report from each address. Its times are in nanoseconds. */
+final class PeerTable {
+  private final long process;
+  private final Map<Address, Peer> peers = new LinkedHashMap<>();
+  private long awake;
+  private long lastStep;
+
+  PeerTable(long process, long now) {
+    this.process = process;
+    lastStep = now;
+  }
+
+  /**
+   * The time for which this process has been listening. A pause of this process counts only
+   * briefly, so that it does not make the peers look silent.
+   */
+  long awake() {
+    return awake;
+  }
+
+  void advance(long now, MembershipSettings settings) {
+    awake += Math.min(now - lastStep, 2 * settings.reportInterval());
+    lastStep = now;
+  }
+
+  void heard(Address address, PeerReport report, long chosen, long now) {
+    if (report.process() == process) {
+      return; // The address is another spelling of this node's own address.
+    }
+    Peer peer = peers.get(address);
+    if (peer == null || peer.report.process() != report.process()) {
+      peer = new Peer(address, report, chosen);
+      peers.put(address, peer);
+    }
+    peer.heard(report, chosen, awake, now);
+  }
+
+  void disconnected(Address address) {
+    at(address).ifPresent(peer -> peer.isConnected = false);
+  }
+
+  /**
+   * Compares this node's log with those of its cluster's nodes, and returns whether a fork is new.
+   */
+  boolean compare(String cluster, Lineage own) {
+    boolean isNew = false;
+    for (Peer peer : peers.values()) {
+      Lineage other = peer.progress().lineage();
+      if (peer.fork == null && other != null && peer.report.isOf(cluster)) {
+        OptionalLong found = own.forkWith(other);
+        // The peer may remember more of its log than it reports.
+        Long reported = peer.report.echoOf(process).map(PeerReport.Echo::fork).orElse(null);
+        peer.fork = found.isPresent() ? Long.valueOf(found.getAsLong()) : reported;
+        peer.isCompared = true;
+        isNew |= peer.fork != null;
+      }
+    }
+    return isNew;
+  }
+
+  /** Forgets the silent nodes at addresses that this node does not need. */
+  void retain(Collection<Address> contacts, MembershipSettings settings) {
+    peers.values().removeIf(peer -> !isFresh(peer, settings) && !contacts.contains(peer.address));
+  }
+
+  /** Returns the latest report from an address, however old it is. */
+  Optional<Peer> at(Address address) {
+    return Optional.ofNullable(peers.get(address));
+  }
+
+  boolean isFresh(Peer peer, MembershipSettings settings) {
+    return awake - peer.heardAt < settings.silence();
+  }
+
+  /** The peers that have reported recently. */
+  List<Peer> fresh(MembershipSettings settings) {
+    return peers.values().stream().filter(peer -> isFresh(peer, settings)).toList();
+  }
+
+  List<PeerReport.Echo> echoes() {
+    return peers.values().stream()
+        .map(
+            peer ->
+                new PeerReport.Echo(
+                    peer.report.process(), peer.report.poll(), peer.isCompared, peer.fork))
+        .toList();
+  }
+}

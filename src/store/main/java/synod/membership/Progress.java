@@ -1,0 +1,74 @@
+package synod.membership;
+
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import synod.bytes.ByteReader;
+import synod.bytes.ByteWriter;
+import synod.paxos.Ballot;
+import synod.store.Lineage;
+
+/**
+ * The state of a node's Paxos roles at one moment.
+ *
+ * @param epoch the latest epoch before which the node has durably applied every slot
+ * @param applied the last slot that the node has applied
+ * @param chosen the highest slot that the node knows to be chosen
+ * @param accepted the highest slot for which the node's acceptor has voted
+ * @param trimmedBelow the acceptor's trim point, read no later than {@code epoch}
+ * @param leader the highest ballot of any known leader
+ * @param leads whether this node is the leader
+ * @param hearsLeader whether a leader with a quorum has recently been heard
+ * @param accepts whether the acceptor is running and has room for new values
+ * @param learns whether the learner is running
+ * @param lineage the lineage of the applied log; null until the learner has replayed the log once,
+ *     or has failed permanently
+ */
+public record Progress(
+    long epoch,
+    long applied,
+    long chosen,
+    long accepted,
+    long trimmedBelow,
+    Ballot leader,
+    boolean leads,
+    boolean hearsLeader,
+    boolean accepts,
+    boolean learns,
+    @Nullable Lineage lineage) {
+
+  /** The progress of a node whose roles have not started. */
+  public static final Progress NONE =
+      new Progress(0, 0, 0, 0, 1, Ballot.NONE, false, false, false, false, null);
+
+  /** The slot of the last write of a client; 0 if there is none, or if it is not known yet. */
+  public long lastWrite() {
+    return lineage == null ? 0 : lineage.lastWrite();
+  }
+
+  /** The parts that change rarely, and that peers therefore learn at once. */
+  List<Object> essence() {
+    return List.of(epoch, leader, leads, hearsLeader, accepts, learns, lineage == null);
+  }
+
+  void write(ByteWriter to) {
+    to.varint(epoch).varint(applied).varint(chosen).varint(accepted).varint(trimmedBelow);
+    to.varint(leader.epoch()).varint(leader.round()).string(leader.proposer());
+    to.varint(leader.incarnation()).bool(leads).bool(hearsLeader).bool(accepts).bool(learns);
+    to.optional(lineage, (out, each) -> each.recent().write(out));
+  }
+
+  static Progress read(ByteReader from) {
+    return new Progress(
+        from.varint(),
+        from.varint(),
+        from.varint(),
+        from.varint(),
+        from.varint(),
+        new Ballot(from.varint(), from.varint(), from.string(), from.varint()),
+        from.bool(),
+        from.bool(),
+        from.bool(),
+        from.bool(),
+        from.optional(Lineage::read));
+  }
+}

@@ -1,0 +1,117 @@
+package synod.membership;
+
+import java.util.Optional;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import synod.paxos.VotingRight;
+
+/**
+ * Decides what happens to a disk that must not serve: it is damaged, foreign, or on the wrong side
+ * of a fork.
+ *
+ * <p>Invariant: data is moved aside only while a quorum of other acceptors can replace it. Writes
+ * that only this disk holds are moved aside only after an operator has acknowledged their loss.
+ */
+final class Recovery {
+  private Recovery() {}
+
+  /** Whether a log has writes of clients at or after the slot of a fork. */
+  static boolean holdsLostWrites(Progress progress, long fork) {
+    return progress.lastWrite() > 0 && progress.lastWrite() >= fork;
+  }
+
+  /** Returns the effect that repairs this node, if it may be repaired now. */
+  static Optional<MembershipEffect.Discard> discard(Knowledge known, Supplier<String> newDisk) {
+    NodeRecord stored = known.stored();
+    NodeRecord.Claim claim = stored.claim();
+    Long fork = stored.fork();
+    Progress progress = known.progress();
+    boolean repairs = known.settings().repairs() && progress.lineage() != null;
+    String reason = "";
+    if (claim != null) {
+      reason =
+          repairs && isUnwritten(known)
+              ? "it has never been written, and another cluster has this node as a member"
+              : "";
+    } else if (fork != null && holdsLostWrites(progress, fork)) {
+      reason =
+          isAcknowledged(known) ? "an operator has acknowledged the loss of its last writes" : "";
+    } else if (fork != null) {
+      reason = repairs ? "its log differs from the cluster's log, but holds no other writes" : "";
+    } else if (repairs) {
+      reason = known.local().damage();
+    }
+    if (reason.isEmpty() || !known.local().cannotDiscard().isEmpty()) {
+      return Optional.empty();
+    }
+    String cluster = claim != null ? claim.members().cluster() : stored.clusterId();
+    String why = reason;
+    return Clusters.repair(known.settings().self(), cluster, known.reports(), newDisk.get())
+        .map(next -> new MembershipEffect.Discard(next, why));
+  }
+
+  /** A vote that has not been applied may be a write that was acknowledged just before a crash. */
+  private static boolean isUnwritten(Knowledge known) {
+    Progress progress = known.progress();
+    return known.stored().origin().isEmpty()
+        && progress.learns()
+        && progress.lastWrite() == 0
+        && progress.accepted() <= progress.applied();
+  }
+
+  private static boolean isAcknowledged(Knowledge known) {
+    Members cluster = Clusters.latest(known.reports()).get(known.stored().clusterId());
+    Members.Loss loss = cluster == null ? null : cluster.losses().get(known.name());
+    return loss != null && loss.isAcknowledged() && loss.disk().equals(known.stored().disk());
+  }
+
+  static MemberState fenced(Knowledge known, NodeRecord.Claim claim) {
+    Members other = claim.members();
+    return new MemberState.Fenced(
+        "this node does not serve, because the cluster "
+            + other.cluster()
+            + " of "
+            + other.nodes().stream().map(Member::name).collect(Collectors.joining(", "))
+            + " has it as an acceptor, but its data belongs to the cluster "
+            + known.stored().clusterId()
+            + ". The data is kept. To join the other cluster, stop the node, move its data directory aside and start it."
+            + " To serve this data, remove the node from the other cluster, or stop it and run \"synod unfence\"");
+  }
+
+  static MemberState diverged(Knowledge known, long fork) {
+    if (!holdsLostWrites(known.progress(), fork)) {
+      return new MemberState.Diverged(
+          "this node does not serve, because its log differs from the cluster's log. "
+              + repair(known));
+    }
+    return new MemberState.Diverged(
+        "this node does not serve, because it holds acknowledged writes, up to slot "
+            + known.progress().lastWrite()
+            + ", that its cluster has lost. The data is kept: save it with \"synod backup --stale\" at this node. Then run"
+            + " \"synod member acknowledge-loss "
+            + known.name()
+            + "\", and the node rejoins"
+            + (known.local().cannotDiscard().isEmpty()
+                ? ""
+                : ". " + known.local().cannotDiscard()));
+  }
+
+  static MemberState damaged(Knowledge known, VotingRight right) {
+    return new MemberState.Damaged(
+        right, "this node's data is damaged: " + known.local().damage() + ". " + repair(known));
+  }
+
+  /** Says what a repair is waiting for. */
+  private static String repair(Knowledge known) {
+    Members members = known.latest();
+    if (members.nodes().size() == 1) {
+      return "No other node has a copy. Restore a backup (docs/operations.md)";
+    } else if (!known.settings().repairs()) {
+      return Advice.REPAIRS_ARE_OFF;
+    } else if (!known.local().cannotDiscard().isEmpty()) {
+      return known.local().cannotDiscard();
+    }
+    return "The node repairs itself as soon as the other acceptors have a quorum. "
+        + Advice.LOST_MAJORITY;
+  }
+}
