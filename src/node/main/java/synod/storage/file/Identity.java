@@ -166,7 +166,7 @@ public final class Identity {
         + ", but this program reads only format "
         + FORMAT
         + (format < FORMAT
-            ? ": export the keys with the build that wrote them, and import them into a new cluster"
+            ? ": take a backup with the version that wrote it, and restore the backup with this one"
             : ": run a newer program");
   }
 

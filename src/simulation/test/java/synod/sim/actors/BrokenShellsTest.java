@@ -89,7 +89,8 @@ class BrokenShellsTest {
             "0"),
         mistake(
             "an earlier incarnation's read taken for this one's",
-            "roles don't fail",
+            // Two incarnations of a learner then work on one state, which can also corrupt it.
+            "roles don't fail|replicas agree",
             200,
             "RoleIncarnation",
             "lifecycle\n        .lastBlocking()\n",
