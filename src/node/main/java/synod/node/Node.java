@@ -41,6 +41,7 @@ import synod.node.peer.channel.NodeLoop;
 import synod.node.runtime.LocalRoles;
 import synod.node.runtime.NodeContext;
 import synod.node.state.NodeFacts;
+import synod.paxos.acceptor.AcceptorLog;
 import synod.storage.DiskStorage;
 import synod.storage.file.FailedStart;
 import synod.storage.file.StorageFailure;
@@ -210,6 +211,11 @@ public final class Node {
       state.flush();
       node.membership().reach(epoch);
     }
+    // The acceptor of a fenced node never starts, but its votes decide whether the data may be
+    // given up.
+    AcceptorLog log = storage.acceptorLog();
+    node.facts()
+        .update(view -> view.withAcceptor(log.promised(), log.trimmedBelow(), log.lastSlot()));
     // Response headers and watches need the revision even before the learner has started.
     long revision = StoredPosition.read(state).revision();
     node.facts().update(view -> view.withLearner(view.leader(), false, 0, 0, revision));

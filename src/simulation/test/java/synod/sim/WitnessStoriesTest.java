@@ -50,7 +50,7 @@ class WitnessStoriesTest {
   void aVoterCatchesUpFromTheWitnessAlone() {
     cut(b, 1);
     write(a, 20);
-    changeMembers(a);
+    execute(a, change());
     write(a, 20);
     a.lose();
     witness.crash();
@@ -66,7 +66,7 @@ class WitnessStoriesTest {
     cut(b, 1);
     witness.stop(Role.LEARNER, FOREVER);
     write(a, 20);
-    changeMembers(a);
+    execute(a, change());
     new WitnessState(witness.disk().state())
         .skipTo(trimPoint(a) - 1, a.learner().orElseThrow().machine().epoch());
     a.lose();
@@ -85,11 +85,24 @@ class WitnessStoriesTest {
     cut(witness, -1);
     b.lose();
     write(a, 30);
-    changeMembers(a);
+    execute(a, change());
     witness.crash();
 
     write(a, 5);
     assertThat(witness.epoch()).isEqualTo(1);
+  }
+
+  @RepeatedTest(SEEDS)
+  void aWitnessReachesTheEpochAlthoughNoLogRecordsTheChangeAsChosen() {
+    b.lose();
+    witness.stop(Role.LEARNER, FOREVER);
+    write(a, 5);
+    a.request(new Request(0, new Operation.Write(change()), null, 800), outcome -> {});
+    await("a enters the epoch", () -> a.epoch() == 1);
+    a.crash();
+    witness.crash();
+
+    write(a, 5);
   }
 
   @RepeatedTest(SEEDS)
@@ -126,9 +139,9 @@ class WitnessStoriesTest {
     }
   }
 
-  private void changeMembers(SimNode gateway) {
+  private Command change() {
     List<String> disks = sim.nodes().stream().map(node -> node.disk().id()).toList();
-    execute(gateway, new Command.Configure(0, Epochs.encode(2, 2, disks)));
+    return new Command.Configure(0, Epochs.encode(2, 2, disks));
   }
 
   private void write(SimNode gateway, int count) {

@@ -1,6 +1,7 @@
 package synod.membership;
 
 import static java.util.Objects.requireNonNull;
+import static java.util.Objects.requireNonNullElse;
 
 import java.time.Duration;
 import java.util.ArrayList;
@@ -24,6 +25,7 @@ import synod.paxos.Quorums;
 import synod.paxos.Role;
 import synod.paxos.VotingRight;
 import synod.store.Epoch;
+import synod.store.Lineage;
 
 /**
  * The membership protocol of one process. It decides which cluster the node belongs to, how its
@@ -419,7 +421,7 @@ public final class Membership {
         stored.isFormed() ? "" : Formation.founders(known.with(wanted)),
         state.kind(),
         state.problem(),
-        known.progress(),
+        isWitnessLagging(known) ? known.progress() : known.progress().withRecentLineage(),
         settings.repairs(),
         stored.isFormed() ? Coordinator.endorsed(known) : List.of(),
         polls.number(),
@@ -439,7 +441,7 @@ public final class Membership {
         communicates ? routes(known) : Collections.emptySortedMap(),
         reports(answering),
         contacts(known),
-        communicates && settings.self().isWitness() ? skip(known) : null);
+        communicates && settings.self().isWitness() ? voterAhead(known) : null);
   }
 
   private static SortedMap<String, PeerReport> reports(Map<String, Peer> peers) {
@@ -497,18 +499,30 @@ public final class Membership {
   }
 
   /** Every slot below a trim point is stored by enough replicas, so a witness need not hold it. */
-  private static MembershipView.@Nullable Skip skip(Knowledge known) {
+  private static MembershipView.@Nullable VoterAhead voterAhead(Knowledge known) {
     return known.latest().nodes().stream()
         .filter(node -> node.kind() == Member.Kind.VOTER)
         .flatMap(node -> known.verified(node).stream())
-        .filter(peer -> peer.progress().trimmedBelow() - 1 > known.progress().applied())
+        .filter(peer -> peer.progress().applied() > known.progress().applied())
         .filter(peer -> peer.progress().epoch() == peer.report.cluster().orElseThrow().epoch())
-        .max(Comparator.comparingLong(peer -> peer.progress().trimmedBelow()))
+        .max(
+            Comparator.comparingLong((Peer peer) -> peer.progress().trimmedBelow())
+                .thenComparingLong(peer -> peer.progress().applied()))
         .map(
             peer ->
-                new MembershipView.Skip(
+                new MembershipView.VoterAhead(
                     peer.progress().trimmedBelow() - 1,
-                    peer.report.cluster().orElseThrow().toEpoch()))
+                    peer.report.cluster().orElseThrow().toEpoch(),
+                    requireNonNullElse(peer.progress().lineage(), Lineage.EMPTY)))
         .orElse(null);
+  }
+
+  /** A witness that lags needs the whole lineage of a voter. Other peers need only its end. */
+  private static boolean isWitnessLagging(Knowledge known) {
+    return known.ownPeers().stream()
+        .filter(peer -> peer.report.self().isWitness())
+        .anyMatch(
+            peer ->
+                peer.keepsUpSince == null || peer.progress().epoch() < known.progress().epoch());
   }
 }

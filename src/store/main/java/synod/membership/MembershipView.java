@@ -10,6 +10,7 @@ import synod.paxos.Configuration;
 import synod.paxos.Message;
 import synod.paxos.Role;
 import synod.store.Epoch;
+import synod.store.Lineage;
 
 /**
  * The conclusions of the {@link Membership} core at one moment, which the rest of the node follows.
@@ -21,7 +22,7 @@ import synod.store.Epoch;
  * @param peers the nodes with which the roles may communicate, by name
  * @param reports the latest reports of this node and of the members that answer, by name
  * @param contacts the addresses from which the node needs reports
- * @param skip set if this node is a witness that cannot fetch its next slot, because it is trimmed
+ * @param ahead set if this node is a witness and a voter is ahead of it
  */
 public record MembershipView(
     String name,
@@ -32,7 +33,7 @@ public record MembershipView(
     SortedMap<String, Route> peers,
     SortedMap<String, PeerReport> reports,
     List<Address> contacts,
-    @Nullable Skip skip) {
+    @Nullable VoterAhead ahead) {
 
   /**
    * How a peer is reached.
@@ -43,15 +44,21 @@ public record MembershipView(
    */
   public record Route(Address address, boolean isMember, long process, long servedUntil) {}
 
-  /** The slot up to which a witness skips, and the epoch that it then works towards. */
-  public record Skip(long slot, Epoch epoch) {}
+  /**
+   * The position of a voter that a witness follows.
+   *
+   * @param trimmedUpTo the last slot that the voter has trimmed, up to which the witness may skip
+   * @param epoch the voter's epoch, which the witness works towards
+   * @param lineage the voter's lineage, by which the witness recognizes chosen values
+   */
+  public record VoterAhead(long trimmedUpTo, Epoch epoch, Lineage lineage) {}
 
   /** Whether the roles must react to the step from an earlier view to this one. */
   public boolean differsForRoles(MembershipView before) {
     return state.kind() != before.state.kind()
         || !state.right().equals(before.state.right())
         || !Objects.equals(reached, before.reached)
-        || skip != null;
+        || ahead != null;
   }
 
   /** Whether a role may run. A role that may not loses its messages, like a crashed process. */

@@ -45,6 +45,21 @@ public record Progress(
     return lineage == null ? 0 : lineage.lastWrite();
   }
 
+  Progress withRecentLineage() {
+    return new Progress(
+        epoch,
+        applied,
+        chosen,
+        accepted,
+        trimmedBelow,
+        leader,
+        leads,
+        hearsLeader,
+        accepts,
+        learns,
+        lineage == null ? null : lineage.recent());
+  }
+
   /** The parts that change rarely, and that peers therefore learn at once. */
   List<Object> essence() {
     return List.of(epoch, leader, leads, hearsLeader, accepts, learns, lineage == null);
@@ -54,7 +69,7 @@ public record Progress(
     to.varint(epoch).varint(applied).varint(chosen).varint(accepted).varint(trimmedBelow);
     to.varint(leader.epoch()).varint(leader.round()).string(leader.proposer());
     to.varint(leader.incarnation()).bool(leads).bool(hearsLeader).bool(accepts).bool(learns);
-    to.optional(lineage, (out, each) -> each.recent().write(out));
+    to.optional(lineage, (out, each) -> each.write(out));
   }
 
   static Progress read(ByteReader from) {

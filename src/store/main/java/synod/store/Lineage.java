@@ -10,6 +10,7 @@ import org.jspecify.annotations.Nullable;
 import synod.bytes.ByteReader;
 import synod.bytes.ByteWriter;
 import synod.model.internal.Command;
+import synod.store.log.EntryCodec;
 
 /**
  * Records who wrote the applied log, so that two nodes of one cluster can find out whether their
@@ -165,6 +166,19 @@ public final class Lineage {
         .filter(slot -> runAt(slot).author() != other.runAt(slot).author())
         .map(slot -> hasSameOrigin ? slot : 0)
         .min();
+  }
+
+  /**
+   * Whether an entry that was proposed for a slot is the entry that this log has there. False if
+   * the slot is outside the window.
+   *
+   * @throws synod.bytes.CodecException if the entry cannot be decoded
+   */
+  public boolean holds(long slot, byte[] entry) {
+    return slot >= windowStart()
+        && slot <= applied
+        && runAt(slot).author()
+            == (EntryCodec.isNoOp(entry) ? NO_AUTHOR : EntryCodec.decode(entry).author());
   }
 
   private long windowStart() {

@@ -74,6 +74,14 @@ class LineageTest {
   }
 
   @Example
+  void entriesAreRecognizedOnlyInTheWindow() {
+    Lineage lineage = extend(Lineage.EMPTY.skipTo(2), List.of(7, 0, 8, 7));
+    byte[] entry = EntryCodec.encode(0, 7, List.of());
+    assertThat(IntStream.range(0, 9).filter(i -> lineage.holds(i, entry))).containsExactly(3, 6);
+    assertThat(IntStream.range(0, 9).filter(i -> lineage.holds(i, new byte[0]))).containsExactly(4);
+  }
+
+  @Example
   void theWindowIsBounded() {
     List<Integer> log = IntStream.rangeClosed(1, 1000).boxed().toList();
     assertThat(fork(of(log), of(join(log.subList(0, 744), List.of(0))))).hasValue(745);

@@ -85,7 +85,7 @@ public final class ProposerActor extends RoleActor {
             node.paxos(),
             () ->
                 new LogClock(
-                        () -> logTime.get().millis(), this::progressTime, node.random().nextInt())
+                        () -> logTime.get().millis(), this::progressTime, node.random().nextLong())
                     ::entry,
             ValueInspector.inPrimaryOrder(EntryCodec::endsEpoch),
             bound -> node.random().nextLong(bound),

@@ -146,18 +146,21 @@ public final class WitnessActor extends RoleActor {
 
   @Override
   List<Effect> membersChanged(long now) {
-    MembershipView.Skip skip = membership.view().skip();
-    if (skip != null) {
-      work.runOrDefer(
-          BlockingWork.ALWAYS,
-          () -> {
-            if (state.skipTo(skip.slot(), skip.epoch())) {
-              learner = newLearner();
-              saved();
-            }
-          });
+    MembershipView.VoterAhead voter = membership.view().ahead();
+    if (voter == null) {
+      return List.of();
     }
-    return List.of();
+    return work.doOrDefer(
+        () ->
+            voter.trimmedUpTo() > state.applied()
+                || voter.epoch().number() > state.epoch().number(),
+        () -> {
+          if (state.skipTo(voter.trimmedUpTo(), voter.epoch())) {
+            learner = newLearner();
+            saved();
+          }
+          return execute(learner.recognize(voter.lineage().applied(), voter.lineage()::holds, now));
+        });
   }
 
   @Override

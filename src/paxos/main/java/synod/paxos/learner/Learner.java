@@ -3,6 +3,7 @@ package synod.paxos.learner;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BiPredicate;
 import synod.paxos.Ballot;
 import synod.paxos.Configuration;
 import synod.paxos.Effect;
@@ -167,6 +168,24 @@ public final class Learner {
     catchUp.enter(next, chosenUpTo() > applied);
     List<Effect> effects = new ArrayList<>();
     reportToProposer(effects);
+    advance(now, effects);
+    return effects;
+  }
+
+  /**
+   * Lets this learner take chosen values from acceptors without a leader's notice. A witness needs
+   * this if the voters hold some untrimmed slots only in their state, because they installed a
+   * snapshot or lost the end of their log in a crash. The witness could otherwise never reach the
+   * next epoch.
+   *
+   * @param upTo a slot that a replica has applied
+   * @param isChosen whether a value that was accepted for a slot is certain to be the chosen value;
+   *     replaces the test of an earlier call
+   */
+  public List<Effect> recognize(long upTo, BiPredicate<Long, byte[]> isChosen, long now) {
+    reportedUpTo = Math.max(reportedUpTo, upTo);
+    buffer.recognize(isChosen);
+    List<Effect> effects = new ArrayList<>();
     advance(now, effects);
     return effects;
   }

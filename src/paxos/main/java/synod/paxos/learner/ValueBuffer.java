@@ -2,6 +2,7 @@ package synod.paxos.learner;
 
 import java.util.Arrays;
 import java.util.TreeMap;
+import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
 import synod.paxos.Ballot;
 import synod.paxos.Entry;
@@ -28,6 +29,9 @@ final class ValueBuffer {
   /** For each ballot, the slots that its leader has announced as chosen. */
   private final TreeMap<Ballot, Range> notices = new TreeMap<>();
 
+  /** Recognizes accepted values as chosen: see {@link Learner#recognize}. */
+  private BiPredicate<Long, byte[]> isChosen = (slot, value) -> false;
+
   private long bytes;
 
   private record Range(long from, long upTo) {}
@@ -51,6 +55,10 @@ final class ValueBuffer {
       bytes += entry.value().length;
       dropExcess();
     }
+  }
+
+  void recognize(BiPredicate<Long, byte[]> test) {
+    isChosen = test;
   }
 
   void addNotice(Message.Chosen notice) {
@@ -82,7 +90,8 @@ final class ValueBuffer {
         return entry;
       }
     }
-    return null;
+    // The value may have been chosen at a higher ballot than this entry's, so no ballot is known.
+    return isChosen.test(slot, entry.value()) ? new Entry(slot, Ballot.NONE, entry.value()) : null;
   }
 
   void discardUpTo(long slot) {

@@ -1,7 +1,6 @@
 package synod.sim.node;
 
 import java.util.List;
-import java.util.Objects;
 import java.util.function.Function;
 import synod.paxos.Ballot;
 import synod.paxos.Configuration;
@@ -34,7 +33,7 @@ public final class ProposerLife extends RoleLife {
   }
 
   private Function<List<byte[]>, byte[]> newEncoder() {
-    int author = Objects.hash(node.name(), node.incarnation(), node.now());
+    long author = node.incarnation() + node.now(); // The incarnation is random.
     LogClock clock = new LogClock(node::logTime, () -> proposer.clock().read(node.now()), author);
     return sim.mutant()
         .clock(node, clock::entry)

@@ -9,6 +9,7 @@ import synod.paxos.learner.Learner;
 import synod.sim.Swarm;
 import synod.storage.log.LearnerLog;
 import synod.store.Epoch;
+import synod.store.Lineage;
 import synod.store.WitnessState;
 import synod.store.log.EntryCodec;
 
@@ -93,14 +94,15 @@ public final class WitnessLife extends RoleLife {
     syncIfWanted();
   }
 
-  /** Skips to a voter's trim point and epoch. */
-  public void skipTo(long slot, Epoch epoch) {
+  /** Catches up with a voter, given the slot before its trim point, its epoch and its lineage. */
+  public void follow(long slot, Epoch epoch, Lineage lineage) {
     if (state.skipTo(slot, epoch)) {
       sim.trace().say("%s  skips to slot %d and epoch %d", node, slot, epoch.number());
       learner = newLearner();
       saved();
-      proceed();
     }
+    execute(learner.recognize(lineage.applied(), lineage::holds, node.now()));
+    proceed();
   }
 
   /** Decides when to skip: the witness regularly asks a random node for its position. */
@@ -112,7 +114,8 @@ public final class WitnessLife extends RoleLife {
     if (voter.learner().isPresent() && sim.canReach(node, voter.name())) {
       long slot = voter.disk().acceptorLog().trimmedBelow() - 1;
       Epoch epoch = voter.learner().get().machine().epoch();
-      Runnable skip = () -> node.witness().ifPresent(life -> life.skipTo(slot, epoch));
+      Lineage lineage = voter.learner().get().machine().lineage();
+      Runnable skip = () -> node.witness().ifPresent(life -> life.follow(slot, epoch, lineage));
       sim.network().carry(voter, node, epoch, () -> node.here(skip));
     }
     node.later(ASK_INTERVAL, this::askAVoter);

@@ -41,8 +41,8 @@ public final class LogClock {
    * @param random a random number that identifies this term as the author of its entries: see
    *     {@link synod.store.Lineage}
    */
-  public LogClock(LongSupplier logTime, LongSupplier nanoTime, int random) {
-    this.author = 1 + Integer.toUnsignedLong(random);
+  public LogClock(LongSupplier logTime, LongSupplier nanoTime, long random) {
+    this.author = Math.max(1, random & Long.MAX_VALUE);
     this.logTime = logTime;
     this.nanoTime = nanoTime;
     this.measuredAt = nanoTime.getAsLong();
