@@ -43,8 +43,10 @@ import synod.node.runtime.NodeContext;
 import synod.node.state.NodeFacts;
 import synod.paxos.acceptor.AcceptorLog;
 import synod.storage.DiskStorage;
+import synod.storage.NodeStorage;
 import synod.storage.file.FailedStart;
 import synod.storage.file.StorageFailure;
+import synod.storage.file.TransientStorageFailure;
 import synod.storage.log.AcceptorLogWriter;
 import synod.store.Epoch;
 import synod.store.StoredPosition;
@@ -76,7 +78,7 @@ public final class Node {
     this.node = node;
     roles = new LocalRoles(node);
     observe(storage, loop);
-    storage.whenDamaged().thenAccept(this::onDamage);
+    storage.whenDamaged().thenAccept(reason -> onDamage(node, roles, reason));
     CompletableFuture<NodeGuardian.Started> spawned = new CompletableFuture<>();
     Membership core = MembershipActor.core(node);
     ChannelTransport transport = ChannelTransport.open(node, roles, loop);
@@ -102,7 +104,7 @@ public final class Node {
   }
 
   /** The acceptor keeps voting: it fails as soon as it needs a write that it can no longer read. */
-  private void onDamage(String reason) {
+  static void onDamage(NodeContext node, LocalRoles roles, String reason) {
     node.views().closePermanently();
     roles.replicaLost(StorageFailure.damage("this replica must not serve: " + reason));
     node.membership().reportDamage(reason);
@@ -162,9 +164,16 @@ public final class Node {
     return node.state().stopReasons().whenDiscarded().toCompletableFuture().isDone();
   }
 
-  private static void close(NodeLoop loop, DiskStorage storage) {
+  private void close(NodeLoop loop, DiskStorage storage) {
     loop.stop();
-    storage.close();
+    try {
+      storage.close();
+    } catch (StorageFailure | TransientStorageFailure lastFlush) {
+      // A damaged state may refuse its last writes, which must not prevent its repair.
+      if (!wantsRestart()) {
+        throw lastFlush;
+      }
+    }
   }
 
   /**
@@ -194,10 +203,12 @@ public final class Node {
           }
         });
     node.load().log(storage::writesQueued);
-    showStorage(node, storage);
+    showStorage(node);
   }
 
-  private static void showStorage(NodeContext node, DiskStorage storage) {
+  /** Publishes what the disk holds, before any role has started. */
+  static void showStorage(NodeContext node) {
+    NodeStorage storage = node.storage();
     // Set the disk usage before the first response; NodeGuardian refreshes it every second.
     node.state().space().diskUse(storage.diskUse());
     node.state().space().whyNoRepair(storage.whyNoRepair());

@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import synod.membership.NodeRecord;
@@ -67,19 +68,28 @@ public final class DamagedData {
    * @return the subdirectory that contains the data
    * @throws StorageRefusedException if the directory is in use or cannot be written
    */
-  @SuppressWarnings("try") // the lock is only held
   public static Path moveAside(Path directory, String cluster, String node, NodeRecord next) {
+    return moveAside(directory, cluster, node, next, step -> {});
+  }
+
+  /**
+   * @param step called with each step's name before it runs, so that tests can inject failures
+   */
+  @SuppressWarnings("try") // the lock is only held
+  static Path moveAside(
+      Path directory, String cluster, String node, NodeRecord next, Consumer<String> step) {
     try (DirectoryLock lock = DirectoryLock.acquire(directory)) {
       Path aside =
           free(directory).orElseThrow(() -> new StorageRefusedException(whyFull(directory)));
+      step.accept("record");
       Identity.create(nextIdentity(aside), cluster, node, next);
-      finish(directory);
+      finish(directory, step);
       return aside;
     }
   }
 
   /** Completes a move that has begun. The caller must hold the directory's lock. */
-  static void finish(Path directory) {
+  static void finish(Path directory, Consumer<String> step) {
     Path aside =
         places(directory).filter(path -> Files.exists(nextIdentity(path))).findFirst().orElse(null);
     if (aside == null) {
@@ -87,6 +97,7 @@ public final class DamagedData {
     }
     try {
       if (!Files.exists(aside)) {
+        step.accept("create");
         DurableFiles.createDirectory(aside);
       }
       try (Stream<Path> files = Files.list(directory)) {
@@ -95,13 +106,16 @@ public final class DamagedData {
           Path target = aside.resolve(file.getFileName());
           if (DATA.stream().anyMatch(file.getFileName().toString()::startsWith)
               && !Files.exists(target)) {
+            step.accept("move " + file.getFileName());
             Files.move(file, target);
           }
         }
       }
       DurableFiles.syncDirectory(aside);
       DurableFiles.syncDirectory(directory);
+      step.accept("create log and state");
       DataDirectory.createLogAndState(directory);
+      step.accept("identify");
       Files.move(
           nextIdentity(aside), directory.resolve(Identity.FILE), StandardCopyOption.ATOMIC_MOVE);
       DurableFiles.syncDirectory(directory);

@@ -96,7 +96,7 @@ public final class DataDirectory implements AutoCloseable {
     DirectoryLock lock = DirectoryLock.acquire(path);
     try {
       Restore.requireNoneUnfinished(path);
-      DamagedData.finish(path);
+      DamagedData.finish(path, step -> {});
       return new DataDirectory(path, lock, identity(path, cluster, node));
     } catch (RuntimeException e) {
       lock.close();

@@ -30,7 +30,6 @@ import synod.storage.rocksdb.NativeLibrary;
 import synod.storage.rocksdb.PinnedFiles;
 import synod.storage.rocksdb.StateStorage;
 import synod.storage.snapshot.SnapshotStore;
-import synod.store.DamageMark;
 import synod.store.StoredPosition;
 import synod.store.backend.OrderedStore;
 
@@ -246,15 +245,6 @@ public final class DiskStorage implements NodeStorage {
    */
   public CompletionStage<String> whenDamaged() {
     return directory.damage().whenFound();
-  }
-
-  /** Returns why the learner's state must not be served, if an earlier run found a reason. */
-  public Optional<String> damage() {
-    try {
-      return directory.damage().reason().or(() -> DamageMark.read(state()));
-    } catch (StorageFailure e) {
-      return Optional.of(Causes.message(e));
-    }
   }
 
   @Override

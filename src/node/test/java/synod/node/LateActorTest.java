@@ -15,8 +15,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 import synod.node.config.ConfigFiles;
 import synod.node.config.FreePorts;
-import synod.node.maintenance.HousekeepingActor;
 import synod.node.message.CborSerializable;
+import synod.node.message.RelayMessage;
 
 /**
  * Messages sent to an actor before it has started are lost, which happens whenever a node restarts.
@@ -69,7 +69,9 @@ class LateActorTest {
   }
 
   private static void send(ActorRef<CborSerializable> to, AtomicLong sent) {
-    to.tell(new HousekeepingActor.UsersState("f", sent.incrementAndGet(), true));
+    to.tell(
+        new RelayMessage.FromNode(
+            "n1", RelayMessage.Kind.WATCH, sent.incrementAndGet(), new byte[0]));
   }
 
   private static Behavior<CborSerializable> counting(AtomicLong heard) {

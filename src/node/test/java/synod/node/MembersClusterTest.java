@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -21,15 +22,17 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import synod.membership.ChangeRequest;
+import synod.membership.ChangeResult;
 import synod.membership.Member;
+import synod.membership.MemberState;
+import synod.membership.Members;
+import synod.membership.PollResult;
 import synod.model.internal.Result;
 import synod.model.request.Outcome;
-import synod.node.health.MemberStates;
 import synod.node.health.NodeEvent;
-import synod.node.health.NodeStatus;
 import synod.node.message.LearnerMessage;
 import synod.node.message.MembersMessage;
-import synod.node.state.NodeFacts;
 import synod.paxos.ProtocolEvent;
 import synod.paxos.Role;
 
@@ -77,8 +80,7 @@ class MembersClusterTest {
 
       // The removed node learns of its removal, and refuses requests.
       cluster.start("n3");
-      TestCluster.await(
-          () -> cluster.status("n3").membership() == NodeFacts.Membership.REMOVED, "n3 is out");
+      TestCluster.await(() -> cluster.state("n3") == MemberState.Kind.REMOVED, "n3 is out");
       assertThat(cluster.status("n3").ready()).isFalse();
       // The removed node can no longer serve reads, but must still report its status to the
       // operator.
@@ -114,25 +116,32 @@ class MembersClusterTest {
       TestCluster.delete(cluster.dataDirectory("n3"));
       cluster.start("n3");
       TestCluster.await(
-          () -> cluster.status("n3").membership() == NodeFacts.Membership.DATA_LOST,
-          "n3 has no vote");
+          () -> cluster.state("n3") == MemberState.Kind.CATCHING_UP, "n3 has no vote");
       TestCluster.await(
-          () -> cluster.status("n3").cluster().waitingFor().contains("member replace n3"),
+          () -> cluster.status("n3").membership().problem().contains("member replace n3"),
           "n3 names the command");
+      TestCluster.await(() -> cluster.status("n3").isUp(Role.GATEWAY), "n3 serves clients");
       assertThat(cluster.get("n3", "a")).isEqualTo("before");
       assertThat(cluster.status("n3").ready()).isFalse();
-      NodeStatus other = cluster.node("n1").services().status();
       TestCluster.await(
-          () ->
-              other
-                  .memberStates()
-                  .filter(all -> all.byName().get("n3") == MemberStates.State.WITHOUT_DISK)
-                  .isPresent(),
-          "n1 misses the disk of n3");
+          () -> cluster.health("n1").members().get(2).hasLostDisk(), "n1 misses the disk of n3");
 
-      assertDone(cluster.change("n1", cluster.members("n1").nodes()));
-      TestCluster.await(
-          () -> cluster.status("n3").membership() == NodeFacts.Membership.MEMBER, "n3 votes");
+      Members members = cluster.members("n1");
+      Map<String, String> disks =
+          Map.of("n3", poll(cluster.node("n1").services()).join().reports().get("n3").disk());
+      assertDone(
+          cluster.change(
+              "n1",
+              new ChangeRequest(
+                  members.epoch(),
+                  members.nodes(),
+                  0,
+                  0,
+                  disks,
+                  Set.of(),
+                  Set.of(),
+                  TestCluster.TIMEOUT)));
+      TestCluster.await(() -> cluster.state("n3") == MemberState.Kind.VOTING, "n3 votes");
       cluster.stop("n1");
       put(cluster, "n3", "after");
 
@@ -140,29 +149,6 @@ class MembersClusterTest {
       cluster.stop("n3");
       cluster.start("n3");
       put(cluster, "n2", "at last");
-    }
-  }
-
-  @Test
-  void aNodeThatHasJustEnteredAnEpochReportsTheSlotsBeforeItAsApplied() throws Exception {
-    try (TestCluster cluster = new TestCluster(directory, 1, "").startAll()) {
-      NodeServices services = cluster.node("n1").services();
-      CompletableFuture<MembersMessage.Seen> atEntry = new CompletableFuture<>();
-      // Pause the learner after it enters the epoch and before it updates the node's status.
-      services
-          .events()
-          .listen(
-              event -> {
-                if (event instanceof NodeEvent.EpochBegan) {
-                  atEntry.complete(look(services).join());
-                }
-              });
-
-      assertDone(cluster.change("n1", cluster.members("n1").nodes()));
-
-      MembersMessage.Report report = atEntry.join().reports().get("n1");
-      assertThat(report.epoch()).isEqualTo(1);
-      assertThat(report.applied()).isEqualTo(cluster.members("n1").from() - 1);
     }
   }
 
@@ -205,13 +191,13 @@ class MembersClusterTest {
       Adapter.toClassic(cluster.node("n2").services().membership())
           .tell(PoisonPill.getInstance(), null);
       NodeServices services = cluster.node("n1").services();
-      List<CompletableFuture<MembersMessage.Seen>> answers =
-          Stream.generate(() -> look(services)).limit(10).toList();
+      List<CompletableFuture<PollResult>> answers =
+          Stream.generate(() -> poll(services)).limit(10).toList();
 
       assertThat(answers.stream().map(CompletableFuture::join))
-          .allMatch(seen -> seen == answers.get(0).join())
+          .allMatch(seen -> seen.reports().get("n1").poll() == 1)
           .allMatch(seen -> seen.reports().keySet().equals(Set.of("n1")));
-      assertThat(look(services).join()).isNotSameAs(answers.get(0).join());
+      assertThat(poll(services).join().reports().get("n1").poll()).isEqualTo(2);
     }
   }
 
@@ -224,10 +210,10 @@ class MembersClusterTest {
     }
   }
 
-  private static CompletableFuture<MembersMessage.Seen> look(NodeServices services) {
-    return AskPattern.<MembersMessage, MembersMessage.Seen>ask(
+  private static CompletableFuture<PollResult> poll(NodeServices services) {
+    return AskPattern.<MembersMessage, PollResult>ask(
             services.membership(),
-            MembersMessage.Look::new,
+            MembersMessage.Poll::new,
             Duration.ofSeconds(20),
             services.system().scheduler())
         .toCompletableFuture();
@@ -243,9 +229,9 @@ class MembersClusterTest {
         Set.of(Role.LEARNER, Role.GATEWAY));
   }
 
-  private static void assertDone(MembersMessage.Changed changed) {
+  private static void assertDone(ChangeResult changed) {
     assertThat(changed.detail()).isEmpty();
-    assertThat(changed.result()).isEqualTo(MembersMessage.Result.DONE);
+    assertThat(changed.status()).isEqualTo(ChangeResult.Status.DONE);
   }
 
   private static void put(TestCluster cluster, String node, String value) {

@@ -1,8 +1,10 @@
 package synod.node;
 
 import akka.actor.typed.ActorRef;
-import synod.membership.Members;
+import synod.membership.MembershipView;
+import synod.membership.PeerReport;
 import synod.node.message.CborSerializable;
+import synod.node.message.MembersMessage;
 import synod.node.peer.PeerTransport;
 import synod.paxos.Message;
 import synod.paxos.Role;
@@ -10,7 +12,13 @@ import synod.paxos.Role;
 /** A network that loses every message. */
 public class NoTransport implements PeerTransport {
   @Override
-  public void connectTo(Members members) {}
+  public void connectTo(MembershipView view) {}
+
+  @Override
+  public void publish(PeerReport report) {}
+
+  @Override
+  public void deliverReportsTo(ActorRef<MembersMessage> actor) {}
 
   @Override
   public void send(String to, Role role, Message message) {}

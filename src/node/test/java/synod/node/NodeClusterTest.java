@@ -19,6 +19,9 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import synod.membership.MemberState;
 import synod.model.Reason;
 import synod.model.internal.Command;
 import synod.model.internal.FormatVersion;
@@ -30,7 +33,6 @@ import synod.model.request.Outcome;
 import synod.model.request.Request;
 import synod.node.message.LearnerMessage;
 import synod.node.message.RoleMessage;
-import synod.node.state.NodeFacts;
 import synod.paxos.Message;
 import synod.paxos.Role;
 import synod.store.log.CommandCodec;
@@ -181,7 +183,7 @@ class NodeClusterTest {
       Files.move(cluster.dataDirectory("n3"), aside);
       cluster.start("n3");
       TestCluster.await(
-          () -> cluster.status("n3").membership() == NodeFacts.Membership.DATA_LOST,
+          () -> cluster.state("n3") == MemberState.Kind.CATCHING_UP,
           "n3 knows that it has lost its data");
       assertThat(cluster.status("n3").ready()).isFalse();
       assertApplied(cluster.put("n1", "a", "2"));
@@ -191,7 +193,7 @@ class NodeClusterTest {
       Files.move(aside, cluster.dataDirectory("n3"));
       cluster.start("n3");
       TestCluster.await(() -> cluster.status("n3").ready(), "n3 is back with its old directory");
-      assertThat(cluster.status("n3").membership()).isEqualTo(NodeFacts.Membership.MEMBER);
+      assertThat(cluster.state("n3")).isEqualTo(MemberState.Kind.VOTING);
       cluster.stop("n2");
       assertApplied(cluster.put("n3", "a", "3"));
     }
@@ -206,10 +208,13 @@ class NodeClusterTest {
       cluster.start("n3");
 
       TestCluster.await(
-          () -> cluster.status("n3").membership() == NodeFacts.Membership.DATA_LOST,
+          () -> cluster.state("n3") == MemberState.Kind.CATCHING_UP,
           "n3 knows that it has forgotten");
       TestCluster.await(
-          () -> cluster.status("n3").leadership().isHeard(), "n3 serves clients all the same");
+          () ->
+              cluster.status("n3").leadership().isHeard()
+                  && cluster.status("n3").isUp(Role.GATEWAY),
+          "n3 serves clients all the same");
       assertThat(cluster.get("n3", "a")).isEqualTo("1");
 
       cluster.stop("n2");
@@ -232,57 +237,46 @@ class NodeClusterTest {
     }
   }
 
-  @Test
-  void anAcceptorWithAnOlderCopyOfItsDiskRejoinsWithANewDiskId() throws Exception {
-    try (TestCluster cluster = new TestCluster(directory, 3, "").startAll()) {
-      putBackAnOlderCopy(cluster, directory.resolve("latest"));
+  /** The copy votes again only in a new epoch, so it needs no repair. */
+  @ParameterizedTest
+  @ValueSource(strings = {"on", "off"})
+  void anAcceptorWithAnOlderCopyOfItsDiskCatchesUpAndIsConfirmedInANewEpoch(String autoJoin)
+      throws Exception {
+    try (TestCluster cluster =
+        new TestCluster(directory, 3, "synod.auto-join = " + autoJoin).startAll()) {
+      putBackAnOlderCopy(cluster, directory.resolve("latest"), () -> {});
+
       TestCluster.await(() -> cluster.status("n3").ready(), "n3 votes again");
-      assertThat(cluster.members("n3").epoch()).isEqualTo(1);
-      cluster.stop("n2");
+      assertThat(cluster.members("n3").epoch()).as("one epoch for each restart").isEqualTo(2);
+      cluster.stop("n1");
+      assertThat(cluster.get("n3", "a")).isEqualTo("2");
       assertApplied(cluster.put("n3", "a", "4"));
     }
   }
 
+  /** Only n1 knows the write that the copy lacks, so n2 and n3 cannot know that they lose it. */
   @Test
-  void anAcceptorWithAnOlderCopyOfItsDiskLearnsButDoesNotVoteWithoutAutoJoin() throws Exception {
-    try (TestCluster cluster = new TestCluster(directory, 3, "synod.auto-join = off").startAll()) {
-      putBackAnOlderCopy(cluster, directory.resolve("latest"));
-
-      TestCluster.await(
-          () -> cluster.status("n3").membership() == NodeFacts.Membership.DATA_LOST,
-          "n3 knows that it has forgotten");
-      TestCluster.await(
-          () -> cluster.status("n3").leadership().isHeard(), "n3 serves clients all the same");
-      assertThat(cluster.get("n3", "a")).isEqualTo("2");
-      assertThat(cluster.status("n3").isUp(Role.ACCEPTOR)).isFalse();
-      assertThat(cluster.status("n3").live()).isTrue();
-    }
-  }
-
-  @Test
-  void anAcceptorWithAnOlderCopyOfItsDiskStopsWhenAPeerReportsALaterState() throws Exception {
+  void aMemberWithWritesThatARolledBackQuorumHasLostKeepsThemAndIsReported() throws Exception {
     try (TestCluster cluster = new TestCluster(directory, 3, "").startAll()) {
       cluster.stop("n2");
       putBackAnOlderCopy(cluster, directory.resolve("latest"), () -> cluster.stop("n1"));
-      TestCluster.await(
-          () -> cluster.status("n3").roles().get(Role.ACCEPTOR).detail().contains("waits to hear"),
-          "n3 says why it doesn't vote alone");
-
       cluster.start("n2");
-      TestCluster.await(() -> cluster.status("n3").isUp(Role.ACCEPTOR), "n2 doesn't know better");
+      TestCluster.await(
+          () -> cluster.status("n2").ready() && cluster.status("n3").ready(), "n2 and n3 go on");
+      assertApplied(cluster.put("n2", "a", "3"));
+
       cluster.start("n1");
-      TestCluster.await(() -> cluster.members("n3").epoch() == 1, "n3 replaces its disk ID");
-      TestCluster.await(() -> cluster.status("n1").ready(), "the others go on");
-      assertApplied(cluster.put("n1", "a", "3"));
+
+      TestCluster.await(() -> cluster.state("n1") == MemberState.Kind.DIVERGED, "n1 stops serving");
+      TestCluster.await(
+          () -> cluster.members("n2").losses().containsKey("n1"), "the loss is recorded");
+      assertThat(cluster.node("n1").wantsRestart()).isFalse();
+      assertThat(cluster.get("n3", "a")).isEqualTo("3");
     }
   }
 
   private interface Step {
     void run() throws Exception;
-  }
-
-  private static void putBackAnOlderCopy(TestCluster cluster, Path latest) throws Exception {
-    putBackAnOlderCopy(cluster, latest, () -> {});
   }
 
   /**
@@ -298,7 +292,7 @@ class NodeClusterTest {
     cluster.stop("n3");
     TestCluster.copy(data, copy);
     cluster.start("n3");
-    TestCluster.await(() -> cluster.status("n3").isUp(Role.ACCEPTOR), "n3 votes again");
+    TestCluster.await(() -> cluster.status("n3").ready(), "n3 votes again");
     assertApplied(cluster.put("n1", "a", "2"));
     cluster.stop("n3");
     Files.move(data, latest);

@@ -5,16 +5,20 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import synod.membership.ChangeResult;
+import synod.membership.MemberState;
+import synod.model.internal.Query;
+import synod.model.request.Operation;
 import synod.model.request.Outcome;
-import synod.node.health.NotReady;
-import synod.node.message.MembersMessage;
-import synod.node.state.NodeFacts;
+import synod.node.state.MembershipFacts;
 import synod.paxos.Role;
+import synod.storage.Directories;
 import synod.storage.file.AcknowledgedMark;
 import synod.storage.file.Identity;
 
@@ -56,7 +60,9 @@ class SelfRepairClusterTest {
       Files.move(volume, cluster.dataDirectory("n3"));
       startUntilReady(cluster, "n3");
 
-      assertThat(cluster.members("n3").epoch()).as("the old disk was admitted again").isEqualTo(2);
+      assertThat(cluster.members("n3").votes().get("n3").disk())
+          .as("the old disk was admitted again")
+          .isEqualTo(Identity.read(cluster.dataDirectory("n3")).membership().disk());
       cluster.stop("n1");
       assertThat(cluster.get("n3", "a")).isEqualTo("a");
     }
@@ -77,6 +83,8 @@ class SelfRepairClusterTest {
       startUntilReady(cluster, "n3");
       assertThat(cluster.members("n3").quorums().acceptors()).containsExactlyElementsOf(THREE);
 
+      cluster.listOnly("n2", 5);
+      cluster.listOnly("n1", 5);
       cluster.start("n4");
       startUntilReady(cluster, "n5");
       awaitReady(cluster, "n4");
@@ -89,22 +97,24 @@ class SelfRepairClusterTest {
       cluster.stop("n5");
       var rest =
           cluster.members("n3").nodes().stream().filter(it -> !it.name().equals("n5")).toList();
-      assertThat(cluster.change("n3", rest).result()).isEqualTo(MembersMessage.Result.DONE);
-      long epoch = cluster.members("n3").epoch();
+      assertThat(cluster.change("n3", rest).status()).isEqualTo(ChangeResult.Status.DONE);
+      long epoch = cluster.members("n3").listedSince();
       TestCluster.delete(cluster.dataDirectory("n5"));
-      var released =
-          cluster.start("n5").services().state().stopReasons().whenReleased().toCompletableFuture();
-      TestCluster.await(released::isDone, "n5 learns that it was removed");
-      assertThat(cluster.members("n3").epoch()).isEqualTo(epoch);
+      cluster.start("n5");
+      TestCluster.await(
+          () -> cluster.status("n5").membership().problem().contains("an operator has removed"),
+          "n5 learns that it was removed");
+      put(cluster, "n3", "c");
+      assertThat(cluster.members("n3").listedSince()).isEqualTo(epoch);
     }
   }
 
   @Tag("slow")
   @Test
-  void aNewMemberIsPromotedEvenIfItLeads() throws Exception {
+  void aReplicaCanBePromotedEvenIfItLeads() throws Exception {
     try (TestCluster cluster = new TestCluster(directory, 3, "").startAll()) {
       THREE.forEach(name -> awaitReady(cluster, name));
-      // Only n3 may lead, and it has the roles of a member that waits for its promotion.
+      // Only n3 may lead, and it has no acceptor.
       var nodes =
           cluster.members("n3").nodes().stream()
               .map(
@@ -113,9 +123,11 @@ class SelfRepairClusterTest {
                     return node.withRoles(EnumSet.complementOf(EnumSet.of(lacking)));
                   })
               .toList();
-      assertThat(cluster.change("n3", nodes).result()).isEqualTo(MembersMessage.Result.DONE);
+      assertThat(cluster.change("n3", nodes).status()).isEqualTo(ChangeResult.Status.DONE);
 
-      TestCluster.await(() -> cluster.members("n3").epoch() == 2, "n3 is promoted");
+      var promoted = new ArrayList<>(nodes);
+      promoted.set(2, cluster.config("n3").self());
+      assertThat(cluster.change("n3", promoted).status()).isEqualTo(ChangeResult.Status.DONE);
       assertThat(cluster.members("n3").quorums().acceptors()).containsExactlyElementsOf(THREE);
     }
   }
@@ -133,11 +145,19 @@ class SelfRepairClusterTest {
       cluster.start("n2");
 
       TestCluster.await(
-          () -> cluster.status("n1").cluster().waitingFor().contains("synod backup --stale"),
+          () ->
+              cluster
+                  .status("n1")
+                  .membership()
+                  .problem()
+                  .contains("Recover from the loss of a majority"),
           "n1 names the recovery");
-      assertThat(cluster.status("n1").clusterId()).isEqualTo(id);
-      assertThat(cluster.status("n1").membership()).isEqualTo(NodeFacts.Membership.DATA_LOST);
-      THREE.forEach(name -> assertThat(NotReady.reason(cluster.status(name))).isNotNull());
+      assertThat(cluster.state("n1")).isEqualTo(MemberState.Kind.APPLYING);
+      assertThat(
+              Identity.read(cluster.dataDirectory("n1")).membership().claim().members().cluster())
+          .isEqualTo(id);
+      TestCluster.await(
+          () -> THREE.stream().noneMatch(name -> cluster.status(name).ready()), "no node is ready");
     }
   }
 
@@ -179,11 +199,12 @@ class SelfRepairClusterTest {
 
   @Tag("slow")
   @Test
-  void aNodeWithTheDirectoryOfAnotherClusterIsRefusedOrNotReady() throws Exception {
+  void aNodeWithTheDirectoryOfAnotherClusterKeepsItsDataAndDoesNotServe() throws Exception {
     try (TestCluster cluster = new TestCluster(directory, 3, "")) {
       Path foreign = directory.resolve("foreign");
       cluster.listOnly("n1", 1);
       startUntilReady(cluster, "n1");
+      put(cluster, "n1", "foreign");
       cluster.stop("n1");
       Files.move(cluster.dataDirectory("n1"), foreign);
       cluster.listOnly("n1", 3);
@@ -191,18 +212,82 @@ class SelfRepairClusterTest {
       TestCluster.delete(cluster.dataDirectory("n1"));
       Files.move(foreign, cluster.dataDirectory("n1"));
 
-      assertThatThrownBy(() -> cluster.start("n1"))
-          .hasMessageContaining("is a member of the running cluster");
-
-      // Without a quorum of the other members, the node learns of the conflict only after its
-      // start.
-      cluster.stop("n3");
       cluster.start("n1");
-      startUntilReady(cluster, "n3");
-      TestCluster.await(
-          () -> String.valueOf(NotReady.reason(cluster.status("n1"))).contains("another cluster"),
-          "n1 names the conflict");
+      TestCluster.await(() -> cluster.state("n1") == MemberState.Kind.FENCED, "n1 is fenced");
+      assertThat(cluster.put("n1", "a", "a")).isInstanceOf(Outcome.Refused.class);
       put(cluster, "n2", "a");
+      assertThat(cluster.get("n2", "foreign")).isNull();
+      assertThat(cluster.node("n1").wantsRestart()).isFalse();
+
+      // The fence outlasts a restart during which no other node can be reached.
+      for (String name : THREE) {
+        cluster.stop(name);
+      }
+      cluster.start("n1");
+      assertThat(cluster.state("n1")).isEqualTo(MemberState.Kind.FENCED);
+    }
+  }
+
+  @Tag("slow")
+  @Test
+  void aListedNodeJoinsOnlyOnceAMajorityOfTheMembersListsIt() throws Exception {
+    try (TestCluster cluster = new TestCluster(directory, 4, "")) {
+      THREE.forEach(name -> cluster.listOnly(name, 3));
+      THREE.forEach(cluster::start);
+      THREE.forEach(name -> awaitReady(cluster, name));
+      String leader = cluster.leader();
+      cluster.start("n4");
+
+      cluster.listOnly(leader, 4);
+      MembershipFacts facts = cluster.node(leader).services().state().membership();
+      TestCluster.await(
+          () -> !facts.view().reports().get(leader).endorsed().isEmpty(), "the leader endorses n4");
+      // A change that the leader had submitted would be applied before this write.
+      put(cluster, leader, "a");
+      assertThat(cluster.members(leader).node("n4")).isEmpty();
+      TestCluster.await(
+          () -> cluster.status("n4").membership().problem().contains("majority of the members"),
+          "n4 says what it needs");
+
+      cluster.listOnly(leader.equals("n1") ? "n2" : "n1", 4);
+      awaitReady(cluster, "n4");
+      assertThat(cluster.state("n4")).isEqualTo(MemberState.Kind.VOTING);
+      assertThat(cluster.get("n4", "a")).isEqualTo("a");
+    }
+  }
+
+  @Tag("slow")
+  @Test
+  void damageThatARunningNodeFindsIsRepairedWithoutANewProcess() throws Exception {
+    String value = "v".repeat(40_000);
+    Operation read = new Operation.LinearizableRead(new Query.Get(TestCluster.bytes("a")));
+    try (TestCluster cluster = new TestCluster(directory, 3, "").startAll()) {
+      assertThat(cluster.put("n3", "a", value)).isInstanceOf(Outcome.Written.class);
+      cluster.stop("n3");
+      Path data = cluster.dataDirectory("n3");
+      try (Synod n3 = cluster.startSynod("n3")) {
+        assertThat(n3.awaitReady(TestCluster.TIMEOUT)).isTrue();
+        NodeServices damaged = n3.services();
+        assertThat(
+                Directories.flip(data.resolve("state"), ".*(sst|blob)", value.substring(0, 4_000)))
+            .isPositive();
+
+        assertThat(damaged.requests().submitAsNode(read, null, TestCluster.TIMEOUT))
+            .succeedsWithin(TestCluster.TIMEOUT)
+            .isInstanceOf(Outcome.Refused.class);
+
+        TestCluster.await(() -> n3.services() != damaged && n3.isReady(), "n3 has repaired itself");
+        assertThat(data.resolve("damaged-1/state")).isNotEmptyDirectory();
+        cluster.stop("n1");
+        Outcome outcome =
+            n3.services()
+                .requests()
+                .submitAsNode(read, null, TestCluster.TIMEOUT)
+                .toCompletableFuture()
+                .join();
+        assertThat(((Query.KeyAnswer) ((Outcome.Answered) outcome).answer()).found().value())
+            .isEqualTo(TestCluster.bytes(value));
+      }
     }
   }
 

@@ -8,6 +8,7 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import synod.membership.MemberState;
 import synod.model.request.Outcome;
 import synod.node.health.NodeEvent;
 import synod.paxos.ProtocolEvent;
@@ -98,11 +99,10 @@ class SnapshotClusterTest {
         assertThat(Directories.flip(checkpoint.resolve("state"), ".*sst", VALUE)).isPositive();
       }
 
-      Node sender = cluster.start("n1");
+      cluster.start("n1");
       cluster.start("n3");
       TestCluster.await(() -> !cluster.status("n1").live(), "n1 finds its damage");
-      TestCluster.await(
-          sender.services().status().whenDamaged().toCompletableFuture()::isDone, "n1 reports it");
+      TestCluster.await(() -> cluster.state("n1") == MemberState.Kind.DAMAGED, "n1 reports it");
       cluster.start("n2");
 
       TestCluster.await(() -> cluster.status("n3").ready(), "n3 serves");

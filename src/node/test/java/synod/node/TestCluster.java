@@ -6,7 +6,9 @@ import akka.actor.typed.javadsl.AskPattern;
 import akka.remote.RemoteActorRefProvider;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+import com.typesafe.config.ConfigRenderOptions;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -25,7 +27,10 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import scala.Option;
+import synod.membership.ChangeRequest;
+import synod.membership.ChangeResult;
 import synod.membership.Member;
+import synod.membership.MemberState;
 import synod.membership.Members;
 import synod.model.internal.Command;
 import synod.model.internal.FormatVersion;
@@ -37,12 +42,14 @@ import synod.node.config.ConfigFiles;
 import synod.node.config.ConfigReader;
 import synod.node.config.FreePorts;
 import synod.node.config.NodeConfig;
+import synod.node.health.ClusterHealth;
 import synod.node.message.ChaosMessage;
 import synod.node.message.LearnerMessage;
 import synod.node.message.MembersMessage;
 import synod.node.state.NodeFacts;
 import synod.node.state.ReplicaView;
 import synod.paxos.Role;
+import synod.storage.file.DurableFiles;
 
 /**
  * A cluster of complete nodes with real actors, disks and sockets. The nodes run in this process
@@ -50,6 +57,8 @@ import synod.paxos.Role;
  */
 public final class TestCluster implements AutoCloseable {
   static final Duration TIMEOUT = Duration.ofSeconds(20);
+
+  private static final String VOTER = "acceptor, proposer, learner, gateway";
 
   private final Path directory;
   private final Config config;
@@ -68,22 +77,32 @@ public final class TestCluster implements AutoCloseable {
    *     clients
    */
   TestCluster(Path directory, int size, int learners, String overrides) throws IOException {
+    this(
+        directory,
+        IntStream.range(0, size)
+            .mapToObj(i -> i < size - learners ? VOTER : "learner, gateway")
+            .toList(),
+        overrides);
+  }
+
+  /** Returns a cluster of the voters n1 and n2 and the witness n3. */
+  static TestCluster withWitness(Path directory, String overrides) {
+    return new TestCluster(directory, List.of(VOTER, VOTER, "acceptor"), overrides);
+  }
+
+  private TestCluster(Path directory, List<String> roles, String overrides) {
     this.directory = directory;
+    int size = roles.size();
     List<String> nodes = new ArrayList<>();
     List<Integer> ports = FreePorts.find(2 * size);
     for (int i = 1; i <= size; i++) {
       nodes.add(
           "{ name = n%d, host = 127.0.0.1, peer-port = %d, client-port = %d, roles = [%s] }"
-              .formatted(
-                  i,
-                  ports.get(2 * i - 2),
-                  ports.get(2 * i - 1),
-                  i <= size - learners
-                      ? "acceptor, proposer, learner, gateway"
-                      : "learner, gateway"));
+              .formatted(i, ports.get(2 * i - 2), ports.get(2 * i - 1), roles.get(i - 1)));
     }
     String acceptors =
-        IntStream.rangeClosed(1, size - learners)
+        IntStream.rangeClosed(1, size)
+            .filter(i -> roles.get(i - 1).contains("acceptor"))
             .mapToObj(i -> "n" + i)
             .collect(Collectors.joining(", "));
     String text =
@@ -138,13 +157,30 @@ public final class TestCluster implements AutoCloseable {
     configs.put(name, ConfigFactory.parseString(overrides).withFallback(config));
   }
 
-  /** Makes a node's configuration list only the first nodes, from the node's next start on. */
+  /**
+   * Makes a node's cluster file list only the first nodes. If the node was started with that file,
+   * it reads it again.
+   */
   void listOnly(String name, int count) {
-    Map<String, Object> cluster = new HashMap<>();
+    Map<String, Object> lists = new HashMap<>();
     for (String list : List.of("synod.cluster.nodes", "synod.cluster.acceptors")) {
-      cluster.put(list, config.getAnyRefList(list).subList(0, count));
+      lists.put(list, config.getAnyRefList(list).subList(0, count));
     }
-    configs.put(name, ConfigFactory.parseMap(cluster).withFallback(config));
+    Config cluster =
+        ConfigFactory.parseMap(lists).withFallback(config.withOnlyPath("synod.cluster"));
+    Path file = directory.resolve(name + ".conf");
+    try {
+      DurableFiles.replace(file, cluster.root().render(ConfigRenderOptions.concise()));
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    configs.put(name, ConfigFactory.parseFile(file.toFile()).withFallback(config));
+  }
+
+  /** Starts a node that restarts itself for a repair. The caller must close it. */
+  Synod startSynod(String name) {
+    NodeConfig node = config(name);
+    return Synod.start(node, ConfigReader.akkaConfig(config, node), List::of);
   }
 
   /** Starts a node that behaves like a release with this format version. */
@@ -301,14 +337,25 @@ public final class TestCluster implements AutoCloseable {
     return node(name).services().members().get();
   }
 
+  MemberState.Kind state(String name) {
+    return status(name).membership().kind();
+  }
+
+  /** The cluster's health, according to the latest reports that the given node has received. */
+  ClusterHealth health(String name) {
+    return node(name).services().status().health().orElseThrow();
+  }
+
   /** Replaces the members through the given node. */
-  MembersMessage.Changed change(String name, List<Member> nodes) {
+  ChangeResult change(String name, List<Member> nodes) {
+    return change(name, new ChangeRequest(members(name).epoch(), nodes, TIMEOUT));
+  }
+
+  ChangeResult change(String name, ChangeRequest request) {
     NodeServices services = node(name).services();
-    return AskPattern.<MembersMessage, MembersMessage.Changed>ask(
+    return AskPattern.<MembersMessage, ChangeResult>ask(
             services.membership(),
-            replyTo ->
-                new MembersMessage.Change(
-                    members(name).epoch(), nodes, 0, 0, Map.of(), TIMEOUT, replyTo),
+            replyTo -> new MembersMessage.Change(request, replyTo),
             TIMEOUT.multipliedBy(2),
             services.system().scheduler())
         .toCompletableFuture()

@@ -2,17 +2,15 @@ package synod.node;
 
 import java.util.EnumMap;
 import java.util.Map;
-import java.util.Set;
-import synod.node.status.InCluster;
-import synod.node.status.NodeStatus.Leadership;
-import synod.node.status.NodeStatus.Membership;
-import synod.node.status.NodeStatus.Progress;
-import synod.node.status.NodeStatus.RoleState;
-import synod.node.status.NodeStatus.RoleView;
-import synod.node.status.NodeStatus.View;
-import synod.node.status.Reachability;
+import synod.membership.MemberState;
+import synod.node.state.NodeFacts.Leadership;
+import synod.node.state.NodeFacts.Progress;
+import synod.node.state.NodeFacts.RoleState;
+import synod.node.state.NodeFacts.RoleView;
+import synod.node.state.NodeFacts.View;
 import synod.paxos.Ballot;
 import synod.paxos.Role;
+import synod.paxos.VotingRight;
 
 /** Creates the views that a node's actors would publish. */
 public final class TestViews {
@@ -24,13 +22,13 @@ public final class TestViews {
     view.roles().keySet().forEach(role -> roles.put(role, new RoleView(RoleState.UP, 0, 0, 0, "")));
     return new View(
         view.node(),
-        new InCluster(Membership.MEMBER, "c1d2", ""),
+        new MemberState.Voting(VotingRight.FULL),
+        "c1d2",
         roles,
         new Leadership(
             leader, leader.proposer().equals(view.node()), !leader.equals(Ballot.NONE), 1),
         leader,
-        new Progress(12, 11, 10, 9),
-        new Reachability(Set.of("n1", "n2"), Set.of("n3")),
+        new Progress(1, 12, 11, 10, 9),
         false,
         false);
   }

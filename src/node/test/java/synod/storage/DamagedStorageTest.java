@@ -171,7 +171,7 @@ class DamagedStorageTest {
       receiver.snapshots().keep(snapshot, 0, all, kept -> {}, verdict::complete);
       receiver.snapshots().verify(snapshot, () -> verdict.complete("intact"), verdict::complete);
       assertThat(verdict.get(10, TimeUnit.SECONDS)).matches(reason);
-      assertThat(receiver.damage()).isEmpty();
+      assertThat(receiver.whenDamaged()).isNotCompleted();
     } finally {
       receiver.close();
     }
@@ -182,7 +182,7 @@ class DamagedStorageTest {
     String reason = reported(storage);
     storage.close();
     DiskStorage again = opened("a");
-    assertThat(again.damage()).contains(reason);
+
     assertThat(reported(again)).isEqualTo(reason);
     again.close();
     assertThatThrownBy(() -> StoppedNode.backUp(data(), directory)).hasMessageContaining(reason);

@@ -16,7 +16,8 @@ import org.assertj.core.api.AbstractThrowableAssert;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import synod.paxos.acceptor.Formation.Standing;
+import synod.membership.NodeRecord;
+import synod.node.TestMembers;
 import synod.storage.file.Identity;
 import synod.storage.file.StorageRefusedException;
 import synod.storage.rocksdb.StateStorage;
@@ -37,7 +38,7 @@ class DataDirectoryTest {
   @Test
   void isCreatedAndKnownAgain() {
     try (DataDirectory created = open()) {
-      assertThat(created.identity().standing()).isEqualTo(Standing.UNFORMED);
+      assertThat(created.identity().membership().stage()).isEqualTo(NodeRecord.Stage.EMPTY);
       assertThat(created.identity().clusterId()).isEmpty();
     }
     try (DataDirectory again = open()) {
@@ -67,18 +68,6 @@ class DataDirectoryTest {
   }
 
   @Test
-  void theFoundersAreKeptAndNeverChange() {
-    try (DataDirectory directory = open()) {
-      directory.identity().advance(Standing.JOINED, "c1", "n1,n2/2/2");
-    }
-    try (DataDirectory directory = open()) {
-      assertThat(directory.identity().status().founders()).isEqualTo("n1,n2/2/2");
-      assertThatThrownBy(() -> directory.identity().advance(Standing.MEMBER, "c1", "n1/1/1"))
-          .hasMessageContaining("the founders are n1,n2/2/2");
-    }
-  }
-
-  @Test
   void nodesThatStartTogetherMayAllCreateTheirSharedParent(@TempDir Path root) {
     int rounds = 200;
     Phaser together = new Phaser(2);
@@ -104,7 +93,7 @@ class DataDirectoryTest {
   @Test
   void ofAnotherClusterOrNodeIsRefused() {
     try (DataDirectory directory = open()) {
-      directory.identity().advance(Standing.FORMING, "c1");
+      directory.identity().save(TestMembers.formed(directory.identity().membership(), "c1"));
     }
     assertRefused(() -> DataDirectory.open(path, "other", NODE))
         .hasMessageContainingAll(
@@ -132,7 +121,7 @@ class DataDirectoryTest {
     Files.setPosixFilePermissions(path, permissions);
 
     assertRefused(this::open)
-        .hasMessageContainingAll(path.toString(), "format 4", "export the keys", "not modified");
+        .hasMessageContainingAll(path.toString(), "format 4", "take a backup", "not modified");
 
     assertThat(path.toFile().list()).containsOnly(Identity.FILE, "acceptor", "state");
     assertThat(Files.getPosixFilePermissions(path)).isEqualTo(permissions);

@@ -17,11 +17,11 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import synod.node.LongLog;
+import synod.node.TestMembers;
 import synod.node.config.ConfigFiles;
 import synod.node.config.ConfigReader;
 import synod.paxos.Entry;
 import synod.paxos.Snapshot;
-import synod.paxos.acceptor.Formation;
 import synod.storage.file.TransientStorageFailure;
 import synod.store.KvStateMachine;
 import synod.store.backend.MemoryStore;
@@ -191,10 +191,7 @@ class DiskStorageTest {
         new DiskStorage(
             ConfigReader.read(
                 ConfigFactory.parseString(text).withFallback(ConfigFiles.DEFAULT.load()), "n1"));
-    if (storage.standing().standing() == Formation.Standing.UNFORMED) {
-      storage.advance(new Formation.Report(Formation.Standing.FORMING, "cluster"));
-      storage.advance(new Formation.Report(Formation.Standing.MEMBER, "cluster"));
-    }
+    storage.save(TestMembers.formed(storage.membership(), "cluster"));
     return storage;
   }
 }

@@ -3,12 +3,11 @@ package synod.storage;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
-import java.util.Map;
+import synod.membership.NodeRecord;
 import synod.node.FakeSnapshots;
-import synod.paxos.DiskHistory;
+import synod.node.TestMembers;
 import synod.paxos.DurableRecord;
 import synod.paxos.acceptor.AcceptorLog;
-import synod.paxos.acceptor.Formation;
 import synod.paxos.acceptor.MemoryAcceptorLog;
 import synod.storage.file.DiskUse;
 import synod.storage.file.TransientStorageFailure;
@@ -44,7 +43,7 @@ public final class FakeStorage implements NodeStorage {
   private final MemoryStore state = new MemoryStore();
   private final FakeSnapshots snapshots = new FakeSnapshots(state);
   private final Deque<Queued> queue = new ArrayDeque<>();
-  private Formation.Report standing = new Formation.Report(Formation.Standing.MEMBER, "cluster");
+  private volatile NodeRecord membership = NodeRecord.empty(TestMembers.DISK);
   private boolean held;
   private volatile Runnable beforeRead = () -> {};
   private volatile boolean lacksFiles;
@@ -52,18 +51,18 @@ public final class FakeStorage implements NodeStorage {
   private record Queued(List<DurableRecord> records, Runnable onEnd) {}
 
   @Override
-  public synchronized Formation.Report standing() {
-    return standing;
+  public NodeRecord membership() {
+    return membership;
   }
 
   @Override
-  public synchronized void advance(Formation.Report step) {
-    standing = step;
+  public void save(NodeRecord next) {
+    membership = next;
   }
 
   @Override
-  public String disk() {
-    return "disk";
+  public String whyNoRepair() {
+    return "";
   }
 
   @Override
@@ -86,11 +85,6 @@ public final class FakeStorage implements NodeStorage {
   @Override
   public long round() {
     return log.round();
-  }
-
-  @Override
-  public Map<String, DiskHistory> histories() {
-    return log.histories();
   }
 
   @Override

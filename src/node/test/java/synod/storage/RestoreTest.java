@@ -9,10 +9,10 @@ import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import synod.membership.NodeRecord;
 import synod.model.KeyValue;
 import synod.model.internal.Query;
-import synod.paxos.acceptor.Formation;
-import synod.paxos.acceptor.Formation.Standing;
+import synod.node.TestMembers;
 import synod.storage.backup.BackupFile;
 import synod.storage.backup.TestBackups;
 import synod.storage.file.Identity;
@@ -48,14 +48,14 @@ class RestoreTest {
     try (DataDirectory directory = open();
         AcceptorStorage acceptor = directory.openAcceptor();
         StateStorage state = directory.openState()) {
-      assertThat(directory.identity().standing()).isEqualTo(Standing.UNFORMED);
+      assertThat(directory.identity().membership().stage()).isEqualTo(NodeRecord.Stage.EMPTY);
       assertThat(directory.identity().clusterId()).isEmpty();
-      assertThat(directory.identity().restoredFrom()).isEqualTo(origin);
+      assertThat(directory.identity().membership().origin()).isEqualTo(origin);
       assertThat(StoredPosition.read(state).applied()).isEqualTo(2);
       assertThat(acceptor.trimmedBelow()).isEqualTo(3);
       Renumbering.carryOut(state, 1_000);
       assertThat(StoredPosition.read(state).revision()).isEqualTo(1_000_000);
-      directory.identity().advance(Standing.MEMBER, "id-2");
+      directory.identity().save(TestMembers.formed(directory.identity().membership(), "id-2"));
     }
     try (StateNode node = new StateNode(data, "id-2")) {
       Query.Answer answer = new KvStateMachine(node.state).read(new Query.Get(Replica.bytes("a")));
@@ -64,7 +64,7 @@ class RestoreTest {
       assertThat(node.checkpoint().slot()).isEqualTo(3);
     }
     try (DataDirectory directory = open()) {
-      assertThat(directory.identity().restoredFrom()).isEqualTo(origin);
+      assertThat(directory.identity().membership().origin()).isEqualTo(origin);
     }
   }
 
@@ -119,10 +119,10 @@ class RestoreTest {
         Restore.Revisions.RAISE,
         origin ->
             Identity.create(
-                data,
+                data.resolve(Identity.FILE),
                 "synod",
                 "n1",
-                new Formation.Report(Formation.Standing.UNFORMED, null, origin)),
+                NodeRecord.restored("disk", origin, List.of())),
         step);
   }
 

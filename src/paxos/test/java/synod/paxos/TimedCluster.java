@@ -69,7 +69,7 @@ final class TimedCluster {
 
     private Node(String name) {
       this.name = name;
-      acceptor = new Acceptor(name, false, SETTINGS, disk, now);
+      acceptor = new Acceptor(name, SETTINGS, disk, now);
       acceptor.enter(CONFIGURATION, VotingRight.FULL);
       proposer =
           new Proposer(

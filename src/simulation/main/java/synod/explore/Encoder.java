@@ -31,7 +31,6 @@ public final class Encoder {
           // These fields are constant during an exploration, except for the log, which is encoded
           // separately.
           "Acceptor.node",
-          "Acceptor.hasLearner",
           "Acceptor.settings",
           "Acceptor.log",
           "LogOverlay.log",

@@ -1,33 +1,35 @@
 package synod.node;
 
-import akka.actor.ExtendedActorSystem;
 import akka.actor.typed.ActorRef;
-import akka.actor.typed.ActorRefResolver;
 import akka.actor.typed.ActorSystem;
-import akka.actor.typed.javadsl.Adapter;
+import akka.actor.typed.Behavior;
+import akka.actor.typed.Props;
+import akka.actor.typed.javadsl.Behaviors;
 import com.typesafe.config.Config;
 import java.time.Duration;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
+import synod.membership.ChangeRequest;
+import synod.membership.ChangeResult;
+import synod.membership.Membership;
 import synod.model.internal.FormatVersion;
-import synod.model.request.Reply;
+import synod.model.request.Outcome;
 import synod.model.request.Request;
-import synod.node.config.Members;
 import synod.node.config.NodeConfig;
 import synod.node.health.NodeEvent;
-import synod.node.message.CborSerializable;
+import synod.node.membership.MembershipActor;
 import synod.node.message.ChaosMessage;
+import synod.node.message.MembersMessage;
 import synod.node.message.ProposerMessage;
 import synod.node.message.RoleMessage;
+import synod.node.peer.PeerTransport;
 import synod.node.peer.Peers;
 import synod.node.runtime.LocalRoles;
 import synod.node.runtime.NodeContext;
-import synod.node.runtime.Participation;
-import synod.node.state.NodeFacts;
+import synod.node.state.NodeState;
 import synod.paxos.Message;
 import synod.paxos.Role;
 import synod.storage.NodeStorage;
@@ -35,7 +37,7 @@ import synod.storage.file.StorageFailure;
 
 /**
  * A complete node, started as in production but outside any Akka cluster. A simulation supplies its
- * disk, clocks, randomness and actor system.
+ * disk, network, clocks, randomness and actor system.
  */
 public final class VirtualNode {
   private static final Duration ANY = Duration.ofSeconds(1);
@@ -46,11 +48,15 @@ public final class VirtualNode {
   private final CompletableFuture<NodeGuardian.Started> started = new CompletableFuture<>();
   private final CompletableFuture<ActorRef<ChaosMessage>> chaos =
       started.thenApply(NodeGuardian.Started::chaos);
+  private CompletableFuture<ActorRef<MembersMessage>> membership =
+      started.thenApply(NodeGuardian.Started::membership);
+  private int changes;
 
   /**
    * Starts the node's actors; they do nothing before the actor system's dispatchers run.
    *
    * @param listener receives every event of the node, on the thread of the actor that publishes it
+   * @param damage the damage that an earlier process has found in the state; empty if there is none
    */
   public VirtualNode(
       NodeConfig config,
@@ -59,72 +65,63 @@ public final class VirtualNode {
       LongSupplier wallMillis,
       RandomGenerator random,
       Consumer<NodeEvent> listener,
+      PeerTransport transport,
+      String damage,
       Config akka) {
     node = new NodeContext(config, storage, nanoTime, wallMillis, random, FormatVersion.LATEST);
     roles = new LocalRoles(node);
     node.events().listen(listener);
-    Participation participation = new Participation(node, roles);
-    Peers peers = new Peers(node, roles, participation, new SimulatedTransport(participation));
+    Node.showStorage(node);
+    if (!damage.isEmpty()) {
+      Node.onDamage(node, roles, damage);
+    }
+    Membership core = MembershipActor.core(node);
     system =
         ActorSystem.create(
-            NodeGuardian.create(node, roles, participation, peers, started),
+            NodeGuardian.create(node, roles, core, new Peers(node, roles, transport), started),
             config.clusterName(),
             akka);
   }
 
-  /** Sends to remote actor paths, which the simulation's actor provider resolves. */
-  private final class SimulatedTransport implements PeerTransport {
-    private final Participation participation;
-
-    SimulatedTransport(Participation participation) {
-      this.participation = participation;
-    }
-
-    @Override
-    public void send(String to, Role role, Message message) {
-      deliver(to, role.label(), new RoleMessage.FromPeer(node.name(), message));
-    }
-
-    @Override
-    public void send(String to, String actor, CborSerializable message) {
-      deliver(to, actor, message);
-    }
-
-    @Override
-    public void connectTo(Members members) {}
-
-    @Override
-    public void register(String actor, ActorRef<CborSerializable> ref) {}
-
-    private void deliver(String to, String actor, Object message) {
-      participation
-          .members()
-          .known(to)
-          .map(peer -> peer.akkaAddress(system.name()) + "/user/" + actor)
-          .ifPresent(path -> ActorRefResolver.get(system).resolveActorRef(path).tell(message));
-    }
+  public NodeState state() {
+    return node.state();
   }
 
-  public NodeFacts.View view() {
-    return node.status().view();
+  /** The random ID of this process, by which epochs name it. */
+  public long incarnation() {
+    return node.incarnation();
   }
 
-  /** Delivers a message to a child of the guardian actor, as if it came from the network. */
-  public void deliver(String actor, Object message) {
-    ExtendedActorSystem classic = (ExtendedActorSystem) Adapter.toClassic(system);
-    classic
-        .provider()
-        .resolveActorRef("akka://" + system.name() + "/user/" + actor)
-        .tell(message, akka.actor.ActorRef.noSender());
+  /** Passes a message from another node to a role. */
+  public void deliver(String from, Role role, Message message) {
+    roles.get(role).send(new RoleMessage.FromPeer(from, message));
   }
 
-  /**
-   * Sends a request to the gateway, as the node's HTTP server does.
-   *
-   * @param replyTo the path of the actor that receives the {@link Reply}
-   */
-  public void ask(String replyTo, Request request) {
-    ActorRef<Reply> client = ActorRefResolver.get(system).resolveActorRef(replyTo);
+  /** Passes a message to the membership actor. Messages wait in order until the actor exists. */
+  public void tell(MembersMessage message) {
+    membership =
+        membership.thenApply(
+            actor -> {
+              actor.tell(message);
+              return actor;
+            });
+  }
+
+  /** Starts an operator's change, as the node's HTTP server does. */
+  public void change(ChangeRequest request, Consumer<ChangeResult> asker) {
+    Behavior<ChangeResult> once =
+        Behaviors.receiveMessage(
+            result -> {
+              asker.accept(result);
+              return Behaviors.stopped();
+            });
+    tell(
+        new MembersMessage.Change(
+            request, system.systemActorOf(once, "operator-" + ++changes, Props.empty())));
+  }
+
+  /** Sends a request to the gateway, as the node's HTTP server does. */
+  public void ask(Request request, Consumer<Outcome> asker) {
     Duration timeout = Duration.ofMillis(request.timeoutMillis());
     // A node whose guardian has not run yet has no open port, so the request is lost.
     if (started.isDone()) {
@@ -132,7 +129,7 @@ public final class VirtualNode {
           .join()
           .requests()
           .submitAsNode(request.operation(), request.session(), timeout)
-          .thenAccept(outcome -> client.tell(new Reply(request.id(), outcome)));
+          .thenAccept(asker);
     }
   }
 
@@ -159,15 +156,5 @@ public final class VirtualNode {
   public void storageFailed() {
     system.tell(
         new NodeGuardian.StorageFailed(new StorageFailure("the disk refused a write", null)));
-  }
-
-  /**
-   * Extracts the protocol message from a message between nodes; empty if there is no protocol
-   * message.
-   */
-  public static Optional<Message> fromElsewhere(Object sent) {
-    return sent instanceof RoleMessage.FromPeer fromPeer
-        ? Optional.of(fromPeer.message())
-        : Optional.empty();
   }
 }

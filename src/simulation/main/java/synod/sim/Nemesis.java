@@ -20,7 +20,12 @@ public final class Nemesis {
 
   /** The faults that terminate whole processes. */
   private static final Set<Fault> ENDING =
-      EnumSet.of(Fault.NODE_CRASH, Fault.CRASH_MIDWAY, Fault.TAKEOVER, Fault.FAILED_WRITE);
+      EnumSet.of(
+          Fault.NODE_CRASH,
+          Fault.CRASH_MIDWAY,
+          Fault.TAKEOVER,
+          Fault.FAILED_WRITE,
+          Fault.POWER_CUT);
 
   /** The directions in which a node's network traffic is blocked. */
   private enum Ways {
@@ -84,7 +89,18 @@ public final class Nemesis {
       }
       case CLOCK_JUMP -> victim.setWallSkew(skew());
       case HANDOVER -> victim.handOver();
-      case CHANGE, DISK_LOSS, MACHINE_LOSS, ROLLBACK, LATE_MOUNT, TWIN, JOIN ->
+      case POWER_CUT -> sim.nodes().forEach(Computer::crash);
+      case FREEZE -> victim.pause(millis(1_000, 2_500));
+      case CHANGE,
+          DISK_LOSS,
+          MACHINE_LOSS,
+          ROLLBACK,
+          LATE_MOUNT,
+          TWIN,
+          DAMAGE,
+          FOREIGN_DISK,
+          RENAME,
+          JOIN ->
           sim.strikeMembers(fault, victim);
     }
   }

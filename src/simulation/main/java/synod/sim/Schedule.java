@@ -14,17 +14,24 @@ import synod.checker.LinearizabilityChecker;
 import synod.checker.Verdict;
 import synod.checker.history.OperationHistory;
 import synod.checker.search.Budget;
+import synod.membership.Member;
+import synod.membership.MemberState;
+import synod.membership.Members;
 import synod.model.internal.Command;
 import synod.model.internal.Query;
 import synod.model.request.Operation;
 import synod.model.request.Request;
 import synod.paxos.ProtocolEvent;
+import synod.paxos.Role;
+import synod.paxos.VotingRight;
 import synod.sim.client.Client;
+import synod.sim.client.Operator;
 import synod.sim.client.Watchers;
 import synod.sim.client.Workload;
 import synod.sim.mutant.Mutant;
 import synod.sim.node.Computer;
 import synod.sim.node.SimNetwork;
+import synod.sim.rule.Epochs;
 
 /**
  * One deterministic run of a whole cluster and its clients, on one thread in virtual time. The
@@ -52,6 +59,9 @@ public abstract class Schedule {
   private final Map<String, Client> clients = new LinkedHashMap<>();
   private final Workload workload;
   private final Nemesis nemesis;
+  private final Operator operator;
+  private final Limits limits;
+  private final MachineFaults machines;
   private Swarm.Disk disk;
   private boolean healed;
   private int elections;
@@ -86,16 +96,19 @@ public abstract class Schedule {
     this.random = random;
     this.swarm = swarm;
     trace = new Trace(queue, readable);
-    watchers = new Watchers(swarm);
+    watchers = new Watchers();
     disk = swarm.disk();
     network = new SimNetwork(this, swarm.nodes().size());
     workload = new Workload(random, swarm.keys(), swarm.operations(), raisesVersion);
     nemesis = new Nemesis(this);
+    operator = new Operator(this);
+    limits = new Limits(this);
+    machines = new MachineFaults(this);
   }
 
   protected final void add(Computer node) {
     nodes.add(node);
-    byName.put(node.name(), node);
+    byName.put(node.host(), node);
   }
 
   /**
@@ -112,11 +125,21 @@ public abstract class Schedule {
   protected RunStatistics run() {
     trace.say("%s", swarm);
     nodes.forEach(node -> queue.after(random.nextLong(20 * Swarm.MILLI), node::start));
+    boolean disturbsFormation = random.nextInt(4) == 0;
+    if (disturbsFormation) {
+      nemesis.start();
+    }
+    long formedBy = queue.now() + FAULTS_FOR;
+    while (!watchers.epochs().isFormed() && queue.now() < formedBy) {
+      step();
+    }
     for (int i = 1; i <= swarm.clients(); i++) {
       add(new Client(this, "c" + i, random.nextInt(3) > 0, null, workload::next));
     }
     clients.values().forEach(client -> client.start(random.nextLong(200 * Swarm.MILLI)));
-    nemesis.start();
+    if (!disturbsFormation) {
+      nemesis.start();
+    }
     long end = queue.now() + FAULTS_FOR;
     while (queue.now() < end && !workload.isUsedUp() && changes() < swarm.changes()) {
       step();
@@ -134,14 +157,15 @@ public abstract class Schedule {
   }
 
   private long changes() {
-    return watchers.epochs().latest().epoch();
+    return watchers.epochs().changes();
   }
 
   private void add(Client client) {
     clients.put(client.name(), client);
   }
 
-  private void step() {
+  /** Runs the next event, and checks the rules. */
+  final void step() {
     if (!queue.step() || queue.happened() > MAX_EVENTS) {
       throw new SimulationFailure("time goes on", "after %d events", queue.happened());
     }
@@ -154,6 +178,7 @@ public abstract class Schedule {
     workload.stop();
     disk = disk.healthy();
     nemesis.stop();
+    machines.heal();
     for (Computer node : replicas()) {
       Iterator<Operation> last = lastOperations(node == replicas().get(0)).iterator();
       Function<Client, Optional<Operation>> plan =
@@ -192,25 +217,18 @@ public abstract class Schedule {
   }
 
   private boolean isFinished() {
-    if (!clients.values().stream().allMatch(Client::isFinished) || !isRepaired()) {
+    if (!clients.values().stream().allMatch(Client::isFinished) || !unrepaired().isEmpty()) {
       return false;
     }
     long applied = replicas().get(0).servesUpTo();
     return applied >= 0 && replicas().stream().allMatch(node -> node.servesUpTo() == applied);
   }
 
-  /** Whether no acceptor is waiting for a repair. */
-  boolean isRepaired() {
-    return true;
-  }
-
   private String pending() {
     List<String> all = new ArrayList<>();
     clients.values().stream().filter(c -> !c.isFinished()).forEach(c -> all.add(c.pending()));
     present().forEach(node -> all.add(node + " serves up to slot " + node.servesUpTo()));
-    if (!isRepaired()) {
-      all.add("an acceptor has not got its vote back, or a witness has not caught up");
-    }
+    all.addAll(unrepaired());
     return String.join("; ", all);
   }
 
@@ -284,27 +302,38 @@ public abstract class Schedule {
     return nodes.stream().filter(node -> !node.isLost()).toList();
   }
 
-  /** Returns the present nodes that are not witnesses. */
-  final List<Computer> replicas() {
-    return present().stream().filter(node -> !node.isWitness()).toList();
+  /** Returns the present members that are not witnesses. */
+  public final List<Computer> replicas() {
+    Epochs epochs = watchers.epochs();
+    return nodes.stream()
+        .filter(node -> !node.isLost() && !node.isWitness())
+        .filter(
+            node ->
+                epochs.isFormed()
+                    ? node.isIn(epochs.latest())
+                    : !swarm.spares().contains(node.host()))
+        .toList();
   }
 
-  /** Injects a membership change, or the loss of a disk or machine. */
-  void strikeMembers(Swarm.Fault fault, Computer victim) {
-    throw new IllegalStateException("the members don't change here");
-  }
-
-  /** Returns the node with the given name, or null if there is none. */
+  /**
+   * Returns the node at a host. Also accepts the name of a renamed node, which is its host, an
+   * underscore and a number.
+   */
   public Computer node(String name) {
-    return byName.get(name);
+    int suffix = name.indexOf('_');
+    return byName.get(suffix < 0 ? name : name.substring(0, suffix));
   }
 
   public final Computer anyNode() {
     return present().get(random.nextInt(present().size()));
   }
 
+  /** Returns a node for a client's request. During faults, it is occasionally not a member. */
   public final Computer anyReplica() {
-    List<Computer> replicas = replicas();
+    List<Computer> replicas =
+        !healed && random.nextInt(8) == 0
+            ? present().stream().filter(node -> !node.isWitness()).toList()
+            : replicas();
     return replicas.get(random.nextInt(replicas.size()));
   }
 
@@ -328,14 +357,86 @@ public abstract class Schedule {
   public final void published(Computer node, ProtocolEvent event) {
     if (event instanceof ProtocolEvent.LeaderElected) {
       elections++;
+      watchers.elected(node);
     } else if (event instanceof ProtocolEvent.SnapshotInstalled) {
       installed++;
     }
-    happened(event);
+    limits.published(event);
     if (trace.isReadable()) {
       trace.say("%s  %s", node, Lines.of(event));
     }
   }
 
-  protected void happened(ProtocolEvent event) {}
+  // Members
+
+  public Operator operator() {
+    return operator;
+  }
+
+  public Limits limits() {
+    return limits;
+  }
+
+  final void strikeMembers(Swarm.Fault fault, Computer victim) {
+    switch (fault) {
+      case CHANGE -> operator.change();
+      case JOIN -> operator.list(anyNode());
+      default -> machines.strike(fault, victim);
+    }
+  }
+
+  private List<String> unrepaired() {
+    if (!watch().epochs().isFormed()) {
+      return List.of("the cluster has not formed");
+    }
+    Members members = watch().epochs().latest();
+    return present().stream()
+        .filter(node -> node.isIn(members) && !isRepaired(node, members))
+        .map(
+            node ->
+                node
+                    + " in epoch "
+                    + node.epoch()
+                    + " of "
+                    + members.epoch()
+                    + " is "
+                    + (node.isUp() ? node.view().state() : "down"))
+        .toList();
+  }
+
+  private boolean isRepaired(Computer node, Members members) {
+    Member member = members.node(node.name()).orElseThrow();
+    if (!member.has(Role.ACCEPTOR)) {
+      return node.is(MemberState.Kind.REPLICATING);
+    } else if (!swarm().repairs()
+        && members.hasVote(node.name())
+        && !members.admits(node.name(), node.disk().id())) {
+      return node.is(MemberState.Kind.CATCHING_UP);
+    } else if (members.isJoining(member) && member.isWitness()) {
+      // Witnesses must not become a quorum.
+      int votes = members.votes().size() + 1;
+      return members.configuration().witnesses().size() + 1 > votes / 2;
+    }
+    return node.is(MemberState.Kind.VOTING)
+        && node.epoch() == members.epoch()
+        && node.view().state().right() == VotingRight.FULL
+        && (!node.isWitness() || hasCaughtUp(node, members));
+  }
+
+  /**
+   * While a voter is missing, the log may not be trimmed. A witness then cannot skip values that
+   * the remaining voters have received only in a snapshot.
+   */
+  private boolean hasCaughtUp(Computer witness, Members members) {
+    return members.votes().keySet().stream()
+            .map(this::node)
+            .anyMatch(node -> node.isLost() || !members.admits(node.name(), node.disk().id()))
+        || (witness.servesUpTo() == replicas().get(0).servesUpTo() && witness.hasSynced());
+  }
+
+  /** Whether two nodes can currently exchange messages. */
+  public boolean canReach(Computer node, String other) {
+    Computer there = node(other);
+    return there.isUp() && !network().isCut(node, there) && !network().isCut(there, node);
+  }
 }

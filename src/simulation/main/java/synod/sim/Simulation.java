@@ -3,24 +3,20 @@ package synod.sim;
 import java.util.EnumSet;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import synod.model.Reason;
 import synod.model.request.Outcome;
 import synod.model.request.Request;
-import synod.paxos.Configuration;
 import synod.paxos.InvariantViolation;
-import synod.paxos.ProtocolEvent;
 import synod.paxos.Role;
 import synod.sim.client.Client;
-import synod.sim.client.Operator;
-import synod.sim.client.Repairs;
 import synod.sim.mutant.Mutant;
 import synod.sim.node.Computer;
 import synod.sim.node.SimNode;
-import synod.sim.node.WitnessLife;
 
 /**
- * A simulated run whose nodes are the production protocol cores, driven by a minimal wrapper
- * instead of actors.
+ * A simulated run whose nodes are the production protocol cores, including the membership core,
+ * driven by a minimal wrapper instead of actors.
  */
 public final class Simulation extends Schedule {
   /** One out of every {@code SEEDS_PER_CHANGING} seeds enables membership changes. */
@@ -33,8 +29,6 @@ public final class Simulation extends Schedule {
   private static final int SEEDS_PER_WITNESSED = 5;
 
   private final Mutant mutant;
-  private final Operator operator;
-  private final Repairs repairs;
 
   Simulation(SplittableRandom random, Swarm swarm, Mutant mutant, boolean readable) {
     super(random, swarm, true, readable);
@@ -43,8 +37,6 @@ public final class Simulation extends Schedule {
     swarm.acceptors().forEach(name -> add(name, EnumSet.allOf(Role.class)));
     swarm.learners().forEach(name -> add(name, EnumSet.of(Role.LEARNER, Role.GATEWAY)));
     swarm.spares().forEach(name -> add(name, EnumSet.allOf(Role.class)));
-    operator = new Operator(this);
-    repairs = new Repairs(this, operator);
   }
 
   private void add(String name, EnumSet<Role> roles) {
@@ -77,16 +69,24 @@ public final class Simulation extends Schedule {
     SplittableRandom random = new SplittableRandom(seed);
     Swarm swarm = reduction.of(draw(seed, random));
     Simulation simulation = new Simulation(random, swarm, mutant, readable);
+    return simulation.checked(
+        () -> {
+          RunStatistics report = simulation.run();
+          simulation.replicas().forEach(node -> ((SimNode) node).compare());
+          return report;
+        });
+  }
+
+  /** Runs this simulation, and turns each failure into a broken rule with a trace. */
+  <T> T checked(Supplier<T> run) {
     try {
-      RunStatistics report = simulation.run();
-      simulation.replicas().forEach(node -> ((SimNode) node).compare());
-      return report;
+      return run.get();
     } catch (SimulationFailure failure) {
-      throw failure.in(simulation.trace());
+      throw failure.in(trace());
     } catch (InvariantViolation breach) {
-      throw new SimulationFailure("a core finds no breach", breach).in(simulation.trace());
+      throw new SimulationFailure("a core finds no breach", breach).in(trace());
     } catch (RuntimeException failure) {
-      throw new SimulationFailure("roles do not fail", failure).in(simulation.trace());
+      throw new SimulationFailure("roles do not fail", failure).in(trace());
     }
   }
 
@@ -95,7 +95,10 @@ public final class Simulation extends Schedule {
     return draw(seed, new SplittableRandom(seed));
   }
 
-  private static Swarm draw(long seed, SplittableRandom random) {
+  /**
+   * Draws the parameters of a schedule. The seed decides which kinds of members and faults it has.
+   */
+  public static Swarm draw(long seed, SplittableRandom random) {
     Swarm drawn = Swarm.draw(random);
     Swarm swarm =
         seed % SEEDS_PER_CHANGING == 0
@@ -110,51 +113,8 @@ public final class Simulation extends Schedule {
   }
 
   @Override
-  void strikeMembers(Swarm.Fault fault, Computer victim) {
-    switch (fault) {
-      case JOIN -> repairs.join(anyNode());
-      case TWIN -> repairs.applyAsTwin(victim);
-      default -> operator.strike(fault, victim);
-    }
-  }
-
-  @Override
-  boolean isRepaired() {
-    return repairs.areComplete() && haveWitnessesCaughtUp();
-  }
-
-  /**
-   * While a voter is missing, the log may not be trimmed. A witness then cannot skip values that
-   * the remaining voters have received only in a snapshot.
-   */
-  private boolean haveWitnessesCaughtUp() {
-    Configuration members = watch().epochs().latest();
-    long applied = replicas().get(0).servesUpTo();
-    return members.quorums().acceptors().stream()
-            .map(this::node)
-            .anyMatch(node -> node.isLost() || !Mutant.NONE.admits(members, node))
-        || members.witnesses().stream()
-            .map(this::node)
-            .allMatch(
-                node ->
-                    node.servesUpTo() == applied
-                        && node.witness().filter(WitnessLife::isSettled).isPresent());
-  }
-
-  @Override
-  protected void happened(ProtocolEvent event) {
-    operator.published(event);
-  }
-
-  @Override
   public SimNode node(String name) {
     return (SimNode) super.node(name);
-  }
-
-  /** Whether two nodes can currently exchange messages. */
-  public boolean canReach(SimNode node, String other) {
-    SimNode there = node(other);
-    return there.isUp() && !network().isCut(node, there) && !network().isCut(there, node);
   }
 
   @Override

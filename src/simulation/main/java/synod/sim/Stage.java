@@ -8,11 +8,9 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BiConsumer;
 import synod.model.internal.Command;
-import synod.model.internal.SessionId;
 import synod.paxos.Ballot;
 import synod.paxos.Configuration;
 import synod.paxos.Effect;
@@ -96,11 +94,15 @@ final class Stage {
   /** Defines the members of the next epoch. */
   void nextEpoch(long from, String... members) {
     Quorums quorums = Quorums.majority(List.of(members));
-    TreeMap<String, String> disks = new TreeMap<>();
-    quorums.acceptors().forEach(name -> disks.put(name, "new"));
+
     epochs.add(
         new Configuration(
-            epochs.size(), from, quorums, disks, new TreeSet<>(PROPOSERS), new TreeSet<>()));
+            epochs.size(),
+            from,
+            quorums,
+            new TreeSet<>(PROPOSERS),
+            new TreeSet<>(),
+            new TreeSet<>()));
   }
 
   /** Makes a node enter an epoch. */
@@ -231,7 +233,7 @@ final class Stage {
         name,
         any -> {
           MemoryAcceptorLog disk = disks.computeIfAbsent(name, none -> new MemoryAcceptorLog());
-          return new Acceptor(name, false, SETTINGS, disk, 0);
+          return new Acceptor(name, SETTINGS, disk, 0);
         });
   }
 
@@ -256,7 +258,7 @@ final class Stage {
       return value.getBytes(StandardCharsets.UTF_8);
     }
     Command change = new Command.Configure(0, new byte[0]);
-    SessionCommand sent = new SessionCommand(0, new SessionId(1, 0), 1, 0, change);
+    SessionCommand sent = new SessionCommand(0, null, 0, 0, change);
     return EntryCodec.encode(0, List.of(CommandCodec.encode(0, "n1", List.of(sent))));
   }
 

@@ -70,7 +70,9 @@ public record Swarm(
     LOW_SPACE,
     CLOCK_JUMP,
     HANDOVER,
-    /** An operator replaces the members with a random set of nodes. */
+    /** All processes crash at once. */
+    POWER_CUT,
+    /** An operator adds and removes random nodes. */
     CHANGE,
     /** A node loses its disk and restarts with an empty one. */
     DISK_LOSS,
@@ -80,18 +82,38 @@ public record Swarm(
     ROLLBACK,
     /** A node starts with an empty disk instead of its own, or gets its own disk back. */
     LATE_MOUNT,
-    /** A second process, with a cloned or an empty disk, applies for a node's vote. */
+    /** A second machine runs under a member's name, with a cloned or an empty disk. */
     TWIN,
-    /** A node begins to apply for a vote. Only with this fault do nodes repair themselves. */
+    /** A node finds that its state or its log is damaged. */
+    DAMAGE,
+    /** A node starts on the disk of a one-member cluster. */
+    FOREIGN_DISK,
+    /** A machine is suspended for so long that the others take it for dead. */
+    FREEZE,
+    /** A machine that is not a member starts with an empty disk under another name. */
+    RENAME,
+    /**
+     * All configurations begin to list a node. Only with this fault are lost disks replaced without
+     * an operator.
+     */
     JOIN
   }
 
   /** The faults that occur only in runs with membership changes. */
   private static final Set<Fault> OF_MEMBERS = EnumSet.range(Fault.CHANGE, Fault.JOIN);
 
-  /** The faults that have an effect only if they persist for some time. */
+  /**
+   * The faults that have an effect only if they persist for some time, or if the cluster can
+   * recover between them.
+   */
   private static final Set<Fault> LASTING =
-      EnumSet.of(Fault.PARTITION, Fault.LAG, Fault.TAKEOVER, Fault.PAUSE, Fault.PAUSE_ALL);
+      EnumSet.of(
+          Fault.PARTITION,
+          Fault.LAG,
+          Fault.TAKEOVER,
+          Fault.PAUSE,
+          Fault.PAUSE_ALL,
+          Fault.POWER_CUT);
 
   /**
    * Network behavior. Times are in nanoseconds.
@@ -160,7 +182,7 @@ public record Swarm(
   /**
    * Returns a copy of these parameters with membership changes and spare machines.
    *
-   * @param repairs whether nodes apply for their votes
+   * @param repairs whether disks fail in all ways, and are replaced without an operator
    */
   Swarm withChanges(SplittableRandom random, boolean repairs) {
     Map<Fault, Long> more = new EnumMap<>(Fault.class);
@@ -186,7 +208,9 @@ public record Swarm(
     if (repairs) {
       more.put(Fault.CHANGE, pick(random, 300, 1_000, 3_000) * MILLI);
       for (Fault fault : EnumSet.range(Fault.ROLLBACK, Fault.JOIN)) {
-        more.put(fault, pick(random, 200, 500, 2_000) * MILLI);
+        if (fault == Fault.JOIN || fault == Fault.ROLLBACK || random.nextBoolean()) {
+          more.put(fault, pick(random, 200, 500, 2_000) * MILLI);
+        }
       }
     }
     List<String> others = names("s", 1 + random.nextInt(4));
@@ -272,9 +296,9 @@ public record Swarm(
         snapshots);
   }
 
-  /** Whether nodes that lack their votes apply for them. */
+  /** Whether lost and damaged disks are replaced without an operator. */
   public boolean repairs() {
-    return faults.containsKey(Fault.JOIN);
+    return faults.containsKey(Fault.JOIN) || !faults.containsKey(Fault.CHANGE);
   }
 
   /** The names of all nodes. */

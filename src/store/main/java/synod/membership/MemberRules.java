@@ -7,6 +7,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.BiConsumer;
 import java.util.regex.Pattern;
 import synod.paxos.Quorums;
 import synod.paxos.Role;
@@ -16,28 +17,20 @@ public final class MemberRules {
   /** The syntax of a node's name. */
   public static final Pattern NAME = Pattern.compile("[a-zA-Z0-9][a-zA-Z0-9_.-]{0,63}");
 
+  /**
+   * A reason why one entry of a list is invalid.
+   *
+   * @param index the entry's position in the list
+   * @param field the setting of the entry that should be corrected, such as {@code peer-port}
+   */
+  public record Problem(int index, String field, String text) {}
+
   private MemberRules() {}
 
   /** Returns one sentence fragment for each reason why these nodes cannot be a cluster. */
   public static List<String> problems(List<Member> nodes) {
     List<String> problems = new ArrayList<>();
-    Set<String> names = new HashSet<>();
-    Map<String, String> uses = new HashMap<>();
-    for (Member node : nodes) {
-      if (!NAME.matcher(node.name()).matches()) {
-        problems.add(
-            "\""
-                + node.name()
-                + "\" is not a valid node name: use 1 to 64 letters, digits, \"-\", \"_\" or \".\"");
-      } else if (!names.add(node.name())) {
-        problems.add("two nodes are named " + node.name());
-      }
-      if (!Hosts.isValid(node.host())) {
-        problems.add("\"" + node.host() + "\" is not a valid host");
-      }
-      checkPorts(node, uses, problems);
-      checkRoles(node, problems);
-    }
+    problemsOfEntries(nodes).forEach(problem -> problems.add(problem.text()));
     if (nodes.stream().noneMatch(node -> node.kind() == Member.Kind.VOTER)) {
       problems.add("no node is a voter, with the roles acceptor, learner and gateway");
     }
@@ -66,7 +59,36 @@ public final class MemberRules {
     return problems;
   }
 
-  private static void checkPorts(Member node, Map<String, String> uses, List<String> problems) {
+  /** Returns the part of the {@link #problems(List)} that concerns single entries. */
+  public static List<Problem> problemsOfEntries(List<Member> nodes) {
+    List<Problem> problems = new ArrayList<>();
+    Set<String> names = new HashSet<>();
+    Map<String, String> uses = new HashMap<>();
+    for (int i = 0; i < nodes.size(); i++) {
+      int index = i;
+      Member node = nodes.get(index);
+      BiConsumer<String, String> report =
+          (field, text) -> problems.add(new Problem(index, field, text));
+      if (!NAME.matcher(node.name()).matches()) {
+        report.accept(
+            "name",
+            "\""
+                + node.name()
+                + "\" is not a valid node name: use 1 to 64 letters, digits, \"-\", \"_\" or \".\"");
+      } else if (!names.add(node.name())) {
+        report.accept("name", "two nodes are named " + node.name());
+      }
+      if (!Hosts.isValid(node.host())) {
+        report.accept("host", "\"" + node.host() + "\" is not a valid host");
+      }
+      checkPorts(node, uses, report);
+      checkRoles(node, report);
+    }
+    return problems;
+  }
+
+  private static void checkPorts(
+      Member node, Map<String, String> uses, BiConsumer<String, String> report) {
     Map<String, Integer> ports = new LinkedHashMap<>(Map.of("peer", node.peerPort()));
     if (node.clientPort() != 0) {
       ports.put("client", node.clientPort());
@@ -80,14 +102,15 @@ public final class MemberRules {
           String use = node.name() + "'s " + kind + " port";
           String other = uses.putIfAbsent(address, use);
           if (port < 1 || port > 65535) {
-            problems.add(node.name() + " has the invalid port " + port);
+            report.accept(kind + "-port", node.name() + " has the invalid port " + port);
           } else if (other != null) {
-            problems.add(address + " is " + other + ", so " + use + " must be another");
+            report.accept(
+                kind + "-port", address + " is " + other + ", so " + use + " must be another");
           }
         });
   }
 
-  private static void checkRoles(Member node, List<String> problems) {
+  private static void checkRoles(Member node, BiConsumer<String, String> report) {
     boolean isValid =
         switch (node.kind()) {
           case VOTER -> node.has(Role.GATEWAY);
@@ -95,7 +118,8 @@ public final class MemberRules {
           case WITNESS -> node.roles().size() == 1;
         };
     if (!isValid) {
-      problems.add(
+      report.accept(
+          "roles",
           node.name()
               + " has the roles "
               + node.roles().stream().sorted().map(Role::label).toList()

@@ -220,6 +220,11 @@ public record Members(
     SortedMap<String, String> addedAs = Fields.readMap(from, ByteReader::string);
     SortedMap<String, Loss> losses =
         Fields.readMap(from, in -> new Loss(in.string(), in.varint(), in.bool()));
+    for (String voter : votes.keySet()) {
+      if (nodes.stream().noneMatch(node -> node.name().equals(voter))) {
+        throw from.malformed(voter + " has a vote, but is not a member");
+      }
+    }
     try {
       Quorums quorums = new Quorums(votes.keySet(), phase1, phase2);
       return new Members(

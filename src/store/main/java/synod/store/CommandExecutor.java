@@ -318,16 +318,9 @@ final class CommandExecutor implements Command.Visitor<Result> {
 
   @Override
   public Result configure(Command.Configure change) {
-    if (!takesEffect(change)) {
-      return new Result.OtherEpoch(epoch.number() + (isEpochOver ? 1 : 0));
-    }
-    isEpochOver = true;
-    return new Result.Configured(epoch.number() + 1);
-  }
-
-  /** Whether a change is the first for the current epoch. */
-  boolean takesEffect(Command.Configure change) {
-    return change.from() == epoch.number() && !isEpochOver;
+    // The submitter reads the outcome from the next epoch.
+    isEpochOver |= change.from() == epoch.number();
+    return new Result.Done();
   }
 
   /** Starts the next epoch if the entry has changed the members. */

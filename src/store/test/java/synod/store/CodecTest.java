@@ -370,7 +370,11 @@ class CodecTest {
   Arbitrary<List<SessionCommand>> sessionCommands() {
     Arbitrary<SessionCommand> inSession =
         Combinators.combine(longs(), sessionIds(), longs(), longs(), commands())
-            .as(SessionCommand::new);
+            .as(
+                (tag, session, sequence, acknowledged, command) ->
+                    command instanceof Command.Configure
+                        ? new SessionCommand(tag, null, 0, 0, command)
+                        : new SessionCommand(tag, session, sequence, acknowledged, command));
     Arbitrary<SessionCommand> opening =
         Combinators.combine(longs(), names())
             .as(Command.OpenSession::new)
@@ -482,8 +486,6 @@ class CodecTest {
             new Result.TooManyLeases(),
             new Result.TooExpensive(),
             new Result.LeaseNotFound(),
-            new Result.Configured(Long.MAX_VALUE),
-            new Result.OtherEpoch(1),
             new Result.OutsideWindow()));
   }
 

@@ -23,6 +23,7 @@ import synod.model.internal.Command;
 import synod.model.internal.SessionId;
 import synod.store.backend.MemoryStore;
 import synod.store.log.EntryCodec;
+import synod.store.log.SessionCommand;
 
 /** A log is written as the list of its authors, in which 0 is a no-op. */
 class LineageTest {
@@ -138,7 +139,7 @@ class LineageTest {
         Replica.sent(session, 2, 0, new Command.Tick()),
         Replica.sent(session, 3, 0, new Command.Compact(1)),
         Replica.sent(session, 4, 0, new Command.KeepAlive()),
-        Replica.sent(session, 5, 0, new Command.Configure(0, new byte[1])));
+        new SessionCommand(0, null, 0, 0, new Command.Configure(0, new byte[1])));
     replica.restart();
     assertThat(replica.machine.lineage().lastWrite()).isEqualTo(2);
     replica.apply(Replica.sent(session, 6, 0, new Command.SetAccess(AccessControl.NONE)));

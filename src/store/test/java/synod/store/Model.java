@@ -124,9 +124,9 @@ final class Model {
    * @param index the command's position in the entry
    */
   Result apply(SessionCommand sent, int index, String node) {
-    Result result = applyInSession(sent, index, node);
-    boolean changes = sent.command() instanceof Command.Configure change && change.from() == epoch;
-    return changes && nextMembers == null ? apply(sent.command()) : result;
+    return sent.command() instanceof Command.Configure
+        ? apply(sent.command())
+        : applyInSession(sent, index, node);
   }
 
   private Result applyInSession(SessionCommand sent, int index, String node) {
@@ -254,11 +254,10 @@ final class Model {
       users.access = change.access();
     }
     if (command instanceof Command.Configure change) {
-      if (change.from() != epoch || nextMembers != null) {
-        return new Result.OtherEpoch(nextMembers == null ? epoch : epoch + 1);
+      if (change.from() == epoch && nextMembers == null) {
+        nextMembers = new String(change.members(), UTF_8);
       }
-      nextMembers = new String(change.members(), UTF_8);
-      return new Result.Configured(epoch + 1);
+      return new Result.Done();
     }
     if (command instanceof Command.Compact compact) {
       if (!users.isUnrestricted(sender)) {

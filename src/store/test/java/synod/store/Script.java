@@ -161,6 +161,9 @@ final class Script {
     if (step.command().bare() instanceof Command.OpenSession) {
       return new SessionCommand(tag++, null, 0, 0, step.command());
     }
+    if (step.command() instanceof Command.Configure) {
+      return new SessionCommand(tag++, null, 0, 0, withRevision(step.command()));
+    }
     int index = sessions.size() - 1 - step.session();
     SessionId session = index < 0 ? new SessionId(1_000_000, 0) : sessions.get(index);
     long last = lastSequence.getOrDefault(session, 0L);

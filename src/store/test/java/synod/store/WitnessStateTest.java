@@ -7,9 +7,8 @@ import java.util.List;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 import synod.model.internal.Command;
-import synod.model.internal.Result;
-import synod.model.internal.SessionId;
 import synod.store.backend.MemoryStore;
+import synod.store.log.SessionCommand;
 
 class WitnessStateTest {
   private static final byte[] NO_OP = {};
@@ -19,9 +18,9 @@ class WitnessStateTest {
   private WitnessState state = new WitnessState(store);
 
   @Test
-  void aChangeHasTheSameEffectAsOnAReplicaEvenIfItsSessionHasExpired() {
+  void aChangeHasTheSameEffectAsOnAReplica() {
     Replica replica = new Replica();
-    assertThat(replica.apply(change(0))).containsExactly(new Result.Configured(1));
+    replica.apply(change(0));
     state.apply(1, List.of(change(0)));
     assertThat(state.epoch()).usingRecursiveComparison().isEqualTo(replica.machine.epoch());
     assertThat(state.epoch().members()).containsExactly(9);
@@ -81,12 +80,12 @@ class WitnessStateTest {
   }
 
   private void restart() {
-    store.crash(new SplittableRandom(1));
+    store.crash(new SplittableRandom(1)::nextInt);
     state = new WitnessState(store);
   }
 
   private static byte[] change(long from) {
     Command change = new Command.Configure(from, new byte[] {9});
-    return Replica.entry(0, Replica.sent(new SessionId(99, 0), 1, 0, change));
+    return Replica.entry(0, new SessionCommand(0, null, 0, 0, change));
   }
 }

@@ -8,6 +8,7 @@ import synod.paxos.Configuration;
 import synod.paxos.Effect;
 import synod.paxos.Entry;
 import synod.paxos.Message;
+import synod.paxos.Role;
 import synod.paxos.VotingRight;
 import synod.paxos.acceptor.Acceptor;
 
@@ -31,7 +32,7 @@ final class SandboxAcceptor {
   }
 
   private void begin() {
-    core = new Acceptor(name, false, Sandbox.SETTINGS, disk, 0);
+    core = new Acceptor(name, Sandbox.SETTINGS, disk, 0);
     core.enter(configuration, hasVote ? VotingRight.FULL : VotingRight.NONE);
   }
 
@@ -96,7 +97,7 @@ final class SandboxAcceptor {
         write.records().forEach(disk::write);
         core.persisted(write.id());
         execute(write.release(), answers);
-      } else if (effect instanceof Effect.Send send) {
+      } else if (effect instanceof Effect.Send send && send.role() == Role.PROPOSER) {
         answers.add(send.message());
       }
     }

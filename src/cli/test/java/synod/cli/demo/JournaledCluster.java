@@ -88,7 +88,7 @@ final class JournaledCluster {
     }
 
     private void toggleAcceptor() {
-      acceptor = acceptor == null ? new Acceptor(name, false, SETTINGS, disk, nanos()) : null;
+      acceptor = acceptor == null ? new Acceptor(name, SETTINGS, disk, nanos()) : null;
       changed(Role.ACCEPTOR, acceptor != null);
       if (acceptor != null) {
         acceptor.enter(CONFIGURATION, VotingRight.FULL);

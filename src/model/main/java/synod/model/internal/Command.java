@@ -326,8 +326,8 @@ public sealed interface Command {
 
   /**
    * Replaces all members of the cluster atomically. The first such command for the current epoch
-   * takes effect whatever the state of its session, and its entry ends the epoch: see {@code
-   * EntryCodec.endsEpoch}.
+   * takes effect, and its entry ends the epoch: see {@code EntryCodec.endsEpoch}. The command has
+   * no session, and its result is always {@link Result.Done}.
    *
    * @param from the epoch whose members are replaced; in any other epoch the command has no effect
    * @param members the encoded members, opaque to the store

@@ -135,20 +135,6 @@ public sealed interface Result {
   record FutureRevision(long revision) implements Result {}
 
   /**
-   * {@link Command.Configure} succeeded.
-   *
-   * @param epoch the epoch that starts after the command's entry
-   */
-  record Configured(long epoch) implements Result {}
-
-  /**
-   * {@link Command.Configure} named an epoch other than the current one. Nothing changed.
-   *
-   * @param epoch the epoch after this command
-   */
-  record OtherEpoch(long epoch) implements Result {}
-
-  /**
    * The command's sequence number is outside the window of {@link KvLimits#SESSION_WINDOW} numbers
    * that follow its acknowledged sequence number. Nothing changed, and a retry has the same result.
    * Gateways reject such commands before proposing them.

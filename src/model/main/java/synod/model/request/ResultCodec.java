@@ -28,8 +28,6 @@ public final class ResultCodec {
   private static final int LEASES_RENEWED = 20;
   private static final int LEASE_REVOKED = 21;
   private static final int NOT_PERMITTED = 24;
-  private static final int CONFIGURED = 25;
-  private static final int OTHER_EPOCH = 26;
 
   /**
    * The results that have no fields, by type code. Such a result is encoded as its type code alone.
@@ -78,10 +76,7 @@ public final class ResultCodec {
       to.varint(unreadable.requested()).varint(unreadable.revision());
     } else if (result instanceof Result.NotPermitted not) {
       to.oneByte(NOT_PERMITTED).oneByte(not.verdict().ordinal());
-    } else if (result instanceof Result.Configured configured) {
-      to.oneByte(CONFIGURED).varint(configured.epoch());
-    } else if (result instanceof Result.OtherEpoch other) {
-      to.oneByte(OTHER_EPOCH).varint(other.epoch());
+
     } else if (result instanceof Result.LeaseGranted granted) {
       to.oneByte(LEASE_GRANTED).varint(granted.id()).varint(granted.ttlMillis());
     } else if (result instanceof Result.LeasesRenewed renewed) {
@@ -114,8 +109,7 @@ public final class ResultCodec {
       case LEASES_RENEWED -> new Result.LeasesRenewed(from.list(ByteReader::varint));
       case LEASE_REVOKED -> new Result.LeaseRevoked(from.varint());
       case NOT_PERMITTED -> new Result.NotPermitted(FieldCodec.readOne(from, VERDICTS));
-      case CONFIGURED -> new Result.Configured(from.varint());
-      case OTHER_EPOCH -> new Result.OtherEpoch(from.varint());
+
       default -> {
         Result result = WITHOUT_FIELDS.get(kind);
         if (result == null) {

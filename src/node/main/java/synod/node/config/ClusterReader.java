@@ -52,7 +52,8 @@ public final class ClusterReader {
         settings.text(
             "synod.cluster.name", CLUSTER_NAME, "1 to 64 letters, digits, \"-\" or \"_\"");
     int problems = settings.problems().size();
-    nodes = settings.objects(NODES).stream().map(this::node).toList();
+    List<Settings> entries = settings.objects(NODES);
+    nodes = entries.stream().map(this::node).toList();
     boolean areNodesReadable = settings.problems().size() == problems;
     List<String> acceptors = settings.words(ACCEPTORS);
     seedNodes = settings.words(SEEDS);
@@ -64,6 +65,16 @@ public final class ClusterReader {
     if (nodes.isEmpty() && settings.valid(NODES)) {
       settings.problem(NODES, "is empty: a cluster has at least one node");
     } else if (areNodesReadable) {
+      checkNodes(entries);
+    }
+  }
+
+  /** Reports the problem of an entry with the entry's own line. */
+  private void checkNodes(List<Settings> entries) {
+    List<MemberRules.Problem> ofEntries = MemberRules.problemsOfEntries(nodes);
+    ofEntries.forEach(
+        problem -> entries.get(problem.index()).problem(problem.field(), problem.text()));
+    if (ofEntries.isEmpty()) {
       (quorums == null ? MemberRules.problems(nodes) : MemberRules.problems(nodes, quorums))
           .forEach(problem -> settings.problem(NODES, problem));
     }

@@ -250,14 +250,14 @@ final class Settings {
     }
   }
 
-  /**
-   * Returns the value's file and line as a suffix for error messages; empty if there is no value.
-   */
   /** The file that defines a setting; empty if the setting comes from somewhere else. */
   Optional<Path> file(String path) {
     return value(path).map(found -> found.origin().filename()).map(Path::of);
   }
 
+  /**
+   * Returns the value's file and line as a suffix for error messages; empty if there is no value.
+   */
   private String where(String path) {
     return value(path).map(value -> " (" + place(value.origin()) + ")").orElse("");
   }

@@ -1,8 +1,6 @@
 package synod.node.peer;
 
 import java.util.function.BiConsumer;
-import java.util.function.Supplier;
-import synod.membership.Members;
 import synod.node.message.CborSerializable;
 
 /**
@@ -11,29 +9,19 @@ import synod.node.message.CborSerializable;
  * live peer until it restarts. Thread-safe.
  */
 public final class PeerActors {
-  private final String self;
-  private final Supplier<Members> members;
+
   private final BiConsumer<String, CborSerializable> sender;
 
   /**
    * @param sender transmits a message to the actor on the given node
    */
-  public PeerActors(
-      String self, Supplier<Members> members, BiConsumer<String, CborSerializable> sender) {
-    this.self = self;
-    this.members = members;
+  public PeerActors(BiConsumer<String, CborSerializable> sender) {
+
     this.sender = sender;
   }
 
   /** Sends a message, which may be lost. A message to an unknown node is dropped. */
   public void send(String to, CborSerializable message) {
     sender.accept(to, message);
-  }
-
-  /** Sends a message to all current members except this node. */
-  public void sendToOthers(CborSerializable message) {
-    members.get().nodes().stream()
-        .filter(node -> !node.name().equals(self))
-        .forEach(node -> sender.accept(node.name(), message));
   }
 }

@@ -41,8 +41,6 @@ public final class Peers {
   public PeerActors connect(String name, ActorRef<?> actor) {
     transport.register(name, actor.unsafeUpcast());
     return new PeerActors(
-        node.name(),
-        membership::members,
         (to, message) -> {
           if (membership.view().knows(to)) {
             transport.send(to, name, message);

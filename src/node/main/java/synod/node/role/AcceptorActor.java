@@ -49,7 +49,7 @@ public final class AcceptorActor extends RoleActor {
     super(incarnation);
 
     this.acceptor =
-        new Acceptor(node.name(), true, node.paxos(), node.storage().acceptorLog(), node.now());
+        new Acceptor(node.name(), node.paxos(), node.storage().acceptorLog(), node.now());
     enterEpoch();
     acceptor.setLowSpace(node.facts().view().lowSpace());
   }

@@ -132,6 +132,7 @@ class ConfigReaderTest {
         "synod.cluster.quorum.phase2 = most | synod.cluster.quorum.phase2: `most` must be `majority` or a number",
         "synod.cluster.nodes = [] | synod.cluster.nodes: is empty",
         "synod.cluster.nodes = n1 | synod.cluster.nodes: `n1` is not a list of { ... }",
+        "synod.cluster.allowed = [n6] | synod.cluster.allowed: n6 must be like NAME@HOST:PORT",
         // Timing
         "synod.timing.heartbeat-interval = 600 ms | synod.timing.heartbeat-interval: 600 ms must be below",
         "synod.timing.election-timeout-min = 800 ms | synod.timing.election-timeout-min: 800 ms must be below",
@@ -181,22 +182,22 @@ class ConfigReaderTest {
   @CsvSource(
       delimiter = '|',
       value = {
-        "name = n1 | synod.cluster.nodes[1].name: another node is named n1",
+        "name = n1 | synod.cluster.nodes[1].name: two nodes are named n1",
         "name = a/b | synod.cluster.nodes[1].name: \"a/b\" must be",
-        "peer-port = 25521 | synod.cluster.nodes[1].peer-port: 127.0.0.1:25521 is taken",
-        "peer-port = 8082 | synod.cluster.nodes[1].client-port: 127.0.0.1:8082 is taken",
+        "peer-port = 25521 | synod.cluster.nodes[1].peer-port: 127.0.0.1:25521 is n1's peer port",
+        "peer-port = 8082 | synod.cluster.nodes[1].client-port: 127.0.0.1:8082 is n2's peer port",
         "client-port = -1 | synod.cluster.nodes[1].client-port: -1 must lie between 0 and 65535",
         "client-port = 65536 | synod.cluster.nodes[1].client-port: 65536 must lie between 0 and 65535",
-        "etcd-port = 8081 | synod.cluster.nodes[1].etcd-port: 127.0.0.1:8081 is taken",
+        "etcd-port = 8081 | synod.cluster.nodes[1].etcd-port: 127.0.0.1:8081 is n1's client port",
         "host = \"\" | synod.cluster.nodes[1].host: \"\" must be a host",
         "host = \"10.0.0.1:80\" | synod.cluster.nodes[1].host: \"10.0.0.1:80\" must be a host",
         "host = \"::g\" | synod.cluster.nodes[1].host: \"::g\" must be a host",
         "host = my_host | synod.cluster.nodes[1].host: \"my_host\" must be a host",
         "host = null | synod.cluster.nodes[1].host: is missing",
-        "roles = [] | synod.cluster.nodes[1].roles: is empty",
+        "roles = [] | synod.cluster.nodes[1].roles: n2 has the roles [], but",
         "roles = [chairman] | synod.cluster.nodes[1].roles: chairman is not a role",
-        "roles = [acceptor, proposer] | synod.cluster.nodes[1].roles: a proposer needs a learner",
-        "roles = [acceptor, gateway] | synod.cluster.nodes[1].roles: a gateway needs a learner",
+        "roles = [acceptor, proposer] | synod.cluster.nodes[1].roles: n2 has the roles [acceptor, proposer], but",
+        "roles = [acceptor, gateway] | synod.cluster.nodes[1].roles: n2 has the roles [acceptor, gateway], but",
         "roles = [learner] | synod.cluster.acceptors: node n2 lacks the role acceptor",
         "htp-port = 1 | synod.cluster.nodes[1].htp-port: unknown setting; did you mean",
       })
@@ -216,19 +217,19 @@ class ConfigReaderTest {
   }
 
   @Test
-  void aClusterWithoutAProposerOrGatewayIsRefused() {
+  void aClusterWithoutAProposerOrVoterIsRefused() {
     assertThat(
             problems(
                 """
                 synod.security.allow-insecure = on
                 synod.cluster.acceptors = [n1], synod.cluster.seed-nodes = [n1]
                 synod.cluster.nodes = [
-                  { name = n1, host = h, peer-port = 1, client-port = 2, roles = [acceptor, learner] }
+                  { name = n1, host = h, peer-port = 1, client-port = 2, roles = [acceptor] }
                 ]
                 """))
         .satisfiesExactly(
-            problem -> assertThat(problem).contains("no node has the role proposer"),
-            problem -> assertThat(problem).contains("no node has the role gateway"));
+            problem -> assertThat(problem).contains("no node is a voter"),
+            problem -> assertThat(problem).contains("no node has the role proposer"));
   }
 
   @Test
@@ -259,24 +260,35 @@ class ConfigReaderTest {
   }
 
   @Test
+  void aProblemOfANodeNamesTheLineOfThatNode() {
+    assertThat(problems(two("other", 11, "[acceptor]")))
+        .singleElement()
+        .asString()
+        .startsWith("synod.cluster.nodes[1].peer-port: other:11 is n1's peer port")
+        .endsWith("(test: 5)");
+  }
+
+  @Test
   void rolesMayBeSpreadOverNodes() {
     NodeConfig copy =
         ConfigReader.read(
             with(
                 """
                 synod.security.allow-insecure = on
-                synod.cluster.acceptors = [a], synod.cluster.seed-nodes = [a, p]
+                synod.cluster.acceptors = [a, p], synod.cluster.seed-nodes = [a, p]
                 synod.cluster.nodes = [
                   { name = a, host = h, peer-port = 1, client-port = 2, roles = [acceptor] }
-                  { name = p, host = h, peer-port = 3, client-port = 4, roles = [proposer, learner, gateway] }
+                  { name = p, host = h, peer-port = 3, client-port = 4, roles = [acceptor, proposer, learner, gateway] }
                   { name = l, host = h, peer-port = 5, client-port = 6, roles = [learner] }
                 ]
                 """),
             "l");
 
     assertThat(copy.self().roles()).containsExactly(Role.LEARNER);
-    assertThat(Members.of(copy).nodesWith(Role.LEARNER)).containsExactly("l", "p");
-    assertThat(copy.quorums().phase2()).isEqualTo(1);
+    assertThat(copy.nodes())
+        .extracting(Member::kind)
+        .containsExactly(Member.Kind.WITNESS, Member.Kind.VOTER, Member.Kind.REPLICA);
+    assertThat(copy.quorums().phase2()).isEqualTo(2);
   }
 
   @Test
@@ -298,7 +310,7 @@ class ConfigReaderTest {
     assertThat(fingerprint("synod.timing.request-timeout = 1 s")).isEqualTo(fingerprint);
     assertThat(fingerprint("synod.cluster.name = other")).isNotEqualTo(fingerprint);
     assertThat(fingerprint("synod.cluster.quorum.phase1 = 4")).isEqualTo(fingerprint);
-    assertThat(fingerprint(two("h", 1, "[acceptor, learner]"))).isEqualTo(fingerprint);
+    assertThat(fingerprint(two("h", 1, "[acceptor]"))).isEqualTo(fingerprint);
   }
 
   @ParameterizedTest

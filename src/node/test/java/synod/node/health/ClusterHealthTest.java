@@ -1,56 +1,111 @@
 package synod.node.health;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static synod.node.health.Reports.GOOD;
 
 import java.util.List;
-import java.util.SortedMap;
+import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import synod.membership.Member;
+import synod.membership.MemberState.Kind;
 import synod.membership.Members;
+import synod.membership.NodeRecord;
+import synod.membership.PeerReport;
+import synod.membership.Progress;
+import synod.node.TestMembers;
 import synod.node.config.ConfigFiles;
 import synod.node.config.ConfigReader;
 import synod.node.health.ClusterHealth.Verdict;
-import synod.node.message.MembersMessage.Report;
-import synod.node.message.MembersMessage.Seen;
 import synod.node.message.NodeCondition;
 import synod.node.message.NodeCondition.Backup;
-import synod.node.message.NodeCondition.Service;
 import synod.node.message.NodeCondition.Software;
 import synod.node.message.NodeCondition.Space;
+import synod.paxos.Ballot;
 
 class ClusterHealthTest {
   private static final Members FIVE =
-      Members.of(ConfigReader.read(ConfigFiles.DEFAULT.load(), "n1"));
+      TestMembers.founding(ConfigReader.read(ConfigFiles.DEFAULT.load(), "n1"), "cluster");
   private static final long SLOT = 5000;
   private static final long HOUR = 3600;
 
-  private final SortedMap<String, Report> reports = new TreeMap<>();
+  /** What a member reports. The initial values are those of a healthy voter. */
+  private static final class Reporter {
+    Kind state = Kind.VOTING;
+    String disk = TestMembers.DISK;
+    long applied = SLOT;
+    boolean leads;
+    boolean accepts = true;
+    String problem = "";
+    String failure = "";
+    String trouble = "";
+    Space space = new Space(false, false, 1L << 40, 0, 0);
+    String release = "1.0.0";
+    List<String> differing = List.of();
+    Long certificateSeconds;
+    Backup backup;
+
+    PeerReport report(Member self) {
+      NodeCondition condition =
+          new NodeCondition(
+              failure,
+              trouble,
+              space,
+              new NodeCondition.Memory(0, 0, 0),
+              new Software(release, 1),
+              differing,
+              null,
+              certificateSeconds,
+              backup);
+      Progress progress =
+          new Progress(
+              0, applied, applied, applied, 1, Ballot.NONE, leads, true, accepts, true, null);
+      return new PeerReport(
+          self,
+          1,
+          NodeRecord.Stage.FORMED,
+          disk,
+          FIVE,
+          "",
+          "",
+          state,
+          problem,
+          progress,
+          true,
+          List.of(),
+          0,
+          List.of(),
+          condition.encode());
+    }
+  }
+
+  private final Map<String, Reporter> answering = new TreeMap<>();
+  private Members members = FIVE;
 
   @BeforeEach
   void allVoteAndTheFirstLeads() {
-    FIVE.nodes().forEach(node -> report(node.name(), GOOD));
-    report("n1", with(new Service(true, true, true, "", "")));
+    FIVE.nodes().forEach(node -> answering.put(node.name(), new Reporter()));
+    node("n1").leads = true;
   }
 
   @Test
   void eachSilentMemberCostsOneToleratedFailureUntilTheQuorumIsLost() {
     assertThat(health().summary())
         .isEqualTo(
-            "The cluster is healthy: 5 of 5 acceptors vote, and n1 leads. It can tolerate 2 more"
-                + " failures.");
+            "The cluster is healthy: 5 of 5 acceptors vote, and n1 leads. It can tolerate 2 more failures.");
 
-    reports.remove("n5");
+    answering.remove("n5");
     assertThat(health().verdict()).isEqualTo(Verdict.DEGRADED);
     assertThat(health().failuresTolerated()).isOne();
     assertThat(stoppable()).hasSize(5);
 
-    reports.remove("n4");
+    answering.remove("n4");
     assertThat(health().failuresTolerated()).isZero();
     assertThat(stoppable()).containsExactly("n4", "n5");
 
-    reports.remove("n3");
+    answering.remove("n3");
     assertThat(health().verdict()).isEqualTo(Verdict.UNAVAILABLE);
     assertThat(findings()).containsExactly("quorum null", "silent n3", "silent n4", "silent n5");
     assertThat(stoppable()).isEmpty();
@@ -58,7 +113,8 @@ class ClusterHealthTest {
 
   @Test
   void aQuorumWithoutALeaderIsUnavailable() {
-    report("n1", with(new Service(true, false, true, "", "no leader is known")));
+    node("n1").leads = false;
+    node("n1").trouble = "no leader is known";
 
     assertThat(health().verdict()).isEqualTo(Verdict.UNAVAILABLE);
     assertThat(findings()).containsExactly("leader null");
@@ -66,8 +122,8 @@ class ClusterHealthTest {
 
   @Test
   void aVoterThatLagsOrIsStoppingDoesNotCoverForAnotherMember() {
-    reports.put("n4", new Report("d", 0, SLOT - 1001, true, true, 0, GOOD));
-    report("n5", with(new Service(true, false, true, "", "the node is stopping")));
+    node("n4").applied = SLOT - 1001;
+    node("n5").trouble = "the node is stopping";
 
     assertThat(findings()).containsExactly("lag n4", "not_ready n5");
     assertThat(stoppable()).containsExactly("n4", "n5");
@@ -75,9 +131,9 @@ class ClusterHealthTest {
 
   @Test
   void anAcceptorThatIsDownOrHasFailedDoesNotVote() {
-    report("n4", with(new Service(true, false, false, "", "the acceptor is down")));
-    NodeCondition failed = with(new Service(true, false, true, "the learner failed: EIO", "x"));
-    reports.put("n5", new Report("d", 0, SLOT, false, true, 0, failed));
+    node("n4").accepts = false;
+    node("n4").trouble = "the acceptor is down";
+    node("n5").failure = "the learner failed: EIO";
 
     assertThat(health().voting()).isEqualTo(3);
     assertThat(findings()).containsExactly("not_ready n4", "failed n5");
@@ -85,32 +141,62 @@ class ClusterHealthTest {
 
   @Test
   void onlyALostMajorityOfDisksNeedsARecovery() {
-    reports.put("n5", Reports.of("new", 0, 0, true, false, 0));
+    node("n5").disk = "new";
+    node("n5").state = Kind.CATCHING_UP;
     assertThat(findings()).containsExactly("data_lost n5");
     assertThat(health().findings().get(0).action()).contains("repairs itself");
 
-    reports.put("n4", reports.get("n5"));
-    NodeCondition starting = with(new Service(false, false, false, "", "this node is starting"));
-    reports.put("n3", new Report("d", 0, 0, true, false, 0, starting));
+    answering.put("n4", node("n5"));
+    node("n3").state = Kind.CHECKING;
+    assertThat(health().verdict()).isEqualTo(Verdict.UNAVAILABLE);
     assertThat(health().findings().get(0).action())
         .doesNotContain("Recover from the loss of a majority");
 
-    reports.put("n3", reports.get("n5"));
+    answering.put("n3", node("n5"));
     assertThat(health().findings().get(0).action()).contains("Recover from the loss of a majority");
   }
 
   @Test
+  void aNewAcceptorThatIsBehindHasNotLostItsDisk() {
+    node("n5").state = Kind.CATCHING_UP;
+    node("n5").trouble = "this member has no vote yet";
+
+    assertThat(health().voting()).isEqualTo(4);
+    assertThat(findings()).containsExactly("not_ready n5");
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"FENCED", "DIVERGED"})
+  void anIsolatedMemberNeitherVotesNorLeadsNorMakesTheOthersLag(Kind state) {
+    node("n1").state = state;
+    node("n1").problem = "the reason";
+    node("n1").applied = 10 * SLOT;
+    node("n2").leads = true;
+
+    assertThat(health().leader()).isEqualTo("n2");
+    assertThat(health().voting()).isEqualTo(4);
+    assertThat(findings()).containsExactly(state.label() + " n1");
+    assertThat(health().findings().get(0).action()).contains("the reason");
+  }
+
+  @Test
+  void aLossOfWritesIsReportedUntilItIsAcknowledged() {
+    recordLoss(false);
+    assertThat(health().verdict()).isEqualTo(Verdict.DEGRADED);
+    assertThat(findings()).containsExactly("lost_writes n3");
+
+    recordLoss(true);
+    assertThat(health().verdict()).isEqualTo(Verdict.HEALTHY);
+  }
+
+  @Test
   void warningsDegradeTheClusterButAllowARestart() {
-    report(
-        "n2",
-        new NodeCondition(
-            GOOD.service(),
-            new Space(true, 0, 90, 100),
-            new Software("1.1.0", 1),
-            List.of("n3"),
-            29 * 24 * HOUR,
-            new Backup(HOUR, 3 * HOUR, "")));
-    report("n3", with(new Backup(HOUR, null, "No space left on device")));
+    node("n2").space = new Space(true, false, 0, 90, 100);
+    node("n2").release = "1.1.0";
+    node("n2").differing = List.of("n3");
+    node("n2").certificateSeconds = 29 * 24 * HOUR;
+    node("n2").backup = new Backup(HOUR, 3 * HOUR, "");
+    node("n3").backup = new Backup(HOUR, null, "No space left on device");
 
     assertThat(findings())
         .containsExactly(
@@ -127,34 +213,40 @@ class ClusterHealthTest {
 
   @Test
   void valuesJustWithinTheLimitsAreHealthy() {
-    NodeCondition nearly =
-        new NodeCondition(
-            GOOD.service(),
-            new Space(false, 1, 89, 100),
-            GOOD.software(),
-            List.of(),
-            30 * 24 * HOUR,
-            new Backup(HOUR, 2 * HOUR, ""));
-    reports.put("n2", new Report("d", 0, SLOT - 1000, true, true, 0, nearly));
+    node("n2").space = new Space(false, false, 1, 89, 100);
+    node("n2").certificateSeconds = 30 * 24 * HOUR;
+    node("n2").backup = new Backup(HOUR, 2 * HOUR, "");
+    node("n2").applied = SLOT - 1000;
 
     assertThat(health().verdict()).isEqualTo(Verdict.HEALTHY);
   }
 
-  private static NodeCondition with(Service service) {
-    return new NodeCondition(service, GOOD.space(), GOOD.software(), List.of(), null, null);
+  private void recordLoss(boolean isAcknowledged) {
+    Members.Loss loss = new Members.Loss(TestMembers.DISK, 7, isAcknowledged);
+    members =
+        new Members(
+            "cluster",
+            "",
+            1,
+            9,
+            0,
+            FIVE.nodes(),
+            List.of(),
+            FIVE.quorums(),
+            FIVE.votes(),
+            FIVE.addedAs(),
+            new TreeMap<>(Map.of("n3", loss)));
   }
 
-  private static NodeCondition with(Backup backup) {
-    return new NodeCondition(
-        GOOD.service(), GOOD.space(), GOOD.software(), List.of(), null, backup);
-  }
-
-  private void report(String name, NodeCondition condition) {
-    reports.put(name, new Report("d", 0, SLOT, true, true, 0, condition));
+  private Reporter node(String name) {
+    return answering.get(name);
   }
 
   private ClusterHealth health() {
-    return ClusterHealth.of(new Seen(FIVE, reports));
+    Map<String, PeerReport> reports = new TreeMap<>();
+    answering.forEach(
+        (name, node) -> reports.put(name, node.report(FIVE.node(name).orElseThrow())));
+    return ClusterHealth.of(members, reports);
   }
 
   private List<String> findings() {
@@ -164,7 +256,7 @@ class ClusterHealthTest {
   private List<String> stoppable() {
     return health().members().stream()
         .filter(member -> member.cannotStop() == null)
-        .map(ClusterHealth.Member::name)
+        .map(ClusterHealth.MemberHealth::name)
         .toList();
   }
 }

@@ -15,15 +15,18 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import synod.membership.MemberState;
+import synod.membership.NodeRecord;
 import synod.model.internal.FormatVersion;
+import synod.node.TestMembers;
 import synod.node.config.ConfigFiles;
 import synod.node.config.ConfigReader;
 import synod.node.config.NodeConfig;
 import synod.node.health.NodeStatus;
-import synod.node.state.InCluster;
 import synod.node.state.NodeFacts;
 import synod.node.state.NodeState;
 import synod.paxos.Role;
+import synod.paxos.VotingRight;
 import synod.storage.backup.BackupDirectory;
 import synod.storage.backup.BackupFile;
 import synod.storage.backup.BackupWriter;
@@ -64,12 +67,13 @@ class ScheduledBackupsTest {
     state = NodeState.initial(config);
     status = new NodeStatus(state);
     new KvStateMachine(new MemoryStore(), FormatVersion.LATEST, state.views());
+    TestMembers.publish(
+        state,
+        new MemberState.Voting(VotingRight.FULL),
+        TestMembers.formed(NodeRecord.empty(TestMembers.DISK), cluster));
     state
         .facts()
-        .update(
-            view ->
-                view.withCluster(new InCluster(NodeFacts.Membership.MEMBER, cluster, ""))
-                    .withRole(Role.LEARNER, role -> role.in(NodeFacts.RoleState.UP)));
+        .update(view -> view.withRole(Role.LEARNER, role -> role.in(NodeFacts.RoleState.UP)));
     state.access().confirmCurrent(true);
     hear(true, 0);
     backups =

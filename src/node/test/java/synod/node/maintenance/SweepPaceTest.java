@@ -12,6 +12,7 @@ import synod.model.internal.Result;
 import synod.model.request.Operation;
 import synod.model.request.Outcome;
 import synod.model.request.Request;
+import synod.node.TestRequests;
 import synod.node.TestViews;
 import synod.node.message.GatewayMessage;
 import synod.node.role.SingleNode;
@@ -37,8 +38,7 @@ class SweepPaceTest {
         .replica()
         .update(new ReplicaView(version, version, 1, 0, 0, true, Set.of()));
     node.kit.spawn(
-        HousekeepingActor.create(
-            node.env, NodeControls.requests(node.context), () -> LogTime.INITIAL));
+        HousekeepingActor.create(node.env, TestRequests.of(node.context), () -> LogTime.INITIAL));
     node.passTimeUntil(gateway, GatewayMessage.RequestsQueued.class);
     RequestQueue.Call first = queue.take().remove();
 

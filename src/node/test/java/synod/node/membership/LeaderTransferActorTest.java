@@ -15,6 +15,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import synod.model.internal.FormatVersion;
 import synod.node.NoTransport;
+import synod.node.TestMembers;
 import synod.node.TestViews;
 import synod.node.config.ConfigFiles;
 import synod.node.message.LeaderMessage;
@@ -25,7 +26,6 @@ import synod.node.peer.Peers;
 import synod.node.role.RoleActorTest;
 import synod.node.runtime.LocalRoles;
 import synod.node.runtime.NodeContext;
-import synod.node.runtime.Participation;
 import synod.paxos.Ballot;
 import synod.paxos.Message;
 import synod.storage.FakeStorage;
@@ -58,7 +58,8 @@ class LeaderTransferActorTest {
   @BeforeEach
   void start() {
     LocalRoles roles = new LocalRoles(node);
-    Peers peers = new Peers(node, roles, new Participation(node, roles), new NoTransport());
+    TestMembers.vote(node);
+    Peers peers = new Peers(node, roles, new NoTransport());
     roles.proposer().bind(proposer.getRef());
     leaderIs(OTHER);
     actor = kit.spawn(LeaderTransferActor.create(node, peers));

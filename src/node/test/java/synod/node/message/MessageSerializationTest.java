@@ -11,17 +11,9 @@ import akka.serialization.Serializers;
 import akka.serialization.jackson.JacksonCborSerializer;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
-import java.lang.reflect.RecordComponent;
-import java.util.Arrays;
-import java.util.List;
-import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
 import synod.node.config.ConfigFiles;
-import synod.node.maintenance.HousekeepingActor;
-import synod.node.membership.FormationActor;
-import synod.paxos.DiskHistory;
-import synod.paxos.acceptor.Formation.Standing;
 
 /** Tests that the CBOR messages between nodes are unchanged by a serialization round trip. */
 class MessageSerializationTest {
@@ -39,66 +31,11 @@ class MessageSerializationTest {
 
   @Test
   void theMessagesBetweenNodesArriveAsTheyWereSent() {
-    DiskHistory history = new DiskHistory(List.of(new DiskHistory.Mark(1, Long.MIN_VALUE)));
-    Map<String, DiskHistory> disks = Map.of("n1", history);
-    List.of(
-            new FormationActor.Ask("f", "n1", Long.MAX_VALUE, null, Map.of()),
-            new FormationActor.Ask("f", "n1", 1, "cluster", disks),
-            new FormationActor.Answer(
-                "f", "n2", 1, Standing.UNFORMED.code(), null, "", "n1/1/1", Map.of()),
-            new FormationActor.Answer(
-                "f", "n2", 1, Standing.MEMBER.code(), "cluster", "ab", "n1/1/1", disks),
-            new HousekeepingActor.AskUsersState("f", "n1"),
-            new HousekeepingActor.UsersState("f", 3, true),
-            new HousekeepingActor.ShortOfSpace("f", "n1", true, false))
-        .forEach(sent -> assertSame(transported(sent), sent));
-  }
-
-  /** Compares field by field, so that a failure does not print megabytes of data. */
-  private static void assertSame(Object arrived, Object sent) {
-    try {
-      assertThat(difference(arrived, sent, "message")).isEmpty();
-    } catch (ReflectiveOperationException e) {
-      throw new AssertionError(e);
+    for (RelayMessage.Kind kind : RelayMessage.Kind.values()) {
+      RelayMessage.FromNode sent =
+          new RelayMessage.FromNode("n1", kind, Long.MIN_VALUE, new byte[] {0, -1});
+      assertThat(transported(sent)).usingRecursiveComparison().isEqualTo(sent);
     }
-  }
-
-  private static String difference(Object a, Object b, String where)
-      throws ReflectiveOperationException {
-    if (a instanceof Map) {
-      return a.equals(b) ? "" : where;
-    }
-    if (a == null || b == null || a.getClass() != b.getClass() && !(a instanceof List)) {
-      return a == b ? "" : where;
-    }
-    if (a instanceof byte[] bytes) {
-      return Arrays.equals(bytes, (byte[]) b) ? "" : where;
-    }
-    if (a instanceof List<?> list) {
-      List<?> other = (List<?>) b;
-      for (int i = 0; i < Math.min(list.size(), other.size()); i++) {
-        String inside = difference(list.get(i), other.get(i), where + "[" + i + "]");
-        if (!inside.isEmpty()) {
-          return inside;
-        }
-      }
-      return list.size() == other.size() ? "" : where + ".size";
-    }
-    if (a instanceof Record) {
-      for (RecordComponent component : a.getClass().getRecordComponents()) {
-        component.getAccessor().setAccessible(true);
-        String inside =
-            difference(
-                component.getAccessor().invoke(a),
-                component.getAccessor().invoke(b),
-                where + "." + component.getName());
-        if (!inside.isEmpty()) {
-          return inside;
-        }
-      }
-      return "";
-    }
-    return a.equals(b) ? "" : where + ": " + a + " is not " + b;
   }
 
   private static Object transported(Object message) {

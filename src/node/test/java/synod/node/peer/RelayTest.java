@@ -35,6 +35,7 @@ class RelayTest {
     try (TestCluster cluster = new TestCluster(directory, 3, "")) {
       Shown first = show(cluster.start("n1"));
       Shown second = show(cluster.start("n2"));
+      cluster.start("n3");
       first.relay.tell(new RelayMessage.WatchingHere(true));
       TestCluster.await(() -> first.seen.containsKey("n2"), "n2 is seen");
       assertThat(first.seen.get("n1")).isEqualTo("past of n1");

@@ -5,11 +5,11 @@ import akka.actor.typed.javadsl.Behaviors;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import synod.node.NoTransport;
+import synod.node.TestMembers;
 import synod.node.message.RoleProtocol;
 import synod.node.peer.Peers;
 import synod.node.runtime.LocalRoles;
 import synod.node.runtime.NodeContext;
-import synod.node.runtime.Participation;
 import synod.paxos.Role;
 
 /**
@@ -21,9 +21,9 @@ final class DetachedRole {
 
   static <A extends RoleActor> A create(
       NodeContext node, LocalRoles roles, Role role, Function<RoleIncarnation, A> factory) {
-    Participation participation = new Participation(node, roles);
-    Peers peers = new Peers(node, roles, participation, new NoTransport());
-    RoleEnvironment env = new RoleEnvironment(node, roles, participation, peers);
+    TestMembers.vote(node);
+    Peers peers = new Peers(node, roles, new NoTransport());
+    RoleEnvironment env = new RoleEnvironment(node, roles, peers);
     AtomicReference<RoleIncarnation> incarnation = new AtomicReference<>();
     BehaviorTestKit.create(
         Behaviors.<RoleProtocol>setup(

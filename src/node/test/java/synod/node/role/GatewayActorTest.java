@@ -19,8 +19,8 @@ import synod.model.internal.Query;
 import synod.model.request.Operation;
 import synod.model.request.Outcome;
 import synod.model.request.Request;
-import synod.node.NodeControls;
 import synod.node.TestCluster;
+import synod.node.TestRequests;
 import synod.node.message.GatewayMessage;
 import synod.node.message.ProposerMessage;
 import synod.node.message.RoleMessage;
@@ -103,7 +103,7 @@ class GatewayActorTest {
     node.context.state().heaps().indexBytes(node.context.config().admission().heap());
 
     Operation open = new Operation.Write(new Command.OpenSession(60_000));
-    assertThat(NodeControls.requests(node.context).submitAsNode(open, null, TIMEOUT))
+    assertThat(TestRequests.of(node.context).submitAsNode(open, null, TIMEOUT))
         .succeedsWithin(TIMEOUT)
         .isInstanceOfSatisfying(
             Outcome.Refused.class,

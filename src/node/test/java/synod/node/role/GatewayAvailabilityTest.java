@@ -12,6 +12,7 @@ import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import synod.membership.MemberState;
 import synod.model.KeyRange;
 import synod.model.Reason;
 import synod.model.Selection;
@@ -19,7 +20,9 @@ import synod.model.internal.FormatVersion;
 import synod.model.internal.Query;
 import synod.model.request.Operation;
 import synod.model.request.Outcome;
-import synod.node.NodeControls;
+import synod.node.TestMembers;
+import synod.node.TestRequests;
+import synod.node.TestViews;
 import synod.node.message.GatewayMessage;
 import synod.node.request.Requests;
 import synod.node.runtime.LocalRoles;
@@ -27,6 +30,7 @@ import synod.node.runtime.NodeContext;
 import synod.node.runtime.ReaderThreads;
 import synod.paxos.Ballot;
 import synod.paxos.Role;
+import synod.paxos.VotingRight;
 import synod.storage.FakeStorage;
 import synod.storage.file.TransientStorageFailure;
 import synod.store.KvStateMachine;
@@ -47,7 +51,7 @@ class GatewayAvailabilityTest {
   private final LocalRoles roles = new LocalRoles(node);
   private final Queue<Runnable> readers = new ArrayDeque<>();
   private final TestInbox<GatewayMessage> self = TestInbox.create();
-  private final Requests requests = NodeControls.requests(node);
+  private final Requests requests = TestRequests.of(node);
   private final TestInbox<Done> leaving = TestInbox.create();
   private GatewayActor gateway;
 
@@ -127,7 +131,7 @@ class GatewayAvailabilityTest {
 
   @Test
   void theNodesOwnRequestsAreAnsweredWhileTheGatewayIsDown() {
-    NodeControls.update(node.state(), view -> NodeControls.serving(view, Ballot.NONE));
+    node.facts().update(view -> TestViews.serving(view, Ballot.NONE));
     roles.lifecycle(Role.GATEWAY).stopped(Duration.ofSeconds(1));
 
     assertThat(read())
@@ -138,7 +142,7 @@ class GatewayAvailabilityTest {
 
   @Test
   void aNodeThatMustNotServeRefusesEvenAStaleRead() {
-    NodeControls.update(node.state(), NodeControls::removed);
+    TestMembers.publish(node, new MemberState.Removed(VotingRight.NONE, false), TestMembers.DISK);
 
     assertThat(read())
         .isCompletedWithValue(new Outcome.Refused(Reason.UNAVAILABLE, requests.whyNotServing()));

@@ -9,8 +9,10 @@ import akka.actor.typed.ActorRef;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import synod.membership.MemberState;
 import synod.model.internal.Command;
 import synod.model.internal.SessionId;
+import synod.node.TestMembers;
 import synod.node.message.AcceptorMessage;
 import synod.node.message.GatewayMessage;
 import synod.node.message.LearnerMessage;
@@ -18,7 +20,6 @@ import synod.paxos.Ballot;
 import synod.paxos.Message;
 import synod.paxos.Role;
 import synod.paxos.Snapshot;
-import synod.paxos.acceptor.Formation;
 import synod.store.ReadView;
 import synod.store.Replica;
 import synod.store.log.CommandCodec;
@@ -65,8 +66,7 @@ class LearnerActorTest {
   @Test
   void aSnapshotOnAnotherDiskThanTheOneThatVotesLetsNoAcceptorTrimItsLog() {
     TestProbe<AcceptorMessage> acceptor = node.probe(node.roles.acceptor());
-    Formation.Report member = node.participation.standing();
-    node.participation.standing(member.as(Formation.Standing.DATA_LOST));
+    TestMembers.publish(node.context, new MemberState.CatchingUp(""), "another disk");
     threadThatApplies(1, entryThatPuts(KEY, VALUE));
     learner.tell(new LearnerMessage.SnapshotTaken(new Snapshot(1, "first", 1)));
     threadThatApplies(2, put(2, VALUE));
@@ -74,7 +74,7 @@ class LearnerActorTest {
     learner.tell(new LearnerMessage.ReportQuery(caughtUp.getRef()));
     caughtUp.receiveMessage();
 
-    node.participation.standing(member);
+    TestMembers.vote(node.context);
     learner.tell(new LearnerMessage.SnapshotTaken(new Snapshot(2, "second", 1)));
 
     assertThat(next(acceptor, Message.Durable.class).slot()).isEqualTo(2);

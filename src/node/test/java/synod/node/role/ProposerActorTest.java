@@ -34,7 +34,8 @@ class ProposerActorTest {
     // The election timeout expires. The log is empty, and the acceptor has not heard from a leader
     // either.
     long nonce = node.passTimeUntil(acceptor, Message.PreCampaign.class).nonce();
-    proposer.tell(paxos(new Message.Progress(1, 0, node.participation.members().configuration())));
+    proposer.tell(
+        paxos(new Message.Progress(1, 0, node.context.membership().view().configuration())));
     proposer.tell(paxos(new Message.PreCampaignReply(nonce, true, Ballot.NONE)));
 
     // Phase 1: prepare and promise.

@@ -36,17 +36,18 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import synod.gateway.Gateway;
 import synod.membership.Member;
+import synod.membership.MemberState;
 import synod.model.internal.FormatVersion;
 import synod.model.internal.Query;
 import synod.model.request.Operation;
 import synod.model.request.Outcome;
 import synod.node.NoTransport;
-import synod.node.NodeControls;
 import synod.node.TestCluster;
+import synod.node.TestMembers;
+import synod.node.TestRequests;
 import synod.node.config.ConfigFiles;
 import synod.node.config.NodeConfig;
 import synod.node.health.NodeEvent;
-import synod.node.message.AcceptorMessage;
 import synod.node.message.GatewayMessage;
 import synod.node.message.LearnerMessage;
 import synod.node.message.ProposerMessage;
@@ -55,7 +56,6 @@ import synod.node.message.RoleProtocol;
 import synod.node.peer.Peers;
 import synod.node.runtime.LocalRoles;
 import synod.node.runtime.NodeContext;
-import synod.node.runtime.Participation;
 import synod.node.runtime.ReaderThreads;
 import synod.node.runtime.RoleRef;
 import synod.node.state.LogTime;
@@ -66,7 +66,6 @@ import synod.paxos.Entry;
 import synod.paxos.Message;
 import synod.paxos.Quorums;
 import synod.paxos.Role;
-import synod.paxos.acceptor.Formation;
 import synod.storage.FakeStorage;
 import synod.storage.file.StorageFailure;
 import synod.store.KvStateMachine;
@@ -100,8 +99,8 @@ public class RoleActorTest {
           new Random(1),
           FormatVersion.LATEST);
   private final LocalRoles roles = new LocalRoles(node);
-  private final Participation participation = new Participation(node, roles);
-  private final Peers peers = new Peers(node, roles, participation, new NoTransport());
+
+  private final Peers peers = new Peers(node, roles, new NoTransport());
   private final TestProbe<ProposerMessage> proposer = kit.createTestProbe("proposer");
   private final TestProbe<LearnerMessage> learner = kit.createTestProbe("learner");
   private final Queue<NodeEvent> events = new ConcurrentLinkedQueue<>();
@@ -124,7 +123,7 @@ public class RoleActorTest {
         List.of("n1"),
         Path.of("unused"),
         Optional.empty(),
-        false,
+        new NodeConfig.Joining(false, true, List.of(), Optional.empty()),
         false,
         "3.5.30",
         new NodeConfig.Timing(
@@ -145,6 +144,7 @@ public class RoleActorTest {
 
   @BeforeEach
   void connect() {
+    TestMembers.vote(node);
     roles.proposer().bind(proposer.getRef());
     roles.learner().bind(learner.getRef());
     node.events().listen(events::add);
@@ -156,7 +156,7 @@ public class RoleActorTest {
   }
 
   private RoleEnvironment env() {
-    return new RoleEnvironment(node, roles, participation, peers);
+    return new RoleEnvironment(node, roles, peers);
   }
 
   private ActorRef<RoleMessage> start(Role role) {
@@ -179,7 +179,7 @@ public class RoleActorTest {
   }
 
   private <M> ActorRef<M> start(Role role, Behavior<M> behavior, RoleRef<M> address) {
-    participation.diskConfirmed();
+
     address.bind(kit.spawn(behavior, role.label()));
     awaitState(role, NodeFacts.RoleState.UP);
     return address.actor();
@@ -646,7 +646,7 @@ public class RoleActorTest {
                         real.tell(
                             new RoleMessage.FromHere(
                                 new Message.Progress(
-                                    1, 0, participation.members().configuration())));
+                                    1, 0, node.membership().view().configuration())));
                         real.tell(
                             new RoleMessage.FromHere(
                                 new Message.PreCampaignReply(question.nonce(), true, Ballot.NONE)));
@@ -751,7 +751,7 @@ public class RoleActorTest {
 
   private CompletionStage<Outcome> staleRead() {
     Operation read = new Operation.StaleRead(new Query.Get(new byte[] {1}), 0);
-    return NodeControls.requests(node).submitAsNode(read, null, Duration.ofSeconds(5));
+    return TestRequests.of(node).submitAsNode(read, null, Duration.ofSeconds(5));
   }
 
   @ParameterizedTest
@@ -769,24 +769,24 @@ public class RoleActorTest {
 
   @Test
   void anAcceptorThatLostItsDataTakesNoPart() {
-    storage.advance(storage.standing().as(Formation.Standing.DATA_LOST));
-    participation.standing(storage.standing());
-    ActorRef<AcceptorMessage> acceptor = kit.spawn(AcceptorActor.create(env()), "acceptor");
+    TestMembers.publish(node, new MemberState.CatchingUp(""), "another disk");
+    ActorRef<RoleMessage> acceptor = start(Role.ACCEPTOR);
 
     acceptor.tell(prepare(LOW));
+    acceptor.tell(accept(LOW, 1));
+
     proposer.expectNoMessage(Duration.ofMillis(200));
     assertThat(storage.acceptorLog().promised()).isEqualTo(Ballot.NONE);
   }
 
   @Test
-  void anAcceptorWhoseDataLossIsDetectedSendsNothingMore() {
+  void anAcceptorThatIsFencedSendsNothingMore() {
     ActorRef<RoleMessage> acceptor = start(Role.ACCEPTOR);
     storage.hold();
     acceptor.tell(prepare(LOW));
     TestCluster.await(() -> storage.inFlight() == 1, "its promise is being written");
 
-    storage.advance(storage.standing().as(Formation.Standing.DATA_LOST));
-    participation.standing(storage.standing());
+    TestMembers.publish(node, new MemberState.Fenced(""), TestMembers.DISK);
     acceptor.tell(new RoleMessage.MembershipChanged());
     awaitState(Role.ACCEPTOR, NodeFacts.RoleState.RECOVERING);
     storage.release();
@@ -796,15 +796,17 @@ public class RoleActorTest {
   }
 
   @Test
-  void anAcceptorWaitsUntilItsDiskIsConfirmedButNotAgainInTheSameProcess() {
-    ActorRef<AcceptorMessage> acceptor = kit.spawn(AcceptorActor.create(env()), "acceptor");
-    roles.acceptor().bind(acceptor);
-    acceptor.tell(prepare(LOW));
+  void anAcceptorWaitsUntilItsDiskIsCheckedButNotAgainInTheSameProcess() {
+    TestMembers.publish(node, new MemberState.Checking(), TestMembers.DISK);
+    ActorRef<RoleMessage> acceptor = start(Role.ACCEPTOR);
+    acceptor.tell(prepare(HIGH));
     proposer.expectNoMessage(Duration.ofMillis(200));
 
-    participation.diskConfirmed();
+    TestMembers.vote(node);
     acceptor.tell(new RoleMessage.MembershipChanged());
-    awaitState(Role.ACCEPTOR, NodeFacts.RoleState.UP);
+    acceptor.tell(prepare(LOW));
+    assertThat(received()).isInstanceOf(Message.Promise.class);
+
     stop(acceptor, Role.ACCEPTOR);
     awaitResumed(Role.ACCEPTOR);
     acceptor.tell(prepare(LOW));

@@ -17,12 +17,12 @@ import org.junit.jupiter.api.extension.ExtensionContext;
 import synod.model.internal.FormatVersion;
 import synod.node.NoTransport;
 import synod.node.TestCluster;
+import synod.node.TestMembers;
 import synod.node.config.ConfigFiles;
 import synod.node.message.RoleMessage;
 import synod.node.peer.Peers;
 import synod.node.runtime.LocalRoles;
 import synod.node.runtime.NodeContext;
-import synod.node.runtime.Participation;
 import synod.node.runtime.RoleRef;
 import synod.paxos.Message;
 import synod.paxos.Role;
@@ -48,12 +48,12 @@ public final class SingleNode implements AfterEachCallback {
       new NodeContext(
           RoleActorTest.config(), disk, nanos::get, () -> 1, new Random(1), FormatVersion.LATEST);
   public final LocalRoles roles = new LocalRoles(context);
-  public final Participation participation = new Participation(context, roles);
-  public final Peers peers = new Peers(context, roles, participation, new NoTransport());
-  public final RoleEnvironment env = new RoleEnvironment(context, roles, participation, peers);
+
+  public final Peers peers = new Peers(context, roles, new NoTransport());
+  public final RoleEnvironment env = new RoleEnvironment(context, roles, peers);
 
   public SingleNode() {
-    participation.diskConfirmed();
+    TestMembers.vote(context);
   }
 
   /** Spawns a role and waits until it is up. */

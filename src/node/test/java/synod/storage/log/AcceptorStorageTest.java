@@ -9,7 +9,6 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
 import java.util.Random;
 import jdk.jfr.Recording;
 import jdk.jfr.consumer.RecordedEvent;
@@ -19,10 +18,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import synod.paxos.Ballot;
-import synod.paxos.DiskHistory;
 import synod.paxos.DurableRecord;
 import synod.paxos.DurableRecord.Accepted;
-import synod.paxos.DurableRecord.Marked;
 import synod.paxos.DurableRecord.Promised;
 import synod.paxos.DurableRecord.Round;
 import synod.paxos.DurableRecord.Trimmed;
@@ -59,22 +56,6 @@ class AcceptorStorageTest {
     assertThat(storage.lastSlot()).isZero();
     assertThat(storage.entry(1)).isEmpty();
     assertThat(storage.entries(1, 1000)).isEmpty();
-  }
-
-  @Test
-  void theLatestHistoryOfEachDiskIsKept() {
-    assertThat(storage.histories()).isEmpty();
-
-    DiskHistory.Mark first = new DiskHistory.Mark(6, -1);
-    DiskHistory one = new DiskHistory(List.of(first));
-    DiskHistory two = new DiskHistory(List.of(first, new DiskHistory.Mark(Long.MAX_VALUE, 2)));
-    write(new Marked("n1", one), new Marked("n10", one));
-    write(new Marked("n1", two));
-    for (int i = 0; i < 2; i++) {
-      assertThat(storage.histories()).isEqualTo(Map.of("n1", two, "n10", one));
-      close();
-      open();
-    }
   }
 
   @Test

@@ -39,7 +39,7 @@ import synod.paxos.VotingRight;
  */
 public final class Acceptor {
   private final String node;
-  private final boolean hasLearner;
+
   private final PaxosSettings settings;
   private final AcceptorLog log;
   private final LogOverlay entries;
@@ -87,13 +87,11 @@ public final class Acceptor {
   private boolean lowSpace;
 
   /**
-   * @param hasLearner whether this node runs a learner, which is then sent every accepted entry
    * @param log the acceptor's stable storage; every write of earlier incarnations has completed
    */
-  public Acceptor(
-      String node, boolean hasLearner, PaxosSettings settings, AcceptorLog log, long now) {
+  public Acceptor(String node, PaxosSettings settings, AcceptorLog log, long now) {
     this.node = node;
-    this.hasLearner = hasLearner;
+
     this.settings = settings;
     this.log = log;
     this.promised = log.promised();
@@ -231,10 +229,7 @@ public final class Acceptor {
     if (early == null || !prepare.ballot().isBelow(early.ballot())) {
       early = prepare;
     }
-    if (hasLearner) {
-      Message progress = new Message.Progress(prepare.from(), 0);
-      effects.add(new Effect.Send(node, Role.LEARNER, progress));
-    }
+    effects.add(new Effect.Send(node, Role.LEARNER, new Message.Progress(prepare.from(), 0)));
   }
 
   /** Whether {@link #flush} has pending work. */
@@ -353,13 +348,10 @@ public final class Acceptor {
   }
 
   private List<Effect.Released> votes(String proposer, Entry entry) {
-    List<Effect.Released> release = new ArrayList<>(3);
-    release.add(countedReply(proposer, new Message.Accepted(entry.ballot(), entry.slot())));
-    if (hasLearner) {
-      release.add(new Effect.Send(node, Role.LEARNER, new Message.AcceptedEntries(List.of(entry))));
-    }
-    release.add(new Effect.Publish(new ProtocolEvent.EntryAccepted(entry)));
-    return release;
+    return List.of(
+        countedReply(proposer, new Message.Accepted(entry.ballot(), entry.slot())),
+        new Effect.Send(node, Role.LEARNER, new Message.AcceptedEntries(List.of(entry))),
+        new Effect.Publish(new ProtocolEvent.EntryAccepted(entry)));
   }
 
   private void heartbeat(String from, Message.Heartbeat heartbeat, long now, List<Effect> effects) {

@@ -235,14 +235,6 @@ class AcceptorTest {
   }
 
   @Test
-  void withoutALocalLearnerTheEntryIsNotPushed() {
-    acceptor = new Acceptor("self", false, Effects.SETTINGS, disk, now);
-    acceptor.enter(FIRST, VotingRight.FULL);
-
-    assertThat(receivers(complete(accept(LOW, 1, "v")), Message.AcceptedEntries.class)).isEmpty();
-  }
-
-  @Test
   void aRestartedAcceptorKnowsWhatItPromisedAndAccepted() {
     complete(prepare(LOW, 1));
     complete(accept(MIDDLE, 5, "v"));
@@ -543,7 +535,7 @@ class AcceptorTest {
   }
 
   private Acceptor restarted(PaxosSettings settings) {
-    Acceptor begun = new Acceptor("self", true, settings, disk, now);
+    Acceptor begun = new Acceptor("self", settings, disk, now);
     begun.enter(FIRST, VotingRight.FULL);
     return begun;
   }

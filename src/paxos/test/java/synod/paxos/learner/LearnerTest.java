@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 import synod.paxos.Ballot;
 import synod.paxos.Configuration;
@@ -50,7 +51,7 @@ class LearnerTest {
   void aWitnessThatSkippedFetchesNoSnapshotAndIgnoresChangesBeforeItsEpoch() {
     Configuration later =
         new Configuration(
-                2, 8, FIRST.quorums(), FIRST.disks(), FIRST.proposers(), FIRST.proposers())
+                2, 8, FIRST.quorums(), FIRST.proposers(), FIRST.proposers(), new TreeSet<>())
             .withWitnesses(List.of("c"));
     Learner witness =
         Learner.ofWitness(

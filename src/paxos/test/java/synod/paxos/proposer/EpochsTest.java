@@ -12,9 +12,7 @@ import static synod.paxos.Effects.value;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 import synod.paxos.Ballot;
@@ -40,10 +38,10 @@ class EpochsTest {
           Quorums.majority(List.of("a", "b", "c")), List.of("a", "b", "c"), List.of("a", "b"));
 
   /** The configuration from slot 6 on. */
-  private static final Configuration SECOND = second(Map.of("a", "a1", "d", "d1", "e", "e1"));
+  private static final Configuration SECOND = second(Set.of("a", "d", "e"));
 
   private final MemoryAcceptorLog disk = new MemoryAcceptorLog();
-  private final Acceptor acceptor = new Acceptor("a", true, Effects.SETTINGS, disk, 0);
+  private final Acceptor acceptor = new Acceptor("a", Effects.SETTINGS, disk, 0);
   private final Proposer proposer =
       new Proposer(
           "a",
@@ -69,22 +67,14 @@ class EpochsTest {
           0);
   private long now;
 
-  private static Configuration second(Map<String, String> disks) {
+  private static Configuration second(Set<String> acceptors) {
     return new Configuration(
         1,
         6,
-        Quorums.majority(disks.keySet()),
-        new TreeMap<>(disks),
-        new TreeSet<>(disks.keySet()),
-        new TreeSet<>(Set.of("a", "d")));
-  }
-
-  @Test
-  void onlyTheDiskThatAnEpochNamesIsAdmitted() {
-    assertThat(SECOND.admits("a", "a1")).isTrue();
-    assertThat(SECOND.admits("a", "a2")).isFalse();
-    assertThat(SECOND.admits("b", "b1")).isFalse();
-    assertThat(FIRST.admits("b", "any")).isTrue();
+        Quorums.majority(acceptors),
+        new TreeSet<>(acceptors),
+        new TreeSet<>(Set.of("a", "d")),
+        new TreeSet<>());
   }
 
   // Acceptors
@@ -145,7 +135,7 @@ class EpochsTest {
   @Test
   void anAcceptorIsSilentWhileItsNodeIsBehindItsPromise() {
     disk.write(List.of(new DurableRecord.Promised(ballot(1, 1, "d"))));
-    Acceptor restarted = new Acceptor("a", true, Effects.SETTINGS, disk, 0);
+    Acceptor restarted = new Acceptor("a", Effects.SETTINGS, disk, 0);
     restarted.enter(FIRST, VotingRight.FULL);
     Message.Prepare old = new Message.Prepare(ballot(0, 9, "b"), 1);
     assertThat(restarted.receive("b", old, 0)).isEmpty();
@@ -271,7 +261,7 @@ class EpochsTest {
   void aLeaderThatIsNotInTheNextEpochHandsOver() {
     endEpoch();
 
-    List<Effect> effects = reached(second(Map.of("d", "d1")));
+    List<Effect> effects = reached(second(Set.of("d")));
 
     assertThat(sends(effects))
         .containsExactly(
@@ -303,7 +293,7 @@ class EpochsTest {
 
   @Test
   void aNodeThatIsNotInAnEpochDoesNotCampaign() {
-    reached(second(Map.of("d", "d1")));
+    reached(second(Set.of("d")));
     for (int i = 0; i < 20; i++) {
       now = proposer.wakeUpAt();
       assertThat(proposer.tick(now)).isEmpty();

@@ -21,6 +21,7 @@ import synod.paxos.Entry;
 import synod.paxos.Message;
 import synod.paxos.ProtocolEvent;
 import synod.paxos.Quorums;
+import synod.paxos.Role;
 import synod.paxos.VotingRight;
 import synod.paxos.acceptor.Acceptor;
 import synod.paxos.acceptor.MemoryAcceptorLog;
@@ -263,7 +264,7 @@ class ProvisionalVotesTest {
   }
 
   private Acceptor acceptor(VotingRight right) {
-    Acceptor acceptor = new Acceptor("c", false, Effects.SETTINGS, new MemoryAcceptorLog(), 0);
+    Acceptor acceptor = new Acceptor("c", Effects.SETTINGS, new MemoryAcceptorLog(), 0);
     acceptor.enter(configuration, right);
     return acceptor;
   }
@@ -272,6 +273,7 @@ class ProvisionalVotesTest {
   private static List<Message> replies(Acceptor acceptor, Message request) {
     List<Effect> effects = new ArrayList<>(acceptor.receive("q", request, 0));
     Effects.only(effects, Effect.Persist.class).forEach(write -> effects.addAll(write.release()));
+    effects.removeIf(effect -> effect instanceof Effect.Send send && send.role() == Role.LEARNER);
     return messages(effects, Message.class);
   }
 

@@ -3,6 +3,7 @@ package synod.explore.world;
 import java.util.List;
 import java.util.TreeSet;
 import synod.explore.Mutant;
+import synod.model.request.Outcome;
 import synod.paxos.Effect;
 import synod.paxos.Entry;
 import synod.paxos.Message;
@@ -32,7 +33,7 @@ final class AcceptorRole extends LocalRole {
 
   @Override
   void begin() {
-    core = new Acceptor("acceptor", false, world.settings(), disk, 0);
+    core = new Acceptor("acceptor", world.settings(), disk, 0);
     core.enter(world.configuration(epoch), right);
   }
 

@@ -165,8 +165,8 @@ public record World(
             epoch,
             2,
             Quorums.majority(ACCEPTORS.subList(has(Option.CHANGE_OF_ALL) ? 2 : 1, acceptors())),
-            Collections.emptySortedMap(),
             new TreeSet<>(PROPOSERS),
+            new TreeSet<>(),
             Collections.emptySortedSet());
   }
 

@@ -1,26 +1,41 @@
 package synod.sim.actors;
 
 import java.time.Duration;
-import java.util.EnumSet;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Consumer;
+import synod.membership.ChangeRequest;
+import synod.membership.ChangeResult;
+import synod.membership.Members;
+import synod.membership.MembershipEffect;
+import synod.membership.MembershipView;
+import synod.model.request.Outcome;
 import synod.model.request.Request;
+import synod.node.VirtualNode;
 import synod.node.health.NodeEvent;
+import synod.node.message.MembersMessage;
 import synod.node.state.NodeFacts;
+import synod.paxos.Effect;
+import synod.paxos.Message;
 import synod.paxos.Role;
+import synod.sim.Lines;
 import synod.sim.SimulationFailure;
 import synod.sim.node.Computer;
+import synod.sim.node.MembershipLife;
+import synod.sim.node.ReportLinks;
+import synod.sim.node.SimDisk;
+import synod.store.Lineage;
 import synod.store.backend.MemoryStore;
 import synod.store.backend.OrderedStore;
+import synod.store.log.EntryCodec;
 
 /** A simulated computer whose node consists of the production actors. */
 final class Host extends Computer {
   private static final long MILLI = 1_000_000;
   private static final long LONGEST_INTERRUPTION = 300 * MILLI;
+  private static final long HERE = 5_000;
   private static final long NOTICED_WITHIN = 100 * MILLI;
-
-  /** The roles of a node whose acceptor has lost its state. */
-  private static final Set<Role> WITHOUT_VOTE = EnumSet.of(Role.LEARNER, Role.GATEWAY);
 
   private final ActorSimulation sim;
   private final Set<Role> roles;
@@ -28,7 +43,14 @@ final class Host extends Computer {
   /** The current process, or null if there is none. */
   private Machine machine;
 
+  private SimulatedTransport transport;
   private long proposerIncarnation;
+
+  /** The epoch that the current process was last seen in. */
+  private long epoch;
+
+  /** The operator's changes that the current process has not answered. */
+  private final List<ChangeRequest> changes = new ArrayList<>();
 
   Host(ActorSimulation sim, String name, int index, Set<Role> roles) {
     super(sim, name, index);
@@ -41,7 +63,8 @@ final class Host extends Computer {
     return sim;
   }
 
-  Set<Role> roles() {
+  @Override
+  protected Set<Role> roles() {
     return roles;
   }
 
@@ -53,7 +76,23 @@ final class Host extends Computer {
   @Override
   protected void started() {
     proposerIncarnation = 0;
-    machine = new Machine(this, sim.config(this));
+    epoch = 0;
+    changes.clear();
+    transport = new SimulatedTransport(this);
+    machine = new Machine(this, sim.config(this), transport);
+    transport.connectTo(view());
+    node()
+        .state()
+        .stopReasons()
+        .whenDiscarded()
+        .thenAccept(discard -> later(0, () -> moveAside(discard)));
+  }
+
+  private void moveAside(MembershipEffect.Discard discard) {
+    sim.trace().say("%s  moves its data aside: %s", this, discard.reason());
+    sim.watch().discarding(this);
+    crash();
+    disk().replace(discard.next());
   }
 
   @Override
@@ -64,23 +103,26 @@ final class Host extends Computer {
 
   @Override
   public void here(Runnable action) {
-    machine.execute(action);
+    later(HERE, action);
   }
 
-  /** The status that the node reports. The node must be running. */
-  private NodeFacts.View view() {
-    return machine.node().view();
+  /** The node of the current process, which must be running. */
+  VirtualNode node() {
+    return machine.node();
+  }
+
+  private NodeFacts.View facts() {
+    return node().state().facts().view();
   }
 
   @Override
   public long servesUpTo() {
-    Set<Role> serving = disk().isSetBack() ? WITHOUT_VOTE : roles;
-    return isUp() && serving.stream().allMatch(view()::isUp) ? view().appliedSlot() : -1;
+    return isUp() && roles.stream().allMatch(facts()::isUp) ? facts().appliedSlot() : -1;
   }
 
   @Override
   public boolean isLeading() {
-    return isUp() && view().leading();
+    return isUp() && facts().leading();
   }
 
   @Override
@@ -88,12 +130,59 @@ final class Host extends Computer {
     return process() * 1_000_000L + proposerIncarnation;
   }
 
+  // Membership
+
+  @Override
+  public MembershipView view() {
+    return node().state().membership().view();
+  }
+
+  @Override
+  protected ReportLinks links() {
+    return transport.links;
+  }
+
+  @Override
+  public Lineage lineage() {
+    return isUp() ? node().state().membership().lineage() : null;
+  }
+
+  @Override
+  public long epoch() {
+    return isUp() ? node().state().membership().reached().number() : epoch;
+  }
+
+  /** Reports to the rules if the process has entered an epoch. */
+  void noticeEpoch() {
+    if (epoch() > epoch) {
+      epoch = epoch();
+      sim.watch().entered(this, node().state().membership().reached());
+    }
+  }
+
+  @Override
+  public void reconfigure() {
+    node().tell(new MembersMessage.Reconfigured(sim.operator().settings(this)));
+  }
+
+  @Override
+  public void change(ChangeRequest request, Consumer<ChangeResult> asker) {
+    changes.add(request);
+    node()
+        .change(
+            request,
+            result -> {
+              changes.remove(request);
+              asker.accept(result);
+            });
+  }
+
   // Fault injection
 
   @Override
   public void stop(Role role, long downtime) {
     if (isUp()) {
-      machine.node().stop(role, Duration.ofNanos(downtime));
+      node().stop(role, Duration.ofNanos(downtime));
     }
   }
 
@@ -106,14 +195,10 @@ final class Host extends Computer {
     crash();
   }
 
-  /** Does nothing: the simulated actors use no peer connections that could be refused. */
-  @Override
-  public void seemDownTo(Computer observer) {}
-
   @Override
   public void handOver() {
     if (isUp()) {
-      machine.node().handOver();
+      node().handOver();
     }
   }
 
@@ -131,7 +216,7 @@ final class Host extends Computer {
   public void recoverFully() {
     super.recoverFully();
     if (isUp()) {
-      machine.node().calmDown();
+      node().calmDown();
     }
   }
 
@@ -142,7 +227,7 @@ final class Host extends Computer {
 
   @Override
   protected void storageFailed() {
-    machine.node().storageFailed();
+    node().storageFailed();
     later(NOTICED_WITHIN, this::checkStorageIsGivenUp);
   }
 
@@ -156,7 +241,7 @@ final class Host extends Computer {
       return;
     }
     for (Role role : List.of(Role.ACCEPTOR, Role.PROPOSER)) {
-      if (roles.contains(role) && view().roles().get(role).state() != NodeFacts.RoleState.FAILED) {
+      if (roles.contains(role) && facts().roles().get(role).state() != NodeFacts.RoleState.FAILED) {
         sim.watch()
             .broken(
                 new SimulationFailure(
@@ -164,7 +249,7 @@ final class Host extends Computer {
                     "the %s of %s is %s",
                     role.label(),
                     this,
-                    view().roles().get(role).state()));
+                    facts().roles().get(role).state()));
       }
     }
   }
@@ -176,17 +261,52 @@ final class Host extends Computer {
 
   // Messages and events
 
-  /** Delivers a message from the network to an actor. */
-  void receive(String actor, Object message) {
-    if (isUp()) {
-      later(0, () -> machine.node().deliver(actor, message));
+  /**
+   * Shows a role's message to the rules, and returns whether the limits of the schedule let it
+   * leave.
+   */
+  boolean admits(Effect.Send send) {
+    sim.watch().sent(this, send);
+    if (!(send.message() instanceof Message.Submit submit
+        && EntryCodec.change(
+                EntryCodec.encode(0, List.of(submit.commands())), view().members().epoch())
+            != null)) {
+      return sim.limits().admit(this, send.message());
     }
+    Members next = MembershipLife.proposed(new MembershipEffect.Submit(send.node(), submit));
+    sim.trace().say("%s  submits %s", this, next);
+    if (changes.stream().noneMatch(request -> request.nodes().equals(next.nodes()))) {
+      sim.watch().decided(this, next);
+    }
+    return sim.limits().admit(this, next);
+  }
+
+  /** Receives a message from the network, as {@code ChannelTransport} does. */
+  void receive(String from, long process, Effect.Send send) {
+    later(
+        0,
+        () -> {
+          if (name().equals(send.node())
+              && view().mayReceive(from, process, send.message(), now())) {
+            deliver(from, send);
+          }
+        });
+  }
+
+  @Override
+  protected void deliver(String from, Effect.Send send) {
+    sim.trace()
+        .add(from.hashCode() * 100L + index(), send.message().getClass().getName().hashCode());
+    if (sim.trace().isReadable()) {
+      sim.trace().say("%s -> %s %s  %s", from, this, send.role().label(), Lines.of(send.message()));
+    }
+    node().deliver(from, send.role(), send.message());
   }
 
   /** Delivers a client's request as the HTTP server would. */
-  void ask(String replyTo, Request request) {
-    if (isUp()) {
-      later(0, () -> machine.node().ask(replyTo, request));
+  void ask(Request request, Consumer<Outcome> asker) {
+    if (sim.limits().admitClients(this)) {
+      later(0, () -> node().ask(request, asker));
     }
   }
 
@@ -205,7 +325,9 @@ final class Host extends Computer {
     } else if (event instanceof NodeEvent.RoleFailed failed
         && !failed.reason().equals(WatchedStore.NO_FILE)) {
       failed(failed.role(), failed.reason());
-    } else if (event instanceof NodeEvent.RoleFailedForGood failed && !disk().hasFailed()) {
+    } else if (event instanceof NodeEvent.RoleFailedForGood failed
+        && !disk().hasFailed()
+        && disk().damage() == SimDisk.Damage.NONE) {
       failed(failed.role(), failed.reason());
     }
   }

@@ -3,6 +3,7 @@ package synod.sim.actors;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigValueFactory;
+import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
@@ -10,7 +11,11 @@ import synod.node.VirtualNode;
 import synod.node.config.ConfigFiles;
 import synod.node.config.NodeConfig;
 import synod.node.message.RoleMessage;
+import synod.node.peer.PeerTransport;
+import synod.paxos.Effect;
+import synod.paxos.Role;
 import synod.sim.Lines;
+import synod.sim.node.SimDisk;
 
 /**
  * One incarnation of a node's process. The threads, timers, mailboxes and connections of its actor
@@ -34,7 +39,7 @@ final class Machine {
                 coordinated-shutdown.run-by-jvm-shutdown-hook = off
                 scheduler.implementation = "synod.sim.actors.VirtualScheduler"
                 actor {
-                  provider = "synod.sim.actors.NetworkProvider"
+                  provider = local
                   typed.library-extensions = []
                   typed.default-mailbox.mailbox-type = "synod.sim.actors.WatchedMailbox"
                   default-dispatcher = ${synod.sim.dispatcher}
@@ -77,7 +82,7 @@ final class Machine {
   /** The node, or null while it is starting. */
   private final VirtualNode node;
 
-  Machine(Host host, NodeConfig config) {
+  Machine(Host host, NodeConfig config, PeerTransport transport) {
     this.sim = host.sim();
     this.host = host;
     RUNNING.put(id, this);
@@ -89,6 +94,8 @@ final class Machine {
             host::wallMillis,
             sim.random(),
             host::happened,
+            transport,
+            host.disk().damage() == SimDisk.Damage.NONE ? "" : "a bit has flipped",
             AKKA.withValue(ID, ConfigValueFactory.fromAnyRef(id)));
   }
 
@@ -113,6 +120,7 @@ final class Machine {
         () -> {
           sim.trace().add(1, host.index());
           turn.run();
+          host.noticeEpoch();
         });
   }
 
@@ -143,18 +151,15 @@ final class Machine {
     host.later(wait + sim.random().nextInt(1_000_000), action);
   }
 
-  /** Sends a message to an actor of another process. */
-  void send(String to, String actor, Object message) {
-    sim.send(host, to, actor, message);
-  }
-
-  /** Observes a message between two actors of this process. */
-  void saidHere(String actor, Object message) {
-    if (message instanceof RoleMessage.FromHere here) {
-      sim.said(host, host.name(), actor, here.message());
-      if (sim.trace().isReadable()) {
-        sim.trace().say("%s  %s", host, Lines.of(here.message()));
-      }
+  /** Observes a message between two actors of this process, and returns whether it arrives. */
+  boolean admitsHere(String actor, Object message) {
+    if (!(message instanceof RoleMessage.FromHere here)) {
+      return true;
     }
+    if (sim.trace().isReadable()) {
+      sim.trace().say("%s  %s", host, Lines.of(here.message()));
+    }
+    return host.admits(
+        new Effect.Send(host.name(), Role.valueOf(actor.toUpperCase(Locale.ROOT)), here.message()));
   }
 }

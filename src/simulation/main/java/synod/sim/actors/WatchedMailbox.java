@@ -37,8 +37,9 @@ public final class WatchedMailbox
 
     @Override
     public void enqueue(ActorRef receiver, Envelope handle) {
-      machine.saidHere(receiver.path().name(), handle.message());
-      super.enqueue(receiver, handle);
+      if (machine.admitsHere(receiver.path().name(), handle.message())) {
+        super.enqueue(receiver, handle);
+      }
     }
   }
 }

@@ -2,10 +2,12 @@ package synod.sim.actors;
 
 import java.util.List;
 import java.util.SplittableRandom;
+import synod.paxos.Snapshot;
 import synod.storage.file.TransientStorageFailure;
 import synod.store.KvStateMachine;
 import synod.store.backend.MemoryStore;
 import synod.store.backend.OrderedStore;
+import synod.store.mvcc.Change;
 
 /**
  * The store that holds a learner's state. After each commit, the state is compared with the
@@ -71,7 +73,9 @@ final class WatchedStore implements OrderedStore {
 
   private void make(List<Change> changes) {
     store.commit(changes);
-    host.sim().watch().compared(host, new KvStateMachine(store));
+    if (!host.isWitness()) {
+      host.sim().watch().compared(host, new KvStateMachine(store));
+    }
     if (host.sim().random().nextInt(20) == 0) {
       store.flush();
     }

@@ -37,7 +37,10 @@ public final class Client {
   private final String name;
   private final boolean inSession;
 
-  /** The node to which this client sends all requests, or null to pick nodes at random. */
+  /**
+   * The node to which this client sends all requests while it is a member, or null to pick nodes at
+   * random.
+   */
   private final Computer home;
 
   private final Function<Client, Optional<Operation>> plan;
@@ -205,7 +208,7 @@ public final class Client {
     Call asked = call;
     asked.attempts++;
     long request = ++lastRequest;
-    Computer node = home == null ? sim.anyReplica() : home;
+    Computer node = home != null && sim.replicas().contains(home) ? home : sim.anyReplica();
     sim.trace().say("%s -> %s  %s", name, node, describe(asked.operation));
     asked.mayTakeEffect |=
         sim.ask(this, node, new Request(request, asked.operation, asked.stamp, timeoutMillis));

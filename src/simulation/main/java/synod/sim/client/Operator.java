@@ -1,171 +1,164 @@
 package synod.sim.client;
 
+import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SplittableRandom;
-import java.util.TreeSet;
-import synod.model.internal.Command;
-import synod.model.request.Operation;
-import synod.model.request.Request;
-import synod.paxos.Configuration;
-import synod.paxos.ProtocolEvent;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import synod.membership.ChangeRequest;
+import synod.membership.ChangeResult;
+import synod.membership.Member;
+import synod.membership.Members;
+import synod.membership.MembershipSettings;
 import synod.paxos.Quorums;
-import synod.sim.Simulation;
-import synod.sim.Swarm;
-import synod.sim.mutant.Mutant;
+import synod.paxos.Role;
+import synod.sim.Schedule;
 import synod.sim.node.Computer;
-import synod.sim.node.SimDisk;
-import synod.sim.node.SimNode;
 import synod.sim.rule.Epochs;
-import synod.store.Epoch;
 
-/**
- * Changes the membership at random times and destroys machines and disks, but never more than the
- * protocol tolerates. Quorums remain available in every configuration that may still be needed:
- *
- * <ul>
- *   <li>the latest configuration;
- *   <li>the previous configuration, until the latest has a leader;
- *   <li>requested configurations that may still be chosen, since any acceptor may hold them.
- * </ul>
- */
+/** Writes the nodes' configurations, and requests membership changes. */
 public final class Operator {
-  private static final int LARGEST = 5;
-  private static final int MOST_DISKS = 40;
+  private static final int LARGEST = 7;
+  private static final Duration TIMEOUT = Duration.ofMillis(800);
+  private static final Set<Role> REPLICA = Set.of(Role.LEARNER, Role.GATEWAY);
 
-  private final Simulation sim;
+  private final Schedule sim;
   private final SplittableRandom random;
   private final Epochs epochs;
-  private final List<Asked> asked = new ArrayList<>();
 
-  /** For each node, an earlier copy of its disk. */
-  private final Map<Computer, SimDisk.Image> copies = new HashMap<>();
+  /** The nodes that every configuration lists, in addition to the members. */
+  private final List<Member> listed = new ArrayList<>();
 
-  /** The highest epoch in which a leader has been elected. */
-  private long led;
+  /** The configurations that are not kept up to date. */
+  private final Map<Computer, List<Member>> pinned = new HashMap<>();
 
-  private int disksLost;
+  private final Set<String> acknowledgedDisks = new HashSet<>();
 
-  private record Asked(long from, Configuration members) {}
-
-  public Operator(Simulation sim) {
+  public Operator(Schedule sim) {
     this.sim = sim;
     this.random = sim.random();
     this.epochs = sim.watch().epochs();
   }
 
-  public void published(ProtocolEvent event) {
-    if (event instanceof ProtocolEvent.LeaderElected elected) {
-      led = Math.max(led, elected.ballot().epoch());
-    }
-  }
-
-  public void strike(Swarm.Fault fault, Computer victim) {
-    if (fault == Swarm.Fault.CHANGE) {
-      change();
-    } else if (canDoWithout(victim) && fault == Swarm.Fault.MACHINE_LOSS) {
-      victim.lose();
-    } else if (canDoWithout(victim) && disksLost < MOST_DISKS) {
-      victim.crash();
-      changeDisk(fault, victim);
-    }
-  }
-
-  private void changeDisk(Swarm.Fault fault, Computer victim) {
-    SimDisk disk = victim.disk();
-    if (fault == Swarm.Fault.ROLLBACK && !copies.containsKey(victim)) {
-      copies.put(victim, disk.image());
-      return;
-    }
-    disksLost++;
-    if (fault == Swarm.Fault.ROLLBACK) {
-      // The node's disk marks, which only the simulation of actors runs, reveal the rollback.
-      disk.mount(copies.remove(victim), !sim.mutant().noticesRollbacks());
-    } else if (fault == Swarm.Fault.DISK_LOSS) {
-      disk.replace();
-    } else {
-      disk.toggleMount();
-    }
-  }
-
-  private void change() {
-    List<Computer> able =
-        new ArrayList<>(
-            sim.present().stream()
-                .filter(node -> !sim.swarm().learners().contains(node.name()))
-                .toList());
-    List<String> disks = new ArrayList<>();
-    int witnesses = 0;
-    for (int left = 1 + random.nextInt(LARGEST); left > 0 && !able.isEmpty(); left--) {
-      Computer node = able.remove(random.nextInt(able.size()));
-      // Witnesses must be a minority, or the log could never be trimmed.
-      if (!node.isWitness() || 2 * (witnesses + 1) <= disks.size() + 1) {
-        witnesses += node.isWitness() ? 1 : 0;
-        disks.add(node.disk().id());
+  /** Returns what a node's configuration says now. Every node lists itself. */
+  public MembershipSettings settings(Computer node) {
+    List<Member> nodes = new ArrayList<>(List.of(node.member()));
+    for (Member other : pinned.containsKey(node) ? pinned.get(node) : everybody()) {
+      if (nodes.stream()
+          .noneMatch(
+              known -> known.name().equals(other.name()) || known.host().equals(other.host()))) {
+        nodes.add(other);
       }
     }
-    if (disks.isEmpty()) {
+    nodes.sort(Comparator.comparing(Member::name));
+    List<String> acceptors =
+        nodes.stream().filter(each -> each.has(Role.ACCEPTOR)).map(Member::name).toList();
+    Quorums first = sim.swarm().quorums();
+    Quorums founders =
+        first.acceptors().equals(Set.copyOf(acceptors)) ? first : Quorums.majority(acceptors);
+    return new MembershipSettings(
+        node.member(),
+        nodes,
+        founders,
+        true,
+        List.of(),
+        sim.swarm().repairs(),
+        sim.swarm().settings());
+  }
+
+  private List<Member> everybody() {
+    if (epochs.isFormed()) {
+      return Stream.concat(epochs.latest().nodes().stream(), listed.stream()).toList();
+    }
+    return Stream.concat(sim.swarm().acceptors().stream(), sim.swarm().learners().stream())
+        .map(name -> sim.node(name).member())
+        .toList();
+  }
+
+  /** Makes a node's configuration list only the given nodes, from its next start on. */
+  public void pin(Computer node, Computer... others) {
+    pinned.put(node, Stream.of(others).map(Computer::member).toList());
+  }
+
+  /** Adds a node to all configurations, even if it has been removed. */
+  public void list(Computer node) {
+    if (epochs.isFormed() && !node.isLost() && !lists(node.member())) {
+      listed.add(node.member());
+      sim.nodes().stream()
+          .filter(Computer::isUp)
+          .forEach(each -> each.here(() -> each.reconfigure()));
+    }
+  }
+
+  public boolean lists(Member node) {
+    return listed.contains(node);
+  }
+
+  /** Sends a request to a node. It is lost if the node is down. */
+  public void request(Computer node, ChangeRequest request, Consumer<ChangeResult> asker) {
+    request.acknowledged().forEach(name -> acknowledgedDisks.add(sim.node(name).disk().id()));
+    node.here(() -> node.change(request, asker));
+  }
+
+  /** Whether the loss of the writes on a node's disk has been acknowledged. */
+  public boolean hasAcknowledged(Computer node) {
+    return acknowledgedDisks.contains(node.disk().id());
+  }
+
+  /** Requests a random change, which may well be invalid or unsafe. */
+  public void change() {
+    Computer asked = sim.anyNode();
+    if (!epochs.isFormed() || asked.disk().isForeign()) {
       return;
     }
-    int n = disks.size();
-    int phase2 = random.nextInt(4) == 0 ? 1 + random.nextInt(n) : n / 2 + 1;
-    byte[] members = Epochs.encode(Math.max(n / 2 + 1, n - phase2 + 1), phase2, disks);
-    long present = epochs.latest().epoch();
+    Members present = epochs.latest();
+    List<Member> nodes = draw(present);
+    int votes =
+        (int)
+            nodes.stream()
+                .filter(node -> node.has(Role.ACCEPTOR) && present.hasVote(node.name()))
+                .count();
+    int phase2 = votes > 0 && random.nextInt(4) == 0 ? 1 + random.nextInt(votes) : 0;
+    int phase1 = phase2 == 0 ? 0 : Math.max(votes / 2 + 1, votes - phase2 + 1);
+    Map<String, String> disks = new TreeMap<>();
+    if (random.nextBoolean()) {
+      nodes.forEach(node -> disks.put(node.name(), sim.node(node.host()).disk().id()));
+    }
     // Simulate two operators who change the membership concurrently, or an operator who acts on an
     // outdated epoch.
-    long from = random.nextInt(6) > 0 ? present : Math.max(0, present - 1 + random.nextInt(3));
-    submit((SimNode) sim.anyReplica(), from, members);
+    long from = Math.max(0, present.epoch() + (random.nextInt(6) > 0 ? 0 : random.nextInt(3) - 1));
+    request(
+        asked,
+        new ChangeRequest(from, nodes, phase1, phase2, disks, Set.of(), Set.of(), TIMEOUT),
+        result -> {});
   }
 
-  /** Requests a change of the members of epoch {@code from}. */
-  void submit(SimNode gateway, long from, byte[] members) {
-    asked.add(new Asked(from, epochs.decode(new Epoch(from + 1, 1, members))));
-    Command command = new Command.Configure(from, members);
-    gateway.request(new Request(0, new Operation.Write(command), null, 800), outcome -> {});
-  }
-
-  /** Whether enough of these members have their machines and disks. */
-  boolean isViable(Configuration members) {
-    return hasQuorums(members, null);
-  }
-
-  private boolean canDoWithout(Computer victim) {
-    Configuration latest = epochs.latest();
-    List<Configuration> needed = new ArrayList<>(List.of(latest));
-    if (led < latest.epoch()) {
-      needed.add(epochs.of(latest.epoch() - 1));
-    }
-    asked.stream()
-        .filter(change -> change.from() >= latest.epoch())
-        .forEach(change -> needed.add(change.members()));
-    return sim.present().size() > 1
-        && needed.stream().allMatch(members -> hasQuorums(members, victim));
-  }
-
-  private boolean hasQuorums(Configuration members, Computer without) {
-    Quorums quorums = members.quorums();
-    TreeSet<String> left = new TreeSet<>();
-    for (Computer node : sim.present()) {
-      if (node != without
-          && Mutant.NONE.admits(members, (SimNode) node)
-          && (!node.isWitness() || canRelyOn(node, members, without))) {
-        left.add(node.name());
+  private List<Member> draw(Members present) {
+    List<Member> nodes = new ArrayList<>();
+    for (Member member : present.nodes()) {
+      Computer node = sim.node(member.host());
+      if (random.nextInt(node.isLost() || !node.isIn(present) ? 2 : 5) > 0) {
+        boolean isDemoted = member.kind() == Member.Kind.VOTER && random.nextInt(12) == 0;
+        nodes.add(member.withRoles(isDemoted ? REPLICA : node.member().roles()));
       }
     }
-    return quorums.isPhase1(left) && quorums.isPhase2(left);
-  }
-
-  /**
-   * Whether a witness can stand in for a voter. The witness must have entered the epoch, and a
-   * remaining voter must hold the state before the witness's log.
-   */
-  private boolean canRelyOn(Computer witness, Configuration members, Computer without) {
-    return members == epochs.of(witness.epoch())
-        && sim.present().stream()
-            .filter(node -> node != without && !node.isWitness())
-            .filter(node -> Mutant.NONE.admits(members, (SimNode) node))
-            .anyMatch(node -> node.disk().snapshots().held() >= sim.watch().trimmedBelow() - 1);
+    for (Computer each : sim.present()) {
+      Member member = (each).member();
+      if (nodes.size() < LARGEST
+          && present.at(member.address()).isEmpty()
+          && random.nextBoolean()
+          && sim.node(member.name()) == each) {
+        // A replica gets its vote without a probation when it is promoted later.
+        nodes.add(!member.isWitness() && random.nextBoolean() ? member.withRoles(REPLICA) : member);
+      }
+    }
+    return nodes;
   }
 }

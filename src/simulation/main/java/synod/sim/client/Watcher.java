@@ -1,10 +1,11 @@
 package synod.sim.client;
 
 import java.util.List;
+import synod.membership.Members;
+import synod.membership.NodeRecord;
 import synod.model.internal.Command;
 import synod.model.internal.Result;
 import synod.paxos.Ballot;
-import synod.paxos.Configuration;
 import synod.paxos.DurableRecord;
 import synod.paxos.Effect;
 import synod.paxos.Message;
@@ -12,6 +13,7 @@ import synod.paxos.Role;
 import synod.sim.SimulationFailure;
 import synod.sim.node.Computer;
 import synod.sim.node.SimNode;
+import synod.store.Epoch;
 import synod.store.KvStateMachine;
 import synod.store.log.AppliedCommand;
 
@@ -52,12 +54,23 @@ public interface Watcher {
    */
   default void compared(Computer node, KvStateMachine machine) {}
 
-  /**
-   * Called when a node has decided on an application for a vote.
-   *
-   * @param next the members that it requests; {@code poll.members()} if it requests no change
-   */
-  default void decided(Repairs.Poll poll, Configuration next) {}
+  /** Called when the record of a node's membership core becomes durable. */
+  default void saved(Computer node, NodeRecord stored) {}
+
+  /** Called when a node has durably applied every slot before an epoch. */
+  default void entered(Computer node, Epoch epoch) {}
+
+  /** Called when a node submits the members of the next epoch without an operator's request. */
+  default void decided(Computer node, Members next) {}
+
+  /** Called when a node has become the leader. */
+  default void elected(Computer node) {}
+
+  /** Called before a node moves its data aside. */
+  default void discarding(Computer node) {}
+
+  /** Called when a role's message leaves for another computer. */
+  default void routed(Computer from, Computer to, Message message) {}
 
   /** Called when a client receives the result of a write. */
   default void acknowledged(Command command, Result result) {}

@@ -3,10 +3,11 @@ package synod.sim.client;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
+import synod.membership.Members;
+import synod.membership.NodeRecord;
 import synod.model.internal.Command;
 import synod.model.internal.Result;
 import synod.paxos.Ballot;
-import synod.paxos.Configuration;
 import synod.paxos.DurableRecord;
 import synod.paxos.Effect;
 import synod.paxos.Message;
@@ -14,7 +15,6 @@ import synod.paxos.PaxosSettings;
 import synod.paxos.Role;
 import synod.sim.Chronicle;
 import synod.sim.SimulationFailure;
-import synod.sim.Swarm;
 import synod.sim.node.Computer;
 import synod.sim.node.SimNode;
 import synod.sim.rule.BallotsAreUsedOnce;
@@ -27,18 +27,21 @@ import synod.sim.rule.LeadersHaveTheirPromises;
 import synod.sim.rule.LearnersAreNotified;
 import synod.sim.rule.Ledger;
 import synod.sim.rule.LogTimeIsMeasured;
+import synod.sim.rule.LostWritesAreKept;
+import synod.sim.rule.MembersDecideWhoJoins;
 import synod.sim.rule.NothingAheadOfTheDisk;
+import synod.sim.rule.OneClusterServes;
 import synod.sim.rule.OneValuePerSlot;
 import synod.sim.rule.PrimaryOrder;
 import synod.sim.rule.PromisesHaveCome;
 import synod.sim.rule.ReadIndexesAreCurrent;
 import synod.sim.rule.ReadsAreConfirmed;
 import synod.sim.rule.ReferenceReplica;
-import synod.sim.rule.RepairsAreJustified;
 import synod.sim.rule.ReplicasAgree;
 import synod.sim.rule.StallsAreNotCounted;
 import synod.sim.rule.TrimmedIsHeld;
 import synod.sim.rule.WitnessesHoldTheLog;
+import synod.store.Epoch;
 import synod.store.KvStateMachine;
 import synod.store.log.AppliedCommand;
 
@@ -56,8 +59,8 @@ public final class Watchers implements Watcher {
   private final List<Watcher> all = new ArrayList<>();
   private SimulationFailure broken;
 
-  public Watchers(Swarm swarm) {
-    epochs = new Epochs(swarm);
+  public Watchers() {
+    epochs = new Epochs();
     ledger = new Ledger(epochs, this);
     witnesses = new WitnessesHoldTheLog(epochs);
     replicas = new ReplicasAgree(ledger);
@@ -87,7 +90,9 @@ public final class Watchers implements Watcher {
             new ReadIndexesAreCurrent(),
             new ReadsAreConfirmed(epochs),
             new LearnersAreNotified(),
-            new RepairsAreJustified(epochs),
+            new MembersDecideWhoJoins(epochs),
+            new OneClusterServes(epochs),
+            new LostWritesAreKept(),
             new LogTimeIsMeasured(),
             new StallsAreNotCounted(),
             new LaggardsCatchUpFirst(settings)));
@@ -97,12 +102,17 @@ public final class Watchers implements Watcher {
     all.add(watcher);
   }
 
+  /** Removes the rules that assume one cluster with one log. */
+  public void allowForks() {
+    all.removeIf(rule -> !(rule instanceof LostWritesAreKept));
+  }
+
   public Epochs epochs() {
     return epochs;
   }
 
   /** The highest trim point that any disk has held. */
-  long trimmedBelow() {
+  public long trimmedBelow() {
     return witnesses.trimmedBelow();
   }
 
@@ -132,6 +142,13 @@ public final class Watchers implements Watcher {
     }
   }
 
+  /** The rules do not apply to the log of another cluster. */
+  private void dispatch(Computer node, Consumer<Watcher> what) {
+    if (!node.disk().isForeign()) {
+      dispatch(what);
+    }
+  }
+
   private void dispatch(Consumer<Watcher> what) {
     try {
       all.forEach(what);
@@ -143,12 +160,12 @@ public final class Watchers implements Watcher {
 
   @Override
   public void writing(SimNode node, List<DurableRecord> records) {
-    dispatch(watcher -> watcher.writing(node, records));
+    dispatch(node, watcher -> watcher.writing(node, records));
   }
 
   @Override
   public void written(Computer node, List<DurableRecord> records) {
-    dispatch(watcher -> watcher.written(node, records));
+    dispatch(node, watcher -> watcher.written(node, records));
   }
 
   @Override
@@ -158,33 +175,58 @@ public final class Watchers implements Watcher {
 
   @Override
   public void created(SimNode node, Ballot ballot, byte[] entry) {
-    dispatch(watcher -> watcher.created(node, ballot, entry));
+    dispatch(node, watcher -> watcher.created(node, ballot, entry));
   }
 
   @Override
   public void received(SimNode node, Role role, String from, Message message) {
-    dispatch(watcher -> watcher.received(node, role, from, message));
+    dispatch(node, watcher -> watcher.received(node, role, from, message));
   }
 
   @Override
   public void sent(Computer from, Effect.Send send) {
-    dispatch(watcher -> watcher.sent(from, send));
+    dispatch(from, watcher -> watcher.sent(from, send));
   }
 
   @Override
   public void applied(
       SimNode node, long firstSlot, List<byte[]> values, List<AppliedCommand> results) {
-    dispatch(watcher -> watcher.applied(node, firstSlot, values, results));
+    dispatch(node, watcher -> watcher.applied(node, firstSlot, values, results));
   }
 
   @Override
   public void compared(Computer node, KvStateMachine machine) {
-    dispatch(watcher -> watcher.compared(node, machine));
+    dispatch(node, watcher -> watcher.compared(node, machine));
   }
 
   @Override
-  public void decided(Repairs.Poll poll, Configuration next) {
-    dispatch(watcher -> watcher.decided(poll, next));
+  public void saved(Computer node, NodeRecord stored) {
+    dispatch(node, watcher -> watcher.saved(node, stored));
+  }
+
+  @Override
+  public void entered(Computer node, Epoch epoch) {
+    dispatch(node, watcher -> watcher.entered(node, epoch));
+  }
+
+  @Override
+  public void decided(Computer node, Members next) {
+    dispatch(node, watcher -> watcher.decided(node, next));
+  }
+
+  @Override
+  public void elected(Computer node) {
+    dispatch(watcher -> watcher.elected(node));
+  }
+
+  @Override
+  public void discarding(Computer node) {
+    dispatch(watcher -> watcher.discarding(node));
+  }
+
+  @Override
+  public void routed(Computer from, Computer to, Message message) {
+    dispatch(from, watcher -> watcher.routed(from, to, message));
   }
 
   @Override

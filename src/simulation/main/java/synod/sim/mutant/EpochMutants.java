@@ -8,6 +8,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BiConsumer;
+import synod.membership.MembershipView;
 import synod.model.internal.Command;
 import synod.paxos.Ballot;
 import synod.paxos.Configuration;
@@ -112,8 +113,10 @@ public final class EpochMutants {
   /** A node with an empty disk votes under the identity of its previous disk. */
   static final class AnyDiskVotes implements Mutant {
     @Override
-    public boolean admits(Configuration members, SimNode node) {
-      return members.quorums().acceptors().contains(node.name());
+    public VotingRight right(SimNode node, MembershipView view) {
+      return view.reached() != null && view.reached().hasVote(node.name()) && !view.holdsVotes()
+          ? VotingRight.FULL
+          : view.state().right();
     }
   }
 
@@ -140,17 +143,13 @@ public final class EpochMutants {
       if (epoch <= node.epoch()
           || life.isWriting()
           || node.disk().acceptorLog().promised().epoch() > epoch
-          || !Mutant.NONE.admits(epochs.of(epoch), node)) {
+          || !epochs.members(epoch).admits(node.name(), node.disk().id())) {
         core.accept(from, message);
         return;
       }
       Acceptor other =
           new Acceptor(
-              node.name(),
-              true,
-              node.sim().swarm().settings(),
-              node.disk().acceptorLog(),
-              node.now());
+              node.name(), node.sim().swarm().settings(), node.disk().acceptorLog(), node.now());
       other.enter(epochs.of(epoch), VotingRight.FULL);
       long lastWrite = lastWrites.getOrDefault(node.name() + life.number, 0L);
       List<Effect> effects = new ArrayList<>();

@@ -5,6 +5,7 @@ import java.util.function.Supplier;
 import synod.sim.Reduction;
 import synod.sim.Simulation;
 import synod.sim.SimulationFailure;
+import synod.sim.Story;
 
 /**
  * A known bug in Paxos-based stores, with the mutant that injects it.
@@ -12,8 +13,9 @@ import synod.sim.SimulationFailure;
  * @param row the bug's number in the table in docs/bug-catalog.md
  * @param budget the number of schedules, starting at seed 1, within which the simulation must
  *     detect the bug
+ * @param story the story that these schedules follow; null for random schedules
  */
-public record Mistake(int row, String name, int budget, Supplier<Mutant> mutant) {
+public record Mistake(int row, String name, int budget, Story story, Supplier<Mutant> mutant) {
   /**
    * All injectable bugs in the protocol cores, in session handling, and in the cores' assumptions
    * about their disks.
@@ -118,19 +120,85 @@ public record Mistake(int row, String name, int budget, Supplier<Mutant> mutant)
               "a witness in an epoch without the entries",
               300,
               WitnessMutants.EntersWithoutTheEntries::new),
-          new Mistake(76, "a removal forgotten", 150, RepairMutants.ForgetsRemovals::new),
           new Mistake(
-              77, "an application believed", 150, RepairMutants.BelievesTheApplication::new),
-          new Mistake(78, "silent members removed", 150, RepairMutants.RemovesTheSilent::new),
-          new Mistake(79, "a quorum assumed", 150, RepairMutants.AssumesAQuorum::new),
-          new Mistake(80, "a laggard admitted", 150, RepairMutants.AdmitsALaggard::new),
-          new Mistake(81, "a replaced disk that votes", 150, RepairMutants.AReplacedDiskVotes::new),
-          new Mistake(84, "a report for a lost disk", 150, RepairMutants.ReportsForALostDisk::new),
+              76,
+              "a removal forgotten",
+              Story.ONLY_LISTED_NODES_JOIN,
+              MembershipMutants.ForgetsRemovals::new),
+          new Mistake(
+              77,
+              "a name believed",
+              Story.A_TWIN_GETS_NOTHING,
+              MembershipMutants.BelievesTheName::new),
+          new Mistake(78, "silent members removed", 150, MembershipMutants.RemovesTheSilent::new),
+          new Mistake(
+              79,
+              "a quorum assumed",
+              Story.DAMAGE_WAITS_FOR_A_QUORUM,
+              MembershipMutants.AssumesAQuorum::new),
+          new Mistake(80, "a laggard admitted", 150, MembershipMutants.AdmitsALaggard::new),
+          new Mistake(
+              81,
+              "a replaced disk that votes",
+              Story.A_REPLACED_DISK_RETURNS,
+              MembershipMutants.AReplacedDiskVotes::new),
+          new Mistake(
+              84, "a report for a lost disk", 150, MembershipMutants.ReportsForALostDisk::new),
           new Mistake(
               54,
-              "a rollback that keeps the disk's ID",
-              150,
-              RepairMutants.ARolledBackDiskVotes::new));
+              "a restarted process that trusts its disk",
+              Story.A_SLOW_MEMBER_IS_AWAITED,
+              MembershipMutants.TrustsItsDisk::new),
+          new Mistake(
+              91,
+              "a claim forgotten in a restart",
+              Story.THE_FIRST_MEMBER_IS_WIPED,
+              MembershipMutants.ForgetsClaims::new),
+          new Mistake(
+              92,
+              "unknown peers ignored",
+              Story.A_COPY_FROM_BEFORE_GROWTH_CATCHES_UP,
+              MembershipMutants.IgnoresUnknownPeers::new),
+          new Mistake(
+              93,
+              "a cluster joined uninvited",
+              Story.ONLY_LISTED_NODES_JOIN,
+              MembershipMutants.JoinsUninvited::new),
+          new Mistake(
+              94,
+              "an applicant's list believed",
+              Story.ONLY_LISTED_NODES_JOIN,
+              MembershipMutants.BelievesTheApplicantsList::new),
+          new Mistake(
+              95,
+              "reported slots forgotten",
+              Story.REPORTED_WRITES_SURVIVE,
+              MembershipMutants.IgnoresReportedSlots::new),
+          new Mistake(
+              96,
+              "lost writes moved aside",
+              Story.THE_ONLY_COPY_RETURNS,
+              MembershipMutants.DiscardsLostWrites::new),
+          new Mistake(
+              97,
+              "a dead member awaited",
+              Story.A_RESTART_WITH_ONE_MEMBER_DEAD,
+              MembershipMutants.WaitsForTheDead::new),
+          new Mistake(
+              97, "a change without an answer", 150, MembershipMutants.AwaitsTheOutcome::new),
+          new Mistake(
+              98,
+              "roles that ignore the state",
+              Story.A_FOREIGN_DISK_IS_FENCED,
+              MembershipMutants.ServesWhileIsolated::new));
+
+  private Mistake(int row, String name, int budget, Supplier<Mutant> mutant) {
+    this(row, name, budget, null, mutant);
+  }
+
+  private Mistake(int row, String name, Story story, Supplier<Mutant> mutant) {
+    this(row, name, 10, story, mutant);
+  }
 
   /**
    * The number of schedules that ran until a bug was detected, and the rule that the bug violated.
@@ -144,7 +212,11 @@ public record Mistake(int row, String name, int budget, Supplier<Mutant> mutant)
   public Caught hunt(long firstSeed, int schedules, Reduction reduction) {
     for (int run = 0; run < schedules; run++) {
       try {
-        Simulation.run(firstSeed + run, mutant.get(), reduction, false);
+        if (story == null) {
+          Simulation.run(firstSeed + run, mutant.get(), reduction, false);
+        } else {
+          story.run(firstSeed + run, mutant.get(), false);
+        }
       } catch (SimulationFailure caught) {
         return new Caught(run + 1, caught.rule());
       }

@@ -1,8 +1,16 @@
 package synod.sim.mutant;
 
 import java.util.List;
+import java.util.TreeSet;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
+import synod.membership.Address;
+import synod.membership.LocalState;
+import synod.membership.MembershipEffect;
+import synod.membership.MembershipSettings;
+import synod.membership.MembershipView;
+import synod.membership.NodeRecord;
+import synod.membership.PeerReport;
 import synod.model.request.Operation;
 import synod.paxos.Configuration;
 import synod.paxos.Effect;
@@ -10,9 +18,8 @@ import synod.paxos.Message;
 import synod.paxos.Quorums;
 import synod.paxos.Role;
 import synod.paxos.ValueInspector;
+import synod.paxos.VotingRight;
 import synod.paxos.learner.ChosenLog;
-import synod.sim.client.Repairs;
-import synod.sim.node.SimDisk;
 import synod.sim.node.SimNode;
 import synod.store.Epoch;
 import synod.store.WitnessState;
@@ -40,7 +47,8 @@ public interface Mutant {
   }
 
   /**
-   * Delivers a message to a role.
+   * Delivers a message to a role. A provisional reply arrives unwrapped, and the replies that are
+   * passed on get its conditions.
    *
    * @param core passes a sender's name and a message to the protocol core; may be called any number
    *     of times
@@ -69,32 +77,55 @@ public interface Mutant {
                 members.epoch(),
                 members.from(),
                 quorums,
-                members.disks(),
                 members.proposers(),
-                members.learners())
+                members.learners(),
+                new TreeSet<>())
             .withWitnesses(
                 members.witnesses().stream().filter(quorums.acceptors()::contains).toList());
   }
 
-  /** Whether a node's acceptor may vote with its current disk. */
-  default boolean admits(Configuration members, SimNode node) {
-    SimDisk disk = node.disk();
-    return members.admits(node.name(), disk.id())
-        && (disk.isFirst() || members.disks().containsKey(node.name()));
+  /** The right with which a node's acceptor votes. */
+  default VotingRight right(SimNode node, MembershipView view) {
+    return view.state().right();
   }
 
-  /** Transforms what the coordinator knows when it decides on an application. */
-  default Repairs.Poll polled(Repairs.Poll poll) {
-    return poll;
+  /** The view from which a node decides whether its roles run and serve. */
+  default MembershipView followed(MembershipView view) {
+    return view;
   }
 
-  /** Transforms the members that result from the decision on an application. */
-  default Configuration repaired(Repairs.Poll poll, Configuration next) {
-    return next;
+  /** Transforms the settings of a node's membership core. */
+  default MembershipSettings settings(SimNode node, MembershipSettings configured) {
+    return configured;
   }
 
-  /** Whether a disk that was rolled back gets a new ID. */
-  default boolean noticesRollbacks() {
+  /** Returns the record that a membership core reads from its disk at startup. */
+  default NodeRecord recordFound(NodeRecord stored) {
+    return stored;
+  }
+
+  /** Transforms what a membership core is told about its own node. */
+  default LocalState local(LocalState local) {
+    return local;
+  }
+
+  /** Transforms a report that a membership core receives. */
+  default PeerReport heard(SimNode node, PeerReport report) {
+    return report;
+  }
+
+  /** The address to which a membership core attributes a report. */
+  default Address heardFrom(SimNode node, Address from, PeerReport report) {
+    return from;
+  }
+
+  /** Transforms the effects of a membership core. */
+  default List<MembershipEffect> decided(SimNode node, List<MembershipEffect> effects) {
+    return effects;
+  }
+
+  /** Whether a node listens to the unknown nodes that connect to it. */
+  default boolean callsBack() {
     return true;
   }
 

@@ -2,6 +2,7 @@ package synod.sim.mutant;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.TreeSet;
 import synod.paxos.Configuration;
 import synod.paxos.Effect;
 import synod.paxos.Message;
@@ -22,9 +23,9 @@ final class WitnessMutants {
           members.epoch(),
           members.from(),
           members.quorums(),
-          members.disks(),
           members.proposers(),
-          members.learnersAndWitnesses());
+          members.learnersAndWitnesses(),
+          new TreeSet<>());
     }
 
     @Override

@@ -2,12 +2,10 @@ package synod.sim.node;
 
 import java.util.List;
 import synod.paxos.Ballot;
-import synod.paxos.Configuration;
 import synod.paxos.Effect;
 import synod.paxos.Invariant;
 import synod.paxos.Message;
 import synod.paxos.Role;
-import synod.paxos.VotingRight;
 import synod.paxos.acceptor.Acceptor;
 import synod.testkit.WatchedReads;
 
@@ -30,27 +28,26 @@ public final class AcceptorLife extends RoleLife {
     acceptor =
         new Acceptor(
             node.name(),
-            node.has(Role.LEARNER),
             sim.swarm().settings(),
             new WatchedReads(
                 node.disk().acceptorLog(),
                 () -> Invariant.check(mayRead, "the log was read unannounced")),
             node.now());
     acceptor.setLowSpace(node.isSpaceLow());
-    if (node.hasState()) {
-      enter(node.configuration());
-    }
+    enter();
   }
 
-  /** Called when the node enters an epoch. */
-  void enter(Configuration configuration) {
-    enter(configuration, sim.mutant().admits(configuration, node));
-  }
-
-  void enter(Configuration configuration, boolean isAdmitted) {
+  /** Enters the epoch of the node's view, with the right that the view grants. */
+  void enter() {
     acceptor
-        .enter(configuration, isAdmitted ? VotingRight.FULL : VotingRight.NONE)
+        .enter(node.configuration(), sim.mutant().right(node, node.membership().view()))
         .ifPresent(early -> node.here(() -> again(early)));
+  }
+
+  @Override
+  void publish(Facts facts) {
+    facts.accepted = acceptor.lastSlot();
+    facts.trimmedBelow = acceptor.trimmedBelow();
   }
 
   private void again(Message.Prepare early) {

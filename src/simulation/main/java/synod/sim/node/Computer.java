@@ -1,7 +1,24 @@
 package synod.sim.node;
 
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.Consumer;
+import synod.membership.Address;
+import synod.membership.ChangeRequest;
+import synod.membership.ChangeResult;
+import synod.membership.Clusters;
+import synod.membership.Member;
+import synod.membership.MemberState;
+import synod.membership.Members;
+import synod.membership.MembershipSettings;
+import synod.membership.MembershipView;
+import synod.membership.PeerReport;
+import synod.paxos.Effect;
+import synod.paxos.Message;
 import synod.paxos.Role;
 import synod.sim.Schedule;
+import synod.store.Lineage;
 import synod.store.backend.MemoryStore;
 import synod.store.backend.OrderedStore;
 
@@ -11,7 +28,8 @@ import synod.store.backend.OrderedStore;
  */
 public abstract class Computer {
   private final Schedule sim;
-  private final String name;
+  private final String host;
+  private String name;
   private final int index;
   private final SimDisk disk;
   private final long clockOffset;
@@ -32,9 +50,12 @@ public abstract class Computer {
   private int processesEnded;
 
   private boolean isLost;
+  private long startedAt;
+  private long silence;
 
   protected Computer(Schedule sim, String name, int index) {
     this.sim = sim;
+    this.host = name;
     this.name = name;
     this.index = index;
     this.disk = new SimDisk(sim, this);
@@ -47,8 +68,23 @@ public abstract class Computer {
     return sim;
   }
 
+  /** The name of the node that runs here, which is the host name unless it was renamed. */
   public final String name() {
     return name;
+  }
+
+  public final String host() {
+    return host;
+  }
+
+  /** Gives the node another name. No process may be running. */
+  public final void rename(String other) {
+    name = other;
+  }
+
+  /** Whether an epoch lists this node under its name and at its host. */
+  public final boolean isIn(Members members) {
+    return members.node(name).filter(member -> member.host().equals(host)).isPresent();
   }
 
   public final int index() {
@@ -56,7 +92,7 @@ public abstract class Computer {
   }
 
   public final boolean isWitness() {
-    return sim.swarm().witnesses().contains(name);
+    return sim.swarm().witnesses().contains(host);
   }
 
   public final SimDisk disk() {
@@ -119,8 +155,27 @@ public abstract class Computer {
   public final void start() {
     if (!isUp() && !isLost) {
       note("starts");
+      if (disk.damage() == SimDisk.Damage.LOG && !repairLog()) {
+        sim.nemesis().crashed(this);
+        return;
+      }
+      startedAt = now();
+      silence = sim.operator().settings(this).silence();
       started();
     }
+  }
+
+  /** Asks the peers whether an unreadable disk may be moved aside, as {@code DiskRepair} does. */
+  private boolean repairLog() {
+    List<PeerReport> reports =
+        sim.nodes().stream()
+            .filter(other -> sim.canReach(this, other.host()))
+            .map(other -> other.links().latest())
+            .filter(Objects::nonNull)
+            .toList();
+    Clusters.repair(member(), disk().membership().clusterId(), reports, disk().newId())
+        .ifPresent(disk()::replace);
+    return disk().damage() == SimDisk.Damage.NONE;
   }
 
   protected abstract void started();
@@ -132,7 +187,19 @@ public abstract class Computer {
       processesEnded++;
       pausedUntil = 0;
       long entered = epoch();
+      ReportLinks links = links();
       ended();
+      if (sim.random().nextBoolean()) {
+        // The machine is still up although the process has exited, so connection attempts are
+        // refused.
+        for (Computer other : sim.nodes()) {
+          if (!sim.network().isCut(this, other)) {
+            links.reset(other);
+          }
+          seemDownTo(other);
+        }
+      }
+      links.end(silence);
       disk.crash();
       disk.checkAfterCrash(entered);
       sim.nemesis().crashed(this);
@@ -180,6 +247,63 @@ public abstract class Computer {
     return processesEnded;
   }
 
+  // Membership
+
+  public Address address() {
+    return new Address(host(), 1);
+  }
+
+  /** This node as its own configuration describes it. */
+  public Member member() {
+    return new Member(
+        name(),
+        host(),
+        address().port(),
+        2,
+        new Member.EtcdPort(2, false),
+        isWitness() ? Set.of(Role.ACCEPTOR) : roles());
+  }
+
+  /** Whether a process runs, and is in the given state. */
+  public boolean is(MemberState.Kind state) {
+    return isUp() && view().state().kind() == state;
+  }
+
+  /** The time for which the current process has run, on its own clock. */
+  public long uptime() {
+    return now() - startedAt;
+  }
+
+  /** See {@link MembershipSettings#silence}. */
+  public final long silence() {
+    return silence;
+  }
+
+  /** The roles that the node runs. */
+  protected abstract Set<Role> roles();
+
+  /** The conclusions of the membership core. A process must be running. */
+  public abstract MembershipView view();
+
+  /** The report connections. A process must be running. */
+  protected abstract ReportLinks links();
+
+  /** The lineage of the applied log; null until the current process has read its state. */
+  public abstract Lineage lineage();
+
+  /** Makes the current process read its configuration again. */
+  public abstract void reconfigure();
+
+  /** Passes an operator's change to the current process. */
+  public abstract void change(ChangeRequest request, Consumer<ChangeResult> asker);
+
+  /**
+   * Whether a witness has made everything durable that it should, as far as the simulation can see.
+   */
+  public boolean hasSynced() {
+    return true;
+  }
+
   // Node state and fault injection
 
   /** Returns the last slot that the node has applied, or -1 while the node is unavailable. */
@@ -208,7 +332,31 @@ public abstract class Computer {
    * Makes the observer believe that this node's process has terminated, whether or not that is
    * true.
    */
-  public abstract void seemDownTo(Computer observer);
+  public final void seemDownTo(Computer observer) {
+    if (isUp() && !sim.network().isCut(this, observer)) {
+      links().reset(observer);
+    }
+    String sender = name;
+    for (Role role : List.of(Role.ACCEPTOR, Role.PROPOSER)) {
+      Effect.Send evidence = new Effect.Send(observer.name, role, new Message.ProposerDown());
+      sim.network()
+          .carry(
+              this,
+              observer,
+              evidence.message(),
+              () ->
+                  observer.here(
+                      () -> {
+                        MembershipView.Route route = observer.view().peers().get(sender);
+                        if (route != null && route.address().equals(address())) {
+                          observer.deliver(sender, evidence);
+                        }
+                      }));
+    }
+  }
+
+  /** Passes a message to a role of the current process. */
+  protected abstract void deliver(String from, Effect.Send send);
 
   final void storageLost() {
     note("storage lost");
@@ -247,11 +395,11 @@ public abstract class Computer {
 
   protected final void note(String what) {
     sim.trace().add(3, index * 1000L + what.hashCode());
-    sim.trace().say("%s  %s", name, what);
+    sim.trace().say("%s  %s", this, what);
   }
 
   @Override
   public final String toString() {
-    return name;
+    return name.equals(host) ? name : name + "@" + host;
   }
 }

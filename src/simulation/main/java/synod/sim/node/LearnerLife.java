@@ -53,7 +53,7 @@ public final class LearnerLife extends RoleLife {
             node.name(),
             node.has(Role.ACCEPTOR),
             node.has(Role.PROPOSER),
-            node.configuration(),
+            node.configuration(machine.epoch()),
             EntryCodec::endsEpoch,
             sim.swarm().settings(),
             machine.applied(),
@@ -75,7 +75,13 @@ public final class LearnerLife extends RoleLife {
 
   @Override
   List<Effect> receive(String from, Message message, long now) {
+    node.facts().receives(this, learner, message);
     return learner.receive(from, message, now);
+  }
+
+  @Override
+  void publish(Facts facts) {
+    facts.learned(learner, machine.lineage());
   }
 
   private void applyInGroups(long slot, List<byte[]> values) {
@@ -102,7 +108,7 @@ public final class LearnerLife extends RoleLife {
     applyInGroups(run.firstSlot(), run.values());
     if (machine.epoch().number() > node.epoch()) {
       node.enter(machine.epoch());
-      execute(learner.enter(node.configuration(), node.now()));
+      execute(learner.enter(node.configuration(machine.epoch()), node.now()));
     }
     answerReached();
     if (machine.applied() - lastTaken >= sim.swarm().snapshots().everySlots()) {
@@ -122,7 +128,7 @@ public final class LearnerLife extends RoleLife {
   }
 
   private void taken(Snapshot snapshot) {
-    boolean isVoter = sim.mutant().admits(node.configuration(), node);
+    boolean isVoter = node.membership().view().holdsVotes();
     log.releaseApplied(node.disk().snapshots().oldestSlot() + 1, isVoter);
     execute(learner.checkpointed(snapshot));
     proceed();

@@ -44,6 +44,11 @@ public final class ProposerLife extends RoleLife {
             });
   }
 
+  @Override
+  void publish(Facts facts) {
+    facts.leader(proposer.leader());
+  }
+
   boolean leads() {
     return proposer.phase() == Proposer.Phase.LEADING;
   }

@@ -44,6 +44,9 @@ public abstract class RoleLife {
 
   abstract long wakeUpAt();
 
+  /** Publishes the core's state in the node's facts. */
+  void publish(Facts facts) {}
+
   boolean wantsFlush() {
     return false;
   }
@@ -78,10 +81,18 @@ public abstract class RoleLife {
               node,
               role,
               from,
-              message,
-              (sender, received) -> execute(receive(sender, received, node.now())));
+              Message.Provisional.unwrap(message),
+              (sender, received) ->
+                  execute(receive(sender, withConditionsOf(message, received), node.now())));
     }
     proceed();
+  }
+
+  private static Message withConditionsOf(Message original, Message mutated) {
+    return original instanceof Message.Provisional provisional
+            && Message.Provisional.wraps(mutated.getClass())
+        ? new Message.Provisional(provisional.companions(), provisional.chosenElsewhere(), mutated)
+        : mutated;
   }
 
   public final void execute(List<Effect> decided) {
@@ -146,6 +157,8 @@ public abstract class RoleLife {
     if (node.life(role) != this) {
       return;
     }
+    publish(node.facts());
+    node.noticeFacts();
     if (!flushPlanned && wantsFlush()) {
       flushPlanned = true;
       node.later(sim.swarm().settings().heartbeatInterval().toNanos() / 1000, this::flushNow);

@@ -5,12 +5,11 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Deque;
 import java.util.List;
-import java.util.Map;
 import java.util.OptionalLong;
-import synod.paxos.DiskHistory;
+import synod.membership.Members;
+import synod.membership.NodeRecord;
 import synod.paxos.DurableRecord;
 import synod.paxos.acceptor.AcceptorLog;
-import synod.paxos.acceptor.Formation;
 import synod.paxos.acceptor.MemoryAcceptorLog;
 import synod.paxos.learner.ChosenRange;
 import synod.sim.Schedule;
@@ -34,6 +33,8 @@ import synod.store.backend.OrderedStore;
  * to the learner's state may be lost.
  */
 public final class SimDisk implements NodeStorage {
+  /** The ID of the cluster from which foreign disks come. */
+  public static final String FOREIGN = "foreign";
 
   private final Schedule sim;
   private final Computer computer;
@@ -41,7 +42,7 @@ public final class SimDisk implements NodeStorage {
   private final SimSnapshots snapshots;
   private MemoryAcceptorLog log = new MemoryAcceptorLog();
   private LearnerLog learnerLog = openLearnerLog();
-  private Formation.Report standing = new Formation.Report(Formation.Standing.MEMBER, "cluster");
+  private NodeRecord membership;
 
   /** The current process's view of the learner's state; null until first requested. */
   private OrderedStore opened;
@@ -52,22 +53,29 @@ public final class SimDisk implements NodeStorage {
   /** Counts crashes, so that completions scheduled before the last crash are ignored. */
   private int epoch;
 
-  /** The number of disks that this computer had before it first used the current disk. */
-  private int number;
+  /** The number of disk IDs that this computer has generated. */
+  private int ids;
 
-  private int highestNumber;
-
-  /** The IDs under which this disk's log was written before the disk was rolled back. */
-  private List<String> formerIds = List.of();
+  private int mounts;
+  private long forgotUpTo = -1;
+  private Damage damage = Damage.NONE;
 
   /** The intact disk that is mounted late; null if there is none. */
   private Image unmounted;
 
-  private boolean setBack;
   private boolean spaceLow;
   private boolean failed;
   private boolean failNext;
   private Runnable duringNextWrite;
+
+  /** What is known to be wrong with a disk. */
+  public enum Damage {
+    NONE,
+    /** The learner refuses its state, but the acceptor's log is intact. */
+    STATE,
+    /** The log fails its checksum, so the node cannot start. */
+    LOG
+  }
 
   private record Write(List<DurableRecord> records, Runnable onDurable) {}
 
@@ -75,16 +83,23 @@ public final class SimDisk implements NodeStorage {
     this.sim = sim;
     this.computer = computer;
     this.snapshots = new SimSnapshots(sim, computer);
+    membership = NodeRecord.empty(newId());
   }
 
   @Override
-  public Formation.Report standing() {
-    return standing;
+  public NodeRecord membership() {
+    return membership;
   }
 
   @Override
-  public void advance(Formation.Report step) {
-    standing = step;
+  public void save(NodeRecord next) {
+    membership = NodeRecord.decode(next.encode());
+    sim.watch().saved(computer, membership);
+  }
+
+  @Override
+  public String whyNoRepair() {
+    return "";
   }
 
   // The acceptor's log
@@ -111,11 +126,6 @@ public final class SimDisk implements NodeStorage {
   @Override
   public long round() {
     return log.round();
-  }
-
-  @Override
-  public Map<String, DiskHistory> histories() {
-    return log.histories();
   }
 
   @Override
@@ -208,66 +218,84 @@ public final class SimDisk implements NodeStorage {
     learnerLog = openLearnerLog();
   }
 
-  @Override
-  public String disk() {
-    return id();
-  }
-
-  /** The id of this disk, which distinguishes it from the computer's earlier disks. */
+  /** The ID under which this disk votes. A copy has the same ID. */
   public String id() {
-    return id(computer.name(), number);
+    return membership.disk();
   }
 
-  private static String id(String computer, int number) {
-    return computer + "." + number;
+  /** Returns an ID that no disk has had. */
+  public String newId() {
+    return computer.host() + "." + ids++;
   }
 
-  public List<String> formerIds() {
-    return formerIds;
+  /** The number of times that this computer has got another disk, or a copy of one. */
+  public int mounts() {
+    return mounts;
   }
 
-  /** Whether this is the computer's original disk. */
-  public boolean isFirst() {
-    return number == 0;
+  /** Whether the data belongs to another cluster than the simulated one. */
+  public boolean isForeign() {
+    return membership.clusterId().equals(FOREIGN);
   }
 
-  public static String firstOf(String computer) {
-    return id(computer, 0);
+  /** Whether this disk may lack promises and votes that were given under its ID in an epoch. */
+  public boolean mayHaveForgotten(long epoch) {
+    return epoch <= forgotUpTo;
+  }
+
+  public Damage damage() {
+    return damage;
+  }
+
+  /** Damages this disk. No process may be running. */
+  public void damage(Damage found) {
+    damage = found;
   }
 
   /** Replaces this disk with an empty one. No process may be running. */
   public void replace() {
-    number = ++highestNumber;
-    formerIds = List.of();
-    wipe();
-    state.become(new MemoryStore());
-    snapshots.wipe(0);
+    replace(NodeRecord.empty(newId()));
   }
 
-  /** The log and the state of a disk at one time. */
-  public record Image(
-      int number, List<String> formerIds, MemoryAcceptorLog log, MemoryStore state, long held) {}
-
-  /** Returns a copy of this disk. No process may be running. */
-  public Image image() {
-    return new Image(number, formerIds, log.copy(), state.copy(), snapshots.held());
+  /** Moves the data aside, and leaves only the given record. No process may be running. */
+  public void replace(NodeRecord next) {
+    mount(new Image(next, new MemoryAcceptorLog(), new MemoryStore(), 0, -1, Damage.NONE));
   }
 
   /**
-   * Replaces this disk with an image, which must not be used again. No process may be running.
+   * The contents of a disk at one time.
    *
-   * @param keepsId whether the disk has the ID of the image instead of a new ID
+   * @param held the slot up to which the state is durable
+   * @param forgotUpTo the last epoch for which {@link #mayHaveForgotten} holds; -1 if there is none
    */
-  public void mount(Image image, boolean keepsId) {
-    number = image.number();
-    formerIds = new ArrayList<>(image.formerIds());
-    if (!keepsId) {
-      formerIds.add(id());
-      number = ++highestNumber;
+  public record Image(
+      NodeRecord membership,
+      MemoryAcceptorLog log,
+      MemoryStore state,
+      long held,
+      long forgotUpTo,
+      Damage damage) {
+    /** Returns this image as a copy whose original has been in use up to the given epoch. */
+    public Image outdatedIn(long epoch) {
+      return new Image(membership, log, state, held, epoch, damage);
     }
+  }
+
+  /** Returns a copy of this disk. No process may be running. */
+  public Image image() {
+    return new Image(membership, log.copy(), state.copy(), snapshots.held(), forgotUpTo, damage);
+  }
+
+  /** Replaces this disk with an image, which must not be used again. No process may be running. */
+  public void mount(Image image) {
+    mounts++;
+    membership = image.membership();
+    forgotUpTo = image.forgotUpTo();
+    damage = image.damage();
     log = image.log();
     learnerLog = openLearnerLog();
     state.become(image.state());
+    opened = null;
     snapshots.wipe(image.held());
   }
 
@@ -280,20 +308,22 @@ public final class SimDisk implements NodeStorage {
       unmounted = image();
       replace();
     } else {
-      mount(unmounted, true);
+      mount(unmounted);
       unmounted = null;
     }
   }
 
   /**
-   * Returns the slot up to which this computer's disk with one of the given IDs holds the state,
-   * even if it is not mounted. The result is empty if that disk is gone.
+   * Returns the slot up to which this computer's disk that votes in an epoch holds the state, even
+   * if it is not mounted. The result is empty if that disk is gone or was rolled back.
    */
-  public OptionalLong heldBy(List<String> ids) {
-    if (ids.contains(id())) {
+  public OptionalLong heldIn(Members members) {
+    if (members.admits(computer.name(), id()) && !mayHaveForgotten(members.epoch())) {
       return OptionalLong.of(snapshots.held());
     }
-    return unmounted != null && ids.contains(id(computer.name(), unmounted.number()))
+    return unmounted != null
+            && members.admits(computer.name(), unmounted.membership().disk())
+            && unmounted.forgotUpTo() < members.epoch()
         ? OptionalLong.of(unmounted.held())
         : OptionalLong.empty();
   }
@@ -307,11 +337,6 @@ public final class SimDisk implements NodeStorage {
   public void setBack(MemoryAcceptorLog copy) {
     log = copy;
     learnerLog = openLearnerLog();
-    setBack = true;
-  }
-
-  public boolean isSetBack() {
-    return setBack;
   }
 
   // The learner's state

@@ -1,10 +1,15 @@
 package synod.sim.node;
 
 import java.util.Arrays;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import synod.membership.ChangeRequest;
+import synod.membership.ChangeResult;
+import synod.membership.MemberState;
+import synod.membership.MembershipView;
 import synod.model.request.Outcome;
 import synod.model.request.Request;
 import synod.paxos.Configuration;
@@ -22,6 +27,7 @@ import synod.store.Lineage;
 import synod.store.backend.MemoryStore;
 import synod.store.backend.OrderedStore;
 import synod.store.backend.StoreKeys;
+import synod.store.mvcc.Change;
 import synod.testkit.ForwardingStore;
 
 /**
@@ -41,8 +47,13 @@ public final class SimNode extends Computer {
   private boolean lowSpace;
   private long logTime;
 
-  /** The current configuration, or null until the current process has read its state. */
-  private Configuration configuration;
+  /** The roles that wait until the membership lets them run. */
+  private final Set<Role> standingBy = EnumSet.noneOf(Role.class);
+
+  private Facts facts = new Facts(this);
+
+  /** The membership core of the current process; null if no process runs. */
+  private MembershipLife membership;
 
   public SimNode(Simulation sim, String name, int index, Set<Role> roles) {
     super(sim, name, index);
@@ -53,6 +64,57 @@ public final class SimNode extends Computer {
   @Override
   public Simulation sim() {
     return sim;
+  }
+
+  /** Returns the membership core of the current process, or null if no process runs. */
+  public MembershipLife membership() {
+    return membership;
+  }
+
+  Facts facts() {
+    return facts;
+  }
+
+  @Override
+  public Lineage lineage() {
+    return facts.lineage;
+  }
+
+  @Override
+  protected Set<Role> roles() {
+    return roles;
+  }
+
+  @Override
+  public MembershipView view() {
+    return membership.view();
+  }
+
+  @Override
+  protected ReportLinks links() {
+    return membership.links;
+  }
+
+  @Override
+  public void reconfigure() {
+    membership.reconfigure();
+  }
+
+  @Override
+  public void change(ChangeRequest request, Consumer<ChangeResult> asker) {
+    membership.change(request, asker);
+  }
+
+  @Override
+  public boolean hasSynced() {
+    return witness().filter(WitnessLife::isSettled).isPresent();
+  }
+
+  /** Passes a change of the roles' state on to the membership core. */
+  void noticeFacts() {
+    if (up && facts.hasChanged()) {
+      membership.planTick();
+    }
   }
 
   boolean has(Role role) {
@@ -69,7 +131,8 @@ public final class SimNode extends Computer {
     life.proceed();
   }
 
-  long incarnation() {
+  /** The random ID of the current process, by which epochs name it. */
+  public long incarnation() {
     return incarnation;
   }
 
@@ -110,7 +173,7 @@ public final class SimNode extends Computer {
 
   @Override
   public boolean isLeading() {
-    return proposer().filter(ProposerLife::leads).isPresent();
+    return life(Role.PROPOSER) instanceof ProposerLife proposer && proposer.leads();
   }
 
   @Override
@@ -131,7 +194,11 @@ public final class SimNode extends Computer {
     KvStateMachine machine = learner().orElseThrow().machine();
     sim.watch().compared(this, machine);
     for (String name : sim.swarm().witnesses()) {
-      Optional<Lineage> other = sim.node(name).witness().map(life -> life.state().lineage());
+      Optional<Lineage> other =
+          sim.node(name)
+              .witness()
+              .filter(life -> !life.node.disk().isForeign())
+              .map(life -> life.state().lineage());
       if (other.isPresent() && other.get().forkWith(machine.lineage()).isPresent()) {
         throw new SimulationFailure("replicas agree", "the logs of %s and %s fork", this, name);
       }
@@ -167,24 +234,43 @@ public final class SimNode extends Computer {
     if (sim.mutant().syncsEpochs()) {
       disk().state().flush();
     }
-    configuration = sim.mutant().configuration(this, sim.watch().epochs().reached(epoch));
-    acceptor().ifPresent(life -> life.enter(configuration));
+    sim.watch().entered(this, epoch);
+    if (epoch.number() > epoch()) {
+      facts.reached = epoch;
+    }
   }
 
-  boolean hasState() {
-    return configuration != null;
-  }
-
-  /** The configuration of the node's current epoch, or of epoch 0 until the state has been read. */
+  /** The configuration of the epoch that the membership core has granted its right for. */
   public Configuration configuration() {
-    return hasState()
-        ? configuration
-        : sim.mutant().configuration(this, sim.watch().epochs().of(0));
+    return sim.mutant().configuration(this, membership.view().configuration());
+  }
+
+  Configuration configuration(Epoch epoch) {
+    return sim.mutant().configuration(this, membership.view().configuration(epoch));
   }
 
   @Override
   public long epoch() {
-    return configuration().epoch();
+    return facts.reached.number();
+  }
+
+  /** Makes the roles follow the latest view. */
+  void membershipChanged() {
+    for (Role role : roles) {
+      if (mayRun(role) && standingBy.remove(role)) {
+        begin(role);
+      } else if (!mayRun(role) && life(role) != null) {
+        end(role);
+        standingBy.add(role);
+      }
+    }
+    acceptor().ifPresent(AcceptorLife::enter);
+    witness().ifPresent(WitnessLife::follow);
+  }
+
+  private boolean mayRun(Role role) {
+    return sim.mutant().followed(membership.view()).mayRun(role)
+        && (role != Role.LEARNER || disk().damage() == SimDisk.Damage.NONE);
   }
 
   /** The log time that this replica has reached. */
@@ -204,35 +290,46 @@ public final class SimNode extends Computer {
   // Messages
 
   public void send(Effect.Send send) {
-    if (send.message() instanceof Message.Durable
-        && hasLostDisk()
-        && !sim.mutant().reportsForALostDisk()) {
-      return; // like LearnerActor
+    MembershipView view = membership.view();
+    Message message = send.message();
+    boolean maySend =
+        view.maySend(send.node(), message)
+            || (message instanceof Message.Durable
+                && sim.mutant().reportsForALostDisk()
+                && view.knows(send.node()));
+    if (!maySend && message instanceof Message.Durable) {
+      return;
     }
     sim.watch().sent(this, send);
-    SimNode to = sim.node(send.node());
-    if (to == this) {
-      sim.queue().after(1_000 + sim.random().nextInt(30_000), () -> receive(this, send));
+    if (!maySend || !sim.limits().admit(this, message)) {
+      return;
+    }
+    String sender = name();
+    if (send.node().equals(sender)) {
+      later(1_000 + sim.random().nextInt(30_000), () -> deliver(sender, send));
     } else {
-      sim.network().carry(this, to, send.message(), () -> to.receive(this, send));
+      SimNode to = sim.node(view.peers().get(send.node()).address().host());
+      long process = incarnation;
+      sim.watch().routed(this, to, message);
+      sim.network().carry(this, to, message, () -> to.receive(sender, process, send));
     }
   }
 
-  private boolean hasLostDisk() {
-    Configuration members = configuration();
-    return members.quorums().acceptors().contains(name()) && !sim.mutant().admits(members, this);
+  private void receive(String from, long process, Effect.Send send) {
+    if (up && isPaused()) {
+      sim.queue().at(pausedUntil(), () -> receive(from, process, send));
+    } else if (up
+        && name().equals(send.node())
+        && membership.view().mayReceive(from, process, send.message(), now())) {
+      deliver(from, send);
+    }
   }
 
-  void receive(SimNode from, Effect.Send send) {
-    if (!up) {
-      return;
-    }
-    if (isPaused()) {
-      sim.queue().at(pausedUntil(), () -> receive(from, send));
-      return;
-    }
+  @Override
+  protected void deliver(String from, Effect.Send send) {
     RoleLife life = life(send.role());
-    sim.trace().add(from.index() * 100L + index(), send.message().getClass().getName().hashCode());
+    sim.trace()
+        .add(from.hashCode() * 100L + index(), send.message().getClass().getName().hashCode());
     if (sim.trace().isReadable()) {
       sim.trace()
           .say(
@@ -244,18 +341,22 @@ public final class SimNode extends Computer {
               life == null ? "  (down)" : "");
     }
     if (life != null) {
-      sim.watch().received(this, send.role(), from.name(), send.message());
-      life.deliver(from.name(), send.message());
+      sim.watch().received(this, send.role(), from, send.message());
+      life.deliver(from, send.message());
     }
   }
 
-  /** Delivers a client's request; returns false if the node or its gateway is down. */
+  /** Delivers a client's request; returns false if the node or its gateway does not serve. */
   public boolean request(Request request, Consumer<Outcome> asker) {
     if (up && isPaused()) {
       sim.queue().at(pausedUntil(), () -> request(request, asker));
       return true;
     }
-    if (!up || gateway().isEmpty()) {
+    if (!up || gateway().isEmpty() || !sim.limits().admitClients(this)) {
+      return false;
+    }
+    MemberState.Kind state = sim.mutant().followed(membership.view()).state().kind();
+    if (state.isIsolated() || state == MemberState.Kind.REMOVED) {
       return false;
     }
     sim.trace().add(2, index() * 1000L + request.id());
@@ -275,11 +376,15 @@ public final class SimNode extends Computer {
 
   @Override
   protected void started() {
+
     up = true;
-    configuration = null;
     logTime = 0;
-    incarnation = sim.random().nextLong();
+
+    incarnation = sim.random().nextLong(1, Long.MAX_VALUE);
     sim.mutant().starting(this);
+    facts = new Facts(this);
+    membership = new MembershipLife(this);
+    membership.planTick();
     roles.forEach(this::begin);
   }
 
@@ -291,7 +396,9 @@ public final class SimNode extends Computer {
     int number = ++livesBegun[role.ordinal()];
     Runnable resume =
         () -> {
-          if (number == livesBegun[role.ordinal()]) {
+          if (number == livesBegun[role.ordinal()] && !mayRun(role)) {
+            standingBy.add(role);
+          } else if (number == livesBegun[role.ordinal()]) {
             note(role.label() + " resumes");
             RoleLife life = newLife(role, number);
             lives[role.ordinal()] = life;
@@ -317,13 +424,18 @@ public final class SimNode extends Computer {
   @Override
   public void stop(Role role, long downtime) {
     if (up && life(role) != null) {
-      note(role.label() + " stops");
-      if (role == Role.PROPOSER) {
-        proposer().ifPresent(ProposerLife::resign);
-      }
-      lives[role.ordinal()] = null;
+      end(role);
       later(downtime, () -> begin(role));
     }
+  }
+
+  private void end(Role role) {
+    note(role.label() + " stops");
+    if (role == Role.PROPOSER) {
+      proposer().ifPresent(ProposerLife::resign);
+    }
+    lives[role.ordinal()] = null;
+    noticeFacts();
   }
 
   @Override
@@ -332,6 +444,7 @@ public final class SimNode extends Computer {
     lives[Role.PROPOSER.ordinal()] = null;
     livesBegun[Role.ACCEPTOR.ordinal()]++;
     livesBegun[Role.PROPOSER.ordinal()]++;
+    noticeFacts();
   }
 
   @Override
@@ -339,22 +452,9 @@ public final class SimNode extends Computer {
     up = false;
     effectsUntilCrash = -1;
     Arrays.fill(lives, null);
-    if (sim.random().nextBoolean()) {
-      // The machine is still up although the process has exited, so connection attempts are
-      // refused.
-      for (Computer other : sim.nodes()) {
-        seemDownTo(other);
-      }
-    }
-  }
+    standingBy.clear();
 
-  @Override
-  public void seemDownTo(Computer observer) {
-    SimNode other = (SimNode) observer;
-    for (Role role : List.of(Role.ACCEPTOR, Role.PROPOSER)) {
-      Effect.Send evidence = new Effect.Send(other.name(), role, new Message.ProposerDown());
-      sim.network().carry(this, other, evidence.message(), () -> other.receive(this, evidence));
-    }
+    membership = null;
   }
 
   @Override
@@ -388,5 +488,6 @@ public final class SimNode extends Computer {
   public void setLowSpace(boolean low) {
     lowSpace = low;
     acceptor().ifPresent(acceptor -> acceptor.setLowSpace(low));
+    noticeFacts();
   }
 }

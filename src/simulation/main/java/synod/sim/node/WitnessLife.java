@@ -1,21 +1,19 @@
 package synod.sim.node;
 
 import java.util.List;
+import synod.membership.MembershipView;
 import synod.paxos.Configuration;
 import synod.paxos.Effect;
 import synod.paxos.Message;
 import synod.paxos.Role;
 import synod.paxos.learner.Learner;
-import synod.sim.Swarm;
 import synod.storage.log.LearnerLog;
 import synod.store.Epoch;
-import synod.store.Lineage;
 import synod.store.WitnessState;
 import synod.store.log.EntryCodec;
 
 /** One incarnation of a witness's learner, which applies chosen values to a witness's state. */
 public final class WitnessLife extends RoleLife {
-  private static final long ASK_INTERVAL = 50 * Swarm.MILLI;
 
   private final WitnessState state;
   private final LearnerLog log;
@@ -29,7 +27,6 @@ public final class WitnessLife extends RoleLife {
     log.replay(state.applied(), state::apply);
     learner = newLearner();
     saved();
-    node.later(ASK_INTERVAL, this::askAVoter);
   }
 
   public WitnessState state() {
@@ -48,12 +45,18 @@ public final class WitnessLife extends RoleLife {
   }
 
   private Configuration configuration() {
-    return sim.watch().epochs().reached(state.epoch());
+    return node.configuration(state.epoch());
   }
 
   @Override
   List<Effect> receive(String from, Message message, long now) {
+    node.facts().receives(this, learner, message);
     return learner.receive(from, message, now);
+  }
+
+  @Override
+  void publish(Facts facts) {
+    facts.learned(learner, state.lineage());
   }
 
   @Override
@@ -87,38 +90,30 @@ public final class WitnessLife extends RoleLife {
   /** Acts on the stored state. */
   private void saved() {
     Epoch epoch = sim.mutant().enteredByWitness(state);
-    if (!node.hasState() || epoch.number() > node.epoch()) {
+    if (epoch.number() > node.epoch()) {
       node.enter(epoch);
+      node.noticeFacts();
     }
     log.releaseApplied(state.releasableBelow(), true);
     syncIfWanted();
   }
 
-  /** Catches up with a voter, given the slot before its trim point, its epoch and its lineage. */
-  public void follow(long slot, Epoch epoch, Lineage lineage) {
-    if (state.skipTo(slot, epoch)) {
-      sim.trace().say("%s  skips to slot %d and epoch %d", node, slot, epoch.number());
+  /** Catches up with the voter that the node's view names. */
+  void follow() {
+    MembershipView.VoterAhead voter = node.membership().view().ahead();
+    if (voter == null) {
+      return;
+    }
+    if (state.skipTo(voter.trimmedUpTo(), voter.epoch())) {
+      sim.trace()
+          .say(
+              "%s  skips to slot %d and epoch %d",
+              node, voter.trimmedUpTo(), voter.epoch().number());
       learner = newLearner();
       saved();
     }
-    execute(learner.recognize(lineage.applied(), lineage::holds, node.now()));
+    execute(learner.recognize(voter.lineage().applied(), voter.lineage()::holds, node.now()));
     proceed();
-  }
-
-  /** Decides when to skip: the witness regularly asks a random node for its position. */
-  private void askAVoter() {
-    if (node.life(role) != this) {
-      return;
-    }
-    SimNode voter = (SimNode) sim.anyReplica();
-    if (voter.learner().isPresent() && sim.canReach(node, voter.name())) {
-      long slot = voter.disk().acceptorLog().trimmedBelow() - 1;
-      Epoch epoch = voter.learner().get().machine().epoch();
-      Lineage lineage = voter.learner().get().machine().lineage();
-      Runnable skip = () -> node.witness().ifPresent(life -> life.follow(slot, epoch, lineage));
-      sim.network().carry(voter, node, epoch, () -> node.here(skip));
-    }
-    node.later(ASK_INTERVAL, this::askAVoter);
   }
 
   /** Whether this witness is in its latest epoch, and has released all trimmed values. */

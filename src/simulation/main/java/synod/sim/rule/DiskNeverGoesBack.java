@@ -29,7 +29,7 @@ public final class DiskNeverGoesBack implements Watcher {
 
   @Override
   public void written(Computer node, List<DurableRecord> records) {
-    Seen seen = disks.computeIfAbsent(node.disk().id(), any -> new Seen());
+    Seen seen = disks.computeIfAbsent(node.host() + " " + node.disk().mounts(), any -> new Seen());
     for (DurableRecord record : records) {
       if (record instanceof DurableRecord.Promised promised) {
         require(promised.ballot().isAbove(seen.promised), node, seen.promised, record);

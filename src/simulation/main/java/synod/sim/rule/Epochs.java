@@ -1,161 +1,126 @@
 package synod.sim.rule;
 
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
-import java.util.Set;
-import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.TreeSet;
+import synod.membership.Members;
+import synod.membership.NodeRecord;
+import synod.model.internal.Command;
 import synod.paxos.Ballot;
 import synod.paxos.Configuration;
-import synod.paxos.Quorums;
 import synod.sim.SimulationFailure;
-import synod.sim.Swarm;
 import synod.sim.client.Watcher;
-import synod.sim.node.SimDisk;
+import synod.sim.node.Computer;
 import synod.store.Epoch;
 import synod.store.log.EntryCodec;
 
 /**
- * Tracks the members of each epoch. Checks that all replicas agree on the members, and that each
- * slot is chosen only by a ballot of the epoch in effect at that slot.
+ * Derives the members of each epoch from the founder's record and the chosen values. Checks that
+ * only one cluster forms, that all replicas agree on its members, and that each slot is chosen only
+ * by a ballot of the epoch in effect at that slot.
  */
 public final class Epochs implements Watcher {
   private static final String RULE = "each slot has one epoch";
 
-  private final Swarm swarm;
+  /** The members and their configurations, indexed by epoch; empty until the cluster has formed. */
+  private final List<Members> all = new ArrayList<>();
 
-  /** The configurations, indexed by epoch. */
-  private final List<Configuration> all = new ArrayList<>();
-
-  /** Maps each epoch to the slot of the value that ended the epoch. */
-  private final TreeMap<Long, Long> ends = new TreeMap<>();
+  private final List<Configuration> configurations = new ArrayList<>();
 
   /** The highest slot that was chosen in each epoch. */
   private final TreeMap<Long, Long> reached = new TreeMap<>();
 
-  public Epochs(Swarm swarm) {
-    this.swarm = swarm;
-    all.add(with(new Epoch(0, 1, new byte[0]), swarm.quorums(), new TreeMap<>(), Set.of()));
+  private int changes;
+
+  public boolean isFormed() {
+    return !all.isEmpty();
+  }
+
+  public Members members(long epoch) {
+    if (epoch >= all.size()) {
+      throw new SimulationFailure(RULE, "a node is in epoch %d, which was never chosen", epoch);
+    }
+    return all.get((int) epoch);
+  }
+
+  public Members latest() {
+    return all.get(all.size() - 1);
+  }
+
+  /** The given epoch and all later ones. */
+  public List<Members> since(long epoch) {
+    return all.subList((int) Math.min(epoch, all.size()), all.size());
   }
 
   public Configuration of(long epoch) {
-    return all.get((int) epoch);
+    return configurations.get((int) members(epoch).epoch());
   }
 
   Configuration of(Ballot ballot) {
     return of(ballot.epoch());
   }
 
-  public Configuration latest() {
-    return all.get(all.size() - 1);
-  }
-
-  /**
-   * Returns an epoch's configuration with only the members as learners. In {@link #of}, all nodes
-   * learn, so that clients can use any node. Witnesses are listed like the other members.
-   */
-  public Configuration roster(long epoch) {
-    Configuration members = of(epoch);
-    TreeSet<String> all = new TreeSet<>(members.proposers());
-    all.addAll(members.witnesses());
-    TreeSet<String> learners = new TreeSet<>(all);
-    learners.addAll(swarm.learners());
-    return new Configuration(
-        epoch, members.from(), members.quorums(), members.disks(), all, learners);
-  }
-
-  /** The nodes that were members before an epoch, but are not members in it. */
-  public Set<String> removed(long epoch) {
-    Set<String> removed = new TreeSet<>();
-    all.subList(0, (int) epoch)
-        .forEach(earlier -> removed.addAll(roster(earlier.epoch()).proposers()));
-    removed.removeAll(roster(epoch).proposers());
-    return removed;
+  /** The number of epochs that did more than confirm restarted processes. */
+  public int changes() {
+    return changes;
   }
 
   /** The slot of the value that ended an epoch. */
   long endOf(long epoch) {
-    return ends.getOrDefault(epoch, Long.MAX_VALUE);
+    return epoch + 1 < all.size() ? members(epoch + 1).from() - 1 : Long.MAX_VALUE;
   }
 
-  /** The disks that may vote in an epoch. */
-  List<String> disks(long epoch) {
-    Configuration members = of(epoch);
-    return members.quorums().acceptors().stream()
-        .map(name -> members.disks().getOrDefault(name, SimDisk.firstOf(name)))
-        .toList();
-  }
-
-  /** Records that a replica has entered an epoch, and returns that epoch's configuration. */
-  public Configuration reached(Epoch epoch) {
-    Configuration members =
-        epoch.members().length == 0
-            ? with(epoch, of(0).quorums(), new TreeMap<>(), Set.of())
-            : decode(epoch);
-    if (epoch.number() == all.size()) {
-      all.add(members);
+  @Override
+  public void saved(Computer node, NodeRecord stored) {
+    if (!stored.isFormed() || (isFormed() && stored.clusterId().equals(latest().cluster()))) {
+      return;
     }
-    Configuration known = of(epoch.number());
-    if (epoch.from() != known.from() || !members.disks().equals(known.disks())) {
-      throw new SimulationFailure(RULE, "replicas disagree on epoch %d", epoch.number());
+    // A founder may lose its disk before any other node has heard that the cluster has formed.
+    boolean isGone =
+        reached.isEmpty()
+            && node.sim().nodes().stream()
+                .noneMatch(other -> other != node && other.disk().membership().isFormed());
+    if (!isGone) {
+      throw new SimulationFailure("only one cluster forms", "%s forms %s", node, stored.members());
     }
-    return known;
+    all.clear();
+    configurations.clear();
+    add(stored.members());
   }
 
-  private Configuration with(
-      Epoch epoch, Quorums quorums, SortedMap<String, String> disks, Set<String> joining) {
-    TreeSet<String> proposers = new TreeSet<>(quorums.acceptors());
-    proposers.addAll(joining);
-    TreeSet<String> learners = new TreeSet<>(swarm.nodes());
-    proposers.removeAll(swarm.witnesses());
-    learners.removeAll(swarm.witnesses());
-    return new Configuration(epoch.number(), epoch.from(), quorums, disks, proposers, learners)
-        .withWitnesses(swarm.witnesses().stream().filter(quorums.acceptors()::contains).toList());
-  }
-
-  /**
-   * Encodes a configuration as the quorum sizes followed by the acceptors' disk ids and the names
-   * of the members that do not vote yet.
-   */
-  public static byte[] encode(int phase1, int phase2, List<String> disks) {
-    return (phase1 + " " + phase2 + " " + String.join(" ", disks)).getBytes(StandardCharsets.UTF_8);
-  }
-
-  public static byte[] encode(Configuration members) {
-    List<String> parts = new ArrayList<>();
-    members.proposers().forEach(name -> parts.add(members.disks().getOrDefault(name, name)));
-    return encode(members.quorums().phase1(), members.quorums().phase2(), parts);
-  }
-
-  public Configuration decode(Epoch epoch) {
-    String[] parts = new String(epoch.members(), StandardCharsets.UTF_8).split(" ");
-    SortedMap<String, String> disks = new TreeMap<>();
-    Set<String> joining = new TreeSet<>();
-    for (String part : Arrays.asList(parts).subList(2, parts.length)) {
-      if (part.contains(".")) {
-        disks.put(part.substring(0, part.indexOf('.')), part);
-      } else {
-        joining.add(part);
-      }
+  @Override
+  public void entered(Computer node, Epoch epoch) {
+    if (epoch.number() > 0 && !members(epoch.number()).equals(Members.of(epoch))) {
+      throw new SimulationFailure(RULE, "%s has other members in epoch %d", node, epoch.number());
     }
-    int phase1 = Integer.parseInt(parts[0]);
-    return with(
-        epoch, new Quorums(disks.keySet(), phase1, Integer.parseInt(parts[1])), disks, joining);
   }
 
   @Override
   public void chosen(long slot, Ballot ballot, byte[] value) {
     long epoch = ballot.epoch();
-    if (EntryCodec.endsEpoch(value, epoch)) {
-      ends.putIfAbsent(epoch, slot);
+    Command.Configure change = EntryCodec.change(value, epoch);
+    if (change != null && epoch == latest().epoch()) {
+      Members next = Members.of(new Epoch(epoch + 1, slot + 1, change.members()));
+      changes += next.listedSince() == next.epoch() || !disks(next).equals(disks(latest())) ? 1 : 0;
+      add(next);
     }
     reached.merge(epoch, slot, Math::max);
-    if (reached.get(epoch) > endOf(epoch) || slot <= ends.getOrDefault(epoch - 1, 0L)) {
+    if (reached.get(epoch) > endOf(epoch) || slot < members(epoch).from()) {
       throw new SimulationFailure(
-          RULE, "slot %d was chosen at %s; epochs end at %s", slot, ballot, ends);
+          RULE,
+          "slot %d was chosen at %s; epochs begin at %s",
+          slot,
+          ballot,
+          all.stream().map(Members::from).toList());
     }
+  }
+
+  private void add(Members members) {
+    all.add(members);
+    configurations.add(members.configuration());
+  }
+
+  private static List<String> disks(Members members) {
+    return members.votes().values().stream().map(Members.Vote::disk).toList();
   }
 }

@@ -2,11 +2,15 @@ package synod.sim.rule;
 
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import synod.paxos.Ballot;
 import synod.paxos.DurableRecord;
+import synod.paxos.Effect;
 import synod.paxos.Entry;
+import synod.paxos.Message;
 import synod.sim.client.Watcher;
 import synod.sim.node.Computer;
 
@@ -19,14 +23,11 @@ public final class Ledger implements Watcher {
   private final Epochs epochs;
   private final Watcher listener;
 
-  /** Maps each disk to the bit that represents it in the sets of voters, promises and votes. */
-  private final Map<String, Long> bits = new HashMap<>();
+  /** Maps each ballot to the acceptors whose voting disks have held a promise of that ballot. */
+  private final Map<Ballot, Set<String>> promises = new HashMap<>();
 
-  /** Maps each epoch to the bit set of the disks that may vote in that epoch. */
-  private final Map<Long, Long> voters = new HashMap<>();
-
-  /** Maps each ballot to the bit set of the disks that have held a promise of that ballot. */
-  private final Map<Ballot, Long> promises = new HashMap<>();
+  /** The highest promise that was ever given under each disk ID. */
+  private final Map<String, Ballot> highest = new HashMap<>();
 
   /** The votes, indexed by slot. */
   private final List<SlotVotes> slots = new ArrayList<>();
@@ -39,7 +40,17 @@ public final class Ledger implements Watcher {
   private static final class Vote {
     final Ballot ballot;
     final byte[] value;
-    long disks;
+
+    /** The IDs of all disks that have held this vote. */
+    final Set<String> disks = new HashSet<>();
+
+    /** How many of those disks have a vote in the epoch. */
+    int voters;
+
+    /** How many of those voters had never promised a higher ballot. */
+    int faithful;
+
+    boolean isChosen;
 
     Vote(Ballot ballot, byte[] value) {
       this.ballot = ballot;
@@ -61,7 +72,11 @@ public final class Ledger implements Watcher {
       if (record instanceof DurableRecord.Accepted accepted) {
         accepted(node, accepted.entry());
       } else if (record instanceof DurableRecord.Promised promised) {
-        promises.merge(promised.ballot(), bit(node), (old, bit) -> old | bit);
+        Ballot ballot = promised.ballot();
+        highest.merge(node.disk().id(), ballot, (old, now) -> now.isAbove(old) ? now : old);
+        if (hasVote(node, ballot)) {
+          promises.computeIfAbsent(ballot, any -> new HashSet<>()).add(node.name());
+        }
       }
     }
   }
@@ -73,44 +88,50 @@ public final class Ledger implements Watcher {
       vote = new Vote(entry.ballot(), entry.value());
       slot.votes.add(vote);
     }
-    int before = count(vote.disks, entry.ballot());
-    vote.disks |= bit(node);
-    int after = count(vote.disks, entry.ballot());
-    int quorum = epochs.of(entry.ballot()).quorums().phase2();
-    if (before < quorum && after >= quorum) {
-      if (slot.chosen == null) {
-        slot.chosen = vote.value;
-      }
-      listener.chosen(entry.slot(), entry.ballot(), vote.value);
+    String disk = node.disk().id();
+    if (vote.disks.add(disk) && hasVote(node, vote.ballot)) {
+      vote.voters++;
+      vote.faithful += vote.ballot.isBelow(highest.getOrDefault(disk, Ballot.NONE)) ? 0 : 1;
+      chooseIfQuorum(entry.slot(), vote, vote.faithful);
     }
+  }
+
+  /**
+   * A rolled-back disk may vote against a promise that it has forgotten. Such a vote chooses a
+   * value only if a leader counts it.
+   */
+  @Override
+  public void sent(Computer from, Effect.Send send) {
+    if (send.message() instanceof Message.ChosenHere here) {
+      Vote vote = vote(slot(here.slot()), here.ballot());
+      if (vote != null) {
+        chooseIfQuorum(here.slot(), vote, vote.voters);
+      }
+    }
+  }
+
+  private void chooseIfQuorum(long number, Vote vote, int votes) {
+    if (!vote.isChosen && votes >= epochs.of(vote.ballot).quorums().phase2()) {
+      vote.isChosen = true;
+      SlotVotes slot = slot(number);
+      slot.chosen = slot.chosen == null ? vote.value : slot.chosen;
+      listener.chosen(number, vote.ballot, vote.value);
+    }
+  }
+
+  private boolean hasVote(Computer node, Ballot ballot) {
+    return epochs.members(ballot.epoch()).admits(node.name(), node.disk().id());
   }
 
   /** Whether the node's disk has ever held an acceptance of this ballot at this slot. */
   boolean hasAccepted(Computer node, long slot, Ballot ballot) {
     Vote vote = slot < slots.size() ? vote(slots.get((int) slot), ballot) : null;
-    long own = node.disk().formerIds().stream().mapToLong(this::bit).sum() | bit(node);
-    return vote != null && (vote.disks & own) != 0;
+    return vote != null && vote.disks.contains(node.disk().id());
   }
 
   /** Returns the number of voting disks that have held a promise of exactly the given ballot. */
   int promisesOf(Ballot ballot) {
-    return count(promises.getOrDefault(ballot, 0L), ballot);
-  }
-
-  private int count(long disks, Ballot ballot) {
-    long mayVote =
-        voters.computeIfAbsent(
-            ballot.epoch(),
-            epoch -> epochs.disks(epoch).stream().mapToLong(this::bit).reduce(0, (a, b) -> a | b));
-    return Long.bitCount(disks & mayVote);
-  }
-
-  private long bit(Computer node) {
-    return bit(node.disk().id());
-  }
-
-  private long bit(String disk) {
-    return bits.computeIfAbsent(disk, any -> 1L << bits.size());
+    return promises.getOrDefault(ballot, Set.of()).size();
   }
 
   /** Returns the value chosen at a slot, or null if no value is chosen. */

@@ -3,6 +3,7 @@ package synod.sim.rule;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import synod.membership.Members;
 import synod.paxos.Configuration;
 import synod.paxos.DurableRecord;
 import synod.sim.SimulationFailure;
@@ -28,11 +29,12 @@ public final class TrimmedIsHeld implements Watcher {
     for (DurableRecord record : records) {
       if (record instanceof DurableRecord.Trimmed trimmed) {
         Configuration members = epochs.of(node.epoch());
-        Set<String> holders = new HashSet<>();
+        Members listed = epochs.members(node.epoch());
+        Set<String> holders = new HashSet<>(listed.votes().keySet());
         for (Computer other : node.sim().nodes()) {
-          long held = other.disk().heldBy(epochs.disks(node.epoch())).orElse(Long.MAX_VALUE);
-          if (held >= trimmed.below() - 1) {
-            holders.add(other.name());
+          if (other.isIn(listed)
+              && other.disk().heldIn(listed).orElse(Long.MAX_VALUE) < trimmed.below() - 1) {
+            holders.remove(other.name());
           }
         }
         boolean isHeld =

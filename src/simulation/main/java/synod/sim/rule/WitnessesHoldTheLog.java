@@ -38,9 +38,10 @@ public final class WitnessesHoldTheLog implements Watcher {
 
   @Override
   public void sent(Computer from, Effect.Send send) {
-    if (from.isWitness() && send.message() instanceof Message.Promise promise) {
+    Message reply = Message.Provisional.unwrap(send.message());
+    if (from.isWitness() && reply instanceof Message.Promise promise) {
       check(from, promise.ballot());
-    } else if (from.isWitness() && send.message() instanceof Message.Accepted vote) {
+    } else if (from.isWitness() && reply instanceof Message.Accepted vote) {
       check(from, vote.ballot());
     }
   }

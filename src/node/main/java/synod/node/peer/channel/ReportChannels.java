@@ -29,10 +29,10 @@ public final class ReportChannels {
   /**
    * Maximum number of connections that name the same known address: the peer and one stray process.
    */
-  private static final int MAX_PER_CONTACT = 2;
+  static final int MAX_PER_CONTACT = 2;
 
   /** Maximum number of connections from all unknown addresses together. */
-  private static final int MAX_UNKNOWN = 32;
+  static final int MAX_UNKNOWN = 32;
 
   /** Receives the events of the connections, on the loop's thread. */
   public interface Listener {

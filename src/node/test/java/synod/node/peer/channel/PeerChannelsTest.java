@@ -2,7 +2,6 @@ package synod.node.peer.channel;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.io.DataInputStream;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -22,7 +21,6 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import synod.bytes.ByteReader;
 import synod.node.security.Tls;
 import synod.paxos.Ballot;
 import synod.paxos.Message;
@@ -130,67 +128,47 @@ class PeerChannelsTest {
   }
 
   @Test
-  void aNodeWithAnotherNameIsRefused() throws IOException {
-    TestPeer a = peer("a");
+  void aNodeThatDialsAnotherNameOrIsUnknownIsRefused() throws IOException {
     TestPeer b = peer("b");
-    a.connectTo("c", b.port);
 
-    await(() -> b.refusals.contains("this is b, not c"));
+    assertThat(refusal(b, new Hello("fingerprint", "a", "c", 1, b.cluster)))
+        .isEqualTo("this is b, not c");
+    assertThat(refusal(b, new Hello("fingerprint", "c", "b", 1, b.cluster)))
+        .isEqualTo("no node named c is known to b");
   }
 
-  @Test
-  void aNodeThatAsksToJoinReachesActorsButNoRoleUntilItIsKnown() throws IOException {
-    TestPeer b = peer("b");
-    TestPeer unknown = peer("c");
-    unknown.connectTo("b", b.port);
-    await(() -> b.refusals.contains("no node named c is known to b"));
-    assertThat(b.claims).containsExactly("c");
-
-    TestPeer applicant = peer("d");
-    applicant.applies = true;
-    applicant.connectTo("b", b.port);
-    await(() -> b.reaches(applicant));
-    await(() -> applicant.reaches(b));
-    applicant.channels.send("b", Role.ACCEPTOR, accept(1, 1));
-    applicant.channels.send("b", new PeerChannels.ActorMessage("after", "", new byte[0]));
-    await(() -> b.probes.contains("after"));
-    assertThat(b.slots()).isEmpty();
+  private static String refusal(TestPeer peer, Hello hello) throws IOException {
+    try (Socket socket = peer.call(hello.toBytes())) {
+      return TestPeer.refusal(socket);
+    }
   }
 
   @Test
   void anotherClusterReachesNeitherActorsNorRoles() throws IOException {
     TestPeer a = peer("a");
     TestPeer b = peer("b");
-    a.connectTo("b", b.port);
-    await(() -> a.reaches(b));
     a.cluster = "another";
+    a.connectTo("b", b.port);
 
-    a.channels.send("b", new PeerChannels.ActorMessage("foreign", "", new byte[0]));
-    a.channels.send("b", Role.ACCEPTOR, accept(1, 1));
-    a.loop.submit(() -> {}).syncUninterruptibly(); // Both messages have been written.
-    a.cluster = b.cluster;
-    a.channels.send("b", Role.ACCEPTOR, accept(2, 1));
+    await(
+        () -> {
+          a.channels.send("b", toActor("foreign"));
+          a.channels.send("b", Role.ACCEPTOR, accept(1, 1));
+          return b.refusals.contains("a and b do not belong to the same cluster");
+        });
 
-    await(() -> !b.slots().isEmpty());
-    assertThat(b.slots()).containsExactly(2L);
-    assertThat(b.probes).doesNotContain("foreign");
-    assertThat(b.refusals).anyMatch(why -> why.startsWith("it belongs to the cluster another"));
+    assertThat(b.slots()).isEmpty();
+    assertThat(b.probes).isEmpty();
   }
 
   @Test
   void aPeerWithAnEarlierProtocolVersionIsRefusedWithBothVersions() throws IOException {
     TestPeer b = peer("b");
-    try (Socket socket = new Socket(HOST, b.port)) {
-      socket.getOutputStream().write(new byte[] {0, 0, 0, 2, Frame.HELLO, Hello.VERSION - 1});
-
-      DataInputStream in = new DataInputStream(socket.getInputStream());
-      ByteReader answer = new ByteReader(in.readNBytes(in.readInt()));
-      assertThat(answer.oneByte()).isEqualTo(Frame.REFUSED);
-      assertThat(answer.string())
+    try (Socket socket = b.call(new byte[] {Frame.HELLO, Hello.VERSION - 1})) {
+      assertThat(TestPeer.refusal(socket))
           .isEqualTo(
               "the channel has protocol version %d, and the receiver supports only version %d",
               Hello.VERSION - 1, Hello.VERSION);
-      assertThat(in.read()).as("the connection is closed").isEqualTo(-1);
     }
   }
 
@@ -265,8 +243,7 @@ class PeerChannelsTest {
     var bytes = new java.io.ByteArrayOutputStream();
     var out = new java.io.DataOutputStream(bytes);
     List<byte[]> frames = new ArrayList<>();
-    frames.add(new Hello("fingerprint", "a", "b", 1, "", null).toBytes());
-    frames.add(Frame.of(Frame.CLUSTER, "cluster"));
+    frames.add(new Hello("fingerprint", "a", "b", 1, "cluster").toBytes());
     for (int slot = 1; slot <= 2; slot++) {
       var to = new synod.bytes.ByteWriter().oneByte(Frame.MESSAGE);
       MessageCodec.write(to, Role.ACCEPTOR, accept(slot, 20));

@@ -1,0 +1,77 @@
+package synod.node;
+
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import synod.membership.MemberState;
+import synod.membership.Members;
+import synod.membership.MembershipView;
+import synod.membership.NodeRecord;
+import synod.node.config.NodeConfig;
+import synod.node.role.RoleActorTest;
+import synod.node.runtime.NodeContext;
+import synod.node.state.NodeState;
+import synod.paxos.VotingRight;
+
+/** Creates what the membership core would store, report and publish. */
+public final class TestMembers {
+  /** The disk of every acceptor. */
+  public static final String DISK = "disk";
+
+  private TestMembers() {}
+
+  /** Returns epoch 0 of a cluster of the configured nodes. */
+  public static Members founding(NodeConfig config, String cluster) {
+    Map<String, Members.Vote> votes = new TreeMap<>();
+    config.quorums().acceptors().forEach(name -> votes.put(name, new Members.Vote(DISK, 1)));
+    return Members.founding(cluster, "", config.nodes(), config.quorums(), votes);
+  }
+
+  /** Returns a record after its node has formed a cluster of one. */
+  public static NodeRecord formed(NodeRecord before, String cluster) {
+    return formed(before, founding(RoleActorTest.config(), cluster));
+  }
+
+  private static NodeRecord formed(NodeRecord before, Members members) {
+    return new NodeRecord(
+        NodeRecord.Stage.FORMED,
+        before.disk(),
+        before.origin(),
+        List.of(),
+        members,
+        members,
+        0,
+        null,
+        null);
+  }
+
+  /** Makes a node a voting member of its configured cluster. */
+  public static void vote(NodeContext node) {
+    publish(node, new MemberState.Voting(VotingRight.FULL), DISK);
+  }
+
+  /**
+   * Publishes the view of a node whose configured cluster has formed. Every vote belongs to {@link
+   * #DISK}.
+   */
+  public static void publish(NodeContext node, MemberState state, String disk) {
+    publish(
+        node.state(), state, formed(NodeRecord.empty(disk), founding(node.config(), "cluster")));
+  }
+
+  /** Publishes the view of the node n1, which has heard of no peer. */
+  public static void publish(NodeState node, MemberState state, NodeRecord stored) {
+    node.membership()
+        .view(
+            new MembershipView(
+                "n1",
+                state,
+                stored,
+                stored.members(),
+                stored.members(),
+                new TreeMap<>(),
+                new TreeMap<>(),
+                List.of(),
+                null));
+  }
+}

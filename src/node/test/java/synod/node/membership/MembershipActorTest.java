@@ -1,0 +1,49 @@
+package synod.node.membership;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import akka.actor.testkit.typed.javadsl.TestProbe;
+import akka.actor.typed.ActorRef;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import synod.membership.Members;
+import synod.membership.PollResult;
+import synod.membership.Progress;
+import synod.node.TestMembers;
+import synod.node.message.MembersMessage;
+import synod.node.role.SingleNode;
+
+class MembershipActorTest {
+  @RegisterExtension final SingleNode node = new SingleNode();
+
+  /** The learner enters an epoch before it publishes its applied slot. */
+  @Test
+  void aNodeThatHasJustEnteredAnEpochReportsTheSlotsBeforeItAsApplied() {
+    node.disk.save(TestMembers.formed(node.disk.membership(), "cluster"));
+    Members first = node.disk.membership().members();
+    Members next =
+        new Members(
+            "cluster",
+            "",
+            1,
+            17,
+            0,
+            first.nodes(),
+            List.of(),
+            first.quorums(),
+            first.votes(),
+            first.addedAs(),
+            first.losses());
+    ActorRef<MembersMessage> actor =
+        node.kit.spawn(MembershipActor.create(node.env, MembershipActor.core(node.context)));
+    TestProbe<PollResult> asker = node.kit.createTestProbe();
+
+    node.context.membership().reach(next.toEpoch());
+    actor.tell(new MembersMessage.Poll(asker.getRef()));
+
+    Progress reported = asker.receiveMessage().reports().get("n1").progress();
+    assertThat(reported.epoch()).isEqualTo(1);
+    assertThat(reported.applied()).isEqualTo(16);
+  }
+}

@@ -1,0 +1,64 @@
+package synod.node.membership;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import synod.node.message.NodeCondition;
+import synod.paxos.Quorums;
+
+class PeerConditionsTest {
+  private static final Quorums QUORUMS = Quorums.majority(List.of("n1", "n2", "n3"));
+
+  private final Map<String, NodeCondition> conditions = new TreeMap<>();
+
+  @BeforeEach
+  void allHaveRoom() {
+    QUORUMS.acceptors().forEach(name -> report(name, false, false));
+  }
+
+  @Test
+  void oneExceededQuotaRefusesPutsWhileItsNodeAnswers() {
+    report("n2", false, true);
+    assertThat(refusing()).containsExactly("n2");
+
+    conditions.remove("n2");
+    assertThat(refusing()).isEmpty();
+  }
+
+  @Test
+  void fullDisksRefusePutsOnlyWhileNoQuorumHasRoom() {
+    report("n1", true, false);
+    assertThat(refusing()).isEmpty();
+    report("n3", true, false);
+    assertThat(refusing()).containsExactly("n1", "n3");
+    report("n1", false, false);
+    assertThat(refusing()).isEmpty();
+
+    conditions.remove("n2");
+    assertThat(refusing()).containsExactly("n3");
+  }
+
+  private Set<String> refusing() {
+    return PeerConditions.refusingPuts(QUORUMS, conditions);
+  }
+
+  private void report(String name, boolean nearlyFull, boolean overQuota) {
+    conditions.put(
+        name,
+        new NodeCondition(
+            "",
+            "",
+            new NodeCondition.Space(nearlyFull, overQuota, 0, 0, 0),
+            new NodeCondition.Memory(0, 0, 0),
+            new NodeCondition.Software("", 1),
+            List.of(),
+            null,
+            null,
+            null));
+  }
+}

@@ -1,0 +1,78 @@
+package synod.node.message;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.util.Arrays;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import synod.bytes.CodecException;
+import synod.membership.MemberState;
+import synod.membership.NodeRecord;
+import synod.membership.PeerReport;
+import synod.membership.Progress;
+import synod.node.role.RoleActorTest;
+
+class NodeConditionTest {
+  private static final NodeCondition.Space SPACE =
+      new NodeCondition.Space(true, false, Long.MAX_VALUE, 2, 3);
+  private static final NodeCondition.Memory MEMORY =
+      new NodeCondition.Memory(4, 5, Integer.MAX_VALUE);
+  private static final NodeCondition.Software SOFTWARE = new NodeCondition.Software("1.2.3", 6);
+
+  /** An expired certificate and a backup from before a clock step have negative durations. */
+  private static final NodeCondition FULL =
+      new NodeCondition(
+          "failure",
+          "trouble",
+          SPACE,
+          MEMORY,
+          SOFTWARE,
+          List.of("n2", "n3"),
+          new NodeCondition.Users(7, true),
+          -8L,
+          new NodeCondition.Backup(9, -10L, "problem"));
+
+  @Test
+  void aConditionArrivesAsItWasSent() {
+    NodeCondition bare =
+        new NodeCondition("", "", SPACE, MEMORY, SOFTWARE, List.of(), null, null, null);
+
+    assertThat(decode(FULL.encode())).isEqualTo(FULL);
+    assertThat(decode(bare.encode())).isEqualTo(bare);
+  }
+
+  @Test
+  void fieldsThatALaterVersionAppendsAreIgnored() {
+    assertThat(decode(Arrays.copyOf(FULL.encode(), 1000))).isEqualTo(FULL);
+  }
+
+  @Test
+  void aTruncatedConditionIsRefused() {
+    byte[] whole = FULL.encode();
+    for (int length = 0; length < whole.length; length++) {
+      byte[] cut = Arrays.copyOf(whole, length);
+      assertThatThrownBy(() -> decode(cut)).isInstanceOf(CodecException.class);
+    }
+  }
+
+  private static NodeCondition decode(byte[] condition) {
+    return NodeCondition.of(
+        new PeerReport(
+            RoleActorTest.config().self(),
+            1,
+            NodeRecord.Stage.EMPTY,
+            "disk",
+            null,
+            "",
+            "",
+            MemberState.Kind.FORMING,
+            "",
+            Progress.NONE,
+            true,
+            List.of(),
+            0,
+            List.of(),
+            condition));
+  }
+}

@@ -1,0 +1,140 @@
+package synod.sim;
+
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.Set;
+import java.util.stream.Stream;
+import synod.membership.Members;
+import synod.paxos.Message;
+import synod.paxos.ProtocolEvent;
+import synod.paxos.Quorums;
+import synod.sim.node.Computer;
+import synod.sim.node.SimDisk;
+import synod.sim.rule.Epochs;
+
+/**
+ * Keeps a random schedule within what the protocol guarantees, so that all rules apply without
+ * exceptions. A {@link Story} lifts these limits.
+ *
+ * <p>A quorum of intact disks remains in every epoch that may still be needed:
+ *
+ * <ul>
+ *   <li>the latest epoch;
+ *   <li>the previous epoch, until the latest has a leader;
+ *   <li>submitted epochs that may still be chosen, since any acceptor may hold them.
+ * </ul>
+ *
+ * <p>A node on an old or foreign disk waits for its peers only until a deadline, and may then lose
+ * writes. The replies with which it could do that are therefore lost after the deadline.
+ */
+public final class Limits {
+  private final Schedule sim;
+  private final Epochs epochs;
+  private final Set<Members> submitted = new LinkedHashSet<>();
+
+  /** The highest epoch in which a leader has been elected. */
+  private long led;
+
+  private boolean areLifted;
+
+  Limits(Schedule sim) {
+    this.sim = sim;
+    this.epochs = sim.watch().epochs();
+  }
+
+  void lift() {
+    areLifted = true;
+  }
+
+  void published(ProtocolEvent event) {
+    if (event instanceof ProtocolEvent.LeaderElected elected && epochs.isFormed()) {
+      led = Math.max(led, Math.min(elected.ballot().epoch(), epochs.latest().epoch()));
+    }
+  }
+
+  /**
+   * Whether a change may reach the leader. The reports on which it rests may come from disks that
+   * have been destroyed since.
+   */
+  public boolean admit(Computer from, Members next) {
+    if (areLifted || from.disk().isForeign()) {
+      return areLifted;
+    } else if (!hasQuorums(next, null)) {
+      return false;
+    }
+    submitted.add(next);
+    return true;
+  }
+
+  /** Whether a role's message may leave its node. */
+  public boolean admit(Computer from, Message message) {
+    SimDisk disk = from.disk();
+    if (areLifted
+        || !disk.mayHaveForgotten(from.epoch())
+        || from.uptime() < from.silence()
+        || !Message.Provisional.wraps(Message.Provisional.unwrap(message).getClass())) {
+      return true;
+    } else if (disk.isForeign()) {
+      return false;
+    }
+    Quorums quorums = epochs.of(from.epoch()).quorums();
+    Set<String> unheard = new HashSet<>(quorums.acceptors());
+    if (message instanceof Message.Provisional provisional) {
+      provisional.companions().stream()
+          .filter(name -> !sim.node(name).disk().mayHaveForgotten(from.epoch()))
+          .forEach(unheard::remove);
+    }
+    return !quorums.isPhase1(unheard) && !quorums.isPhase2(unheard);
+  }
+
+  /** Whether clients use a node. They notice if it has another cluster's ID. */
+  public boolean admitClients(Computer node) {
+    return areLifted || !node.disk().isForeign();
+  }
+
+  /** Whether the cluster survives the loss of a node's disk. */
+  boolean canDoWithout(Computer victim) {
+    if (!epochs.isFormed()) {
+      // The founder may be about to form the cluster with the disks that it has heard of.
+      Quorums quorums = sim.swarm().quorums();
+      return Math.max(quorums.phase1(), quorums.phase2()) < quorums.size()
+          && sim.nodes().stream().allMatch(node -> node.disk().mounts() == 0);
+    }
+    submitted.removeIf(next -> next.epoch() <= epochs.latest().epoch());
+    return Stream.concat(epochs.since(led).stream(), submitted.stream())
+        .allMatch(members -> hasQuorums(members, victim));
+  }
+
+  private boolean hasQuorums(Members members, Computer without) {
+    Set<String> left = new HashSet<>();
+    for (Computer node : sim.present()) {
+      if (node != without
+          && isIntact(node, members)
+          && (!node.isWitness() || without == null || canRelyOn(node, members, without))) {
+        left.add(node.name());
+      }
+    }
+    return members.quorums().isPhase1(left)
+        && members.quorums().isPhase2(left)
+        && members.configuration().proposers().stream().anyMatch(left::contains);
+  }
+
+  private static boolean isIntact(Computer node, Members members) {
+    SimDisk disk = node.disk();
+    return node.isIn(members)
+        && members.admits(node.name(), disk.id())
+        && disk.damage() == SimDisk.Damage.NONE
+        && !disk.mayHaveForgotten(members.epoch());
+  }
+
+  /**
+   * Whether a witness can stand in for a voter. The witness must have entered the epoch, and a
+   * remaining voter must hold the state before the witness's log.
+   */
+  private boolean canRelyOn(Computer witness, Members members, Computer without) {
+    return witness.epoch() == members.epoch()
+        && sim.present().stream()
+            .filter(node -> node != without && !node.isWitness() && isIntact(node, members))
+            .anyMatch(node -> node.disk().snapshots().held() >= sim.watch().trimmedBelow() - 1);
+  }
+}

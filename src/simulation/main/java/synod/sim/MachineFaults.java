@@ -1,0 +1,155 @@
+package synod.sim;
+
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SplittableRandom;
+import synod.membership.Members;
+import synod.membership.NodeRecord;
+import synod.paxos.Quorums;
+import synod.paxos.acceptor.MemoryAcceptorLog;
+import synod.sim.node.Computer;
+import synod.sim.node.SimDisk;
+import synod.sim.rule.Epochs;
+import synod.store.KvStateMachine;
+import synod.store.Replica;
+
+/** Destroys, damages, copies and exchanges disks and machines, within the {@link Limits}. */
+final class MachineFaults {
+  private final Schedule sim;
+  private final SplittableRandom random;
+  private final Epochs epochs;
+
+  /** For each node, an earlier copy of its disk. */
+  private final Map<Computer, SimDisk.Image> copies = new HashMap<>();
+
+  /** The machines that have a disk set aside, which was written under their present name. */
+  private final Set<Computer> unmounted = new HashSet<>();
+
+  MachineFaults(Schedule sim) {
+    this.sim = sim;
+    this.random = sim.random();
+    this.epochs = sim.watch().epochs();
+  }
+
+  void strike(Swarm.Fault fault, Computer victim) {
+    if (!epochs.isFormed() && fault != Swarm.Fault.DISK_LOSS) {
+      return;
+    } else if (fault == Swarm.Fault.ROLLBACK && !copies.containsKey(victim)) {
+      victim.crash();
+      copies.put(victim, victim.disk().image());
+    } else if (fault == Swarm.Fault.TWIN || fault == Swarm.Fault.RENAME) {
+      outsider(victim)
+          .ifPresent(machine -> reuse(machine, fault == Swarm.Fault.TWIN ? victim : null));
+    } else if (sim.limits().canDoWithout(victim)) {
+      victim.crash();
+      // The crash may have completed a write that has chosen another epoch.
+      if (sim.limits().canDoWithout(victim)) {
+        changeDisk(fault, victim);
+      }
+    }
+  }
+
+  private void changeDisk(Swarm.Fault fault, Computer victim) {
+    SimDisk disk = victim.disk();
+    switch (fault) {
+      case MACHINE_LOSS -> victim.lose();
+      case DISK_LOSS -> disk.replace();
+      case ROLLBACK -> {
+        SimDisk.Image copy =
+            random.nextBoolean() ? copies.remove(victim) : copies.put(victim, disk.image());
+        disk.mount(
+            copy.outdatedIn(
+                sim.node(victim.name()) == victim ? epochs.latest().epoch() : Long.MAX_VALUE));
+      }
+      case LATE_MOUNT -> {
+        unmounted.add(victim);
+        disk.toggleMount();
+      }
+      case DAMAGE -> {
+        if (disk.membership().isFormed() && !disk.isForeign() && victim.isIn(epochs.latest())) {
+          disk.damage(random.nextBoolean() ? SimDisk.Damage.STATE : SimDisk.Damage.LOG);
+        }
+      }
+      case FOREIGN_DISK -> {
+        if (!victim.isWitness() && victim.isIn(epochs.latest())) {
+          disk.mount(foreignDisk(victim, random.nextBoolean()).outdatedIn(epochs.latest().epoch()));
+        }
+      }
+      default -> throw new IllegalArgumentException("not a fault of a disk: " + fault);
+    }
+  }
+
+  /** Returns the disk of a cluster whose only member is the given node. */
+  static SimDisk.Image foreignDisk(Computer node, boolean isWritten) {
+    String id = node.disk().newId();
+    Members members =
+        Members.founding(
+            SimDisk.FOREIGN,
+            "",
+            List.of(node.member()),
+            Quorums.majority(List.of(node.name())),
+            Map.of(node.name(), new Members.Vote(id, 1)));
+    Replica replica = new Replica();
+    if (isWritten) {
+      replica.client().put("foreign", "data");
+      replica.machine.write();
+      replica.store.flush();
+    }
+    NodeRecord stored =
+        new NodeRecord(NodeRecord.Stage.FORMED, id, "", List.of(), members, members, 0, null, null);
+    return new SimDisk.Image(
+        stored, new MemoryAcceptorLog(), replica.store, 0, -1, SimDisk.Damage.NONE);
+  }
+
+  /** Returns a machine of the same kind as the given node that is not a member. */
+  private Optional<Computer> outsider(Computer like) {
+    List<Computer> all =
+        sim.present().stream()
+            .filter(node -> node != like && node.member().kind() == like.member().kind())
+            .filter(
+                node -> epochs.latest().at(node.address()).isEmpty() && !unmounted.contains(node))
+            .filter(sim.limits()::canDoWithout)
+            .toList();
+    return all.isEmpty() ? Optional.empty() : Optional.of(all.get(random.nextInt(all.size())));
+  }
+
+  /**
+   * Starts a machine under another name.
+   *
+   * @param original the node whose name, and perhaps whose data, it gets; null for a new name
+   */
+  private void reuse(Computer machine, Computer original) {
+    machine.crash();
+    copies.remove(machine);
+    machine.rename(
+        original == null ? machine.host() + "_" + machine.disk().mounts() : original.name());
+    if (original != null
+        && random.nextBoolean()
+        && !original.disk().isForeign()
+        && sim.limits().canDoWithout(original)) {
+      original.crash();
+      machine.disk().mount(original.disk().image().outdatedIn(Long.MAX_VALUE));
+    } else {
+      machine.disk().replace();
+    }
+  }
+
+  /**
+   * Empties the foreign disks, as the message of a fenced node advises. A voter whose foreign disk
+   * has never been written needs no help.
+   */
+  void heal() {
+    for (Computer node : sim.present()) {
+      if (node.disk().isForeign()
+          && !(epochs.latest().hasVote(node.name())
+              && new KvStateMachine(node.disk().image().state()).lineage().lastWrite() == 0)) {
+        node.crash();
+        node.disk().replace();
+      }
+    }
+  }
+}

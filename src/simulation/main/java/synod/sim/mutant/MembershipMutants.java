@@ -1,0 +1,329 @@
+package synod.sim.mutant;
+
+import java.util.List;
+import java.util.Set;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
+import synod.membership.Address;
+import synod.membership.ChangeResult;
+import synod.membership.Member;
+import synod.membership.MemberState;
+import synod.membership.Members;
+import synod.membership.MembershipEffect;
+import synod.membership.MembershipSettings;
+import synod.membership.MembershipView;
+import synod.membership.NodeRecord;
+import synod.membership.PeerReport;
+import synod.membership.Progress;
+import synod.paxos.Message;
+import synod.paxos.VotingRight;
+import synod.sim.node.MembershipLife;
+import synod.sim.node.SimNode;
+
+/** Bugs in the membership protocol, one class each. */
+final class MembershipMutants {
+  private MembershipMutants() {}
+
+  // Evidence
+
+  /** The claim of another cluster is kept only in memory. */
+  static final class ForgetsClaims implements Mutant {
+    @Override
+    public NodeRecord recordFound(NodeRecord stored) {
+      return new NodeRecord(
+          stored.stage(),
+          stored.disk(),
+          stored.origin(),
+          stored.ignored(),
+          stored.members(),
+          stored.founding(),
+          stored.chosenElsewhere(),
+          null,
+          stored.fork());
+    }
+  }
+
+  /** A node listens only to the peers that its own disk or configuration names. */
+  static final class IgnoresUnknownPeers implements Mutant {
+    @Override
+    public boolean callsBack() {
+      return false;
+    }
+  }
+
+  /** The roles run and serve although the node is fenced or has diverged. */
+  static final class ServesWhileIsolated implements Mutant {
+    @Override
+    public MembershipView followed(MembershipView view) {
+      return !view.state().kind().isIsolated()
+          ? view
+          : new MembershipView(
+              view.name(),
+              new MemberState.Voting(VotingRight.FULL),
+              view.stored(),
+              view.members(),
+              view.reached(),
+              view.peers(),
+              view.reports(),
+              view.contacts(),
+              view.ahead());
+    }
+  }
+
+  // Joining
+
+  /** An empty node adopts any cluster that answers. */
+  static final class JoinsUninvited implements Mutant {
+    @Override
+    public PeerReport heard(SimNode node, PeerReport report) {
+      Members members = report.cluster().orElse(null);
+      if (members == null
+          || node.disk().membership().isFormed()
+          || members.node(node.name()).isPresent()) {
+        return report;
+      }
+      List<Member> nodes =
+          Stream.concat(members.nodes().stream(), Stream.of(node.member())).toList();
+      return with(report, with(members, nodes, members.former()), report.progress());
+    }
+  }
+
+  /** The members admit every node that lists them. */
+  static final class BelievesTheApplicantsList implements Mutant {
+    @Override
+    public MembershipSettings settings(SimNode node, MembershipSettings own) {
+      return new MembershipSettings(
+          own.self(),
+          own.listed(),
+          own.founders(),
+          true,
+          List.of("*@*:*"),
+          own.repairs(),
+          own.paxos());
+    }
+  }
+
+  /** The cluster does not remember which nodes an operator has removed. */
+  static final class ForgetsRemovals implements Mutant {
+    @Override
+    public List<MembershipEffect> decided(SimNode node, List<MembershipEffect> effects) {
+      return submitting(effects, next -> with(next, next.nodes(), List.of()));
+    }
+  }
+
+  /** A process is believed to be the member whose name it has, wherever it runs. */
+  static final class BelievesTheName implements Mutant {
+    @Override
+    public Address heardFrom(SimNode node, Address from, PeerReport report) {
+      return node.sim().node(report.name()).address();
+    }
+
+    @Override
+    public PeerReport heard(SimNode node, PeerReport report) {
+      Members members = report.cluster().orElse(null);
+      if (members == null || node.disk().membership().isFormed()) {
+        return report;
+      }
+      List<Member> nodes =
+          members.nodes().stream()
+              .map(each -> each.name().equals(node.name()) ? node.member() : each)
+              .toList();
+      return with(report, with(members, nodes, members.former()), report.progress());
+    }
+  }
+
+  // Repairs
+
+  /** A repair also removes a member without a vote that does not answer. */
+  static final class RemovesTheSilent implements Mutant {
+    @Override
+    public List<MembershipEffect> decided(SimNode node, List<MembershipEffect> effects) {
+      Set<String> answering = node.membership().view().reports().keySet();
+      return submitting(
+          effects,
+          next ->
+              with(
+                  next,
+                  next.nodes().stream()
+                      .filter(each -> next.hasVote(each.name()) || answering.contains(each.name()))
+                      .toList(),
+                  next.former()));
+    }
+  }
+
+  /** A damaged node assumes that the other acceptors can replace its data. */
+  static final class AssumesAQuorum implements Mutant {
+    @Override
+    public List<MembershipEffect> decided(SimNode node, List<MembershipEffect> effects) {
+      return node.is(MemberState.Kind.DAMAGED)
+          ? List.of(
+              new MembershipEffect.Discard(NodeRecord.empty(node.disk().newId()), "it is damaged"))
+          : effects;
+    }
+  }
+
+  /** A new disk gets its vote however far behind it is. */
+  static final class AdmitsALaggard implements Mutant {
+    @Override
+    public PeerReport heard(SimNode node, PeerReport report) {
+      Progress real = report.progress();
+      if (report.state() != MemberState.Kind.CATCHING_UP || !node.isLeading()) {
+        return report;
+      }
+      return with(
+          report,
+          report.members(),
+          new Progress(
+              node.epoch(),
+              node.servesUpTo(),
+              real.chosen(),
+              real.accepted(),
+              real.trimmedBelow(),
+              real.leader(),
+              false,
+              real.hearsLeader(),
+              real.accepts(),
+              real.learns(),
+              real.lineage()));
+    }
+  }
+
+  /** A disk that was once admitted keeps its vote after it has been replaced. */
+  static final class AReplacedDiskVotes implements Mutant {
+    @Override
+    public VotingRight right(SimNode node, MembershipView view) {
+      boolean wasAdmitted =
+          node.sim().watch().epochs().since(0).stream()
+              .limit(node.epoch())
+              .anyMatch(members -> members.admits(node.name(), node.disk().id()));
+      return wasAdmitted && view.state().kind() == MemberState.Kind.CATCHING_UP
+          ? VotingRight.FULL
+          : view.state().right();
+    }
+  }
+
+  /** The state on a disk without a vote allows the acceptors to trim their logs. */
+  static final class ReportsForALostDisk implements Mutant {
+    @Override
+    public boolean reportsForALostDisk() {
+      return true;
+    }
+  }
+
+  /** A node that has diverged repairs itself, whatever its log holds. */
+  static final class DiscardsLostWrites implements Mutant {
+    @Override
+    public List<MembershipEffect> decided(SimNode node, List<MembershipEffect> effects) {
+      return node.is(MemberState.Kind.DIVERGED)
+          ? List.of(
+              new MembershipEffect.Discard(
+                  NodeRecord.empty(node.disk().newId()), "it has diverged"))
+          : effects;
+    }
+  }
+
+  // Restarts
+
+  /** Base class of the mutants that alter a provisional right. */
+  private abstract static class AltersRight implements Mutant {
+    abstract VotingRight altered(VotingRight.Provisional right, MembershipView view);
+
+    @Override
+    public VotingRight right(SimNode node, MembershipView view) {
+      return view.state().right() instanceof VotingRight.Provisional right
+          ? altered(right, view)
+          : view.state().right();
+    }
+  }
+
+  /** A restarted process votes like the process that the epoch names. */
+  static final class TrustsItsDisk extends AltersRight {
+    @Override
+    VotingRight altered(VotingRight.Provisional right, MembershipView view) {
+      return VotingRight.FULL;
+    }
+  }
+
+  /** The slots that a peer has reported as chosen are forgotten when that peer falls silent. */
+  static final class IgnoresReportedSlots extends AltersRight {
+    @Override
+    VotingRight altered(VotingRight.Provisional right, MembershipView view) {
+      return new VotingRight.Provisional(right.companions(), right.appliedElsewhere(), 0);
+    }
+  }
+
+  // Deadlines
+
+  /** A restarted acceptor waits for a dead member permanently. */
+  static final class WaitsForTheDead extends AltersRight {
+    @Override
+    VotingRight altered(VotingRight.Provisional right, MembershipView view) {
+      return new VotingRight.Provisional(
+          view.reached().quorums().acceptors(), right.appliedElsewhere(), right.chosenElsewhere());
+    }
+  }
+
+  /** A change whose outcome is unknown is never answered. */
+  static final class AwaitsTheOutcome implements Mutant {
+    @Override
+    public List<MembershipEffect> decided(SimNode node, List<MembershipEffect> effects) {
+      return effects.stream()
+          .filter(
+              effect ->
+                  !(effect instanceof MembershipEffect.Changed changed
+                      && changed.result().status() == ChangeResult.Status.UNKNOWN))
+          .toList();
+    }
+  }
+
+  private static List<MembershipEffect> submitting(
+      List<MembershipEffect> effects, UnaryOperator<Members> change) {
+    return effects.stream()
+        .map(
+            effect ->
+                effect instanceof MembershipEffect.Submit submit
+                    ? with(submit, change.apply(MembershipLife.proposed(submit)))
+                    : effect)
+        .toList();
+  }
+
+  private static MembershipEffect with(MembershipEffect.Submit submit, Members next) {
+    Message.Submit sent = submit.message();
+    return new MembershipEffect.Submit(
+        submit.leader(), MembershipLife.submission(next, sent.incarnation(), sent.id()));
+  }
+
+  private static Members with(Members old, List<Member> nodes, List<Member> former) {
+    return new Members(
+        old.cluster(),
+        old.origin(),
+        old.epoch(),
+        old.from(),
+        old.listedSince(),
+        nodes,
+        former,
+        old.quorums(),
+        old.votes(),
+        old.addedAs(),
+        old.losses());
+  }
+
+  private static PeerReport with(PeerReport old, Members members, Progress progress) {
+    return new PeerReport(
+        old.self(),
+        old.process(),
+        old.stage(),
+        old.disk(),
+        members,
+        old.origin(),
+        old.founders(),
+        old.state(),
+        old.problem(),
+        progress,
+        old.repairs(),
+        old.endorsed(),
+        old.poll(),
+        old.echoes(),
+        old.condition());
+  }
+}

@@ -1,0 +1,100 @@
+package synod.sim.node;
+
+import synod.membership.LocalState;
+import synod.membership.Progress;
+import synod.paxos.Ballot;
+import synod.paxos.Message;
+import synod.paxos.Role;
+import synod.paxos.learner.Learner;
+import synod.store.Epoch;
+import synod.store.Lineage;
+
+/** What the roles of one process have published. The values outlive the roles' incarnations. */
+final class Facts {
+  /** Number of election timeouts after which a silent leader no longer counts as heard. */
+  private static final int LEADER_SILENCE = 2;
+
+  private final SimNode node;
+  Epoch reached = Epoch.FIRST;
+  Lineage lineage;
+  long accepted;
+  long trimmedBelow = 1;
+  private long applied;
+  private long chosen;
+  private Ballot leader = Ballot.NONE;
+
+  /** The learner that has last heard from the leader, and when that stops counting. */
+  private RoleLife heardBy;
+
+  private long heardUntil;
+
+  // The values at the last call of hasChanged.
+  private Epoch noticedEpoch = reached;
+  private Ballot noticedLeader = leader;
+  private int noticedFlags;
+
+  Facts(SimNode node) {
+    this.node = node;
+  }
+
+  void leader(Ballot known) {
+    leader = known.isAbove(leader) ? known : leader;
+  }
+
+  /** Notes that a learner is about to receive a message. */
+  void receives(RoleLife life, Learner learner, Message message) {
+    if (message instanceof Message.Chosen notice && !notice.ballot().isBelow(learner.leader())) {
+      heardBy = life;
+      heardUntil =
+          node.now()
+              + LEADER_SILENCE * node.sim().swarm().settings().electionTimeoutMax().toNanos();
+    }
+  }
+
+  void learned(Learner learner, Lineage log) {
+    lineage = log;
+    applied = log.applied();
+    chosen = learner.chosenUpTo();
+    leader(learner.leader());
+  }
+
+  private boolean hearsLeader() {
+    return heardBy != null && heardBy == node.life(Role.LEARNER) && node.now() < heardUntil;
+  }
+
+  private boolean accepts() {
+    return node.life(Role.ACCEPTOR) != null && !node.isSpaceLow();
+  }
+
+  /** Whether anything other than a slot number has changed since the last call. */
+  boolean hasChanged() {
+    int flags =
+        (node.isLeading() ? 1 : 0)
+            | (hearsLeader() ? 2 : 0)
+            | (accepts() ? 4 : 0)
+            | (node.life(Role.LEARNER) != null ? 8 : 0);
+    boolean isSame = flags == noticedFlags && reached == noticedEpoch && leader == noticedLeader;
+    noticedFlags = flags;
+    noticedEpoch = reached;
+    noticedLeader = leader;
+    return !isSame;
+  }
+
+  LocalState local() {
+    boolean isDamaged = node.disk().damage() != SimDisk.Damage.NONE;
+    Progress progress =
+        new Progress(
+            reached.number(),
+            Math.max(applied, reached.from() - 1),
+            chosen,
+            accepted,
+            trimmedBelow,
+            leader,
+            node.isLeading(),
+            hearsLeader(),
+            accepts(),
+            node.life(Role.LEARNER) != null,
+            lineage == null && isDamaged ? Lineage.EMPTY : lineage);
+    return new LocalState(reached, progress, isDamaged ? "a bit has flipped" : "", "", new byte[0]);
+  }
+}

@@ -1,0 +1,34 @@
+package synod.sim.rule;
+
+import synod.sim.SimulationFailure;
+import synod.sim.client.Watcher;
+import synod.sim.node.Computer;
+import synod.sim.node.SimDisk;
+import synod.store.Lineage;
+
+/**
+ * Checks that a node moves intact data aside only if its cluster has all of its writes, or if an
+ * operator has acknowledged their loss.
+ */
+public final class LostWritesAreKept implements Watcher {
+  @Override
+  public void discarding(Computer node) {
+    if (node.disk().damage() == SimDisk.Damage.NONE
+        && node.lineage().lastWrite() > 0
+        && !node.sim().operator().hasAcknowledged(node)
+        && node.sim().nodes().stream()
+            .noneMatch(other -> other != node && hasWrites(other, node))) {
+      throw new SimulationFailure(
+          "lost writes are kept", "%s moves the only copy of its writes aside", node);
+    }
+  }
+
+  private static boolean hasWrites(Computer other, Computer node) {
+    Lineage log = other.lineage();
+    long last = node.lineage().lastWrite();
+    return log != null
+        && other.disk().membership().clusterId().equals(node.disk().membership().clusterId())
+        && log.applied() >= last
+        && log.forkWith(node.lineage()).orElse(Long.MAX_VALUE) > last;
+  }
+}

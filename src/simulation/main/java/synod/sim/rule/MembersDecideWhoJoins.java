@@ -1,0 +1,103 @@
+package synod.sim.rule;
+
+import java.util.HashMap;
+import java.util.Map;
+import synod.membership.Member;
+import synod.membership.Members;
+import synod.membership.NodeRecord;
+import synod.paxos.Message;
+import synod.sim.SimulationFailure;
+import synod.sim.client.Watcher;
+import synod.sim.node.Computer;
+import synod.store.Epoch;
+
+/**
+ * Checks that only members join and receive data, and checks each change that the leader's node
+ * makes without an operator.
+ */
+public final class MembersDecideWhoJoins implements Watcher {
+  private final Epochs epochs;
+
+  /** The latest epoch that each disk has entered, by disk ID. */
+  private final Map<String, Long> entered = new HashMap<>();
+
+  /** The node of each disk that has joined the cluster, by disk ID. */
+  private final Map<String, Computer> joined = new HashMap<>();
+
+  public MembersDecideWhoJoins(Epochs epochs) {
+    this.epochs = epochs;
+  }
+
+  @Override
+  public void entered(Computer node, Epoch epoch) {
+    entered.merge(node.disk().id(), epoch.number(), Math::max);
+  }
+
+  @Override
+  public void saved(Computer node, NodeRecord stored) {
+    if (stored.isFormed()
+        && joined.putIfAbsent(stored.disk(), node) == null
+        && !isMemberSince(0, node)) {
+      throw new SimulationFailure("only members join", "%s joins %s", node, stored.members());
+    }
+  }
+
+  @Override
+  public void routed(Computer from, Computer to, Message message) {
+    boolean isAnswer =
+        message instanceof Message.ChosenValues
+            || message instanceof Message.SnapshotPart
+            || message instanceof Message.AcceptedEntries;
+    // The membership core hears of a new epoch an instant after the learner.
+    Members reached = from.view().reached();
+    long since = isAnswer && reached != null ? reached.epoch() : 0;
+    if ((isAnswer || message instanceof Message.Accept)
+        && epochs.since(since).stream().allMatch(members -> members.at(to.address()).isEmpty())) {
+      throw new SimulationFailure(
+          "data goes only to members", "%s sends %s to %s", from, message, to);
+    }
+  }
+
+  private boolean isMemberSince(long epoch, Computer node) {
+    return epochs.since(epoch).stream().anyMatch(node::isIn);
+  }
+
+  @Override
+  public void decided(Computer leader, Members next) {
+    Members present = epochs.members(next.epoch() - 1);
+    require(
+        next.nodes().containsAll(present.nodes())
+            && next.votes().keySet().containsAll(present.votes().keySet()),
+        "a repair removes nobody",
+        next);
+    for (Member node : next.nodes()) {
+      Members.Vote vote = next.votes().get(node.name());
+      if (!present.nodes().contains(node)) {
+        require(leader.sim().operator().lists(node), "the members decide who joins", next);
+        require(
+            epochs.since(0).stream()
+                .limit(next.epoch())
+                .allMatch(earlier -> earlier.at(node.address()).isEmpty()),
+            "a removed node stays out",
+            next);
+      }
+      if (vote != null && !present.admits(node.name(), vote.disk())) {
+        Computer holder = joined.get(vote.disk());
+        require(
+            holder != null && holder.host().equals(node.host()),
+            "only the disk at the recorded address gets the vote",
+            next);
+        require(
+            entered.getOrDefault(vote.disk(), 0L) >= present.epoch(),
+            "a disk catches up before it gets a vote",
+            next);
+      }
+    }
+  }
+
+  private static void require(boolean holds, String rule, Members next) {
+    if (!holds) {
+      throw new SimulationFailure(rule, "the next epoch would be %s", next);
+    }
+  }
+}

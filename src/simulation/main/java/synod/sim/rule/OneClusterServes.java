@@ -1,0 +1,35 @@
+package synod.sim.rule;
+
+import synod.membership.NodeRecord;
+import synod.sim.SimulationFailure;
+import synod.sim.client.Watcher;
+import synod.sim.node.Computer;
+
+/**
+ * Checks that a voter on another cluster's disk does not serve that cluster, and that no node of
+ * the simulated cluster is isolated without a reason.
+ */
+public final class OneClusterServes implements Watcher {
+  private final Epochs epochs;
+
+  public OneClusterServes(Epochs epochs) {
+    this.epochs = epochs;
+  }
+
+  @Override
+  public void elected(Computer node) {
+    if (node.disk().isForeign()
+        && epochs.since(0).stream()
+            .filter(members -> !node.disk().mayHaveForgotten(members.epoch() + 1))
+            .allMatch(members -> members.hasVote(node.name()))) {
+      throw new SimulationFailure("only one cluster serves", "%s leads another cluster", node);
+    }
+  }
+
+  @Override
+  public void saved(Computer node, NodeRecord stored) {
+    if (stored.isFormed() && (stored.fork() != null || stored.claim() != null)) {
+      throw new SimulationFailure("a healthy node is not isolated", "%s saves %s", node, stored);
+    }
+  }
+}

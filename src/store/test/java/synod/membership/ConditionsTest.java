@@ -1,0 +1,226 @@
+package synod.membership;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import synod.paxos.Ballot;
+import synod.paxos.PaxosSettings;
+import synod.paxos.Quorums;
+import synod.paxos.Role;
+import synod.paxos.VotingRight;
+import synod.store.Epoch;
+import synod.store.Lineage;
+
+/** Tests single decisions of n1's core, whose peers' reports are written by hand. */
+class ConditionsTest {
+  private static final long SLOT = 5_000;
+  private static final Member N1 = MemberRulesTest.voter("n1");
+  private static final Member N2 = MemberRulesTest.voter("n2");
+  private static final Member N3 = MemberRulesTest.voter("n3");
+  private static final Member N4 = MemberRulesTest.voter("n4");
+  private static final Member REPLICA = N4.withRoles(Set.of(Role.LEARNER, Role.GATEWAY));
+  private static final Members PRESENT = members(4, N1, N2, N3, REPLICA);
+  private static final Duration SECOND = Duration.ofSeconds(1);
+
+  private Membership core;
+  private LocalState local;
+  private long now;
+
+  @Test
+  void aNodeThatCannotVoteIsNotPromoted() {
+    List<Member> next = List.of(N1, N2, N4);
+    String why = ": it gets a vote only once it runs and has caught up";
+    ChangeRequest otherDisk =
+        new ChangeRequest(4, next, 0, 0, Map.of("n4", "x"), Set.of(), Set.of(), SECOND);
+
+    assertThat(objection(next, healthy(REPLICA))).isEmpty();
+    assertThat(objection(next, healthy(N2))).isEqualTo("n4 doesn't answer" + why);
+    assertThat(objection(next, report(REPLICA, PRESENT, progress(4, 100, true))))
+        .isEqualTo("n4 is 4900 slots behind" + why);
+    assertThat(objection(PRESENT, otherDisk, healthy(REPLICA)))
+        .isEqualTo("n4 has the disk n4" + why);
+  }
+
+  /** An acceptor that votes in the current epoch may be unable to reach the next epoch. */
+  @Test
+  void theNewMembersMustHaveAHealthyQuorum() {
+    assertThat(
+            objection(List.of(N1, N2), report(N2, PRESENT, progress(4, SLOT, false)), healthy(N3)))
+        .startsWith(
+            "2 acceptors must be healthy to continue, but only n1 is (n2 has a role that doesn't run");
+    assertThat(objection(List.of(N2, N3)))
+        .contains("none is (n2 doesn't answer; n3 doesn't answer)");
+  }
+
+  /** Without this check, a mistyped address would leave no quorum to undo the change. */
+  @Test
+  void movingAnAcceptorRequiresAHealthyQuorumWithoutIt() {
+    Member moved = new Member("n1", "new.lab", 25520, 8080, N1.etcdPort(), N1.roles());
+    List<Member> next = List.of(moved, N2, N3);
+
+    assertThat(objection(next, healthy(N2), healthy(N3))).isEmpty();
+    assertThat(objection(next, healthy(N2)))
+        .endsWith("only n2 is (n1 isn't known to be at its new address; n3 doesn't answer)");
+    assertThat(objection(members(4, N1), new ChangeRequest(4, List.of(moved), SECOND))).isEmpty();
+  }
+
+  @Test
+  void aRemovedNodeIsNeededUntilTheNewMembersHaveALeader() {
+    Members without = members(4, N2, N3);
+    start(without, List.of(N1, N2, N3), 3);
+
+    receive(report(N2, without, progress(3, SLOT, true)));
+    assertThat(core.view().state()).isEqualTo(new MemberState.Removed(VotingRight.NONE, false));
+    receive(report(N2, without, progress(4, SLOT, true)));
+    assertThat(core.view().state()).isEqualTo(new MemberState.Removed(VotingRight.NONE, true));
+  }
+
+  @Test
+  void aNodeThatReplaysTheEpochsBeforeItsAdditionStays() {
+    start(members(4, N2, N3), List.of(N1, N2, N3), 4);
+
+    receive(report(N3, members(5, N1, N2, N3), progress(5, SLOT, true)));
+
+    assertThat(core.view().state().kind()).isEqualTo(MemberState.Kind.CATCHING_UP);
+  }
+
+  @Test
+  void anEmptyNodeFormsNoClusterOnceARunningClusterHasClaimedIt() {
+    core =
+        new Membership(
+            settings(List.of(N1)), NodeRecord.empty("empty"), 1, now, () -> "new", () -> "next");
+    local = new LocalState(Epoch.FIRST, Progress.NONE, "", "", new byte[0]);
+
+    receive(healthy(N2));
+    core.disconnected(N2.address());
+    for (int second = 0; second < 60; second++) {
+      now += SECOND.toNanos();
+      saved(core.tick(local, now));
+    }
+
+    assertThat(core.view().state().kind()).isEqualTo(MemberState.Kind.APPLYING);
+    assertThat(core.view().stored().claim().members()).isEqualTo(PRESENT);
+  }
+
+  private String objection(List<Member> next, PeerReport... reports) {
+    return objection(PRESENT, new ChangeRequest(4, next, SECOND), reports);
+  }
+
+  /** Returns why a change is refused; empty if it is submitted. */
+  private String objection(Members present, ChangeRequest request, PeerReport... reports) {
+    start(present, present.nodes(), 4);
+    Stream.of(reports).forEach(this::receive);
+    List<MembershipEffect> effects = new ArrayList<>(core.change(1, request, local, now));
+    effects.addAll(core.tick(local, now));
+    effects.addAll(core.tick(local, now));
+    for (MembershipEffect effect : effects) {
+      if (effect instanceof MembershipEffect.Changed changed) {
+        return changed.result().detail();
+      }
+    }
+    assertThat(effects).hasAtLeastOneElementOfType(MembershipEffect.Submit.class);
+    return "";
+  }
+
+  private void start(Members members, List<Member> listed, long leaderEpoch) {
+    NodeRecord stored = NodeRecord.empty("n1").in(NodeRecord.Stage.FORMED, members, "n1");
+    core = new Membership(settings(listed), stored, 1, now, () -> "new", () -> "next");
+    local =
+        new LocalState(members.toEpoch(), progress(leaderEpoch, SLOT, true), "", "", new byte[0]);
+  }
+
+  private void receive(PeerReport report) {
+    saved(core.received(report.self().address(), report, local, now));
+  }
+
+  private void saved(List<MembershipEffect> effects) {
+    if (effects.stream().anyMatch(MembershipEffect.Save.class::isInstance)) {
+      saved(core.saved(local, now));
+    }
+  }
+
+  private static MembershipSettings settings(List<Member> listed) {
+    PaxosSettings paxos =
+        new PaxosSettings(
+            SECOND.dividedBy(10), SECOND.dividedBy(2), SECOND, SECOND, 1, 1 << 10, 1 << 10);
+    return new MembershipSettings(
+        N1,
+        listed,
+        Quorums.majority(listed.stream().map(Member::name).toList()),
+        true,
+        List.of(),
+        true,
+        paxos);
+  }
+
+  /** Each disk has the name of its node, and each process has the node's number. */
+  private static Members members(long epoch, Member... nodes) {
+    SortedMap<String, Members.Vote> votes = new TreeMap<>();
+    Stream.of(nodes)
+        .filter(node -> node.has(Role.ACCEPTOR))
+        .forEach(node -> votes.put(node.name(), new Members.Vote(node.name(), process(node))));
+    return new Members(
+        "cluster",
+        "",
+        epoch,
+        17,
+        epoch,
+        List.of(nodes),
+        List.of(),
+        Quorums.majority(List.copyOf(votes.keySet())),
+        votes,
+        new TreeMap<>(),
+        new TreeMap<>());
+  }
+
+  private static long process(Member node) {
+    return Long.parseLong(node.name().substring(1));
+  }
+
+  private static Progress progress(long leaderEpoch, long applied, boolean accepts) {
+    return new Progress(
+        4,
+        applied,
+        applied,
+        applied,
+        1,
+        new Ballot(leaderEpoch, 1, "n2", 2),
+        false,
+        true,
+        accepts,
+        true,
+        Lineage.EMPTY);
+  }
+
+  private static PeerReport healthy(Member node) {
+    return report(node, PRESENT, progress(4, SLOT, true));
+  }
+
+  /** The report answers n1's first poll, and has found no fork. */
+  private static PeerReport report(Member node, Members members, Progress progress) {
+    return new PeerReport(
+        node,
+        process(node),
+        NodeRecord.Stage.FORMED,
+        node.name(),
+        members,
+        "",
+        "",
+        MemberState.Kind.VOTING,
+        "",
+        progress,
+        true,
+        List.of(),
+        0,
+        List.of(new PeerReport.Echo(1, 1, true, null)),
+        new byte[0]);
+  }
+}

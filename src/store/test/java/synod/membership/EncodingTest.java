@@ -1,0 +1,179 @@
+package synod.membership;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
+
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Named;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
+import synod.bytes.CodecException;
+import synod.paxos.Ballot;
+import synod.paxos.Quorums;
+import synod.paxos.Role;
+import synod.store.Epoch;
+import synod.store.Lineage;
+import synod.store.Replica;
+
+/** Tests the encodings of what a node sends to its peers, stores and writes to the log. */
+class EncodingTest {
+  private static final Member N1 = MemberRulesTest.voter("n1");
+  private static final Member N2 = MemberRulesTest.voter("n2");
+  private static final Member JOINING =
+      new Member("w", "::1", 65535, 0, new Member.EtcdPort(0, false), Set.of(Role.ACCEPTOR));
+  private static final Members FIRST =
+      Members.founding(
+          "first",
+          "",
+          List.of(N1),
+          Quorums.majority(List.of("n1")),
+          Map.of("n1", new Members.Vote("d", 1)));
+  private static final Members LATER =
+      new Members(
+          "cluster",
+          "backup",
+          4,
+          17,
+          3,
+          List.of(N1, N2, JOINING),
+          List.of(MemberRulesTest.voter("n9")),
+          new Quorums(List.of("n1", "n2"), 2, 1),
+          new TreeMap<>(
+              Map.of(
+                  "n1", new Members.Vote("d1", 5), "n2", new Members.Vote("d2", Long.MAX_VALUE))),
+          new TreeMap<>(Map.of("w", "placeholder")),
+          new TreeMap<>(Map.of("n2", new Members.Loss("d0", 11, true))));
+  private static final NodeRecord RECORD =
+      new NodeRecord(
+          NodeRecord.Stage.FORMED,
+          "d1",
+          "backup",
+          List.of("old"),
+          LATER,
+          FIRST,
+          20,
+          new NodeRecord.Claim(FIRST, true),
+          9L);
+  private static final PeerReport REPORT =
+      new PeerReport(
+          N1,
+          5,
+          NodeRecord.Stage.FORMED,
+          "d1",
+          LATER,
+          "backup",
+          "founders",
+          MemberState.Kind.PROVISIONAL,
+          "problem",
+          new Progress(
+              4, 18, 19, 20, 2, new Ballot(4, 6, "n2", 7), true, false, true, false, lineage()),
+          true,
+          List.of("n3@host:1"),
+          8,
+          List.of(new PeerReport.Echo(1, 2, true, 3L), new PeerReport.Echo(4, 5, false, null)),
+          new byte[] {1, 2});
+
+  private static Lineage lineage() {
+    Replica replica = new Replica();
+    replica.client().put("a", "1");
+    return replica.machine.lineage().recent();
+  }
+
+  @Test
+  void aReportArrivesAsItWasSent() {
+    PeerReport empty =
+        new PeerReport(
+            JOINING,
+            1,
+            NodeRecord.Stage.EMPTY,
+            "d",
+            null,
+            "",
+            "",
+            MemberState.Kind.FORMING,
+            "",
+            Progress.NONE,
+            false,
+            List.of(),
+            0,
+            List.of(),
+            new byte[0]);
+    for (PeerReport sent : List.of(REPORT, empty)) {
+      assertThat(PeerReport.decode(sent.encode())).usingRecursiveComparison().isEqualTo(sent);
+    }
+  }
+
+  @Test
+  void aRecordIsReadAsItWasStored() {
+    for (NodeRecord stored : List.of(RECORD, NodeRecord.empty("d"))) {
+      assertThat(NodeRecord.decode(stored.encode())).isEqualTo(stored);
+    }
+  }
+
+  @Test
+  void theMembersOfAnEpochAreReadAsTheyWereProposed() {
+    assertThat(Members.of(LATER.toEpoch())).isEqualTo(LATER);
+  }
+
+  static Stream<Arguments> encodings() {
+    return Stream.of(
+        encoding("report", REPORT.encode(), PeerReport::decode),
+        encoding("record", RECORD.encode(), NodeRecord::decode),
+        encoding(
+            "members", LATER.toEpoch().members(), bytes -> Members.of(new Epoch(4, 17, bytes))));
+  }
+
+  private static Arguments encoding(String name, byte[] bytes, Consumer<byte[]> decode) {
+    return Arguments.of(Named.of(name, bytes), decode);
+  }
+
+  @ParameterizedTest
+  @MethodSource("encodings")
+  void missingOrSurplusBytesAreRefused(byte[] whole, Consumer<byte[]> decode) {
+    IntStream.rangeClosed(0, whole.length + 1)
+        .filter(length -> length != whole.length)
+        .forEach(
+            length ->
+                assertThatThrownBy(() -> decode.accept(Arrays.copyOf(whole, length)))
+                    .as("%d bytes", length)
+                    .isInstanceOf(CodecException.class));
+  }
+
+  @ParameterizedTest
+  @MethodSource("encodings")
+  void aChangedByteCausesNoFailureExceptARefusal(byte[] whole, Consumer<byte[]> decode) {
+    for (int at = 0; at < whole.length; at++) {
+      for (int value : new int[] {0, 1, 2, 0x7f, 0x80, 0xff}) {
+        byte[] changed = whole.clone();
+        changed[at] = (byte) value;
+        Throwable failure = catchThrowable(() -> decode.accept(changed));
+        if (failure != null) {
+          assertThat(failure).as("%d at %d", value, at).isInstanceOf(CodecException.class);
+        }
+      }
+    }
+  }
+
+  /** The core looks up the address of every acceptor that has a vote. */
+  @Test
+  void aVoteOfANodeThatIsNotAMemberIsRefused() {
+    Members odd = Members.founding("cluster", "", List.of(N2), FIRST.quorums(), FIRST.votes());
+    byte[] stored =
+        new NodeRecord(NodeRecord.Stage.FORMED, "d", "", List.of(), odd, null, 0, null, null)
+            .encode();
+
+    assertThatThrownBy(() -> NodeRecord.decode(stored))
+        .isInstanceOf(CodecException.class)
+        .hasMessageContaining("n1");
+  }
+}
