@@ -3,12 +3,11 @@ groups:
   - name: synod
     rules:
       - alert: SynodNotReady
-        # A node without a gateway is never ready.
-        expr: synod_ready == 0 and on (job, instance) synod_role_up{role="gateway"}
+        expr: synod_ready == 0
         for: 1m
         labels: { severity: warning }
         annotations:
-          summary: "{{ $labels.instance }} doesn't serve linearizable requests"
+          summary: "{{ $labels.instance }} is not ready"
           description: "Send clients to other nodes, and read the reason in /health/ready. This alert alone does not require a restart."
           runbook_url: docs/operations.md#synodnotready
 
@@ -16,7 +15,7 @@ groups:
         expr: synod_live == 0
         labels: { severity: critical }
         annotations:
-          summary: "a role of {{ $labels.instance }} has failed permanently"
+          summary: "{{ $labels.instance }} has a role that failed permanently, is fenced or has diverged"
           description: "Read the reason in /health/live, and fix the cause before you restart the node."
           runbook_url: docs/operations.md#synodnotlive
 
@@ -53,8 +52,16 @@ groups:
           description: "The node repairs itself while the other members have a quorum, unless synod.auto-join is off. Its /health/ready says what prevents the repair and what to do."
           runbook_url: docs/operations.md#synoddatalost
 
+      - alert: SynodWritesLost
+        expr: max by (job) (synod_lost_writes) > 0
+        labels: { severity: critical }
+        annotations:
+          summary: "the cluster has lost acknowledged writes, which only one member still holds"
+          description: "Run synod health, which names the member. Save its data with synod backup --stale before you acknowledge the loss."
+          runbook_url: docs/operations.md#synodwriteslost
+
       - alert: SynodDiskMissing
-        expr: max by (job) (synod_members{state="without_disk"}) > 0
+        expr: max by (job) (synod_members_without_disk) > 0
         for: 5m
         labels: { severity: critical }
         annotations:
@@ -72,8 +79,7 @@ groups:
           runbook_url: docs/operations.md#synodacceptorsilent
 
       - alert: SynodReplicaBehind
-        # A node without a learner applies nothing.
-        expr: (scalar(max(etcd_server_proposals_committed_total)) - etcd_server_proposals_applied_total > 1000) and on (job, instance) synod_role_up{role="learner"}
+        expr: scalar(max(etcd_server_proposals_committed_total)) - etcd_server_proposals_applied_total > 1000
         for: 1m
         labels: { severity: warning }
         annotations:

@@ -61,6 +61,8 @@ spec:
             - --synod.replica.members.billing-0=billing-0.billing:25521:8081
             - --synod.replica.members.billing-1=billing-1.billing:25521:8081
             - --synod.replica.members.billing-2=billing-2.billing:25521:8081
+            # The old pods are not restarted until the new pods are ready, so they must allow them in advance.
+            - --synod.replica.allowed=billing-*@billing-*.billing:25521
             - --synod.replica.data-directory=/data
             - --synod.replica.serve-clients=true
             - --synod.replica.settings.listen.host=0.0.0.0

@@ -466,6 +466,36 @@ class LivePageTest {
   }
 
   @Test
+  void witnessesUnsettledMembersAndLostWritesAreNamed() {
+    String shown =
+        withModel(
+            """
+            const { summarize } = await import('/page/summary.js');
+            const shown = [];
+            const nodes = status.config.nodes.map((node) => (node.name === 'n2' ? { ...node, kind: 'witness', roles: ['acceptor'] } : node));
+            model.configure({ ...status, config: { ...status.config, nodes } });
+            const report = (node, membership, health) => take('status', node,
+              { status: { ...status, node, leading: node === 'n1', cluster: { ...status.cluster, membership }, health } });
+            const show = (state, ...findings) => {
+              report('n1', 'voting', { verdict: 'degraded', members: [{ name: 'n3', state }], findings });
+              shown.push(`${model.standing('n2').text}, ${model.standing('n3').text}, ${model.acceptors().up.length} vote: ${summarize(model)[1]}`);
+            };
+            report('n2', 'voting');
+            report('n3', 'provisional');
+            show('provisional');
+            take('silent', 'n3');
+            show('fenced');
+            show('diverged', { check: 'lost_writes', member: 'n3' });
+            return shown.join('\\n');
+            """);
+    assertThat(shown.lines())
+        .containsExactly(
+            "Witness, Provisional, 3 vote: The cluster is available.",
+            "Witness, Fenced, 2 vote: The cluster is available.",
+            "Witness, Diverged, 2 vote: Acknowledged writes were lost.");
+  }
+
+  @Test
   void aChosenSlotNeverAppearsToLackAQuorumWhicheverReportsAreMissing() {
     String shown =
         withModel(

@@ -25,8 +25,9 @@ public final class ReplicaStatus {
   }
 
   /**
-   * Returns why the replica has stopped permanently, for example because its disk failed. Only a
-   * restart can help then. Empty if the replica works or was closed by the application.
+   * Returns why the replica cannot serve without an operator, for example because its disk failed
+   * or holds another cluster's data. Empty if the replica works, is repairing itself, or was closed
+   * by the application.
    */
   public Optional<String> failure() {
     return state.failure();
@@ -40,7 +41,12 @@ public final class ReplicaStatus {
     return state.leader();
   }
 
-  /** Returns the latest revision that the replica has applied. */
+  /** Returns whether the replica is a witness, which votes but serves no requests. */
+  public boolean isWitness() {
+    return state.isWitness();
+  }
+
+  /** Returns the latest revision that the replica has applied; 0 for a witness. */
   public long revision() {
     return state.revision();
   }

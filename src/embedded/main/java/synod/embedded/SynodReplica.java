@@ -31,6 +31,9 @@ import synod.embedded.internal.NodeSpec;
  * <p>The replica loads its own Akka, Netty, Jackson and other libraries in a private class loader,
  * so the application may use any version of them. Several replicas may run in one JVM.
  *
+ * <p>A replica that finds its data damaged fetches it from the other members again. It is not ready
+ * meanwhile, and its clients' requests are refused, but the clients and their watches stay open.
+ *
  * <p>A replica keeps the JVM alive until it is closed. It registers no shutdown hook, so that the
  * application can still use the store while it shuts down. If the JVM exits without {@link #close},
  * no acknowledged write is lost, but the other members have to detect the failure.
@@ -141,8 +144,32 @@ public final class SynodReplica implements AutoCloseable {
      * @param clientPort the port for clients in other processes; see {@link #serveClients}
      */
     public Builder member(String name, String host, int peerPort, int clientPort) {
-      members.add(new NodeSpec.Member(name, host, peerPort, clientPort));
+      members.add(new NodeSpec.Member(name, host, peerPort, clientPort, false));
       return this;
+    }
+
+    /**
+     * Adds a witness: a member that votes but stores no keys, and never leads. Two {@linkplain
+     * #member members} and a witness tolerate the loss of any one of the three. If this replica is
+     * the witness, its {@linkplain SynodReplica#client client} refuses every request.
+     *
+     * @param clientPort the port for probes and metrics; see {@link #serveClients}
+     */
+    public Builder witness(String name, String host, int peerPort, int clientPort) {
+      members.add(new NodeSpec.Member(name, host, peerPort, clientPort, true));
+      return this;
+    }
+
+    /**
+     * Allows further members to join later. A new member is admitted once a majority of the running
+     * members list or allow it. A member that was removed is never admitted by a pattern. This sets
+     * {@code synod.cluster.allowed}, and replaces the patterns of an earlier call.
+     *
+     * @param patterns of the form {@code NAME@HOST:PEER_PORT}, in which {@code *} matches any
+     *     characters except a period, an at sign and a colon
+     */
+    public Builder allow(String... patterns) {
+      return setting("synod.cluster.allowed", List.of(patterns));
     }
 
     /**

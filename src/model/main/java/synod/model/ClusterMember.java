@@ -5,6 +5,7 @@ package synod.model;
  *
  * @param host the host name or IP address at which the other members reach this member
  * @param peerPort the port for the other members
- * @param isVoter whether the member counts toward a quorum; false for a learner
+ * @param isVoter whether the member counts toward a quorum. That is true for a witness, and false
+ *     for a learner and for a new member that has not caught up yet
  */
 public record ClusterMember(String name, String host, int peerPort, boolean isVoter) {}

@@ -96,7 +96,10 @@ final class Methods {
         null,
         HealthCheckRequest.getDefaultInstance(),
         NONE,
-        (request, call) -> completedFuture(health(status.view().ready())));
+        // Clients use this check to choose their endpoints, so a witness never passes it.
+        (request, call) ->
+            completedFuture(
+                health(status.view().ready() && resources.requests().whyNotServing() == null)));
     return table;
   }
 

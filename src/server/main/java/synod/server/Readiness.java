@@ -12,12 +12,16 @@ import synod.model.request.Operation;
 import synod.model.request.Outcome;
 import synod.node.health.NodeStatus;
 import synod.node.health.NotReady;
+import synod.node.state.NodeFacts;
+import synod.paxos.Role;
 
 /**
  * Determines whether this node can currently serve linearizable requests. Local state is not
  * enough, because the node may receive messages from a leader that it cannot reach. The check
  * therefore performs a linearizable read on demand. Callers share the read in flight, so that
- * unauthenticated clients cannot flood the gateway. Thread-safe.
+ * unauthenticated clients cannot flood the gateway. A node without a gateway, such as a witness, is
+ * ready if its local state says so, because a rolling restart must be able to wait for it.
+ * Thread-safe.
  */
 public final class Readiness {
   /** How long {@link #whyNot} reuses a read's result, measured from the start of the read. */
@@ -62,6 +66,10 @@ public final class Readiness {
   }
 
   private synchronized CompletionStage<Optional<String>> whyNotServed(Duration maxAge) {
+    NodeFacts.View view = status.view();
+    if (!view.roles().containsKey(Role.GATEWAY)) {
+      return CompletableFuture.completedFuture(Optional.ofNullable(NotReady.reason(view)));
+    }
     long now = nanoTime.getAsLong();
     if (latest == null || (latest.isDone() && now - startedAt >= maxAge.toNanos())) {
       startedAt = now;

@@ -35,4 +35,13 @@ public interface Receiver<T> {
   default Duration maxAge() {
     return Duration.ofMinutes(10);
   }
+
+  /**
+   * Whether the response is sent although the node {@linkplain
+   * synod.node.request.Requests#whyNotServing serves no data}. That is true only for the backup
+   * with which an operator saves the data of a fenced or diverged node.
+   */
+  default boolean isSalvage() {
+    return false;
+  }
 }

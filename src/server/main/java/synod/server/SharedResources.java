@@ -5,6 +5,7 @@ import synod.model.internal.RequestLimits;
 import synod.node.NodeServices;
 import synod.node.config.HeapBudget;
 import synod.node.config.NodeConfig;
+import synod.node.health.NotReady;
 import synod.node.request.Requests;
 import synod.node.runtime.ReaderThreads;
 import synod.server.metrics.ClientTraffic;
@@ -72,5 +73,11 @@ public record SharedResources(
   /** The limits on the size of a request. */
   public RequestLimits limits() {
     return services.config().admission().requests();
+  }
+
+  /** Returns the error for a client whose request this node cannot serve or cannot authorize. */
+  public String refusal() {
+    String obstacle = requests().whyNotServing();
+    return obstacle != null ? obstacle : NotReady.refusal(services().status().view());
   }
 }

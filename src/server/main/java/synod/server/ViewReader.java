@@ -266,7 +266,8 @@ public final class ViewReader {
 
   private void stepped(Transfer<?> transfer) {
     // The response to a write is always delivered, because the write has been applied.
-    String obstacle = transfer.pin == null ? null : whyNotServing.get();
+    String obstacle =
+        transfer.pin == null || transfer.receiver.isSalvage() ? null : whyNotServing.get();
     if (transfer.failure != null || transfer.receiver.isOver()) {
       end(transfer, transfer.failure);
     } else if (obstacle != null) {

@@ -59,7 +59,8 @@ async function configure() {
     const status = await api.json('GET', '/v1/status');
     model.configure(status);
     board.configure(status);
-    const own = status.config.nodes.map(urlOf);
+    // The page reads keys from the node that it is connected to, so it never moves to a witness.
+    const own = status.config.nodes.filter(({ roles, clientPort }) => roles.includes('gateway') && clientPort !== 0).map(urlOf);
     stream.nodes(['', ...own.filter((base) => base !== location.origin)]);
     recorder.configure(status, stream.bases);
     keys.offer();

@@ -11,7 +11,7 @@ function alerts(model) {
 
 /** The columns from Promised to Version. */
 const FIGURES = [
-  ({ promised }) => (promised ? `${promised.round}.${promised.proposer}` : '–'),
+  ({ promised }) => (promised ? `${promised.epoch > 0 ? `${promised.epoch}:` : ''}${promised.round}.${promised.proposer}` : '–'),
   ({ slots }) => number(slots.applied),
   ({ slots }, chosen) => number(Math.max(0, chosen - slots.applied)),
   ({ disk }) => bytes(Object.values(disk.used).reduce((sum, part) => sum + part, 0)),

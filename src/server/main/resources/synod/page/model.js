@@ -8,6 +8,13 @@ const MOMENTS_KEPT = 8;
 
 export const ROLES = ['acceptor', 'proposer', 'learner', 'gateway'];
 
+/** The states of membership in which a node serves no data, and its peers no longer relay its reports. */
+const ISOLATED = ['fenced', 'diverged'];
+
+/** The descriptions of the states of membership in which a node lacks a right that it should have. */
+const UNSETTLED = { forming: 'Forming', applying: 'Applying', checking: 'Starting', provisional: 'Provisional', catching_up: 'Catching up',
+  damaged: 'Damaged', removed: 'Removed' };
+
 export class Model {
   /** @param now returns the time in milliseconds since 1970; the player supplies its own clock */
   constructor(now = Date.now) {
@@ -63,7 +70,7 @@ export class Model {
     return this.permissions.includes(permission);
   }
 
-  /** Whether the members have changed since the configuration was read. */
+  /** Whether an epoch has begun since the configuration was read, so that the members may have changed. */
   isConfigOld() {
     return this.config !== null && (this.leader()?.leader.epoch ?? 0) > this.config.epoch;
   }
@@ -151,8 +158,8 @@ export class Model {
     if (isHeard(node)) {
       return 'heard';
     }
-    const witnesses = [...this.nodes.values()].filter((each) => isHeard(each) && each.connected);
-    if (witnesses.length > 0 && !witnesses.some((each) => each.connected.includes(name))) {
+    const reporters = [...this.nodes.values()].filter((each) => isHeard(each) && each.connected);
+    if (reporters.length > 0 && !reporters.some((each) => each.connected.includes(name))) {
       return 'down';
     }
     return node.status ? 'silent' : 'awaited';
@@ -176,20 +183,43 @@ export class Model {
     return this.role(name, 'proposer').state === 'up' && !status.leading ? timer : null;
   }
 
-  /** Returns { state, backIn } with state: up, down, recovering, failed, data_lost, unknown, none. */
+  /** A member's entry in the cluster's health; undefined if it is not known. */
+  memberHealth(name) {
+    return this.health()?.members?.find((member) => member.name === name);
+  }
+
+  /** A node's state of membership, such as voting or fenced. The cluster's health knows it for a node whose reports do not reach the page. */
+  membership(name) {
+    return this.contact(name) === 'heard' ? this.node(name).status.cluster.membership : this.memberHealth(name)?.state;
+  }
+
+  /** Whether a node is fenced or has diverged. */
+  isIsolated(name) {
+    return ISOLATED.includes(this.membership(name));
+  }
+
+  /** Whether a member has only an acceptor. */
+  isWitness(name) {
+    return this.config.nodes.find((each) => each.name === name)?.kind === 'witness';
+  }
+
+  /** Returns { state, backIn } with state: up, down, recovering, failed, data_lost, isolated, unknown, none. */
   role(name, role) {
     const node = this.node(name);
     if (this.config && !this.config.nodes.find((each) => each.name === name)?.roles.includes(role)) {
       return { state: 'none' };
+    }
+    if (this.isIsolated(name)) {
+      return { state: 'isolated' };
+    }
+    if (role === 'acceptor' && this.memberHealth(name)?.hasLostDisk && this.membership(name) !== 'voting') {
+      return { state: 'data_lost' };
     }
     const contact = this.contact(name);
     if (contact !== 'heard') {
       return { state: contact === 'down' ? 'down' : 'unknown' };
     }
     const reported = node.status.roles[role];
-    if (role === 'acceptor' && reported.state === 'up' && node.status.cluster.membership === 'data_lost') {
-      return { state: 'data_lost' };
-    }
     const backIn = reported.backInMillis === null ? null : Math.max(0, reported.backInMillis - (this.now() - node.at));
     return { state: reported.state, backIn };
   }
@@ -198,7 +228,7 @@ export class Model {
   leader() {
     let best = null;
     for (const node of this.nodes.values()) {
-      const leads = node.status?.leading && this.contact(node.name) === 'heard' && this.role(node.name, 'proposer').state === 'up';
+      const leads = node.status?.leading && this.contact(node.name) === 'heard' && node.status.roles.proposer.state === 'up';
       if (leads && (best === null || isAbove(node.status.leader, best.leader))) {
         best = node.status;
       }
@@ -206,26 +236,37 @@ export class Model {
     return best;
   }
 
-  /** The verdict of synod health at the last poll of the leader or, without a leader, of the node that serves the page; null if unknown. */
+  /** The verdict of synod health as seen by the leader or, without a leader, by the node that serves the page; null if unknown. */
   health() {
     return (this.leader() ?? this.nodes.get(this.servedBy)?.status)?.health ?? null;
   }
 
   /** Describes a node in a few words: { text, tone } with tone: leader, good, degraded, away, unknown. */
   standing(name) {
+    const membership = this.membership(name);
+    if (this.isIsolated(name)) {
+      return { text: capitalized(membership), tone: 'away' };
+    }
     const contact = this.contact(name);
+    if (contact !== 'heard' && membership === 'applying') {
+      return { text: UNSETTLED.applying, tone: 'degraded' };
+    }
     if (contact !== 'heard') {
       return contact === 'down' ? { text: 'Down', tone: 'away' } : { text: contact === 'silent' ? 'No recent report' : 'No report yet', tone: 'unknown' };
     }
     const leads = this.leader()?.node === name;
     const away = ROLES.filter((role) => !['up', 'none'].includes(this.role(name, role).state));
+    if (away.length === 0 && membership in UNSETTLED) {
+      return { text: leads ? `Leader, ${UNSETTLED[membership].toLowerCase()}` : UNSETTLED[membership], tone: 'degraded' };
+    }
     if (away.length === 0) {
-      return { text: leads ? 'Leader' : this.node(name).isCandidate ? 'Candidate' : this.config.acceptors.includes(name) ? 'Voter' : 'Non-voter', tone: leads ? 'leader' : 'good' };
+      const kind = this.isWitness(name) ? 'Witness' : this.config.acceptors.includes(name) ? 'Voter' : 'Non-voter';
+      return { text: leads ? 'Leader' : this.node(name).isCandidate ? 'Candidate' : kind, tone: leads ? 'leader' : 'good' };
     }
     const { state, backIn } = this.role(name, away[0]);
     const fault = away.length > 1 ? `${away.length} roles down` : `${away[0]} ${state === 'data_lost' ? 'lost its data' : state}`;
     const text = leads ? `leader, ${away.join() === 'acceptor' ? 'not voting' : fault}` : fault;
-    return { text: text[0].toUpperCase() + text.slice(1) + (backIn && away.length === 1 ? ` (${Math.ceil(backIn / 1000)}\u00a0s)` : ''), tone: 'degraded' };
+    return { text: capitalized(text) + (backIn && away.length === 1 ? ` (${Math.ceil(backIn / 1000)}\u00a0s)` : ''), tone: 'degraded' };
   }
 
   /** The highest revision that a node has reported. */
@@ -253,6 +294,8 @@ export function isAbove(ballot, other) {
   const part = ['epoch', 'round', 'proposer'].find((each) => ballot[each] !== other[each]);
   return part !== undefined && ballot[part] > other[part];
 }
+
+const capitalized = (text) => text[0].toUpperCase() + text.slice(1);
 
 const isHeard = (node) => node.status !== null && !node.isSilent;
 

@@ -14,6 +14,7 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -52,7 +53,7 @@ class ClientCertificateTest {
         "n1",
         ConfigFactory.parseString(settings + lab.settings())
             .withFallback(ConfigFiles.DEFAULT.load()),
-        new ClientEndpoint());
+        () -> List.of(new ClientEndpoint()));
   }
 
   private void manage(String call, String body) throws IOException, InterruptedException {

@@ -110,7 +110,7 @@ class EtcdServerTest {
   static void start() throws IOException {
     ports = Ports.free(1).get(0);
     ClientEndpoint endpoint = new ClientEndpoint();
-    node = Synod.start("n1", config(directory.resolve("n1"), ports), endpoint);
+    node = Synod.start("n1", config(directory.resolve("n1"), ports), () -> List.of(endpoint));
     resources = endpoint.server().resources();
     assertThat(node.awaitReady()).isTrue();
     silent = new Socket("127.0.0.1", ports.etcd());

@@ -79,7 +79,7 @@ class HostileClientsTest {
                         "synod.limits.heap",
                         HeapBudget.MINIMUM_HEAP))
                 .withFallback(EtcdServerTest.config(directory.resolve("n1"), ports)),
-            endpoint);
+            () -> List.of(endpoint));
     resources = endpoint.server().resources();
     limits = ClientLimits.of(resources.services().config());
     assertThat(node.awaitReady()).isTrue();

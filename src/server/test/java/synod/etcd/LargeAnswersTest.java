@@ -62,7 +62,9 @@ class LargeAnswersTest {
   static void start() {
     Ports ports = Ports.free(1).get(0);
     port = ports.etcd();
-    node = Synod.start("n1", EtcdServerTest.config(directory, ports), new ClientEndpoint());
+    node =
+        Synod.start(
+            "n1", EtcdServerTest.config(directory, ports), () -> List.of(new ClientEndpoint()));
     assertThat(node.awaitReady()).isTrue();
     channel =
         NettyChannelBuilder.forAddress("127.0.0.1", port)

@@ -118,7 +118,7 @@ class PermissionsTest {
         Synod.start(
             "n1",
             ConfigFactory.parseString(settings).withFallback(ConfigFiles.DEFAULT.load()),
-            endpoint);
+            () -> List.of(endpoint));
     resources = endpoint.server().resources();
     assertThat(node.awaitReady()).isTrue();
     channel = NettyChannelBuilder.forAddress("127.0.0.1", port).usePlaintext().build();

@@ -26,7 +26,6 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import synod.client.InternalClient;
 import synod.client.Lease;
 import synod.client.Pending;
 import synod.client.RangeQuery;
@@ -48,7 +47,6 @@ import synod.client.recipe.ValueCodec;
 import synod.model.KeyChange;
 import synod.model.KeyValue;
 import synod.model.Selection.SortTarget;
-import synod.node.LocalWorker;
 
 /** Tests the Java client against a real node. Each test uses its own keys. */
 class ClientHttpTest {
@@ -240,7 +238,7 @@ class ClientHttpTest {
   void aBlockedCallbackOfAnEmbeddedClientDoesNotStopItsReplica() throws Exception {
     CompletableFuture<String> thread = new CompletableFuture<>();
     CompletableFuture<Void> proceed = new CompletableFuture<>();
-    try (SynodClient embedded = InternalClient.create(new LocalWorker(node.services()))) {
+    try (SynodClient embedded = node.localClient()) {
       long next = client.get("a").await().revision() + 1;
       embedded
           .get("a", ReadOptions.staleFrom(next))
@@ -289,7 +287,7 @@ class ClientHttpTest {
     long first = client.put("flow/a", "1").await().revision();
     client.put("flow/a", "2").await();
     Signals signals = new Signals();
-    try (SynodClient closing = InternalClient.create(new LocalWorker(node.services()))) {
+    try (SynodClient closing = node.localClient()) {
       closing.changes(WatchQuery.prefix("flow/").from(first)).subscribe(signals);
       signals.subscription.request(1);
       assertThat(take(signals.received)).isEqualTo("1");

@@ -13,27 +13,33 @@ import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import synod.client.InternalClient;
 import synod.client.SynodClient;
 import synod.client.config.ClientSettings;
 import synod.endpoint.ClientServer;
 import synod.etcd.admin.EtcdOptions;
 import synod.http.admin.Metrics;
 import synod.http.io.Json;
-import synod.node.Node;
+import synod.node.Endpoint;
+import synod.node.LocalWorker;
 import synod.node.NodeServices;
+import synod.node.Synod;
 import synod.node.config.ConfigFiles;
 import synod.node.config.ConfigReader;
 import synod.node.config.FreePorts;
 import synod.node.config.HeapBudget;
 import synod.node.config.NodeConfig;
+import synod.node.health.NodeEvent;
 import synod.server.SharedResources;
 
 /** A real single-node cluster with its HTTP API. It is ready when the constructor returns. */
 public final class OneNode {
   public static final HttpClient CLIENT = HttpClient.newHttpClient();
 
-  private final Node node;
+  private final Synod node;
   private final ClientServer binding;
 
   public OneNode(Path directory) throws Exception {
@@ -75,7 +81,19 @@ public final class OneNode {
             .withFallback(ConfigFiles.DEFAULT.load());
     NodeConfig read = ConfigReader.read(config, "n1");
     Metrics metrics = new Metrics();
-    node = Node.start(read, ConfigReader.akkaConfig(config, read), metrics::count);
+    Endpoint counting =
+        new Endpoint() {
+          @Override
+          public void on(NodeEvent event) {
+            metrics.count(event);
+          }
+
+          @Override
+          public CompletionStage<?> open(NodeServices services) {
+            return CompletableFuture.completedFuture(null);
+          }
+        };
+    node = Synod.start(read, ConfigReader.akkaConfig(config, read), () -> List.of(counting));
     // Wait until the node is ready, so that tests do not race with its startup.
     ServerFixture.await(() -> node.services().status().view().ready());
     binding =
@@ -126,11 +144,17 @@ public final class OneNode {
     return SynodClient.connect(ClientSettings.of("127.0.0.1:" + uri("/").getPort()));
   }
 
+  /** Returns a new client that calls the node directly, which the caller must close. */
+  public SynodClient localClient() {
+    return InternalClient.create(new LocalWorker(node));
+  }
+
   public URI uri(String target) {
     return URI.create("http://127.0.0.1:" + binding.port() + target);
   }
 
   public void close() throws Exception {
-    node.stop().toCompletableFuture().get(30, TimeUnit.SECONDS);
+    node.stop();
+    node.whenEnded().toCompletableFuture().get(30, TimeUnit.SECONDS);
   }
 }

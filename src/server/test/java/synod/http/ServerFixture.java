@@ -33,6 +33,7 @@ import synod.etcd.admin.EtcdOptions;
 import synod.http.admin.Metrics;
 import synod.http.io.Json;
 import synod.membership.Member;
+import synod.membership.MemberState;
 import synod.model.internal.AccessControl;
 import synod.node.NodeControls;
 import synod.node.NodeServices;
@@ -50,6 +51,7 @@ import synod.node.state.NodeState;
 import synod.paxos.Ballot;
 import synod.paxos.Quorums;
 import synod.paxos.Role;
+import synod.paxos.VotingRight;
 
 /** An HTTP server on a free port, for a node whose actors are faked by the test. */
 public final class ServerFixture implements AutoCloseable {
@@ -113,6 +115,7 @@ public final class ServerFixture implements AutoCloseable {
             null,
             leadership,
             relay);
+    NodeControls.membership(state, config, new MemberState.Voting(VotingRight.FULL), "disk");
     NodeControls.update(state, view -> NodeControls.serving(view, new Ballot(3, "n2", -1)));
     NodeControls.access(state, AccessControl.NONE);
     status.akka(new Reachability(Set.of("n1", "n2"), Set.of("n3")));
@@ -152,7 +155,7 @@ public final class ServerFixture implements AutoCloseable {
         List.of("n1"),
         Path.of("unused"),
         Optional.empty(),
-        false,
+        new NodeConfig.Joining(false, true, List.of(), Optional.empty()),
         false,
         "3.5.30",
         new NodeConfig.Timing(

@@ -2,10 +2,15 @@ package synod.node;
 
 import akka.actor.typed.Behavior;
 import java.util.EnumMap;
+import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
+import synod.membership.MemberState;
 import synod.membership.Members;
+import synod.membership.MembershipView;
+import synod.membership.NodeRecord;
 import synod.model.Reason;
 import synod.model.internal.AccessControl;
 import synod.model.request.Outcome;
@@ -17,9 +22,7 @@ import synod.node.peer.PeerActors;
 import synod.node.peer.RelayActor;
 import synod.node.request.Requests;
 import synod.node.runtime.NodeContext;
-import synod.node.state.InCluster;
 import synod.node.state.NodeFacts.Leadership;
-import synod.node.state.NodeFacts.Membership;
 import synod.node.state.NodeFacts.Progress;
 import synod.node.state.NodeFacts.RoleState;
 import synod.node.state.NodeFacts.RoleView;
@@ -27,6 +30,7 @@ import synod.node.state.NodeFacts.View;
 import synod.node.state.NodeState;
 import synod.paxos.Ballot;
 import synod.paxos.Role;
+import synod.paxos.VotingRight;
 
 /** Lets tests set a node's status and publish its events, as its actors do. */
 public final class NodeControls {
@@ -40,8 +44,8 @@ public final class NodeControls {
   public static Behavior<RelayMessage> relay(NodeConfig config) {
     return RelayActor.create(
         config,
-        () -> Members.of(config),
-        relay -> new PeerActors(config.self().name(), () -> Members.of(config), (to, lost) -> {}));
+        () -> members(config),
+        relay -> new PeerActors(config.self().name(), () -> members(config), (to, lost) -> {}));
   }
 
   /**
@@ -80,7 +84,8 @@ public final class NodeControls {
     view.roles().keySet().forEach(role -> roles.put(role, role(RoleState.UP)));
     return new View(
         view.node(),
-        new InCluster(Membership.MEMBER, "c1d2", ""),
+        new MemberState.Voting(VotingRight.FULL),
+        "c1d2",
         roles,
         new Leadership(
             leader, leader.proposer().equals(view.node()), !leader.equals(Ballot.NONE), 1),
@@ -107,12 +112,48 @@ public final class NodeControls {
 
   /** Returns the view of a node whose cluster is waiting for n3. */
   public static View forming(View view) {
-    return view.withCluster(new InCluster(Membership.FORMING, null, "waiting for n3"));
+    return in(view, new MemberState.Forming("waiting for n3"));
   }
 
   /** Returns the view of a node that was removed from the cluster. */
   public static View removed(View view) {
-    return view.withCluster(new InCluster(Membership.REMOVED, "c1d2", ""));
+    return in(view, new MemberState.Removed(VotingRight.NONE, true));
+  }
+
+  /** Returns the view of a node in another state of membership. */
+  public static View in(View view, MemberState state) {
+    return new View(
+        view.node(),
+        state,
+        state.kind().hasCluster() ? view.clusterId() : null,
+        view.roles(),
+        view.leadership(),
+        view.promised(),
+        view.progress(),
+        view.lowSpace(),
+        view.stopping());
+  }
+
+  /** Publishes the membership of a node whose disk is the given one; the epoch names "disk". */
+  public static void membership(
+      NodeState state, NodeConfig config, MemberState present, String disk) {
+    Members members = members(config);
+    NodeRecord stored =
+        new NodeRecord(
+            NodeRecord.Stage.FORMED, disk, "", List.of(), members, members, 0, null, null);
+    state
+        .membership()
+        .view(
+            new MembershipView(
+                config.self().name(),
+                present,
+                stored,
+                members,
+                members,
+                new TreeMap<>(),
+                new TreeMap<>(),
+                List.of(),
+                null));
   }
 
   public static RoleView role(RoleState state) {
@@ -121,6 +162,8 @@ public final class NodeControls {
 
   /** Returns the members that are listed in the configuration. */
   public static Members members(NodeConfig config) {
-    return Members.of(config);
+    Map<String, Members.Vote> votes = new TreeMap<>();
+    config.quorums().acceptors().forEach(name -> votes.put(name, new Members.Vote("disk", 1)));
+    return Members.founding("c1d2", "", config.nodes(), config.quorums(), votes);
   }
 }

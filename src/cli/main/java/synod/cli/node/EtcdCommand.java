@@ -108,7 +108,9 @@ public final class EtcdCommand implements Runnable {
         () -> new ClientEndpoint(options),
         () -> {
           log.info(
-              "{} serves clients at {}", options.name(), String.join(", ", options.clientUrls()));
+              "{} serves clients at {}",
+              node.self().name(),
+              String.join(", ", options.clientUrls()));
         });
   }
 }

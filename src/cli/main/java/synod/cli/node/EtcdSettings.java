@@ -353,7 +353,6 @@ final class EtcdSettings {
   /** Returns the options of the node's etcd server. */
   EtcdOptions options() {
     return new EtcdOptions(
-        name,
         List.copyOf(listeners.keySet()),
         advertisedClientUrls().stream().map(URI::toString).toList(),
         flags.isOn("client-cert-auth"),

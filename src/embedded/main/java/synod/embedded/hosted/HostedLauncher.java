@@ -48,7 +48,7 @@ public final class HostedLauncher implements ReplicaLauncher {
   @Override
   public NodeSpec.Member localMember(String name) {
     List<Integer> ports = FreePorts.find(2);
-    return new NodeSpec.Member(name, "127.0.0.1", ports.get(0), ports.get(1));
+    return new NodeSpec.Member(name, "127.0.0.1", ports.get(0), ports.get(1), false);
   }
 
   private Config config(NodeSpec spec) {
@@ -100,7 +100,10 @@ public final class HostedLauncher implements ReplicaLauncher {
         "peer-port", member.peerPort(),
         "client-port", member.clientPort(),
         "etcd-port", member.clientPort(),
-        "roles", List.of("acceptor", "proposer", "learner", "gateway"));
+        "roles",
+            member.isWitness()
+                ? List.of("acceptor")
+                : List.of("acceptor", "proposer", "learner", "gateway"));
   }
 
   private static Config parse(Map<String, Object> values) {

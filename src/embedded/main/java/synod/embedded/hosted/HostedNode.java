@@ -11,8 +11,10 @@ import synod.client.InternalClient;
 import synod.client.SynodClient;
 import synod.embedded.internal.NodeHandle;
 import synod.log.LogQueue;
+import synod.membership.Members;
 import synod.model.internal.AccessControl;
 import synod.node.LocalWorker;
+import synod.node.NodeServices;
 import synod.node.Synod;
 import synod.node.health.NotReady;
 import synod.node.state.NodeFacts;
@@ -46,7 +48,8 @@ final class HostedNode implements NodeHandle {
         Optional.of(ballot.proposer()).filter(name -> !name.isEmpty()),
         ballot.epoch(),
         ballot.round(),
-        view.leading());
+        view.leading(),
+        node.services().config().self().isWitness());
   }
 
   private Optional<String> notReady(NodeFacts.View view) {
@@ -62,7 +65,7 @@ final class HostedNode implements NodeHandle {
   }
 
   private Optional<String> failure(NodeFacts.View view) {
-    if (isStopRequested) {
+    if (isStopRequested || isRepairing()) {
       return Optional.empty();
     }
     return Optional.of(NotReady.failure(view))
@@ -71,6 +74,20 @@ final class HostedNode implements NodeHandle {
             () ->
                 Optional.of("it ended after a fatal error; see the log")
                     .filter(reason -> node.hasEnded()));
+  }
+
+  /** Whether the node restarts for a repair, or will once the other members can do without it. */
+  private boolean isRepairing() {
+    NodeServices services = node.services();
+    Members members = services.members().get();
+    String name = services.config().self().name();
+    long others = members.votes().keySet().stream().filter(other -> !other.equals(name)).count();
+    boolean isDue =
+        !services.state().membership().damage().isEmpty()
+            && services.config().joining().isAutomatic()
+            && others >= members.quorum();
+    return !node.hasEnded()
+        && (isDue || services.state().stopReasons().whenDiscarded().toCompletableFuture().isDone());
   }
 
   @Override

@@ -17,7 +17,7 @@ public interface NodeHandle {
    * @param round the round of that ballot
    * @param leading whether this node leads with that ballot
    * @param notReady why the node is not ready; empty if it is ready
-   * @param failure why the node has stopped permanently, unless it was asked to stop
+   * @param failure why the node cannot serve without an operator, unless it was asked to stop
    */
   record State(
       Optional<String> notReady,
@@ -26,7 +26,8 @@ public interface NodeHandle {
       Optional<String> leader,
       long epoch,
       long round,
-      boolean leading) {
+      boolean leading,
+      boolean isWitness) {
     public boolean ready() {
       return notReady.isEmpty();
     }

@@ -58,6 +58,11 @@ final class PeerConditions {
     if (!node.config().has(Role.GATEWAY) || view.state() instanceof MemberState.Removed) {
       conditions.remove(node.name());
       conditions.values().forEach(condition -> applyUsers(condition.users()));
+    } else if (view.state() instanceof MemberState.Diverged) {
+      // It verifies no peer, but must know who may save its writes with a backup.
+      view.reports().values().stream()
+          .filter(report -> report.isOf(members.cluster()))
+          .forEach(report -> applyUsers(NodeCondition.of(report).users()));
     }
   }
 

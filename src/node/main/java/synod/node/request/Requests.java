@@ -115,6 +115,11 @@ public final class Requests {
    * check before each slice, so it must be cheap.
    */
   public @Nullable String whyNotServing() {
+    if (!config.has(Role.GATEWAY)) {
+      return config.self().isWitness()
+          ? "this node is a witness, which stores no keys; send the request to another member"
+          : "this node runs no gateway; send the request to another member";
+    }
     // The replica of such a node is no longer updated, and neither are its users and roles.
     MemberState membership = state.facts().view().membership();
     return membership.kind().isIsolated() || membership instanceof MemberState.Removed
@@ -216,12 +221,6 @@ public final class Requests {
   /** Submits an operation whose principal the caller has already set. */
   private CompletionStage<Outcome> enter(
       Operation operation, Request.@Nullable Stamp session, Duration timeout) {
-    if (!config.has(Role.GATEWAY)) {
-      return refused(
-          "this node "
-              + (config.self().isWitness() ? "is a witness" : "runs no gateway")
-              + "; send the request to another member");
-    }
     String obstacle = whyNotServing();
     if (obstacle != null) {
       return refused(obstacle);

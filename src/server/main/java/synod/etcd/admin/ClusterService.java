@@ -1,5 +1,7 @@
 package synod.etcd.admin;
 
+import static java.util.Objects.requireNonNull;
+
 import akka.actor.typed.javadsl.AskPattern;
 import java.net.URI;
 import java.net.URISyntaxException;
@@ -11,6 +13,8 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import synod.etcd.kv.MemberIds;
 import synod.etcd.messages.MemberAddRequest;
@@ -23,9 +27,9 @@ import synod.etcd.messages.MemberRemoveRequest;
 import synod.etcd.messages.MemberRemoveResponse;
 import synod.etcd.messages.MemberUpdateRequest;
 import synod.etcd.messages.MemberUpdateResponse;
-import synod.etcd.messages.ResponseHeader;
 import synod.etcd.rpc.Answers;
 import synod.etcd.rpc.EtcdError;
+import synod.membership.Address;
 import synod.membership.ChangeRequest;
 import synod.membership.ChangeResult;
 import synod.membership.Hosts;
@@ -46,7 +50,8 @@ public final class ClusterService {
   private static final int MAX_HOST_IN_NAME = 48;
 
   /**
-   * Time after startup during which this node expects the other new members to publish their names.
+   * Time after startup during which this node expects the other new members to publish their client
+   * URLs.
    */
   private static final Duration PUBLISHED_WITHIN = Duration.ofSeconds(15);
 
@@ -56,7 +61,7 @@ public final class ClusterService {
   private final EventLoop loop;
   private final long startedAt = System.nanoTime();
 
-  /** The wait for the voters' names. Calls share it, because every status change evaluates it. */
+  /** The wait for the voters' URLs. Calls share it, because every status change evaluates it. */
   private CompletableFuture<Boolean> published = CompletableFuture.completedFuture(false);
 
   public ClusterService(SharedResources resources, MemberIds ids, EtcdOptions options) {
@@ -67,11 +72,15 @@ public final class ClusterService {
   }
 
   /**
-   * Lists the members. A node can serve requests before it has learned the names and URLs of the
-   * other nodes, and a client that takes its endpoints from the list would miss those nodes. The
-   * call therefore waits up to half of its timeout for that information.
+   * Lists the members. A node can serve requests before it has learned the client URLs of the other
+   * nodes, and a client that takes its endpoints from the list would miss those nodes. The call
+   * therefore waits up to half of its timeout for that information.
    */
   public CompletionStage<MemberListResponse> list(MemberListRequest request, Answers<?> call) {
+    if (services.status().view().membership().kind().isIsolated()) {
+      // A client would take its endpoints from a list that may be another cluster's.
+      throw EtcdError.NO_LEADER;
+    }
     Duration left = PUBLISHED_WITHIN.minusNanos(System.nanoTime() - startedAt);
     if (published.isDone() && !left.isNegative()) {
       published = services.state().facts().waiters().until(this::knowsVoters, left);
@@ -83,22 +92,20 @@ public final class ClusterService {
             all ->
                 MemberListResponse.newBuilder()
                     .setHeader(ids.header(0))
-                    .addAllMembers(members())
+                    .addAllMembers(members(services.members().get()))
                     .build(),
             loop);
   }
 
   private boolean knowsVoters() {
-    return services.members().get().nodes().stream()
-        .noneMatch(
-            node ->
-                node.kind() == Member.Kind.VOTER
-                    && services.members().get().hasVote(node.name())
-                    && member(node).getName().isEmpty());
+    Members members = services.members().get();
+    return members.nodes().stream()
+        .filter(node -> members.hasVote(node.name()))
+        .noneMatch(node -> member(members, node).getName().isEmpty());
   }
 
-  private List<synod.etcd.messages.Member> members() {
-    return services.members().get().nodes().stream().map(this::member).toList();
+  private List<synod.etcd.messages.Member> members(Members members) {
+    return members.nodes().stream().map(node -> member(members, node)).toList();
   }
 
   /**
@@ -107,40 +114,31 @@ public final class ClusterService {
    * added as a learner, it gets its vote when it has caught up.
    */
   public CompletionStage<MemberAddResponse> add(MemberAddRequest request, Answers<?> call) {
-    Members present = services.members().get();
     URI url = peerUrl(request.getPeerURLsList());
-    String host = Hosts.bare(url.getHost());
-    if (present.nodes().stream()
-        .anyMatch(node -> node.host().equals(host) && node.peerPort() == url.getPort())) {
+    Address address = new Address(Hosts.bare(url.getHost()), url.getPort());
+    Set<Role> roles =
+        request.getIsLearner() ? Set.of(Role.LEARNER, Role.GATEWAY) : Set.of(Role.values());
+    return change(call, EtcdError.TOO_FEW_STARTED, present -> adding(present, address, roles))
+        .thenApply(
+            next ->
+                MemberAddResponse.newBuilder()
+                    .setHeader(ids.header(0))
+                    .setMember(
+                        member(
+                            next, next.at(address).orElseThrow(() -> EtcdError.MEMBER_NOT_FOUND)))
+                    .addAllMembers(members(next))
+                    .build());
+  }
+
+  private static Edit adding(Members present, Address address, Set<Role> roles) {
+    if (present.at(address).isPresent()) {
       throw EtcdError.PEER_URL_EXISTS;
     }
+    String name = newName(address.host(), address.port(), present);
     Member added =
-        new Member(
-            newName(host, url.getPort(), present),
-            host,
-            url.getPort(),
-            0,
-            new Member.EtcdPort(0, false),
-            request.getIsLearner() ? Set.of(Role.LEARNER, Role.GATEWAY) : Set.of(Role.values()));
-    List<Member> nodes = Stream.concat(present.nodes().stream(), Stream.of(added)).toList();
-    return change(
-            new ChangeRequest(
-                present.epoch(),
-                nodes,
-                0,
-                0,
-                Map.of(),
-                Set.of(added.name()),
-                Set.of(),
-                call.timeout()),
-            EtcdError.TOO_FEW_STARTED)
-        .thenApply(
-            header ->
-                MemberAddResponse.newBuilder()
-                    .setHeader(header)
-                    .setMember(member(added))
-                    .addAllMembers(members())
-                    .build());
+        new Member(name, address.host(), address.port(), 0, new Member.EtcdPort(0, false), roles);
+    return new Edit(
+        Stream.concat(present.nodes().stream(), Stream.of(added)).toList(), Set.of(name));
   }
 
   /**
@@ -155,62 +153,60 @@ public final class ClusterService {
 
   public CompletionStage<MemberRemoveResponse> remove(
       MemberRemoveRequest request, Answers<?> call) {
-    Member gone = find(request.getID());
-    return change(call, gone, Optional.empty(), EtcdError.TOO_FEW_STARTED)
+    return change(
+            call, EtcdError.TOO_FEW_STARTED, replacing(request.getID(), gone -> Stream.empty()))
         .thenApply(
-            header ->
+            next ->
                 MemberRemoveResponse.newBuilder()
-                    .setHeader(header)
-                    .addAllMembers(members())
+                    .setHeader(ids.header(0))
+                    .addAllMembers(members(next))
                     .build());
   }
 
   public CompletionStage<MemberPromoteResponse> promote(
       MemberPromoteRequest request, Answers<?> call) {
-    Member learner = find(request.getID());
-    if (learner.roles().contains(Role.ACCEPTOR)) {
-      throw EtcdError.NO_LEARNER;
-    }
-    return change(call, learner, Optional.of(voter(learner)), EtcdError.LEARNER_BEHIND)
+    return change(
+            call,
+            EtcdError.LEARNER_BEHIND,
+            replacing(request.getID(), learner -> Stream.of(voter(learner))))
         .thenApply(
-            header ->
+            next ->
                 MemberPromoteResponse.newBuilder()
-                    .setHeader(header)
-                    .addAllMembers(members())
+                    .setHeader(ids.header(0))
+                    .addAllMembers(members(next))
                     .build());
   }
 
-  /** Returns a copy of the node as a voting member. */
-  private static Member voter(Member node) {
-    return node.withRoles(Set.of(Role.values()));
+  private static Member voter(Member learner) {
+    if (learner.has(Role.ACCEPTOR)) {
+      throw EtcdError.NO_LEARNER;
+    }
+    return learner.withRoles(Set.of(Role.values()));
   }
 
   public CompletionStage<MemberUpdateResponse> update(
       MemberUpdateRequest request, Answers<?> call) {
-    Member before = find(request.getID());
     URI url = peerUrl(request.getPeerURLsList());
-    Member moved =
-        new Member(
-            before.name(),
-            Hosts.bare(url.getHost()),
-            url.getPort(),
-            before.clientPort(),
-            before.etcdPort(),
-            before.roles());
-    return change(call, before, Optional.of(moved), EtcdError.TOO_FEW_STARTED)
+    return change(
+            call,
+            EtcdError.TOO_FEW_STARTED,
+            replacing(request.getID(), node -> Stream.of(moved(node, url))))
         .thenApply(
-            header ->
+            next ->
                 MemberUpdateResponse.newBuilder()
-                    .setHeader(header)
-                    .addAllMembers(members())
+                    .setHeader(ids.header(0))
+                    .addAllMembers(members(next))
                     .build());
   }
 
-  private Member find(long id) {
-    return services.members().get().nodes().stream()
-        .filter(node -> EtcdMembers.id(services.members().get(), node.name()) == id)
-        .findFirst()
-        .orElseThrow(() -> EtcdError.MEMBER_NOT_FOUND);
+  private static Member moved(Member node, URI url) {
+    return new Member(
+        node.name(),
+        Hosts.bare(url.getHost()),
+        url.getPort(),
+        node.clientPort(),
+        node.etcdPort(),
+        node.roles());
   }
 
   /** Validates all of a member's peer URLs and returns the first; only that URL is used. */
@@ -232,61 +228,99 @@ public final class ClusterService {
     throw EtcdError.MEMBER_URLS;
   }
 
-  /**
-   * Replaces or removes one member.
-   *
-   * @param next the replacement; empty to remove the member
-   * @param notNow the error to report if the new members are not ready to take over
-   */
-  private CompletionStage<ResponseHeader> change(
-      Answers<?> call, Member member, Optional<Member> next, EtcdError notNow) {
-    Members present = services.members().get();
-    List<Member> nodes =
-        present.nodes().stream()
-            .flatMap(node -> node.equals(member) ? next.stream() : Stream.of(node))
-            .toList();
-    return change(new ChangeRequest(present.epoch(), nodes, call.timeout()), notNow);
-  }
+  /** A new member list, and the placeholder names that it introduces. */
+  private record Edit(List<Member> nodes, Set<String> unnamed) {}
 
-  private CompletionStage<ResponseHeader> change(ChangeRequest request, EtcdError notNow) {
-    return AskPattern.<MembersMessage, ChangeResult>ask(
-            services.membership(),
-            replyTo -> new MembersMessage.Change(request, replyTo),
-            request.timeout().plusSeconds(2),
-            services.system().scheduler())
-        .thenApplyAsync(changed -> header(changed, notNow), loop);
-  }
-
-  private ResponseHeader header(ChangeResult changed, EtcdError notNow) {
-    return switch (changed.status()) {
-      case DONE -> ids.header(0);
-      case INVALID -> throw EtcdError.of(EtcdError.Code.INVALID_ARGUMENT, changed.detail());
-      case REFUSED -> throw notNow;
-      case OTHER_EPOCH, UNKNOWN -> throw EtcdError.TIMED_OUT;
+  /** Returns the edit that replaces the member with this ID by at most one other. */
+  private static Function<Members, Edit> replacing(
+      long id, Function<Member, Stream<Member>> replacement) {
+    return present -> {
+      Predicate<Member> isMeant = node -> EtcdMembers.id(present, node.name()) == id;
+      if (present.nodes().stream().noneMatch(isMeant)) {
+        throw EtcdError.MEMBER_NOT_FOUND;
+      }
+      return new Edit(
+          present.nodes().stream()
+              .flatMap(node -> isMeant.test(node) ? replacement.apply(node) : Stream.of(node))
+              .toList(),
+          Set.of());
     };
   }
 
-  private synod.etcd.messages.Member member(Member node) {
-    NodeConfig.Security security = services.config().security();
-    // A node started with etcd's flags publishes its name and URLs, so they are not in the cluster
-    // configuration.
-    boolean isKnown = node.clientPort() != 0 || node.isWitness();
-    Optional<PublishedMembers.Attributes> published =
-        node.name().equals(services.config().self().name())
-            ? options.attributes()
-            : PublishedMembers.read(services).of(node.name());
-    List<String> urls = published.map(PublishedMembers.Attributes::clientUrls).orElse(List.of());
-    if (urls.isEmpty() && isKnown && node.roles().contains(Role.GATEWAY)) {
-      urls = List.of(node.etcdUrl(security.clientTls().isPresent()));
+  /**
+   * Changes the members, and returns the result. The cluster also changes the list by itself, when
+   * it names a new member or gives it a vote. etcd's calls have no precondition, so an edit that
+   * loses such a race is applied to the newer list.
+   *
+   * @param notNow the error to report if the new members are not ready to take over
+   */
+  private CompletionStage<Members> change(
+      Answers<?> call, EtcdError notNow, Function<Members, Edit> editor) {
+    return change(
+        services.members().get(), System.nanoTime() + call.timeout().toNanos(), notNow, editor);
+  }
+
+  private CompletionStage<Members> change(
+      Members present, long deadline, EtcdError notNow, Function<Members, Edit> editor) {
+    Edit edit = editor.apply(present);
+    Duration left = Duration.ofNanos(deadline - System.nanoTime());
+    if (left.isNegative()) {
+      throw EtcdError.TIMED_OUT;
     }
+    ChangeRequest request =
+        new ChangeRequest(
+            present.epoch(), edit.nodes(), 0, 0, Map.of(), edit.unnamed(), Set.of(), left);
+    return AskPattern.<MembersMessage, ChangeResult>ask(
+            services.membership(),
+            replyTo -> new MembersMessage.Change(request, replyTo),
+            left.plusSeconds(2),
+            services.system().scheduler())
+        .thenComposeAsync(
+            result ->
+                switch (result.status()) {
+                  case DONE -> CompletableFuture.completedFuture(requireNonNull(result.members()));
+                  case OTHER_EPOCH ->
+                      change(requireNonNull(result.members()), deadline, notNow, editor);
+                  case INVALID ->
+                      throw EtcdError.of(EtcdError.Code.INVALID_ARGUMENT, result.detail());
+                  case REFUSED -> throw notNow;
+                  case UNKNOWN -> throw EtcdError.TIMED_OUT;
+                },
+            loop);
+  }
+
+  private synod.etcd.messages.Member member(Members members, Member node) {
+    List<String> urls = clientUrls(node);
+    // An empty name tells clients that the member has not started, and so has no client URLs yet.
+    // A witness has no replica from which it could read the published URLs.
+    boolean hasStarted =
+        !members.isUnnamed(node.name())
+            && (!urls.isEmpty() || !node.has(Role.GATEWAY) || services.config().self().isWitness());
     return synod.etcd.messages.Member.newBuilder()
-        .setID(EtcdMembers.id(services.members().get(), node.name()))
-        // An empty name indicates to clients that the member has not started yet.
-        .setName(
-            published.map(PublishedMembers.Attributes::name).orElse(isKnown ? node.name() : ""))
+        .setID(EtcdMembers.id(members, node.name()))
+        .setName(hasStarted ? node.name() : "")
         .setIsLearner(!node.has(Role.ACCEPTOR))
-        .addPeerURLs(node.peerUrl(security.tls().isPresent()))
+        .addPeerURLs(node.peerUrl(services.config().security().tls().isPresent()))
         .addAllClientURLs(urls)
         .build();
+  }
+
+  /** A member without a gateway has no client URLs, so that no client is directed to it. */
+  private List<String> clientUrls(Member node) {
+    if (!node.has(Role.GATEWAY)) {
+      return List.of();
+    }
+    NodeConfig config = services.config();
+    Optional<PublishedMembers.Attributes> published =
+        node.name().equals(config.self().name())
+            ? options.attributes()
+            : PublishedMembers.read(services).of(node.name());
+    if (published.isPresent()) {
+      return published.get().clientUrls();
+    }
+    // With etcd's flags, the advertised URLs need not be on the peer URL's host.
+    return node.clientPort() == 0 || config.usesEtcdFlags()
+        ? List.of()
+        : List.of(node.etcdUrl(config.security().clientTls().isPresent()));
   }
 }

@@ -10,7 +10,6 @@ import synod.server.net.Listener;
  * Options of the etcd API for a node that is configured with etcd's flags instead of the cluster
  * configuration.
  *
- * @param name the member name shown to clients of all nodes; empty to use the node's name
  * @param listeners the addresses to listen on, and the services offered at each address
  * @param clientUrls the URLs advertised to clients of all nodes; empty to use the address in the
  *     configuration
@@ -19,7 +18,6 @@ import synod.server.net.Listener;
  * @param progressInterval interval between progress notifications on an idle watch
  */
 public record EtcdOptions(
-    String name,
     List<Listener> listeners,
     List<String> clientUrls,
     boolean certificatesNameUsers,
@@ -33,18 +31,17 @@ public record EtcdOptions(
 
   /** The options of a node that takes all settings from the cluster configuration. */
   public static final EtcdOptions CONFIGURED =
-      new EtcdOptions("", List.of(), List.of(), true, MAX_STREAMS, PROGRESS_INTERVAL);
+      new EtcdOptions(List.of(), List.of(), true, MAX_STREAMS, PROGRESS_INTERVAL);
 
   /**
-   * Returns the name and client URLs to publish, or empty if they are derived from the cluster
+   * Returns the client URLs to publish, or empty if they are derived from the cluster
    * configuration.
    */
   public Optional<PublishedMembers.Attributes> attributes() {
-    return name.isEmpty()
+    return clientUrls.isEmpty()
         ? Optional.empty()
         : Optional.of(
             new PublishedMembers.Attributes(
-                name,
                 clientUrls,
                 listeners.stream().anyMatch(each -> each.services().equals(Listener.ALL))));
   }

@@ -32,7 +32,6 @@ import synod.etcd.rpc.Answers;
 import synod.etcd.rpc.CallHandler;
 import synod.etcd.rpc.EtcdError;
 import synod.etcd.rpc.Method.ReservedResponse;
-import synod.membership.Member;
 import synod.model.KeyRange;
 import synod.model.Selection;
 import synod.model.internal.Query;
@@ -87,7 +86,7 @@ public final class MaintenanceService {
                     ? EtcdMembers.id(services.members().get(), view.leader().proposer())
                     : 0)
             .setIsLearner(EtcdMembers.isLearner(services))
-            .setRaftTerm(view.leader().round())
+            .setRaftTerm(ids.term())
             .setRaftIndex(view.progress().chosenSlot())
             .setRaftAppliedIndex(view.appliedSlot())
             .addAllErrors(errors(view))
@@ -192,8 +191,7 @@ public final class MaintenanceService {
       throw EtcdError.NOT_LEADER;
     }
     String target =
-        services.members().get().nodes().stream()
-            .map(Member::name)
+        services.members().get().configuration().proposers().stream()
             .filter(node -> EtcdMembers.id(services.members().get(), node) == request.getTargetID())
             .findFirst()
             .orElseThrow(() -> EtcdError.BAD_LEADER);

@@ -150,7 +150,9 @@ public final class Probes {
     if (view.stopping()) {
       return "the node is stopping";
     }
-    return access.hasBeenCurrent() && view.hasCaughtUp() ? "" : "the replica has not caught up";
+    // A node without a gateway serves no reads, so it need not know the users.
+    boolean isCurrent = access.hasBeenCurrent() || !view.roles().containsKey(Role.GATEWAY);
+    return isCurrent && view.hasCaughtUp() ? "" : "the replica has not caught up";
   }
 
   /** Whether this node's learner has stopped because its replica differs from the others. */
@@ -166,7 +168,7 @@ public final class Probes {
       health(exchange, "ALARM NOSPACE");
     } else if (isCorrupt() && !excluded.contains("CORRUPT")) {
       health(exchange, "ALARM CORRUPT");
-    } else if (isSerializable) {
+    } else if (isSerializable || status.view().membership().kind().isIsolated()) {
       health(
           exchange, status.view().live() ? "" : "RANGE ERROR:" + NotReady.failure(status.view()));
     } else {

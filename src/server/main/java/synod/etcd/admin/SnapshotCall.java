@@ -12,7 +12,6 @@ import synod.etcd.messages.SnapshotResponse;
 import synod.etcd.rpc.Answers;
 import synod.etcd.rpc.CallHandler;
 import synod.log.Log;
-import synod.membership.MemberState;
 import synod.model.Reason;
 import synod.model.internal.AccessControl;
 import synod.model.internal.AccessControl.Verdict;
@@ -64,7 +63,8 @@ final class SnapshotCall implements CallHandler<SnapshotRequest>, Receiver<Snaps
         .submit(caller, new Operation.LinearizableRead(new Query.Revisions()), null, timeout)
         .thenComposeAsync(
             outcome ->
-                backups.send(slot(outcome), access -> judge(access, caller), this::response, this),
+                backups.send(
+                    slot(outcome), false, access -> judge(access, caller), this::response, this),
             resources.loop());
   }
 
@@ -74,7 +74,7 @@ final class SnapshotCall implements CallHandler<SnapshotRequest>, Receiver<Snaps
     if (read instanceof Outcome.Refused refused
         && refused.reason() == Reason.UNAVAILABLE
         && !view.leadership().isHeard()
-        && !(view.membership() instanceof MemberState.Removed)) {
+        && resources.requests().whyNotServing() == null) {
       LOG.warn(
           "there is no leader, so the snapshot for {} may lack writes after revision {}",
           call.client(),

@@ -1,8 +1,11 @@
 package synod.etcd.kv;
 
+import java.util.concurrent.atomic.AtomicLong;
 import synod.etcd.messages.ResponseHeader;
 import synod.etcd.rpc.EtcdError;
 import synod.node.health.NodeStatus;
+import synod.node.state.NodeFacts;
+import synod.paxos.Ballot;
 import synod.server.members.EtcdMembers;
 
 /**
@@ -10,7 +13,13 @@ import synod.server.members.EtcdMembers;
  * and the node names, so that all nodes agree on them. Thread-safe.
  */
 public final class MemberIds {
+  /**
+   * The factor of the epoch in a term. It is a power of ten, so that people can read both parts.
+   */
+  private static final long ROUNDS_PER_EPOCH = 1_000_000;
+
   private final NodeStatus status;
+  private final AtomicLong term = new AtomicLong();
   private volatile long member;
   private volatile long cluster;
 
@@ -29,13 +38,28 @@ public final class MemberIds {
         .setClusterId(cluster())
         .setMemberId(member)
         .setRevision(revision)
-        .setRaftTerm(status.view().leader().round())
+        .setRaftTerm(term())
         .build();
   }
 
   /** Builds a response header with this replica's current revision. */
   public ResponseHeader header() {
     return header(status.view().revision());
+  }
+
+  /**
+   * Returns what etcd calls the term: the highest known ballot, as a number that never decreases.
+   * The round alone would not do, because a later epoch may begin with a lower round. The promise
+   * counts too, because it survives a restart.
+   */
+  public long term() {
+    NodeFacts.View view = status.view();
+    long known = Math.max(term(view.leader()), term(view.promised()));
+    return known > term.get() ? term.accumulateAndGet(known, Math::max) : term.get();
+  }
+
+  private static long term(Ballot ballot) {
+    return ballot.epoch() * ROUNDS_PER_EPOCH + Math.min(ballot.round(), ROUNDS_PER_EPOCH - 1);
   }
 
   private long cluster() {

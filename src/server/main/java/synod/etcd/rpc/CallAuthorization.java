@@ -9,7 +9,6 @@ import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 import synod.node.health.NodeStatus;
-import synod.node.health.NotReady;
 import synod.node.security.AllowedNames;
 import synod.node.state.NodeFacts;
 import synod.paxos.Role;
@@ -47,11 +46,13 @@ public final class CallAuthorization {
       Pattern.compile("(?i).*maintenance/(defragment|hash|hashkv|snapshot)");
 
   private final Authenticator authenticator;
+  private final SharedResources resources;
   private final NodeStatus status;
   private final boolean certificatesNameUsers;
   private final Origins origins;
 
   public CallAuthorization(SharedResources resources, boolean certificatesNameUsers) {
+    this.resources = resources;
     authenticator = resources.authenticator();
     status = resources.services().status();
     origins = resources.origins();
@@ -97,7 +98,7 @@ public final class CallAuthorization {
     boolean isFinal = hasFailed() && call.path().endsWith("Maintenance/Status");
     return EtcdError.of(
         isFinal ? EtcdError.Code.FAILED_PRECONDITION : EtcdError.Code.UNAVAILABLE,
-        NotReady.refusal(status.view()));
+        resources.refusal());
   }
 
   /** Whether this node's replica has stopped permanently. */
@@ -113,7 +114,9 @@ public final class CallAuthorization {
    */
   EtcdError reported(EtcdError error, Exchange call) {
     if (error == EtcdError.NO_LEADER
-        && (!status.view().membership().kind().hasCluster() || hasFailed())) {
+        && (!status.view().membership().kind().hasCluster()
+            || hasFailed()
+            || resources.requests().whyNotServing() != null)) {
       // No client depends on this error text, because etcd does not respond at all in these states.
       return cannotServe(call);
     }

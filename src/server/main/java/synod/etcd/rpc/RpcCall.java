@@ -396,11 +396,18 @@ public final class RpcCall<Q extends Message, A extends Message>
         method.isStream() ? !isBusy && !exchange.isUnread() && body.length() > 0 : isFirst;
     if (hasLostPermission()) {
       fail(EtcdError.RECONNECT);
-    } else if (leaderlessTicks >= LEADERLESS_TICKS) {
+    } else if (leaderlessTicks >= LEADERLESS_TICKS || isAbandoned()) {
       fail(EtcdError.NO_LEADER); // Pending writes may still be applied.
     } else if (awaitsRequest && exchange.isSilentFor(Exchange.STALLED_AFTER)) {
       exchange.abort();
     }
+  }
+
+  /**
+   * Whether this is a stream that will get no more data, so that its client should go elsewhere.
+   */
+  private boolean isAbandoned() {
+    return requests.isOpenEnded() && resources.requests().whyNotServing() != null;
   }
 
   /** Whether this node has no leader, and the client asked for the call to fail in that case. */

@@ -104,7 +104,10 @@ final class EventMetrics {
         "Times that this node timed out waiting for the leader");
     countEach(
         ProtocolEvent.CampaignStarted.class, "synod_campaigns", "Ballots prepared by this node");
-    countEach(ProtocolEvent.LeaderElected.class, "synod_elections", "Elections won by this node");
+    countEach(
+        ProtocolEvent.LeaderElected.class,
+        "synod_elections",
+        "Elections won by this node. Each epoch begins with one");
     countEach(
         ProtocolEvent.SteppedDown.class,
         "synod_step_downs",
@@ -192,11 +195,18 @@ final class EventMetrics {
     }
   }
 
-  /** Counts a leader's ballot if it is new, and returns the number of leaders so far. */
+  /**
+   * Counts a leader's ballot if it is new, and returns the number of leaders so far. Every restart
+   * of a voter begins an epoch, so a leader that merely continues in the next epoch does not count.
+   */
   private synchronized long countLeader(Ballot ballot) {
     if (ballot.isAbove(leader)) {
+      boolean continues =
+          ballot.epoch() > leader.epoch()
+              && ballot.proposer().equals(leader.proposer())
+              && ballot.incarnation() == leader.incarnation();
+      leaderChanges += continues ? 0 : 1;
       leader = ballot;
-      leaderChanges++;
     }
     return leaderChanges;
   }
@@ -210,7 +220,7 @@ final class EventMetrics {
   void addTo(Scrape scrape, Ballot knownLeader) {
     scrape.counter(
         "etcd_server_leader_changes_seen",
-        "New leaders that this node has seen, including the first",
+        "New leaders that this node has seen, including the first. A leader that continues in a new epoch does not count",
         countLeader(knownLeader));
     scrape.histogram(
         "synod_slots_chosen_seconds",

@@ -6,9 +6,9 @@ import static java.util.Objects.requireNonNullElse;
 import java.time.Duration;
 import java.util.EnumSet;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
@@ -64,8 +64,10 @@ public final class MembersHandler {
    * The membership in requests and responses. The cluster and epoch fields are ignored in requests.
    *
    * @param cluster the cluster's name
-   * @param epoch the number of membership changes so far
-   * @param quorums null for majority quorums
+   * @param epoch rises with each membership change, and with each restart of an acceptor's node. A
+   *     {@code PUT} fails only if the list has changed since the epoch in its {@code If-Match}
+   * @param quorums null to keep the sizes if the number of votes stays, and for majorities
+   *     otherwise
    * @param acknowledgedLosses only in requests: the members whose lost writes the operator gives up
    */
   public record MembersJson(
@@ -96,8 +98,7 @@ public final class MembersHandler {
    * @param name a {@link MemberState.Kind#label}
    * @param disk the ID of the node's current disk
    * @param votes whether the node's acceptor is a voting member with its current disk
-   * @param failed whether the node is a voting member whose acceptor or learner has failed
-   *     permanently
+   * @param failed whether a role has failed permanently, or the node is fenced, diverged or damaged
    * @param slotsBehind the number of slots by which the node lags the most advanced member
    */
   record StateJson(
@@ -135,13 +136,18 @@ public final class MembersHandler {
     if (members == null || state.kind().isIsolated()) {
       throw new Problem(Problem.Type.UNAVAILABLE, state.problem());
     } else if (seen.reports().values().stream()
-        .filter(report -> report.isOf(members.cluster()) && !report.state().isIsolated())
+        .filter(report -> sharesLog(report, members))
         .anyMatch(report -> report.cluster().orElseThrow().listedSince() > members.epoch())) {
       throw new Problem(
           Problem.Type.UNAVAILABLE,
           "this node hasn't caught up with the latest change of members; ask another one");
     }
     return seen;
+  }
+
+  /** Whether a node's slots and epochs are those of this cluster. */
+  private static boolean sharesLog(PeerReport report, Members members) {
+    return report.isOf(members.cluster()) && !report.state().isIsolated();
   }
 
   public CompletionStage<HttpResponse> put(HttpRequest request, RequestTarget target) {
@@ -154,6 +160,10 @@ public final class MembersHandler {
     if (wanted.members == null) {
       throw Problem.invalid("field members is missing: it replaces the whole list of members");
     }
+    List<String> acknowledged = requireNonNullElse(wanted.acknowledgedLosses, List.of());
+    if (acknowledged.stream().anyMatch(Objects::isNull)) {
+      throw Problem.invalid("field acknowledgedLosses must contain the names of members, not null");
+    }
     Map<String, String> disks = new HashMap<>();
     wanted.members.stream()
         .filter(member -> member != null && member.disk != null)
@@ -163,12 +173,12 @@ public final class MembersHandler {
     ChangeRequest change =
         new ChangeRequest(
             epoch,
-            wanted.members.stream().map(MembersHandler::node).toList(),
+            wanted.members.stream().map(this::node).toList(),
             quorums.phase1(),
             quorums.phase2(),
             disks,
             Set.of(),
-            wanted.acknowledgedLosses == null ? Set.of() : new HashSet<>(wanted.acknowledgedLosses),
+            Set.copyOf(acknowledged),
             timeout);
     return Actors.<MembersMessage, ChangeResult>ask(
             services,
@@ -197,7 +207,11 @@ public final class MembersHandler {
 
   private static List<MemberJson> shown(Members members, Map<String, PeerReport> reports) {
     long highest =
-        reports.values().stream().mapToLong(report -> report.progress().applied()).max().orElse(0);
+        reports.values().stream()
+            .filter(report -> sharesLog(report, members))
+            .mapToLong(report -> report.progress().applied())
+            .max()
+            .orElse(0);
     return members.nodes().stream()
         .map(node -> shown(node, members, reports.get(node.name()), highest))
         .toList();
@@ -230,14 +244,15 @@ public final class MembersHandler {
             : new StateJson(
                 report.state().label(),
                 report.disk(),
-                members.admits(node.name(), report.disk())
+                sharesLog(report, members)
+                    && members.admits(node.name(), report.disk())
                     && report.progress().epoch() >= members.listedSince(),
                 !NodeCondition.of(report).failure().isEmpty(),
                 report.progress().epoch(),
-                highest - report.progress().applied()));
+                highest - (sharesLog(report, members) ? report.progress().applied() : 0)));
   }
 
-  private static Member node(MemberJson member) {
+  private Member node(MemberJson member) {
     if (member == null || member.name == null || member.host == null || member.roles == null) {
       throw Problem.invalid("a member needs name, host, peerPort, clientPort, etcdPort and roles");
     }
@@ -245,12 +260,16 @@ public final class MembersHandler {
     for (String label : member.roles) {
       roles.add(Parameters.role("a member's role", label));
     }
+    // The JSON does not say whether a port is a default, so an unchanged port stays what it is.
+    Member.EtcdPort etcdPort =
+        services
+            .members()
+            .get()
+            .node(member.name)
+            .map(Member::etcdPort)
+            .filter(port -> port.number() == member.etcdPort)
+            .orElse(new Member.EtcdPort(member.etcdPort, true));
     return new Member(
-        member.name,
-        member.host,
-        member.peerPort,
-        member.clientPort,
-        new Member.EtcdPort(member.etcdPort, true),
-        Set.copyOf(roles));
+        member.name, member.host, member.peerPort, member.clientPort, etcdPort, roles);
   }
 }

@@ -20,7 +20,8 @@ import synod.server.backup.Backups;
 
 /**
  * Streams a backup of the whole store: {@code GET /v1/snapshot}. It contains every write that was
- * acknowledged before the request, unless the request allows stale data.
+ * acknowledged before the request, unless the request allows stale data. Such a backup is the only
+ * data that a fenced or diverged node serves.
  */
 public final class SnapshotHandler {
   private final NodeServices services;
@@ -37,7 +38,12 @@ public final class SnapshotHandler {
 
   public CompletionStage<HttpResponse> handle(HttpRequest request, RequestTarget target) {
     Duration timeout = options.longTimeout(request, target);
-    return awaitState(options.read(target, new Query.Revisions()), timeout)
+    Operation read = options.read(target, new Query.Revisions());
+    boolean isSalvage =
+        read instanceof Operation.StaleRead
+            && !services.config().self().isWitness()
+            && services.state().facts().view().membership().kind().isIsolated();
+    return (isSalvage ? CompletableFuture.completedFuture(0L) : awaitState(read, timeout))
         .thenComposeAsync(
             slot -> {
               // Check again, because the replica may have just learned that authentication is
@@ -48,6 +54,7 @@ public final class SnapshotHandler {
               return response.of(
                   backups.send(
                       slot,
+                      isSalvage,
                       access -> AccessControl.Verdict.ALLOWED,
                       Backups.Part::bytes,
                       response));

@@ -94,17 +94,14 @@ final class StatusMetrics {
 
   private void leadership() {
     scrape.gauge("etcd_server_is_leader", "1 if this node is the leader", view.leading());
-    // Only a learner tracks the leader. A constant 0 would fire etcd's alert on other nodes.
-    if (config.has(Role.LEARNER)) {
-      scrape.gauge(
-          "etcd_server_has_leader",
-          "1 if this node has heard from a leader with a quorum within two election timeouts",
-          view.leadership().isHeard());
-    }
+    scrape.gauge(
+        "etcd_server_has_leader",
+        "1 if this node has heard from a leader with a quorum within two election timeouts",
+        view.leadership().isHeard());
     scrape.gauge("synod_leader_round", "Round of the leader's ballot", view.leader().round());
     scrape.gauge(
         "synod_epoch",
-        "Number of membership changes before the leader's ballot",
+        "Epoch of the leader's ballot. It rises with each membership change and each restart of an acceptor's node",
         view.leader().epoch());
     scrape.gauge(
         "synod_promised_round",
@@ -115,9 +112,12 @@ final class StatusMetrics {
   private void health(boolean isReady) {
     scrape.gauge(
         "synod_ready",
-        "1 if linearizable requests are served; each scrape performs a test read",
+        "1 if linearizable requests are served, which each scrape tests with a read. A node without a gateway must hear a leader and have caught up",
         isReady);
-    scrape.gauge("synod_live", "1 unless a role has failed permanently", view.live());
+    scrape.gauge(
+        "synod_live",
+        "1 unless a role has failed permanently, or the node is fenced or has diverged",
+        view.live());
     scrape.gauge(
         "synod_role_up",
         "1 if the role is up",

@@ -8,10 +8,9 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
 import synod.node.config.NodeConfig;
-import synod.node.health.NodeStatus;
-import synod.node.health.NotReady;
 import synod.node.request.NotPermittedException;
 import synod.node.security.Permission;
+import synod.paxos.Role;
 import synod.server.Authenticator;
 import synod.server.Caller;
 import synod.server.Origins;
@@ -32,11 +31,11 @@ public final class Authorization {
   private final NodeConfig.Security security;
   private final Origins origins;
   private final Authenticator authenticator;
-  private final NodeStatus status;
+  private final SharedResources shared;
 
   public Authorization(SharedResources shared) {
     authenticator = shared.authenticator();
-    status = shared.services().status();
+    this.shared = shared;
     security = shared.services().config().security();
     origins = shared.origins();
   }
@@ -84,7 +83,11 @@ public final class Authorization {
 
   private Problem problem(Caller.Decision decision, Requirement needed, HttpRequest request) {
     if (decision == Caller.Decision.NOT_KNOWN) {
-      return new Problem(Problem.Type.UNAVAILABLE, NotReady.refusal(status.view()));
+      String advice =
+          needed == Requirement.BACKUP && shared.services().config().has(Role.GATEWAY)
+              ? ". It cannot know whether users are enabled, so a backup needs a token with the permission backup (docs/security.md)"
+              : "";
+      return new Problem(Problem.Type.UNAVAILABLE, shared.refusal() + advice);
     }
     if (decision == Caller.Decision.DENIED) {
       String missing =

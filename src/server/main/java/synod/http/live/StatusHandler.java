@@ -1,5 +1,7 @@
 package synod.http.live;
 
+import static java.util.Objects.requireNonNull;
+
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.time.Duration;
@@ -10,6 +12,7 @@ import synod.http.io.Authorization;
 import synod.http.io.HttpRequest;
 import synod.http.io.HttpResponse;
 import synod.http.io.Json;
+import synod.http.io.Problem;
 import synod.http.io.RequestOptions;
 import synod.http.io.RequestTarget;
 import synod.node.NodeServices;
@@ -56,6 +59,10 @@ public final class StatusHandler {
    * same checksum.
    */
   public CompletionStage<HttpResponse> digest(HttpRequest request, RequestTarget target) {
+    if (services.config().self().isWitness()) {
+      throw new Problem(
+          Problem.Type.UNAVAILABLE, requireNonNull(services.requests().whyNotServing()));
+    }
     Duration timeout = options.timeout(request, target);
     return Actors.<LearnerMessage, LearnerMessage.StateDigest>ask(
             services, "learner", services.learner(), timeout, LearnerMessage.DigestQuery::new)

@@ -35,7 +35,7 @@ import synod.storage.file.DiskUse;
  * @param overQuota nodes that have exceeded their disk quota, so that puts are refused
  * @param elections how many times this node became leader
  * @param certificate null without TLS
- * @param health the cluster's health at this node's last poll; null before the first poll
+ * @param health the cluster's health by the members' latest reports; null without a cluster
  * @param recentSlots the last slots that this node's proposer saw chosen, oldest first
  */
 public record StatusJson(
@@ -66,6 +66,7 @@ public record StatusJson(
 
   /**
    * @param id null while the cluster has not formed
+   * @param membership a {@link synod.membership.MemberState.Kind#label}
    */
   record Cluster(String name, @Nullable String id, String membership) {}
 
@@ -163,7 +164,8 @@ public record StatusJson(
   /**
    * The current members.
    *
-   * @param epoch the number of membership changes so far
+   * @param epoch rises with each membership change, and with each restart of an acceptor's node
+   * @param acceptors the members over which quorums are counted
    */
   record Config(
       long epoch,
@@ -172,13 +174,15 @@ public record StatusJson(
       QuorumsJson quorums,
       List<String> seeds) {}
 
-  record NodeJson(String name, String host, int peerPort, int clientPort, List<String> roles) {
+  record NodeJson(
+      String name, String host, int peerPort, int clientPort, String kind, List<String> roles) {
     static NodeJson of(Member node) {
       return new NodeJson(
           node.name(),
           node.host(),
           node.peerPort(),
           node.clientPort(),
+          node.kind().label(),
           node.roles().stream().sorted().map(Role::label).toList());
     }
   }

@@ -46,12 +46,14 @@ public final class Backups {
    * Sends a backup of this node's replica.
    *
    * @param minSlot the slot that the backup must contain
+   * @param isSalvage see {@link Receiver#isSalvage}
    * @param permission checks the client against the users and roles in the backup
    * @param convert creates a slice from a part; called on a reader thread
    * @return a stage like that of {@link ViewReader#send}
    */
   public <T> CompletionStage<Void> send(
       long minSlot,
+      boolean isSalvage,
       Function<AccessControl, AccessControl.Verdict> permission,
       Function<Part, T> convert,
       Receiver<T> receiver) {
@@ -69,7 +71,7 @@ public final class Backups {
             permission,
             false,
             view -> new Parts<>(new BackupWriter(view, heap), convert),
-            new LongRunning<>(receiver))
+            new LongRunning<>(receiver, isSalvage))
         .whenComplete((sent, failure) -> running--);
   }
 
@@ -102,7 +104,7 @@ public final class Backups {
     }
   }
 
-  private record LongRunning<T>(Receiver<T> receiver) implements Receiver<T> {
+  private record LongRunning<T>(Receiver<T> receiver, boolean isSalvage) implements Receiver<T> {
     @Override
     public CompletionStage<Void> take(
         T slice, MemoryBudget.@Nullable Reservation memory, boolean isLast) {

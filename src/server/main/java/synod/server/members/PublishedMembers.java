@@ -24,9 +24,8 @@ import synod.server.SharedResources;
 import synod.store.MemberAttributes;
 
 /**
- * The names and client URLs of the members that were started with etcd's flags. Each member
- * publishes its name and URLs through the replicated log, so that they remain available while the
- * member is down.
+ * The client URLs of the members that were started with etcd's flags. Each member publishes its
+ * URLs through the replicated log, so that they remain available while the member is down.
  */
 public final class PublishedMembers {
   private static final Duration RETRY = Duration.ofMillis(250);
@@ -35,7 +34,7 @@ public final class PublishedMembers {
   /**
    * @param servesHttp whether the client URLs serve Synod's HTTP API too
    */
-  public record Attributes(String name, List<String> clientUrls, boolean servesHttp) {}
+  public record Attributes(List<String> clientUrls, boolean servesHttp) {}
 
   private final long revision;
   private final @Nullable String clusterId;
@@ -49,8 +48,7 @@ public final class PublishedMembers {
     if (revision > 0 && from.string().equals(clusterId)) {
       for (int left = from.intVarint(); left > 0; left--) {
         byNode.put(
-            from.string(),
-            new Attributes(from.string(), from.list(ByteReader::string), from.varint() != 0));
+            from.string(), new Attributes(from.list(ByteReader::string), from.varint() != 0));
       }
     }
   }
@@ -94,7 +92,6 @@ public final class PublishedMembers {
     next.forEach(
         (name, each) ->
             to.string(name)
-                .string(each.name())
                 .list(each.clientUrls(), ByteWriter::string)
                 .varint(each.servesHttp() ? 1 : 0));
     return new Command.Publish(revision, to.toBytes());

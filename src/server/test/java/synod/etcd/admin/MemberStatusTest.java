@@ -14,10 +14,11 @@ import org.junit.jupiter.api.Timeout;
 import synod.etcd.messages.StatusRequest;
 import synod.http.OneNode;
 import synod.http.ServerFixture;
+import synod.membership.MemberState;
 import synod.model.Reason;
 import synod.model.request.Outcome;
-import synod.node.state.InCluster;
-import synod.node.state.NodeFacts;
+import synod.node.NodeControls;
+import synod.paxos.Ballot;
 import synod.paxos.Role;
 import synod.testkit.GrpcProbe;
 
@@ -62,10 +63,23 @@ class MemberStatusTest {
   void aMemberWithoutAVoteReportsItselfAsALearner() throws Exception {
     assertThat(status()).contains("version").doesNotContain("isLearner", "errors");
 
-    InCluster dataLost = new InCluster(NodeFacts.Membership.DATA_LOST, "id", "");
-    node.state.facts().update(view -> view.withCluster(dataLost));
+    MemberState dataLost = new MemberState.CatchingUp("this acceptor has lost its data");
+    NodeControls.membership(node.state, ServerFixture.config(0), dataLost, "new disk");
 
-    assertThat(status()).contains("\"isLearner\":true", "has no vote", "member replace n1");
+    assertThat(status()).contains("\"isLearner\":true", "has lost its data");
+  }
+
+  @Test
+  void theTermNeverDecreases() throws Exception {
+    assertThat(status()).contains("\"raftTerm\":\"3\"", "\"raft_term\":\"3\"");
+
+    NodeControls.update(node.state, view -> NodeControls.serving(view, new Ballot(1, 2, "n2", 1)));
+    assertThat(status())
+        .as("a later epoch with a lower round")
+        .contains("\"raftTerm\":\"1000002\"");
+
+    NodeControls.update(node.state, view -> NodeControls.serving(view, Ballot.NONE));
+    assertThat(status()).contains("\"raft_term\":\"1000002\"");
   }
 
   @Test

@@ -10,14 +10,12 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import synod.client.InternalClient;
 import synod.client.Pending;
 import synod.client.RangeQuery;
 import synod.client.SynodClient;
 import synod.client.TxnResult;
 import synod.client.config.ClientSettings;
 import synod.http.OneNode;
-import synod.node.LocalWorker;
 
 /**
  * Tests that the Java clients get a transaction's entries from the view that was pinned when the
@@ -51,7 +49,7 @@ class TransactionRepliesTest {
       boolean isEmbedded, int valueBytes, int transactions) {
     try (SynodClient client =
         isEmbedded
-            ? InternalClient.create(new LocalWorker(node.services()))
+            ? node.localClient()
             : SynodClient.connect(ClientSettings.of("127.0.0.1:" + node.uri("/").getPort()))) {
       String value = "v".repeat(valueBytes);
       long revision = 0;

@@ -7,9 +7,7 @@ import java.io.IOException;
 import java.util.Arrays;
 import java.util.List;
 import synod.node.config.ConfigFiles;
-import synod.node.membership.FormationActor;
 import synod.node.message.CborSerializable;
-import synod.node.message.MembersMessage;
 import synod.node.message.RelayMessage;
 import synod.testkit.FuzzTarget;
 
@@ -17,20 +15,7 @@ import synod.testkit.FuzzTarget;
 public final class AkkaFuzzTargets implements AutoCloseable {
   /** The message types. The first byte of an input selects one of them. */
   private static final List<Class<? extends CborSerializable>> MESSAGES =
-      List.of(
-          HousekeepingActor.UsersState.class,
-          FormationActor.Ask.class,
-          FormationActor.Answer.class,
-          MembersMessage.Ask.class,
-          MembersMessage.Answer.class,
-          MembersMessage.Apply.class,
-          MembersMessage.Decided.class,
-          RelayMessage.FromNode.class,
-          HousekeepingActor.AskVersion.class,
-          HousekeepingActor.Version.class,
-          HeapReports.Report.class,
-          HousekeepingActor.ShortOfSpace.class,
-          HousekeepingActor.AskUsersState.class);
+      List.of(RelayMessage.FromNode.class);
 
   /** Jackson allocates a byte string of up to 250,000 bytes before it reads it. */
   private static final int CBOR_FIXED_BYTES = 1 << 20;

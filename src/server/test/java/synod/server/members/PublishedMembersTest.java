@@ -12,9 +12,9 @@ import synod.store.MemberAttributes;
 
 class PublishedMembersTest {
   private static final PublishedMembers.Attributes A =
-      new PublishedMembers.Attributes("a", List.of("http://a:2379"), true);
+      new PublishedMembers.Attributes(List.of("http://a:2379"), true);
   private static final PublishedMembers.Attributes B =
-      new PublishedMembers.Attributes("b", List.of("http://b:2379"), false);
+      new PublishedMembers.Attributes(List.of("http://b:2379"), false);
 
   private final Command.Publish first =
       new PublishedMembers(MemberAttributes.NONE, "cluster").with("n1", A, List.of());

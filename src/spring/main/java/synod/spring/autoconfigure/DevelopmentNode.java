@@ -72,7 +72,8 @@ final class DevelopmentNode {
       return configured;
     }
     if (isInTest() && !Boolean.FALSE.equals(properties.developmentNode())) {
-      return new SynodProperties.Replica(null, Map.of(), null, null, false, Map.of(), null);
+      return new SynodProperties.Replica(
+          null, Map.of(), Map.of(), List.of(), null, null, false, Map.of(), null);
     }
     throw new StartupException(
         "synod.replica.name must name this instance's member of the cluster.",

@@ -120,6 +120,9 @@ class ReplicaConfiguration {
       ReplicaStatus status = replica.status();
       Map<String, Object> details = new TreeMap<>();
       details.put("replicaReady", status.isReady());
+      if (status.isWitness()) {
+        details.put(StoreHealth.WITNESS, true);
+      }
       details.put("clusterLeader", status.leader().orElse(""));
       // A replica without its vote serves reads, but the next instance must not be restarted yet.
       status
@@ -149,8 +152,12 @@ class ReplicaConfiguration {
     if (settings.clusterName() != null) {
       builder.clusterName(settings.clusterName());
     }
-    // All instances must list the members in the same order, regardless of the property source.
-    new TreeMap<>(settings.members()).forEach((member, address) -> add(builder, member, address));
+
+    add("members", settings.members(), builder::member);
+    add("witnesses", settings.witnesses(), builder::witness);
+    if (!settings.allowed().isEmpty()) {
+      builder.allow(settings.allowed().toArray(String[]::new));
+    }
     if (settings.isAlone()) {
       // A single node has no peer that clients could move to, and a developer's disk may be nearly
       // full.
@@ -163,14 +170,26 @@ class ReplicaConfiguration {
     return builder;
   }
 
-  private static void add(SynodReplica.Builder builder, String name, String address) {
-    Matcher parts = MEMBER.matcher(address.strip());
-    if (!parts.matches()) {
-      String problem = " must be HOST:PEER_PORT:CLIENT_PORT, but is " + address;
-      throw new IllegalArgumentException("synod.replica.members." + name + problem);
+  /** One of the builder's methods that list a member. */
+  private interface Listing {
+    void add(String name, String host, int peerPort, int clientPort);
+  }
+
+  private static void add(String property, Map<String, String> addresses, Listing listing) {
+    // All instances must list the members in the same order, regardless of the property source.
+    for (Map.Entry<String, String> each : new TreeMap<>(addresses).entrySet()) {
+      Matcher parts = MEMBER.matcher(each.getValue().strip());
+      if (!parts.matches()) {
+        String problem = " must be HOST:PEER_PORT:CLIENT_PORT, but is " + each.getValue();
+        throw new IllegalArgumentException(
+            "synod.replica." + property + "." + each.getKey() + problem);
+      }
+      listing.add(
+          each.getKey(),
+          parts.group(1),
+          Integer.parseInt(parts.group(2)),
+          Integer.parseInt(parts.group(3)));
     }
-    builder.member(
-        name, parts.group(1), Integer.parseInt(parts.group(2)), Integer.parseInt(parts.group(3)));
   }
 
   private static void awaitReady(SynodReplica replica) throws InterruptedException {

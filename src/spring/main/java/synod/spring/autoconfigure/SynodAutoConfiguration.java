@@ -75,6 +75,7 @@ public class SynodAutoConfiguration {
         properties.keyPrefix() + "elections/",
         Objects.requireNonNull(properties.election().name()),
         properties.election().ttl(),
+        !properties.replica().isWitness(),
         () -> listeners.orderedStream().iterator());
   }
 }

@@ -81,6 +81,12 @@ public record SynodProperties(
    *     gets a private node instead of a member.
    * @param members All replicas by name, as HOST:PEER_PORT:CLIENT_PORT. Must be the same in all
    *     instances.
+   * @param witnesses Further members by name, in the same form, that vote but store no keys. An
+   *     instance that is a witness can use neither the store nor locks, and never becomes the
+   *     leader.
+   * @param allowed Patterns of the form NAME@HOST:PEER_PORT for members that may join later, in
+   *     which * matches any characters except a period. The cluster can then grow without a
+   *     restart.
    * @param dataDirectory Directory for durable state. The replica uses the subdirectory with its
    *     name. Required with members; a development node defaults to a temporary directory.
    * @param clusterName Name of the cluster. Replicas with different cluster names refuse each
@@ -94,20 +100,34 @@ public record SynodProperties(
   public record Replica(
       @Nullable String name,
       @DefaultValue Map<String, String> members,
+      @DefaultValue Map<String, String> witnesses,
+      @DefaultValue List<String> allowed,
       @Nullable Path dataDirectory,
       @Nullable String clusterName,
       @DefaultValue("false") boolean serveClients,
       @DefaultValue Map<String, String> settings,
       @Nullable Path settingsFile) {
     public Replica {
+      require(
+          witnesses.isEmpty() || !members.isEmpty(),
+          "synod.replica.witnesses needs synod.replica.members");
       if (name != null && (!members.isEmpty() || settingsFile != null)) {
         require(
-            members.isEmpty() || members.containsKey(name),
-            "synod.replica.name is " + name + ", but the members are " + members.keySet());
+            members.isEmpty() || members.containsKey(name) || witnesses.containsKey(name),
+            "synod.replica.name is "
+                + name
+                + ", but the members are "
+                + members.keySet()
+                + (witnesses.isEmpty() ? "" : " and the witnesses " + witnesses.keySet()));
         require(
             dataDirectory != null,
             "synod.replica.data-directory must name a directory that survives restarts");
       }
+    }
+
+    /** Whether this instance is one of the witnesses. */
+    boolean isWitness() {
+      return name != null && witnesses.containsKey(name);
     }
 
     /** Whether no cluster is configured, so that the replica is a single development node. */

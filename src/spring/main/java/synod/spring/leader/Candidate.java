@@ -24,6 +24,7 @@ public final class Candidate implements SynodLeadership, SmartLifecycle {
   private final String prefix;
   private final String name;
   private final Duration ttl;
+  private final boolean stands;
   private final Iterable<LeaderElection.Listener> listeners;
 
   // The following fields are guarded by this object's monitor.
@@ -38,6 +39,8 @@ public final class Candidate implements SynodLeadership, SmartLifecycle {
 
   /**
    * @param prefix the prefix of the election's keys
+   * @param stands false for an instance that cannot reach the store, and so never becomes the
+   *     leader
    * @param listeners notified when this instance gains or loses leadership; read at each start
    */
   public Candidate(
@@ -45,11 +48,13 @@ public final class Candidate implements SynodLeadership, SmartLifecycle {
       String prefix,
       String name,
       Duration ttl,
+      boolean stands,
       Iterable<LeaderElection.Listener> listeners) {
     this.client = client;
     this.prefix = prefix;
     this.name = name;
     this.ttl = ttl;
+    this.stands = stands;
     this.listeners = listeners;
   }
 
@@ -100,8 +105,8 @@ public final class Candidate implements SynodLeadership, SmartLifecycle {
 
   @Override
   public void start() {
-    if (client.context() == null) {
-      // A test has replaced the client with a mock, which cannot take part in an election.
+    if (!stands || client.context() == null) {
+      // A test may have replaced the client with a mock, which cannot take part in an election.
       return;
     }
     LeaderElection.Builder builder =

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.springframework.boot.availability.ApplicationAvailabilityBean;
@@ -33,6 +34,26 @@ class ReplicaLivenessTest {
         assertThat(published.take().getSource()).asString().contains("the acceptor failed: EIO");
         assertThat(availability.getLivenessState()).isEqualTo(LivenessState.BROKEN);
       }
+    }
+  }
+
+  @Test
+  void theLivenessStateIsRestoredWhenTheReplicaRecovers() throws InterruptedException {
+    ApplicationAvailabilityBean availability = new ApplicationAvailabilityBean();
+    BlockingQueue<Object> states = new LinkedBlockingQueue<>();
+    ApplicationEventPublisher events =
+        event -> {
+          availability.onApplicationEvent((AvailabilityChangeEvent<?>) event);
+          states.add(availability.getLivenessState());
+        };
+    availability.onApplicationEvent(new AvailabilityChangeEvent<>(this, LivenessState.CORRECT));
+    AtomicReference<Optional<String>> failure = new AtomicReference<>(Optional.of("fenced"));
+    ReplicaLiveness liveness =
+        new ReplicaLiveness(failure::get, () -> Optional.of(availability), events);
+    try (liveness) {
+      assertThat(states.take()).isEqualTo(LivenessState.BROKEN);
+      failure.set(Optional.empty());
+      assertThat(states.take()).isEqualTo(LivenessState.CORRECT);
     }
   }
 }

@@ -58,7 +58,7 @@ import synod.testkit.Certificates;
 /** Starts application contexts of Boot 3. SpringExampleTest covers Boot 4 and packaged jars. */
 @Timeout(120)
 class SynodAutoConfigurationTest {
-  private static final String BOOT_4_HEALTH =
+  static final String BOOT_4_HEALTH =
       "org.springframework.boot.health.autoconfigure.contributor.ConditionalOn";
 
   private final ApplicationContextRunner application =

@@ -6,14 +6,22 @@ import io.netty.handler.codec.CorruptedFrameException;
 import java.util.ArrayList;
 import java.util.List;
 import synod.bytes.ByteReader;
+import synod.membership.NodeRecord;
+import synod.membership.PeerReport;
+import synod.node.message.NodeCondition;
 import synod.store.expiry.StoreFuzzTargets;
 import synod.testkit.FuzzTarget;
 
-/** The fuzz targets of the channel between nodes. */
+/**
+ * The fuzz targets of the channel between nodes, and of the record that is made from its reports.
+ */
 public final class ChannelFuzzTargets {
   public static final List<FuzzTarget> ALL =
       List.of(
           StoreFuzzTargets.binary("channel-messages", ChannelFuzzTargets::message),
+          StoreFuzzTargets.binary(
+              "peer-reports", input -> NodeCondition.of(PeerReport.decode(input))),
+          StoreFuzzTargets.binary("node-records", NodeRecord::decode),
           new FuzzTarget(
               "channel-frames",
               CorruptedFrameException.class,
@@ -31,7 +39,11 @@ public final class ChannelFuzzTargets {
 
   private static void message(byte[] frame) {
     ByteReader from = new ByteReader(frame);
-    if (from.oneByte() == Frame.HELLO) {
+    int kind = from.oneByte();
+    if (kind == Frame.INQUIRY) {
+      from.version(Hello.VERSION, "the inquiry");
+      Inquiry.read(from);
+    } else if (kind == Frame.HELLO) {
       from.version(Hello.VERSION, "the hello");
       Hello.read(from);
     } else {
