@@ -9,9 +9,9 @@ metadata:
 data:
   initial-cluster: {{ include "synod.initialCluster" . | quote }}
 {{- /*
-Members must be removed before their pods stop, or the cluster could lose its quorum. A member that was removed earlier must be added before
-its pod starts, because it would exit. The first job does both. It runs only when the size changes, so that it cannot block an upgrade that
-repairs the cluster. The second job runs after every upgrade, and so also completes a change that was interrupted.
+Members must be removed before their pods stop, or the cluster could lose its quorum. The cluster admits a new pod only after it has been
+added. The first job does both. It runs only when the size changes, so that it cannot block an upgrade that repairs the cluster. The second
+job runs after every upgrade, and so also completes a change that was interrupted. It waits until all members have their votes.
 */}}
 {{- $jobs := dict "promote" "post-upgrade,post-rollback" }}
 {{- with lookup "apps/v1" "StatefulSet" .Release.Namespace $name }}

@@ -95,7 +95,6 @@ spec:
             - --listen-metrics-urls=http://0.0.0.0:2381
             - --advertise-client-urls={{ $scheme }}://$(POD_NAME).{{ include "synod.domain" . }}:2379
             - --initial-advertise-peer-urls={{ $scheme }}://$(POD_NAME).{{ include "synod.domain" . }}:2380
-            - --initial-cluster-token={{ $name }}
             - --host-whitelist={{ $name }}.{{ .Release.Namespace }}.svc
             {{- if .Values.backup.enabled }}
             - --backup-dir=/backup

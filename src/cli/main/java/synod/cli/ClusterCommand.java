@@ -64,7 +64,8 @@ final class ClusterCommand {
       name = "start",
       description = {
         "Start all nodes that aren't running, and return once the cluster serves writes.",
-        "The first start in a directory creates the cluster; later starts keep its data."
+        "The first start in a directory creates the cluster; later starts keep its data.",
+        "To add nodes, list them in the cluster.conf in --dir, and start again. To remove nodes, run synod member remove, and delete them from that file."
       })
   void start(@Mixin NewClusterOptions options) {
     long begin = System.nanoTime();
@@ -106,13 +107,22 @@ final class ClusterCommand {
           spec.commandLine(), "--nodes must lie between 1 and " + MAX_NODES + ", not " + nodes);
     }
     if (!LocalCluster.exists(directory)) {
-      return LocalCluster.create(directory, options.ports(), "", launcher);
+      return LocalCluster.create(directory, options, launcher);
     }
     LocalCluster cluster = open();
     if (nodes != null && nodes != cluster.nodes().size()) {
       throw new CommandFailedException(
-          "the cluster in %s has %d nodes, not %d; use another --dir for a new one"
+          "the cluster in %s has %d nodes, not %d; use another --dir for a new one, or list more nodes in its cluster.conf"
               .formatted(cluster.directory(), cluster.nodes().size(), nodes));
+    }
+    for (String witness : options.witnesses()) {
+      if (!cluster.node(witness).config().isWitness()) {
+        throw new CommandFailedException(
+            witness
+                + " is not a witness of the cluster in "
+                + cluster.directory()
+                + "; use another --dir for a new one");
+      }
     }
     return cluster;
   }
@@ -193,33 +203,6 @@ final class ClusterCommand {
             requireNone(
                 RollingRestart.run(
                     cluster, LocalNode::start, START_TIMEOUT, STOP_TIMEOUT, this::say)));
-  }
-
-  @Command(name = "add", description = "Add a voting node to the running cluster.")
-  void add() {
-    changeMembers(members -> say("%s votes", members.add()));
-  }
-
-  @Command(
-      name = "replace",
-      description = "Replace a running or failed node with a new node, without downtime.")
-  void replace(@Parameters(paramLabel = "NODE") String old) {
-    changeMembers(members -> say("%s has taken the place of %s", members.replace(old), old));
-  }
-
-  @Command(
-      name = "remove",
-      description = "Remove nodes from the running cluster and stop them. Their data is kept.")
-  void remove(@Parameters(paramLabel = "NODE", arity = "1..*") List<String> names) {
-    changeMembers(
-        members -> {
-          members.remove(names);
-          say("removed %s", String.join(", ", names));
-        });
-  }
-
-  private void changeMembers(Consumer<LocalMembers> change) {
-    open().exclusively(() -> change.accept(new LocalMembers(directory, launcher, this::say)));
   }
 
   private void each(List<String> names, Consumer<LocalNode> action) {

@@ -5,13 +5,10 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Consumer;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import synod.cli.io.CommandFailedException;
 import synod.cli.io.Streams;
@@ -25,32 +22,22 @@ import synod.node.security.LocalAccess;
 import synod.storage.file.DurableFiles;
 
 /**
- * Changes the membership of a running local cluster, and updates its processes and {@code
- * cluster.conf} to match. The changes themselves are delegated to {@code synod member}. The methods
- * that only change membership start and stop no processes, and can be retried after a failure.
+ * Changes the members of a running local cluster with {@code synod member}, and updates its {@code
+ * cluster.conf} to match. The methods start and stop no processes, and can be repeated after a
+ * failure.
  */
 public final class LocalMembers {
-  private static final String HOST = "127.0.0.1";
-  private static final Duration TIMEOUT = Duration.ofMinutes(10);
-
   private final LocalFiles files;
   private final NodeLauncher launcher;
   private final Duration timeout;
-  private final Consumer<String> progress;
-
-  public LocalMembers(Path directory, NodeLauncher launcher, Consumer<String> progress) {
-    this(directory, launcher, TIMEOUT, progress);
-  }
 
   /**
    * @param timeout how long to wait for a new node to start and catch up
    */
-  public LocalMembers(
-      Path directory, NodeLauncher launcher, Duration timeout, Consumer<String> progress) {
+  public LocalMembers(Path directory, NodeLauncher launcher, Duration timeout) {
     this.files = new LocalFiles(directory);
     this.launcher = launcher;
     this.timeout = timeout;
-    this.progress = progress;
   }
 
   private LocalCluster cluster() {
@@ -58,40 +45,12 @@ public final class LocalMembers {
   }
 
   /**
-   * Adds a voting node.
-   *
-   * @return the new node's name
-   */
-  String add() {
-    return startVoter(name -> promote(List.of(name)));
-  }
-
-  /**
-   * Replaces a node, which may be dead, with a new node.
-   *
-   * @return the new node's name
-   */
-  public String replace(String old) {
-    LocalNode leaving = cluster().node(old);
-    String name = startVoter(successor -> replace(old, successor));
-    leaving.terminate();
-    return name;
-  }
-
-  /** Removes nodes and stops their processes. Their data is kept. */
-  void remove(List<String> names) {
-    List<LocalNode> leaving = names.stream().map(cluster()::node).toList();
-    dismiss(names);
-    leaving.forEach(LocalNode::terminate);
-  }
-
-  /**
-   * Adds a node as a non-voting member, after which it can be started.
+   * Adds a node as a replica, after which it can be started.
    *
    * @throws CommandFailedException if the cluster refuses the change
    */
   public void admit(String name, String host, Ports ports) {
-    List<String> words = new ArrayList<>(List.of("add", name, "--host", host));
+    List<String> words = new ArrayList<>(List.of("add", name, "--kind", "replica", "--host", host));
     words.addAll(List.of("--peer-port", Integer.toString(ports.akka())));
     words.addAll(List.of("--client-port", Integer.toString(ports.http())));
     if (ports.etcd() != 0) {
@@ -122,36 +81,6 @@ public final class LocalMembers {
             .orElseThrow();
     member(words("remove", names));
     remember(staying);
-  }
-
-  /**
-   * Starts a new node and makes it a voter. If this method fails, the next call resumes adding the
-   * same node.
-   */
-  private String startVoter(Consumer<String> giveVote) {
-    Path note = files.joining();
-    try {
-      String unfinished = Files.exists(note) ? Files.readString(note) : "";
-      String name = unfinished.isEmpty() ? freeName() : unfinished;
-      DurableFiles.replace(note, name);
-      admit(name, HOST, Ports.free(1).get(0));
-      cluster().node(name).start();
-      progress.accept("starting " + name + ", which becomes a voter once it has caught up");
-      giveVote.accept(name);
-      Files.delete(note);
-      return name;
-    } catch (IOException e) {
-      throw new CommandFailedException("can't use " + note + ": " + e, e);
-    }
-  }
-
-  private String freeName() {
-    List<String> taken = cluster().nodes().stream().map(LocalNode::name).toList();
-    return IntStream.iterate(taken.size() + 1, i -> i + 1)
-        .mapToObj(i -> "n" + i)
-        .filter(free -> !taken.contains(free) && !Files.exists(files.data().resolve(free)))
-        .findFirst()
-        .orElseThrow();
   }
 
   /**

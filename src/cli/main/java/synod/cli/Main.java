@@ -27,6 +27,7 @@ import synod.cli.node.ConfigCommand;
 import synod.cli.node.EtcdCommand;
 import synod.cli.node.NodeCommand;
 import synod.cli.node.RestoreCommand;
+import synod.cli.node.UnfenceCommand;
 import synod.cli.node.VerifyCommand;
 import synod.cli.remote.StoreCommand;
 import synod.concurrent.Causes;
@@ -96,6 +97,7 @@ public final class Main {
             new ClusterCommand(NodeLauncher.BESIDE_OTHERS),
             new RestoreCommand(),
             new VerifyCommand(),
+            new UnfenceCommand(),
             new ConfigCommand())
         .filter(command -> wanted.test(command.getClass()))
         .forEach(synod::addSubcommand);

@@ -10,13 +10,16 @@ import synod.store.backend.MemoryStore;
 
 /** Creates the backup of a store that has never been written. */
 public final class EmptyBackup {
+  /** The ID of the cluster that the backup names. */
+  public static final String CLUSTER = "replaced";
+
   private EmptyBackup() {}
 
   public static byte[] bytes() {
     try (ReadViews views = new ReadViews()) {
       new KvStateMachine(new MemoryStore(), FormatVersion.LATEST, views);
       try (ReadView view = views.pin()) {
-        BackupWriter writer = new BackupWriter(view, 1 << 20);
+        BackupWriter writer = new BackupWriter(view, CLUSTER, 1 << 20);
         ByteArrayOutputStream file = new ByteArrayOutputStream();
         do {
           if (writer.measure()) {

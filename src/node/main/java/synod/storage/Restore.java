@@ -27,6 +27,9 @@ import synod.store.Renumbering;
  * Restores a backup into a node that has never run, in order to start a new cluster. The marker
  * file {@code RESTORING} exists throughout the restore, so that no node starts with an incomplete
  * state.
+ *
+ * <p>The new cluster replaces the cluster that wrote the backup, so its nodes ignore the claims of
+ * that cluster. A witness stores no keys, and gets an empty data directory.
  */
 public final class Restore {
   private static final String MARKER = "RESTORING";
@@ -37,7 +40,8 @@ public final class Restore {
 
   /**
    * Takes the place of the identity in a restored directory that has not been assigned to a node
-   * yet. Its first line is the directory's format, and the rest names the backup.
+   * yet. Its lines are the directory's format, the name of the backup, and the ID of each replaced
+   * cluster.
    */
   private static final String ORIGIN = "ORIGIN";
 
@@ -55,6 +59,10 @@ public final class Restore {
   /** The step that makes restored data usable. */
   interface Identification {
     void write(String origin) throws IOException;
+  }
+
+  private interface Contents {
+    void write() throws IOException;
   }
 
   private Restore() {}
@@ -82,16 +90,32 @@ public final class Restore {
   public static void into(NodeConfig config, BackupFile backup, Revisions revisions) {
     config.libraryDirectory().ifPresent(NativeLibrary::loadFrom);
     Path data = config.dataDirectory();
-    restore(data, backup, revisions, origin -> identify(data, config, origin), step -> {});
+    List<String> replaced = backup.cluster().stream().toList();
+    if (config.self().isWitness()) {
+      prepareWitness(config, replaced);
+    } else {
+      restore(
+          data, backup, revisions, origin -> identify(data, config, origin, replaced), step -> {});
+    }
   }
 
-  /** Like {@link #into}, for a node whose configuration is not known yet: see {@link #assign}. */
-  public static void unassigned(Path data, BackupFile backup, Revisions revisions) {
+  /**
+   * Like {@link #into}, for a node whose configuration is not known yet: see {@link #assign}.
+   *
+   * @param ignored the IDs of further clusters whose claims the node must ignore
+   */
+  public static void unassigned(
+      Path data, BackupFile backup, Revisions revisions, List<String> ignored) {
+    String replaced =
+        Stream.concat(ignored.stream(), backup.cluster().stream())
+            .collect(Collectors.joining("\n"));
     restore(
         data,
         backup,
         revisions,
-        origin -> DurableFiles.replace(data.resolve(ORIGIN), Identity.FORMAT + "\n" + origin),
+        origin ->
+            DurableFiles.replace(
+                data.resolve(ORIGIN), Identity.FORMAT + "\n" + origin + "\n" + replaced),
         step -> {});
   }
 
@@ -106,7 +130,15 @@ public final class Restore {
     requireNoneUnfinished(restored);
     Path data = config.dataDirectory();
     try {
-      identify(restored, config, origin(restored));
+      List<String> lines = origin(restored);
+      List<String> replaced = lines.subList(1, lines.size());
+      if (config.self().isWitness()) {
+        // Each of these steps can be repeated after a crash, because ORIGIN is deleted last.
+        DurableFiles.deleteTree(restored.resolve(StateStorage.DIRECTORY));
+        DurableFiles.deleteTree(restored.resolve(DataDirectory.ACCEPTOR));
+        DataDirectory.createLogAndState(restored);
+      }
+      identify(restored, config, config.self().isWitness() ? "" : lines.get(0), replaced);
       Files.move(restored, data);
       DurableFiles.syncDirectory(DurableFiles.parent(data));
       Files.delete(data.resolve(ORIGIN));
@@ -115,7 +147,8 @@ public final class Restore {
     }
   }
 
-  private static String origin(Path restored) throws IOException {
+  /** Returns the lines of {@link #ORIGIN} that follow the format. */
+  private static List<String> origin(Path restored) throws IOException {
     String text = Files.readString(restored.resolve(ORIGIN));
     String format = Identity.FORMAT + "\n";
     if (!text.startsWith(format)) {
@@ -125,15 +158,26 @@ public final class Restore {
               + " was written by another version of this program: delete it, and restore the"
               + " backup again");
     }
-    return text.substring(format.length());
+    return text.substring(format.length()).lines().toList();
   }
 
-  private static void identify(Path data, NodeConfig config, String origin) {
+  private static void identify(Path data, NodeConfig config, String origin, List<String> replaced) {
     Identity.create(
         data.resolve(Identity.FILE),
         config.clusterName(),
         config.self().name(),
-        NodeRecord.restored(Identity.newDisk(new SecureRandom()), origin, List.of()));
+        NodeRecord.restored(Identity.newDisk(new SecureRandom()), origin, replaced));
+  }
+
+  private static void prepareWitness(NodeConfig config, List<String> replaced) {
+    Path data = config.dataDirectory();
+    fill(
+        data,
+        step -> {},
+        () -> {
+          DataDirectory.createLogAndState(data);
+          identify(data, config, "", replaced);
+        });
   }
 
   /**
@@ -145,32 +189,43 @@ public final class Restore {
       Revisions revisions,
       Identification identification,
       Consumer<String> step) {
+    fill(
+        data,
+        step,
+        () -> {
+          NativeLibrary.load(data);
+          long slot;
+          try (StateStorage state = StateStorage.open(data.resolve(StateStorage.DIRECTORY))) {
+            step.accept("load");
+            slot = backup.loadInto(state);
+            step.accept("mark");
+            if (revisions == Revisions.KEEP) {
+              Renumbering.requireForSessions(state);
+            } else {
+              Renumbering.require(state);
+            }
+          }
+          step.accept("trim the acceptor's log");
+          try (AcceptorStorage acceptor =
+              AcceptorStorage.open(data.resolve(DataDirectory.ACCEPTOR))) {
+            acceptor.stateIsDurable(slot);
+            acceptor.write(List.of(new DurableRecord.Trimmed(slot + 1)));
+          }
+          step.accept("identify");
+          // Nodes form a cluster only if their origins are equal, and so are their states.
+          identification.write(
+              backup.summary().fingerprint()
+                  + (revisions == Revisions.KEEP ? " with its revisions" : ""));
+        });
+  }
+
+  /** Writes the contents of a new data directory, while it is locked and marked as incomplete. */
+  private static void fill(Path data, Consumer<String> step, Contents contents) {
     DataDirectory.makeDirectory(data);
     DirectoryLock lock = DirectoryLock.acquire(data);
     try {
       begin(data, step);
-      NativeLibrary.load(data);
-      long slot;
-      try (StateStorage state = StateStorage.open(data.resolve(StateStorage.DIRECTORY))) {
-        step.accept("load");
-        slot = backup.loadInto(state);
-        step.accept("mark");
-        if (revisions == Revisions.KEEP) {
-          Renumbering.requireForSessions(state);
-        } else {
-          Renumbering.require(state);
-        }
-      }
-      step.accept("trim the acceptor's log");
-      try (AcceptorStorage acceptor = AcceptorStorage.open(data.resolve(DataDirectory.ACCEPTOR))) {
-        acceptor.stateIsDurable(slot);
-        acceptor.write(List.of(new DurableRecord.Trimmed(slot + 1)));
-      }
-      step.accept("identify");
-      // Nodes form a cluster only if their origins are equal, and so are their states.
-      identification.write(
-          backup.summary().fingerprint()
-              + (revisions == Revisions.KEEP ? " with its revisions" : ""));
+      contents.write();
       step.accept("end");
       Files.delete(data.resolve(MARKER));
       DurableFiles.syncDirectory(data);

@@ -58,12 +58,11 @@ public final class StoppedNode {
               AcceptorStorage.read(data.resolve(DataDirectory.ACCEPTOR), reason -> {});
           ReadViews views = new ReadViews()) {
         DataDirectory.requireStateAt(log, data, StoredPosition.read(state).applied());
-        Identity.read(data)
-            .clusterId()
-            .ifPresent(id -> Renumbering.carryOut(state, ClusterId.formedAtMillis(id)));
+        Optional<String> cluster = Identity.read(data).clusterId();
+        cluster.ifPresent(id -> Renumbering.carryOut(state, ClusterId.formedAtMillis(id)));
         replay(log, new KvStateMachine(state, FormatVersion.LATEST, views));
         try (ReadView view = requireNonNull(views.pin())) {
-          write(view, file);
+          write(view, cluster.orElse(""), file);
         }
       }
     }
@@ -103,8 +102,8 @@ public final class StoppedNode {
     }
   }
 
-  private static void write(ReadView view, Path file) throws IOException {
-    BackupWriter writer = new BackupWriter(view, Runtime.getRuntime().maxMemory());
+  private static void write(ReadView view, String cluster, Path file) throws IOException {
+    BackupWriter writer = new BackupWriter(view, cluster, Runtime.getRuntime().maxMemory());
     try (OutputStream out = DurableFiles.create(file)) {
       while (!writer.isLast()) {
         if (writer.measure()) {

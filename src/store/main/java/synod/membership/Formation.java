@@ -28,6 +28,8 @@ import synod.paxos.Role;
  * cluster that has formed is therefore not a founder's disk, and joins with a new ID.
  */
 final class Formation {
+  private static final String OR_ETCDCTL = " or etcdctl member add";
+
   private final Supplier<String> newCluster;
   private final Supplier<String> newDisk;
 
@@ -163,7 +165,9 @@ final class Formation {
           + named.get().address()
           + ", not at "
           + self.address()
-          + ". If it has moved, run \"synod member update\"; otherwise give this node another name";
+          + ". If it has moved, run "
+          + Advice.update(self)
+          + "; otherwise give this node another name";
     } else if (named.isPresent()) {
       return named.get().isWitness() == self.isWitness()
           ? ""
@@ -183,16 +187,16 @@ final class Formation {
               + ". Start this node with that name";
     } else if (members.hasRemoved(self.name()) || members.hasRemoved(self.address())) {
       return "an operator has removed this node, so it is not added automatically. To add it again, run "
-          + ADD;
+          + Advice.add(self)
+          + OR_ETCDCTL;
     }
     return "this node is not a member of the running cluster. To add it, run "
-        + ADD
+        + Advice.add(self)
+        + OR_ETCDCTL
         + (known.settings().admitsListed()
             ? ", or list it in the configuration of a majority of the members"
             : "");
   }
-
-  private static final String ADD = "\"synod member add\" or \"etcdctl member add\"";
 
   // Forming a new cluster
 

@@ -401,7 +401,9 @@ public final class Membership {
           + known.address()
           + ", but is recorded at "
           + recorded.address()
-          + ". If it has moved, run \"synod member update\"; otherwise two processes have the same name";
+          + ". If it has moved, run "
+          + Advice.update(known.settings().self())
+          + "; otherwise two processes have the same name";
     }
     return "this acceptor has restarted, and waits until the other members have confirmed it";
   }

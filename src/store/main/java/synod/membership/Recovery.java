@@ -75,7 +75,7 @@ final class Recovery {
             + " has it as an acceptor, but its data belongs to the cluster "
             + known.stored().clusterId()
             + ". The data is kept. To join the other cluster, stop the node, move its data directory aside and start it."
-            + " To serve this data, remove the node from the other cluster, or stop it and run \"synod unfence\"");
+            + " To serve this data, remove the node from the other cluster, or stop it and run \"synod unfence DIR\" with its data directory");
   }
 
   static MemberState diverged(Knowledge known, long fork) {
@@ -87,7 +87,7 @@ final class Recovery {
     return new MemberState.Diverged(
         "this node does not serve, because it holds acknowledged writes, up to slot "
             + known.progress().lastWrite()
-            + ", that its cluster has lost. The data is kept: save it with \"synod backup --stale\" at this node. Then run"
+            + ", that its cluster has lost. The data is kept: save it with \"synod backup --stale FILE --http ADDRESS\", with this node's client address. Then run"
             + " \"synod member acknowledge-loss "
             + known.name()
             + "\", and the node rejoins"
@@ -107,7 +107,7 @@ final class Recovery {
     if (members.nodes().size() == 1) {
       return "No other node has a copy. Restore a backup (docs/operations.md)";
     } else if (!known.settings().repairs()) {
-      return Advice.REPAIRS_ARE_OFF;
+      return Advice.repairByHand(known.name());
     } else if (!known.local().cannotDiscard().isEmpty()) {
       return known.local().cannotDiscard();
     }

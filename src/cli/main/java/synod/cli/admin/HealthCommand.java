@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
@@ -88,18 +89,18 @@ public final class HealthCommand extends StoreCommand {
   }
 
   private int canStop(JsonNode health, String name) {
-    List<JsonNode> named =
+    JsonNode member =
         health
             .path("members")
             .valueStream()
-            .filter(each -> hasName(health, each.path("name").asText(), name))
-            .toList();
-    if (named.size() != 1) {
-      String problem = named.isEmpty() ? " is not a member" : " names several members";
+            .filter(each -> each.path("name").asText().equals(name))
+            .findFirst()
+            .orElse(null);
+    if (member == null) {
       String names = String.join(", ", health.path("members").findValuesAsText("name"));
-      return fail(ExitCodes.NOT_FOUND, name + problem + "; the members are " + names);
+      return fail(ExitCodes.NOT_FOUND, name + " is not a member; the members are " + names);
     }
-    String obstacle = named.get(0).path("cannotStop").textValue();
+    String obstacle = member.path("cannotStop").textValue();
     ObjectNode json = JsonOutput.object().put("member", name).put("canStop", obstacle == null);
     json.put("reason", obstacle).set("findings", health.path("findings"));
     if (obstacle == null) {
@@ -111,19 +112,15 @@ public final class HealthCommand extends StoreCommand {
     return ExitCodes.CONDITION_FAILED;
   }
 
-  /** A member that etcdctl has added is named after its address, but etcdctl shows its --name. */
-  private static boolean hasName(JsonNode health, String member, String name) {
-    return name.equals(member) || name.equals(health.path("etcdNames").path(member).textValue());
-  }
-
   private static String text(JsonNode health) {
     List<List<String>> table = new ArrayList<>();
-    table.add(List.of("NODE", "STATE", "VOTES", "SLOTS BEHIND", "LAST BACKUP", "CAN STOP"));
+    table.add(List.of("NODE", "KIND", "STATE", "VOTES", "SLOTS BEHIND", "LAST BACKUP", "CAN STOP"));
     for (JsonNode member : health.path("members")) {
       JsonNode age = member.path("backupAgeSeconds");
       table.add(
           List.of(
               member.path("name").asText(),
+              member.path("kind").asText().toLowerCase(Locale.ROOT),
               member.path("state").asText().replace('_', ' '),
               member.path("votes").asBoolean() ? "yes" : "no",
               member.path("slotsBehind").asText("-"),

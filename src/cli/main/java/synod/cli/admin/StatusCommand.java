@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
 import synod.cli.io.JsonOutput;
@@ -22,16 +23,29 @@ import synod.cli.remote.StoreCommand;
     exitCodeList = {"0:at least one node serves", "1:no node serves", "2:wrong usage"})
 public final class StatusCommand extends StoreCommand {
   private static final List<String> HEADINGS =
-      List.of("NODE", "STATE", "LEADER", "ACCEPTED", "CHOSEN", "APPLIED", "REVISION", "AWAY");
+      List.of(
+          "NODE", "KIND", "STATE", "LEADER", "ACCEPTED", "CHOSEN", "APPLIED", "REVISION", "AWAY");
+
+  /** The states in which an acceptor does not vote, and that a quorum alone may not end. */
+  private static final Set<String> WITHOUT_DATA =
+      Set.of("forming", "applying", "catching_up", "damaged", "fenced", "diverged");
 
   @Override
   public int run() {
     List<NodeAnswer> answers = PresentMembers.statuses(access(), timeout());
     print(json(answers), table(answers));
     if (!wantsJson()) {
+      answers.stream()
+          .filter(answer -> isUnsettled(answer.json()))
+          .forEach(
+              answer ->
+                  streams()
+                      .line(answer.node().name() + ": " + answer.json().path("notReady").asText()));
       tolerance(answers).ifPresent(streams()::line);
     }
-    boolean serves = answers.stream().anyMatch(a -> a.isOk() && a.json().path("ready").asBoolean());
+    boolean serves =
+        answers.stream()
+            .anyMatch(a -> a.json().path("ready").asBoolean() && !kind(a.json()).equals("witness"));
     return serves ? ExitCode.OK : fail(ExitCode.SOFTWARE, "no node serves");
   }
 
@@ -53,8 +67,8 @@ public final class StatusCommand extends StoreCommand {
     String present = "%d of %d acceptors are up, and %d are a quorum: ".formatted(up, all, needed);
     if (up < needed) {
       String outlook =
-          answers.stream().anyMatch(StatusCommand::hasLostData)
-              ? ". A member has lost its data: synod health says what to do"
+          answers.stream().anyMatch(StatusCommand::lacksData)
+              ? ". Not every member has usable data: synod health says what to do"
               : ", and no data is lost";
       return Optional.of(present + "writes are blocked until a quorum is up" + outlook);
     }
@@ -74,11 +88,36 @@ public final class StatusCommand extends StoreCommand {
             .valueStream()
             .anyMatch(answer.json().path("node")::equals)
         && answer.json().at("/roles/acceptor/state").asText().equals("up")
-        && !hasLostData(answer);
+        && !lacksData(answer);
   }
 
-  private static boolean hasLostData(NodeAnswer answer) {
-    return answer.json().at("/cluster/membership").asText().equals("data_lost");
+  private static boolean lacksData(NodeAnswer answer) {
+    return WITHOUT_DATA.contains(membership(answer.json()));
+  }
+
+  private static String membership(JsonNode status) {
+    return status.at("/cluster/membership").asText();
+  }
+
+  /** Whether the node's place in the cluster is the reason why it is not ready. */
+  private static boolean isUnsettled(JsonNode status) {
+    return status.hasNonNull("notReady")
+        && !Set.of("", "voting", "replicating").contains(membership(status));
+  }
+
+  private static String kind(JsonNode status) {
+    return status
+        .at("/config/nodes")
+        .valueStream()
+        .filter(node -> node.has("roles") && node.path("name").equals(status.path("node")))
+        .map(node -> JsonOutput.texts(node.path("roles")))
+        .map(
+            roles ->
+                !roles.contains("acceptor")
+                    ? "replica"
+                    : roles.contains("learner") ? "voter" : "witness")
+        .findFirst()
+        .orElse("-");
   }
 
   private static ObjectNode json(List<NodeAnswer> answers) {
@@ -101,12 +140,16 @@ public final class StatusCommand extends StoreCommand {
   private static List<String> cells(NodeAnswer answer) {
     String name = answer.node().name();
     if (!answer.isOk()) {
-      return List.of(name, answer.problem(), "-", "-", "-", "-", "-", "-");
+      return List.of(name, "-", answer.problem(), "-", "-", "-", "-", "-", "-");
     }
     JsonNode status = answer.json();
-    String notReady = status.path("notReady").asText("");
+    String notReady =
+        isUnsettled(status)
+            ? membership(status).replace('_', ' ')
+            : status.path("notReady").asText("");
     return List.of(
         name,
+        kind(status),
         (status.path("ready").asBoolean() ? "ready" : notReady)
             + differing(status)
             + overQuota(status),
@@ -114,7 +157,7 @@ public final class StatusCommand extends StoreCommand {
         status.at("/slots/accepted").asText(),
         status.at("/slots/chosen").asText(),
         status.at("/slots/applied").asText(),
-        status.path("revision").asText(),
+        kind(status).equals("witness") ? "-" : status.path("revision").asText(),
         away(status.path("roles")));
   }
 

@@ -1,6 +1,8 @@
 package synod.cli.local;
 
 import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
+import com.typesafe.config.ConfigParseOptions;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
@@ -89,6 +91,19 @@ public final class LocalCluster {
         directory, Collections.nCopies(ports.size(), LOOPBACK), ports, settings, launcher);
   }
 
+  /** Creates the cluster that a command line describes. */
+  public static LocalCluster create(
+      Path directory, NewClusterOptions options, NodeLauncher launcher) {
+    List<Ports> ports = options.ports();
+    String conf =
+        clusterConf(Collections.nCopies(ports.size(), LOOPBACK), ports, options.witnesses());
+    // An invalid list must not be written, because every later command would refuse the directory.
+    ConfigReader.nodes(
+        ConfigFactory.parseString(
+            conf, ConfigParseOptions.defaults().setOriginDescription("--witnesses")));
+    return write(directory, conf, "", launcher);
+  }
+
   /**
    * Creates a cluster with a separate address for each node. All addresses must be reachable from
    * this machine.
@@ -101,6 +116,11 @@ public final class LocalCluster {
       List<Ports> ports,
       String settings,
       NodeLauncher launcher) {
+    return write(directory, clusterConf(hosts, ports, List.of()), settings, launcher);
+  }
+
+  private static LocalCluster write(
+      Path directory, String clusterConf, String settings, NodeLauncher launcher) {
     LocalFiles files = new LocalFiles(directory);
     if (exists(directory)) {
       throw new CommandFailedException("there is already a cluster in " + files.directory());
@@ -109,7 +129,7 @@ public final class LocalCluster {
       DurableFiles.createDirectories(files.data());
       Files.createDirectories(files.run());
       DurableFiles.replace(files.settings(), CHAOS + settings);
-      DurableFiles.replace(files.cluster(), clusterConf(hosts, ports));
+      DurableFiles.replace(files.cluster(), clusterConf);
     } catch (IOException e) {
       throw new CommandFailedException(
           "can't create a cluster in " + files.directory() + ": " + e, e);
@@ -149,7 +169,7 @@ public final class LocalCluster {
   }
 
   /**
-   * Restores a backup on every node. No node may have data or be running.
+   * Restores a backup on every node except the witnesses. No node may have data or be running.
    *
    * @throws synod.storage.snapshot.SnapshotException if the backup can't be used
    * @throws synod.storage.file.StorageRefusedException if a node has data
@@ -158,7 +178,10 @@ public final class LocalCluster {
     Config config = files.load();
     for (LocalNode node : nodes) {
       Restore.into(ConfigReader.read(config, node.name()), backup, Restore.Revisions.RAISE);
-      say.accept("restored " + node.name());
+      say.accept(
+          node.config().isWitness()
+              ? node.name() + " is a witness, and starts without data"
+              : "restored " + node.name());
     }
   }
 
@@ -211,7 +234,7 @@ public final class LocalCluster {
 
   /**
    * Waits until each of the given nodes serves reads and writes. A node without a gateway only has
-   * to be live.
+   * to be ready.
    *
    * @throws CommandFailedException if the timeout elapses or a process exits; the message includes
    *     the last lines of the node's log
@@ -356,14 +379,18 @@ public final class LocalCluster {
     return nodes.stream().map(LocalNode::name).collect(Collectors.joining(", "));
   }
 
-  private static String clusterConf(List<String> hosts, List<Ports> ports) {
-    String names =
-        IntStream.rangeClosed(1, ports.size())
-            .mapToObj(i -> "n" + i)
-            .collect(Collectors.joining(", "));
+  private static String clusterConf(List<String> hosts, List<Ports> ports, List<String> witnesses) {
+    List<String> names = IntStream.rangeClosed(1, ports.size()).mapToObj(i -> "n" + i).toList();
+    if (!names.containsAll(witnesses)) {
+      throw new CommandFailedException(
+          "--witnesses must name nodes of the cluster, which are " + String.join(", ", names));
+    }
     String nodes =
         IntStream.range(0, ports.size())
-            .mapToObj(i -> node("n" + (i + 1), hosts.get(i), ports.get(i)))
+            .mapToObj(
+                i ->
+                    node(
+                        names.get(i), hosts.get(i), ports.get(i), witnesses.contains(names.get(i))))
             .collect(Collectors.joining());
     return """
     # A cluster on this machine, made by "synod cluster start". Synod's own cluster.conf explains the settings.
@@ -376,12 +403,18 @@ public final class LocalCluster {
       quorum { phase1 = majority, phase2 = majority }
     }
     """
-        .formatted(nodes, names, ports.size() > 1 ? "n1, n2" : "n1");
+        .formatted(nodes, String.join(", ", names), ports.size() > 1 ? "n1, n2" : "n1");
   }
 
-  private static String node(String name, String host, Ports ports) {
+  private static String node(String name, String host, Ports ports, boolean isWitness) {
     String etcd = ports.etcd() == 0 ? "" : ", etcd-port = " + ports.etcd();
-    return "    { name = %s, host = \"%s\", peer-port = %d, client-port = %d%s, roles = [acceptor, proposer, learner, gateway] }%n"
-        .formatted(name, host, ports.akka(), ports.http(), etcd);
+    return "    { name = %s, host = \"%s\", peer-port = %d, client-port = %d%s, roles = [acceptor%s] }%n"
+        .formatted(
+            name,
+            host,
+            ports.akka(),
+            ports.http(),
+            etcd,
+            isWitness ? "" : ", proposer, learner, gateway");
   }
 }

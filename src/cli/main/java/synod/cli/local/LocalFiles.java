@@ -19,7 +19,6 @@ import synod.storage.file.DurableFiles;
  * data/NODE/         the node's durable state
  * logs/NODE.log      the node's output
  * run/NODE.pid       the node's process id
- * run/joining        the name of a new node, until the command that adds it has succeeded
  * run/tokens         the token that commands use for health checks if no tokens are configured
  * run/lock           held by a command that starts or stops nodes
  * </pre>
@@ -57,10 +56,6 @@ public record LocalFiles(Path directory) {
 
   Path pid(String node) {
     return run().resolve(node + ".pid");
-  }
-
-  public Path joining() {
-    return run().resolve("joining");
   }
 
   Path tokens() {

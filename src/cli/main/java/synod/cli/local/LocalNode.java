@@ -234,13 +234,13 @@ public final class LocalNode implements HttpNode {
 
   /**
    * Returns the reason why the node cannot currently serve reads and writes, or empty if it can. A
-   * node without a gateway only has to be live. The check sends a request to close a nonexistent
+   * node without a gateway only has to be ready. The check sends a request to close a nonexistent
    * session. That request goes through the log like any write, but is allowed even when the disk
    * quota is exceeded.
    */
   public Optional<String> whyNotServing() {
     if (!config.roles().contains(Role.GATEWAY)) {
-      return whyNot("GET", "/health/live", 200);
+      return whyNot("GET", "/health/ready", 200);
     }
     return whyNot("GET", "/health/ready", 200)
         .or(() -> whyNot("DELETE", "/v1/sessions/" + NO_SESSION + "?timeout=1s", GONE));

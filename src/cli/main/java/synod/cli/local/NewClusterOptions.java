@@ -15,6 +15,13 @@ public final class NewClusterOptions {
       description = "Number of nodes in a new cluster (5).")
   private @Nullable Integer nodes;
 
+  @Option(
+      names = "--witnesses",
+      paramLabel = "NODE",
+      split = ",",
+      description = "The nodes of a new cluster that vote, but store no keys.")
+  private List<String> witnesses = List.of();
+
   @Option(names = "--free-ports", description = "Use free ports instead of the default ports.")
   private boolean freePorts;
 
@@ -22,19 +29,24 @@ public final class NewClusterOptions {
       names = "--peer-port",
       paramLabel = "PORT",
       defaultValue = "25521",
-      description = "Akka port of the first node (${DEFAULT-VALUE}).")
+      description = "Peer port of the first node (${DEFAULT-VALUE}).")
   private int peerPort;
 
   @Option(
       names = "--client-port",
       paramLabel = "PORT",
       defaultValue = "8081",
-      description = "HTTP port of the first node (${DEFAULT-VALUE}).")
+      description = "Client port of the first node (${DEFAULT-VALUE}).")
   private int clientPort;
 
   /** Requested number of nodes; null if not given. */
   public @Nullable Integer nodes() {
     return nodes;
+  }
+
+  /** The names of the nodes that are only acceptors. */
+  public List<String> witnesses() {
+    return witnesses;
   }
 
   /** The ports of each node. */

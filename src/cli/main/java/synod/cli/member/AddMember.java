@@ -1,16 +1,20 @@
 package synod.cli.member;
 
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import synod.cli.io.UsageException;
+import synod.membership.Member;
 
 @Command(
     name = "add",
     description = {
-      "Add a non-voting learner that serves clients, and print the cluster.conf to"
-          + " start it with.",
-      "Use member promote to make the learner a voter."
+      "Add a member, and print the cluster.conf to start it with.",
+      "A voter or a witness gets its vote automatically once it has caught up."
     })
 final class AddMember extends MemberChange {
   @Parameters(paramLabel = "NODE", description = "The new node's name.")
@@ -18,14 +22,31 @@ final class AddMember extends MemberChange {
 
   @Mixin private AddressOptions address;
 
+  @Option(
+      names = "--kind",
+      paramLabel = "KIND",
+      description =
+          "voter (the default), replica (does not vote) or witness (votes, but stores no keys).")
+  private @Nullable String kind;
+
   @Override
   public int run() {
-    MemberList members = members();
-    if (members.find(name).isPresent()) {
-      explain(members, name);
-    } else {
-      addLearner(members, name, address);
+    Member.Kind wanted =
+        Stream.of(Member.Kind.values())
+            .filter(each -> each.label().equals(kind == null ? "voter" : kind))
+            .findFirst()
+            .orElseThrow(
+                () -> new UsageException("--kind must be voter, replica or witness, not " + kind));
+    MemberList members = add(name, MemberEntry.rolesOf(wanted), address);
+    Member.Kind actual = members.require(name).kind();
+    if (kind != null && actual != wanted) {
+      throw new UsageException(
+          name
+              + " is a "
+              + actual.label()
+              + " already. To change its kind, use member promote, or remove it first");
     }
+    explain(members, name);
     return ExitCode.OK;
   }
 }

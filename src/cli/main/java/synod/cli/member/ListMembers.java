@@ -9,20 +9,21 @@ import synod.cli.remote.StoreCommand;
 
 @Command(
     name = "list",
-    description = "List the members, whether they vote, and their replication lag.")
+    description = "List the members with their kind, their state and their replication lag.")
 final class ListMembers extends StoreCommand {
   @Override
   public int run() {
     MemberList members = MemberList.read(access().nodes(), timeout());
     List<List<String>> lines = new ArrayList<>();
-    lines.add(List.of("NODE", "HOST", "AKKA", "HTTP", "VOTE", "STATE"));
+    lines.add(List.of("NODE", "HOST", "PEER PORT", "CLIENT PORT", "KIND", "VOTE", "STATE"));
     for (MemberEntry member : members.all()) {
       lines.add(
           List.of(
               member.name(),
               member.json().path("host").asText(),
               member.json().path("peerPort").asText(),
-              member.json().path("clientPort").asText(),
+              member.hasClientPorts() ? member.json().path("clientPort").asText() : "-",
+              member.kind().label(),
               member.hasVote() ? "yes" : "no",
               member.state()));
     }

@@ -2,6 +2,9 @@ package synod.cli.member;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 import synod.cli.io.Durations;
@@ -17,6 +20,7 @@ import synod.model.Reason;
 /** Base class of the commands that change the cluster's membership. */
 abstract class MemberChange extends StoreCommand {
   private static final int CONFLICT = 409;
+  private static final int LIST_HAS_CHANGED = 412;
   private static final int UNKNOWN = 504;
   private static final Duration PAUSE = Duration.ofMillis(500);
 
@@ -52,23 +56,47 @@ abstract class MemberChange extends StoreCommand {
     return MemberList.read(access().nodes(), timeout());
   }
 
-  /** Submits an edited member list, retrying while the new members are not ready to vote. */
-  final MemberList submit(MemberList members) {
-    ObjectNode body = members.json().deepCopy().retain("members");
-    body.path("members").forEach(member -> ((ObjectNode) member).remove("state"));
+  /**
+   * Makes a change, and returns the resulting members. Each attempt starts from the current list,
+   * which the cluster also changes by itself when it gives a new member its vote.
+   *
+   * @param edit returns the request that changes a list; empty if the list needs no change
+   */
+  final MemberList change(Function<MemberList, Optional<ObjectNode>> edit) {
     if ((phase1 == null) != (phase2 == null)) {
       throw new UsageException("give both --phase1 and --phase2, or none for majorities");
-    } else if (phase1 != null) {
-      body.putObject("quorums").put("phase1", phase1).put("phase2", phase2);
     }
     while (true) {
+      MemberList members = members();
+      ObjectNode body = edit.apply(members).orElse(null);
+      if (body == null) {
+        return members;
+      } else if (phase1 != null) {
+        body.putObject("quorums").put("phase1", phase1).put("phase2", phase2);
+      }
       HttpAnswer answer = put(members.epoch(), body);
       if (answer.status() == UNKNOWN) {
         throw new UnknownOutcomeException(answer.problem());
-      } else if (answer.status() != CONFLICT) {
+      } else if (answer.status() != CONFLICT && answer.status() != LIST_HAS_CHANGED) {
         return new MemberList((ObjectNode) answer.expectOk().json());
       }
       waitBecause(answer.problem());
+    }
+  }
+
+  /** Waits until the cluster has given their votes to the named members that are joining. */
+  final MemberList awaitVotes(MemberList known, List<String> names) {
+    for (MemberList members = known; ; members = members()) {
+      Optional<MemberEntry> joining =
+          names.stream().map(members::require).filter(MemberEntry::isJoining).findFirst();
+      if (joining.isEmpty()) {
+        return members;
+      }
+      waitBecause(
+          joining.get().name()
+              + " gets its vote once it runs and has caught up ("
+              + joining.get().state()
+              + ")");
     }
   }
 
@@ -99,21 +127,27 @@ abstract class MemberChange extends StoreCommand {
     Waiting.pause(PAUSE);
   }
 
-  /** Adds a node as a learner, and prints how to start it. */
-  final MemberList addLearner(MemberList members, String name, AddressOptions address) {
-    if (!address.hasHost()) {
-      throw new UsageException(name + " is not a member yet: give its address with --host");
-    }
-    address.applyTo(members.addLearner(name));
-    MemberList changed = submit(members);
-    explain(changed, name);
-    return changed;
+  /** Adds a node unless it is a member already. */
+  final MemberList add(String name, List<String> roles, AddressOptions address) {
+    return change(
+        members -> {
+          if (members.find(name).isPresent()) {
+            return Optional.empty();
+          } else if (!address.hasHost()) {
+            throw new UsageException(name + " is not a member yet: give its address with --host");
+          }
+          address.applyTo(members.add(name, roles));
+          return Optional.of(members.request());
+        });
   }
 
+  /** Prints how to start a new member. */
   final void explain(MemberList members, String name) {
     say(
         name
-            + " is a member. Start it with --join and the HOST:PORT of a member, or with this cluster.conf:");
+            + " is a "
+            + members.require(name).kind().label()
+            + ". Start it with this cluster.conf, or with these members in --initial-cluster:");
     streams().line(members.clusterConf(name));
   }
 

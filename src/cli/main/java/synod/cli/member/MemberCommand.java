@@ -12,9 +12,10 @@ import picocli.CommandLine.Command;
       PromoteMembers.class,
       ReplaceMember.class,
       RemoveMembers.class,
-      UpdateMember.class
+      UpdateMember.class,
+      AcknowledgeLoss.class
     },
-    synopsisSubcommandLabel = "list|add|promote|replace|remove|update",
+    synopsisSubcommandLabel = "list|add|promote|replace|remove|update|acknowledge-loss",
     description = {
       "Show and change the members of a running cluster.",
       "Each command may be repeated after a failure: completed steps are skipped."

@@ -3,27 +3,50 @@ package synod.cli.member;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
 import synod.cli.io.JsonOutput;
+import synod.membership.Member;
 
 /** One member in a {@link MemberList}. Changes to this entry are reflected in the list. */
-public record MemberEntry(ObjectNode json) {
+record MemberEntry(ObjectNode json) {
   String name() {
     return json.path("name").asText();
   }
 
-  /** Whether the configuration makes this member an acceptor. */
+  Member.Kind kind() {
+    return Member.Kind.valueOf(json.path("kind").asText().toUpperCase(Locale.ROOT));
+  }
+
+  List<String> roles() {
+    return JsonOutput.texts(json.path("roles"));
+  }
+
+  /** Whether the member is one of the acceptors over which quorums are counted. */
   boolean hasVote() {
-    return JsonOutput.texts(json.path("roles")).contains("acceptor");
+    return json.hasNonNull("disk");
+  }
+
+  /** Whether the member is an acceptor that has not been given its vote yet. */
+  boolean isJoining() {
+    return kind() != Member.Kind.REPLICA && !hasVote();
   }
 
   /** Whether the member itself reports that it is voting and has not failed. */
   boolean isVoting() {
-    return json.at("/state/votes").asBoolean() && !json.at("/state/failed").asBoolean();
+    return json.at("/state/votes").asBoolean()
+        && !json.at("/state/failed").asBoolean()
+        && !isIsolated();
   }
 
-  /** Whether the disk ID that the member reports differs from its registered disk ID. */
-  boolean hasOtherDisk() {
-    return json.path("state").isObject() && !json.at("/state/disk").equals(json.path("disk"));
+  private boolean isIsolated() {
+    return List.of("fenced", "diverged").contains(json.at("/state/name").asText());
+  }
+
+  /** The disk that the member reports, if the vote belongs to another disk. */
+  Optional<String> otherDisk() {
+    return Optional.ofNullable(json.at("/state/disk").textValue())
+        .filter(disk -> hasVote() && !disk.equals(json.path("disk").asText()));
   }
 
   boolean hasClientPorts() {
@@ -35,40 +58,44 @@ public record MemberEntry(ObjectNode json) {
     JsonNode state = json.path("state");
     if (!state.isObject()) {
       return "no answer";
-    } else if (hasVote() && !state.path("votes").asBoolean()) {
-      return hasOtherDisk()
-          ? "has lost its data; it repairs itself unless synod.auto-join is off, see synod health"
-          : "up, but hasn't learned of its vote yet";
-    } else if (state.path("failed").asBoolean()) {
-      return "a role has stopped permanently; its /health/live says why";
     }
+    String name = state.path("name").asText().replace('_', ' ');
     long lag = state.path("slotsBehind").asLong();
-    return lag == 0 ? "up" : "up, " + lag + " slots behind";
+    if (isIsolated()) {
+      return name + "; see synod health";
+    } else if (state.path("failed").asBoolean()) {
+      return name + ", but a role has stopped permanently; see synod health";
+    } else if (otherDisk().isPresent()) {
+      return name + ", without the disk that has its vote; see synod health";
+    }
+    return lag == 0 ? name : name + ", " + lag + " slots behind";
   }
 
-  void giveVote() {
-    assign("acceptor", "proposer", "learner", "gateway");
+  void assign(List<String> roles) {
+    roles.forEach(json.putArray("roles")::add);
+  }
+
+  /** Returns the roles of a new member. */
+  static List<String> rolesOf(Member.Kind kind) {
+    return switch (kind) {
+      case VOTER -> List.of("acceptor", "proposer", "learner", "gateway");
+      case REPLICA -> List.of("learner", "gateway");
+      case WITNESS -> List.of("acceptor");
+    };
   }
 
   /**
-   * Sets the member's roles, and clears its disk ID so that the cluster registers the member's
-   * current disk.
-   */
-  void assign(String... roles) {
-    List.of(roles).forEach(json.putArray("roles")::add);
-    json.putNull("disk");
-  }
-
-  /**
-   * Returns the member's line for a cluster.conf file. The line assigns all roles to the member.
+   * Returns the member's line for a cluster.conf file. A replica gets all roles, so that it can be
+   * promoted without a restart.
    */
   String confLine() {
-    return "    { name = %s, host = \"%s\", peer-port = %d, client-port = %d%s, roles = [acceptor, proposer, learner, gateway] }%n"
+    return "    { name = %s, host = \"%s\", peer-port = %d, client-port = %d%s, roles = %s }%n"
         .formatted(
             name(),
             json.path("host").asText(),
             json.path("peerPort").asInt(),
             json.path("clientPort").asInt(),
-            hasClientPorts() ? ", etcd-port = " + json.path("etcdPort").asInt() : "");
+            hasClientPorts() ? ", etcd-port = " + json.path("etcdPort").asInt() : "",
+            rolesOf(kind() == Member.Kind.WITNESS ? Member.Kind.WITNESS : Member.Kind.VOTER));
   }
 }

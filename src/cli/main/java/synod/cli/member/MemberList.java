@@ -12,14 +12,14 @@ import synod.cli.remote.HttpNodes;
  * A cluster's member list, as returned by {@code /v1/members}. Commands change the membership by
  * editing this list and submitting it.
  */
-public record MemberList(ObjectNode json) {
+record MemberList(ObjectNode json) {
   static final String TARGET = "/v1/members";
 
-  public static MemberList read(HttpNodes nodes, Duration timeout) {
+  static MemberList read(HttpNodes nodes, Duration timeout) {
     return new MemberList((ObjectNode) nodes.sendAny("GET", TARGET, timeout).expectOk().json());
   }
 
-  public long epoch() {
+  long epoch() {
     return json.path("epoch").asLong();
   }
 
@@ -30,7 +30,7 @@ public record MemberList(ObjectNode json) {
         .toList();
   }
 
-  public Optional<MemberEntry> find(String name) {
+  Optional<MemberEntry> find(String name) {
     return all().stream().filter(member -> member.name().equals(name)).findFirst();
   }
 
@@ -41,28 +41,34 @@ public record MemberList(ObjectNode json) {
         .orElseThrow(() -> new UsageException(name + " is not a member: the members are " + names));
   }
 
-  /**
-   * Adds a learner. Its address is initially copied from the first member whose ports are known.
-   */
-  MemberEntry addLearner(String name) {
+  /** Adds a member. Its address is initially copied from the first member whose ports are known. */
+  MemberEntry add(String name, List<String> roles) {
     MemberEntry first =
         all().stream().filter(MemberEntry::hasClientPorts).findFirst().orElse(all().get(0));
-    MemberEntry learner = new MemberEntry(first.json().deepCopy().put("name", name));
-    learner.assign("learner", "gateway");
-    json.withArray("members").add(learner.json());
-    return learner;
+    MemberEntry added = new MemberEntry(first.json().deepCopy().put("name", name));
+    added.assign(roles);
+    json.withArray("members").add(added.json());
+    return added;
+  }
+
+  /**
+   * Returns the body of a request for this list. It names no disks, so that it cannot undo a repair
+   * that has ended since the list was read.
+   */
+  ObjectNode request() {
+    ObjectNode body = json.deepCopy().retain("members");
+    body.path("members")
+        .forEach(member -> ((ObjectNode) member).remove(List.of("kind", "disk", "state")));
+    return body;
   }
 
   void remove(String name) {
     json.withArray("members").removeIf(member -> member.path("name").asText().equals(name));
   }
 
-  /**
-   * Renders the cluster.conf file for a new node. The file assigns all roles to every node, so that
-   * any other joining node can also start from the same file and become a voter.
-   */
-  public String clusterConf(String name) {
-    List<String> acceptors =
+  /** Renders a cluster.conf file with which any of the members can start. */
+  String clusterConf(String name) {
+    List<String> seeds =
         all().stream().filter(MemberEntry::hasVote).map(MemberEntry::name).toList();
     return """
       # The members of a running cluster, as listed for %s.
@@ -81,6 +87,6 @@ public record MemberList(ObjectNode json) {
             json.path("cluster").asText(),
             all().stream().map(MemberEntry::confLine).collect(Collectors.joining()),
             String.join(", ", all().stream().map(MemberEntry::name).toList()),
-            String.join(", ", acceptors.subList(0, Math.min(2, acceptors.size()))));
+            String.join(", ", seeds.subList(0, Math.min(2, seeds.size()))));
   }
 }

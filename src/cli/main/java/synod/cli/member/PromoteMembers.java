@@ -1,26 +1,35 @@
 package synod.cli.member;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.List;
+import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
+import synod.membership.Member;
 
 @Command(
     name = "promote",
-    description = "Promote learners to voters in one change, once they have caught up.")
+    description = {
+      "Make replicas voters in one change, once they have caught up.",
+      "For a new voter or witness, wait until it has its vote."
+    })
 final class PromoteMembers extends MemberChange {
   @Parameters(arity = "1..*", paramLabel = "NODE", description = "The nodes' names.")
   private List<String> names;
 
   @Override
   public int run() {
-    MemberList members = members();
-    List<MemberEntry> learners =
-        names.stream().map(members::require).filter(node -> !node.hasVote()).toList();
-    String vote = String.join(", ", names) + (names.size() == 1 ? " votes" : " vote");
-    if (learners.isEmpty()) {
-      return done(members, vote + " already");
-    }
-    learners.forEach(MemberEntry::giveVote);
-    return done(submit(members), vote);
+    MemberList members = awaitVotes(change(this::promote), names);
+    return done(members, String.join(", ", names) + (names.size() == 1 ? " votes" : " vote"));
+  }
+
+  private Optional<ObjectNode> promote(MemberList members) {
+    List<MemberEntry> replicas =
+        names.stream()
+            .map(members::require)
+            .filter(node -> node.kind() == Member.Kind.REPLICA)
+            .toList();
+    replicas.forEach(replica -> replica.assign(MemberEntry.rolesOf(Member.Kind.VOTER)));
+    return replicas.isEmpty() ? Optional.empty() : Optional.of(members.request());
   }
 }

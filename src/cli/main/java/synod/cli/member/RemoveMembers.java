@@ -1,6 +1,8 @@
 package synod.cli.member;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.List;
+import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
@@ -15,10 +17,21 @@ final class RemoveMembers extends MemberChange {
   public int run() {
     MemberList members = members();
     String leaving = String.join(", ", names);
-    if (names.stream().noneMatch(name -> members.find(name).isPresent())) {
+    if (!hasAny(members)) {
       return done(members, "no member is named " + leaving);
     }
+    return done(change(this::remove), leaving + " may be switched off");
+  }
+
+  private boolean hasAny(MemberList members) {
+    return names.stream().anyMatch(name -> members.find(name).isPresent());
+  }
+
+  private Optional<ObjectNode> remove(MemberList members) {
+    if (!hasAny(members)) {
+      return Optional.empty();
+    }
     names.forEach(members::remove);
-    return done(submit(members), leaving + " may be switched off");
+    return Optional.of(members.request());
   }
 }

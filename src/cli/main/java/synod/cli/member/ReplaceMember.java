@@ -1,11 +1,14 @@
 package synod.cli.member;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 import synod.cli.io.UsageException;
+import synod.membership.Member;
 
 @Command(
     name = "replace",
@@ -29,49 +32,78 @@ final class ReplaceMember extends MemberChange {
 
   @Override
   public int run() {
-    MemberList members = members();
     if (successor == null) {
-      return done(admitDisk(members), old + " votes with its current disk");
+      return done(admitDisk(), old + " votes with its current disk");
+    } else if (successor.equals(old)) {
+      throw new UsageException(
+          "a node cannot replace itself: to readmit " + old + ", name it only once");
     }
-    Optional<MemberEntry> known = members.find(successor);
-    if (members.find(old).isEmpty() && known.filter(MemberEntry::hasVote).isPresent()) {
-      return done(members, successor + " has taken the place of " + old + " already");
+    return replaceWith(successor);
+  }
+
+  private int replaceWith(String name) {
+    MemberList members = members();
+    if (members.find(old).isEmpty() && members.find(name).isPresent()) {
+      return done(members, name + " has taken the place of " + old + " already");
     }
-    boolean hadVote = members.require(old).hasVote();
-    MemberList joined = known.isPresent() ? members : addLearner(members, successor, address);
-    joined.remove(old);
-    if (hadVote) {
-      joined.require(successor).giveVote();
+    MemberEntry leaving = members.require(old);
+    if (members.find(name).isEmpty()) {
+      // A voter joins as a replica, so that one change can move the vote and keep the quorum sizes.
+      boolean isVoter = leaving.kind() == Member.Kind.VOTER;
+      members =
+          add(name, isVoter ? MemberEntry.rolesOf(Member.Kind.REPLICA) : leaving.roles(), address);
+      explain(members, name);
     }
+    awaitVotes(members, List.of(name));
     return done(
-        submit(joined),
-        "%s has taken the place of %s, which may be switched off".formatted(successor, old));
+        change(current -> swap(current, name)),
+        "%s has taken the place of %s, which may be switched off".formatted(name, old));
+  }
+
+  private Optional<ObjectNode> swap(MemberList members, String name) {
+    MemberEntry leaving = members.require(old);
+    MemberEntry arriving = members.require(name);
+    if (leaving.kind() != Member.Kind.REPLICA && arriving.kind() == Member.Kind.REPLICA) {
+      arriving.assign(
+          leaving.kind() == Member.Kind.VOTER
+              ? leaving.roles()
+              : MemberEntry.rolesOf(Member.Kind.VOTER));
+    }
+    members.remove(old);
+    return Optional.of(members.request());
   }
 
   /**
-   * Registers a member's new disk, and waits until the node itself reports that it is voting. A
-   * successful membership change is not sufficient: if the node is still starting, the change
-   * registers the old, lost disk instead of the new disk.
+   * Gives the member's vote to the disk that it reports, and waits until it reports that it votes.
    */
-  private MemberList admitDisk(MemberList before) {
-    if (!before.require(old).hasVote()) {
-      throw new UsageException(old + " is not a voter: use member promote");
-    }
-    if (address.applyTo(before.require(old))) {
-      submit(before);
-    }
+  private MemberList admitDisk() {
+    change(
+        members -> {
+          MemberEntry member = members.require(old);
+          if (!member.hasVote()) {
+            throw new UsageException(old + " has no vote: use member promote");
+          }
+          return address.applyTo(member) ? Optional.of(members.request()) : Optional.empty();
+        });
     while (true) {
-      MemberList members = members();
+      MemberList members = change(this::nameReportedDisk);
       MemberEntry member = members.require(old);
       if (member.isVoting()) {
         return members;
-      } else if (member.hasOtherDisk()) {
-        member.json().putNull("disk");
-        submit(members);
-        waitBecause(old + " has not reported yet that it votes");
-      } else {
-        waitBecause(old + ": " + member.state());
       }
+      waitBecause(old + " has not reported yet that it votes (" + member.state() + ")");
     }
+  }
+
+  private Optional<ObjectNode> nameReportedDisk(MemberList members) {
+    MemberEntry member = members.require(old);
+    return member
+        .otherDisk()
+        .map(
+            disk -> {
+              ObjectNode request = members.request();
+              request.withObject("/members/" + members.all().indexOf(member)).put("disk", disk);
+              return request;
+            });
   }
 }

@@ -1,5 +1,7 @@
 package synod.cli.member;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
@@ -14,10 +16,13 @@ final class UpdateMember extends MemberChange {
 
   @Override
   public int run() {
-    MemberList members = members();
+    return done(change(this::move), name + " has its new address");
+  }
+
+  private Optional<ObjectNode> move(MemberList members) {
     if (!address.applyTo(members.require(name))) {
       throw new UsageException("update needs a new --host or port");
     }
-    return done(submit(members), name + " has its new address");
+    return Optional.of(members.request());
   }
 }

@@ -3,12 +3,10 @@ package synod.cli.node;
 import com.typesafe.config.Config;
 import java.nio.file.Path;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 import synod.node.config.ConfigFiles;
-import synod.node.config.ConfigurationException;
 
 /** Options that select the sources of a node's configuration. */
 class ConfigOptions {
@@ -39,16 +37,6 @@ class ConfigOptions {
   /** Whether none of the options was given. */
   boolean isEmpty() {
     return clusterFile == null && configFile == null && data == null && settings.isEmpty();
-  }
-
-  /**
-   * Fetches the cluster file from a running member, whose address is a URL or {@code HOST:PORT}.
-   */
-  void join(String name, String member) {
-    if (clusterFile != null) {
-      throw new ConfigurationException(List.of("give --join or --cluster, and not both"));
-    }
-    clusterFile = Joining.clusterFile(name, member, load());
   }
 
   /**

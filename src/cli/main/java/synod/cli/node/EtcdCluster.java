@@ -13,11 +13,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import synod.cli.io.CommandFailedException;
 import synod.membership.Address;
 import synod.membership.Hosts;
 import synod.membership.Member;
+import synod.membership.Members;
 import synod.node.config.ConfigFiles;
 import synod.storage.file.Identity;
 
@@ -28,23 +31,29 @@ import synod.storage.file.Identity;
  *
  * @param name the value of {@code --name}
  * @param members peer URLs by name, including this node
- * @param witnesses the names of the members that are witnesses
+ * @param witnesses the names of the members that the flags make witnesses
  * @param isRunning whether the node must join a running cluster
  * @param advertised the node's current peer URL, if it is given
  */
 record EtcdCluster(
     EtcdData data,
     String name,
-    String clusterName,
     Map<String, URI> members,
     Set<String> witnesses,
     boolean isRunning,
     Optional<URI> advertised,
     int clientPort) {
+  /**
+   * The name of every cluster. Nodes with different names exchange no reports, so a name that came
+   * from {@code --initial-cluster-token} would hide a foreign data directory from its peers.
+   */
+  private static final String CLUSTER_NAME = "etcd-cluster";
+
+  private record Entry(Address address, boolean isWitness) {}
 
   /** The node's name. Like etcd, a node keeps its data when {@code --name} changes. */
   String node() {
-    return data.identity().map(Identity::node).orElse(name);
+    return data.node().orElse(name);
   }
 
   /**
@@ -55,29 +64,53 @@ record EtcdCluster(
   Config config(Map<String, String> settings) {
     Identity stored = data.identity().orElse(null);
     if (stored == null || !stored.membership().isFormed()) {
-      return config(settings, clusterName, node(), listed(node()));
+      return ofFlags(settings, node());
     }
     // The flags that describe the first start may have been removed since, or may be out of date.
-    String node = stored.node();
-    Map<String, Address> listed = listed(node);
-    Address self =
-        advertised
-            .map(EtcdCluster::address)
-            .or(() -> requireNonNull(stored.membership().members()).node(node).map(Member::address))
-            .orElse(requireNonNull(listed.get(node)));
-    listed.values().removeIf(self::equals);
-    listed.put(node, self);
-    return config(settings, stored.cluster(), node, listed);
+    Members recorded = requireNonNull(stored.membership().members());
+    Optional<Member> own =
+        Stream.concat(recorded.nodes().stream(), recorded.former().stream())
+            .filter(member -> member.name().equals(stored.node()))
+            .findFirst();
+    Entry self =
+        new Entry(
+            advertised
+                .map(EtcdCluster::address)
+                .or(() -> own.map(Member::address))
+                .orElse(address(requireNonNull(members.get(name)))),
+            own.map(Member::isWitness).orElse(witnesses.contains(name)));
+    Map<String, Entry> listed = listed(stored.node());
+    listed.values().removeIf(entry -> entry.address.equals(self.address));
+    listed.put(stored.node(), self);
+    if (self.isWitness && listed.size() == 1) {
+      // A witness alone is not a valid list.
+      recorded
+          .nodes()
+          .forEach(
+              member ->
+                  listed.putIfAbsent(
+                      member.name(), new Entry(member.address(), member.isWitness())));
+    }
+    return config(settings, stored.node(), listed, seed -> recorded.node(seed).isPresent());
   }
 
-  /** Returns the configuration of a new cluster of the members that the flags name. */
-  Config ofNewCluster(Map<String, String> settings) {
-    return config(settings, clusterName, name, listed(name));
+  /** Returns the configuration of a node that belongs to no cluster yet. */
+  Config ofFlags(Map<String, String> settings, String node) {
+    if (!members.keySet().containsAll(witnesses)) {
+      throw new CommandFailedException(
+          "--witnesses must name members of --initial-cluster, which has "
+              + String.join(", ", members.keySet()));
+    }
+    return config(settings, node, listed(node), seed -> true);
   }
 
-  private Map<String, Address> listed(String node) {
-    Map<String, Address> listed = new LinkedHashMap<>();
-    members.forEach((member, url) -> listed.put(member.equals(name) ? node : member, address(url)));
+  private Map<String, Entry> listed(String node) {
+    Map<String, Entry> listed = new LinkedHashMap<>();
+    members.forEach(
+        (member, url) ->
+            listed.put(
+                member.equals(name) ? node : member,
+                new Entry(address(url), witnesses.contains(member))));
     return listed;
   }
 
@@ -98,16 +131,22 @@ record EtcdCluster(
   }
 
   private Config config(
-      Map<String, String> others, String cluster, String self, Map<String, Address> listed) {
+      Map<String, String> others,
+      String self,
+      Map<String, Entry> listed,
+      Predicate<String> isMember) {
     // As the first seed node, a joining node would form an Akka cluster whenever its peers were
     // slow.
+    List<String> peers =
+        listed.keySet().stream().filter(seed -> !seed.equals(self) && isMember.test(seed)).toList();
     List<String> seeds =
         listed.keySet().stream()
-            .filter(seed -> !isRunning || listed.size() == 1 || !seed.equals(self))
+            .filter(
+                seed -> seed.equals(self) ? !isRunning || peers.isEmpty() : peers.contains(seed))
             .toList();
     Map<String, String> settings = new HashMap<>(others);
     settings.put("synod.forms-cluster", Boolean.toString(!isRunning));
-    settings.put("synod.cluster.name", quoteString(cluster));
+    settings.put("synod.cluster.name", CLUSTER_NAME);
     settings.put(
         "synod.cluster.nodes",
         listed.entrySet().stream()
@@ -126,13 +165,13 @@ record EtcdCluster(
    * Renders a member's configuration entry. The local node uses one port for all clients. The
    * client ports of other members are unknown.
    */
-  private String node(String member, Address address, boolean isSelf) {
+  private String node(String member, Entry entry, boolean isSelf) {
     return "{ name = %s, host = %s, peer-port = %s, client-port = %s, roles = [acceptor%s] }"
         .formatted(
             quoteString(member),
-            quoteString(address.host()),
-            address.port(),
+            quoteString(entry.address.host()),
+            entry.address.port(),
             isSelf ? clientPort + ", etcd-port = " + clientPort : 0,
-            witnesses.contains(isSelf ? name : member) ? "" : ", proposer, learner, gateway");
+            entry.isWitness ? "" : ", proposer, learner, gateway");
   }
 }

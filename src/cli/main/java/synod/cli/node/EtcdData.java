@@ -140,7 +140,7 @@ record EtcdData(Path directory) {
       throw failure(e);
     }
     lockOutEtcd();
-    Restore.unassigned(restored(), backup, revisions);
+    Restore.unassigned(restored(), backup, revisions, List.of());
   }
 
   private boolean mayPrecedeRestore(Path file) {
@@ -198,6 +198,11 @@ record EtcdData(Path directory) {
 
   private boolean hasNodeData() {
     return nodeDirectory().isPresent();
+  }
+
+  /** The name of the node that has run here. It is known even if the identity is damaged. */
+  Optional<String> node() {
+    return nodeDirectory().map(node -> node.getFileName().toString());
   }
 
   /** The directory of the node that has run here, whatever its name is. */
@@ -258,7 +263,8 @@ record EtcdData(Path directory) {
         BackupFile backup = BackupFile.verify(StoppedNode.backUp(old, scratch));
         DurableFiles.deleteTree(restored());
         // Other members may have acknowledged later revisions, which must not be used again.
-        Restore.unassigned(restored(), backup, Restore.Revisions.RAISE);
+        Restore.unassigned(
+            restored(), backup, Restore.Revisions.RAISE, Identity.read(old).membership().ignored());
 
         Files.move(old, scratch.resolve("old"));
         DurableFiles.syncDirectory(directory);
@@ -295,7 +301,7 @@ record EtcdData(Path directory) {
     Path imported = unused(member(), ".imported");
     try {
       DurableFiles.deleteTree(restored());
-      Restore.unassigned(restored(), backup, Restore.Revisions.KEEP);
+      Restore.unassigned(restored(), backup, Restore.Revisions.KEEP, List.of());
       Files.move(member(), imported);
       DurableFiles.syncDirectory(directory);
     } catch (IOException e) {

@@ -20,6 +20,7 @@ import synod.cli.etcd.TlsFlags;
 import synod.cli.io.CommandFailedException;
 import synod.etcd.admin.EtcdOptions;
 import synod.membership.Hosts;
+import synod.membership.Member;
 import synod.model.internal.RequestLimits;
 import synod.node.config.Addresses;
 import synod.node.config.ConfigReader;
@@ -87,7 +88,6 @@ final class EtcdSettings {
         new EtcdCluster(
             data(),
             name,
-            clusterName(),
             members,
             witnesses(),
             flags.choice("initial-cluster-state", "new", "existing").equals("existing")
@@ -97,16 +97,25 @@ final class EtcdSettings {
   }
 
   private Set<String> witnesses() {
-    Set<String> witnesses = Set.copyOf(flags.list("witnesses"));
-    if (isForced() && witnesses.contains(name)) {
+    // A forced cluster has this member alone.
+    return isForced() ? Set.of() : Set.copyOf(flags.list("witnesses"));
+  }
+
+  /** A witness stores no keys, so a cluster that is forced from its data would be empty. */
+  private void refuseForcedWitness() {
+    boolean isWitness =
+        data()
+            .identity()
+            .map(stored -> stored.membership().members())
+            .flatMap(recorded -> recorded.node(cluster.node()))
+            .map(Member::isWitness)
+            .orElse(flags.list("witnesses").contains(name));
+    if (isWitness) {
       throw new CommandFailedException(
-          "--force-new-cluster needs the data of a voter, but " + name + " is a witness");
-    } else if (!isForced() && !members.keySet().containsAll(witnesses)) {
-      throw new CommandFailedException(
-          "--witnesses must name members of --initial-cluster, which has "
-              + String.join(", ", members.keySet()));
+          "--force-new-cluster needs the data of a voter or a replica, but "
+              + name
+              + " is a witness");
     }
-    return witnesses;
   }
 
   private Path dataDirectory() {
@@ -280,7 +289,8 @@ final class EtcdSettings {
     } else if (!data().wasForced()) {
 
       // Report invalid flags and files before the old data is replaced.
-      ConfigReader.read(cluster.ofNewCluster(settings), name);
+      refuseForcedWitness();
+      ConfigReader.read(cluster.ofFlags(settings, name), name);
       options();
       data().detach(cluster.node());
       data().setForced(true);
@@ -327,15 +337,6 @@ final class EtcdSettings {
       settings.put("synod.timing.election-timeout-min", election.get() + " ms");
       settings.put("synod.timing.election-timeout-max", 2 * election.get() + " ms");
     }
-  }
-
-  /**
-   * Derives the cluster name from etcd's cluster token, replacing characters that are not allowed
-   * in a name.
-   */
-  private String clusterName() {
-    String token = flags.text("initial-cluster-token").orElse("etcd-cluster");
-    return token.replaceAll("[^a-zA-Z0-9_-]", "-").replaceFirst("^[_-]", "c");
   }
 
   private void addBrowserRules(Map<String, String> settings) {

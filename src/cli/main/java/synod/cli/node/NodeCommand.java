@@ -2,11 +2,9 @@ package synod.cli.node;
 
 import com.typesafe.config.Config;
 import java.io.PrintWriter;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 import synod.endpoint.ClientEndpoint;
 import synod.node.Endpoint;
@@ -33,13 +31,6 @@ public final class NodeCommand implements Runnable {
 
   @Mixin private NodeOptions options;
 
-  @Option(
-      names = "--join",
-      paramLabel = "ADDRESS",
-      description =
-          "After synod member add, fetch the member list from this URL or HOST:PORT instead of using --cluster.")
-  private @Nullable String member;
-
   private final Endpoint[] observers;
 
   /** Creates the command. The node opens the given endpoints in addition to its server. */
@@ -49,9 +40,6 @@ public final class NodeCommand implements Runnable {
 
   @Override
   public void run() {
-    if (member != null) {
-      options.join(options.name(), member);
-    }
     String name = options.name();
     Config config = options.load();
     NodeConfig node = ConfigReader.read(config, name);

@@ -105,7 +105,7 @@ final class NodeProcess {
             "This member has been removed from the cluster, and stops. To add it again, run {}",
             config.usesEtcdFlags()
                 ? "\"etcdctl member add\", and start it with a new --data-dir."
-                : "\"scripts/client member add\", and start it again.");
+                : "\"synod member add\", and start it again.");
     stop();
   }
 

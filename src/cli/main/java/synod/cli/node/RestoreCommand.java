@@ -28,6 +28,7 @@ import synod.storage.backup.BackupFile;
     description = {
       "Restore a backup on a new node, before its first start.",
       "Restore every node of the new cluster from the same file; the cluster forms once all of them are running.",
+      "A witness needs no backup: it starts with an empty data directory.",
       "Specify NAME if you use scripts/node, or --data-dir if you use scripts/etcd.",
       "If a restore is interrupted, the node refuses to start until you repeat the restore."
     })
@@ -76,7 +77,13 @@ public final class RestoreCommand implements Runnable {
       DataDirectory.makeParent(config.dataDirectory());
       Restore.into(config, backup, revisions);
     }
-    spec.commandLine().getOut().println(report(backup, revisions));
+    boolean isWitness = config != null && config.self().isWitness();
+    spec.commandLine()
+        .getOut()
+        .println(
+            isWitness
+                ? name + " is a witness, and starts without data"
+                : report(backup, revisions));
   }
 
   /** Describes a completed restore, and the revisions that clients will see. */

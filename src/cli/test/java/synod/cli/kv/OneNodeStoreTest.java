@@ -58,7 +58,7 @@ class OneNodeStoreTest {
   @BeforeAll
   static void start() {
     ports = Ports.free(1).get(0);
-    node = Synod.start("n1", config(directory.resolve("n1")), new ClientEndpoint());
+    node = Synod.start("n1", config(directory.resolve("n1")), () -> List.of(new ClientEndpoint()));
     assertThat(node.awaitReady()).isTrue();
   }
 
@@ -181,14 +181,15 @@ class OneNodeStoreTest {
   @Test
   void membersAreAddedUpdatedAndRemoved() throws Exception {
     assertThat(run("member", "list").out())
-        .containsPattern("n1 +127.0.0.1 +%d +%d +yes +up".formatted(ports.akka(), ports.http()))
+        .containsPattern(
+            "n1 +127.0.0.1 +%d +%d +voter +yes +voting".formatted(ports.akka(), ports.http()))
         .endsWith(": 1 of 1 acceptors vote; one more failure stops writes\n");
     assertThat(run("member", "add", "n2").err())
         .contains("n2 is not a member yet: give its address");
     assertThat(run("member", "add", "n2", "--host", "127.0.0.1").err())
-        .contains("127.0.0.1:%d is n1's Akka port, so ".formatted(ports.akka()));
+        .contains("127.0.0.1:%d is n1's peer port, so ".formatted(ports.akka()));
 
-    Ended added = run("member", "add", "n2", "--host", "127.0.0.2");
+    Ended added = run("member", "add", "n2", "--host", "127.0.0.2", "--kind", "replica");
     assertThat(added.exitCode()).isZero();
     NodeConfig n2 =
         ConfigReader.read(
@@ -202,21 +203,33 @@ class OneNodeStoreTest {
                     ConfigFactory.parseString(forN3).withFallback(ConfigFiles.DEFAULT.load()), "n2")
                 .has(Role.ACCEPTOR))
         .isTrue();
+    assertThat(run("member", "list").out()).containsPattern("n3 .* voter +no +no answer");
+    assertThat(run("member", "promote", "n3", "--wait", "1ms").err())
+        .contains("n3 gets its vote once it runs and has caught up");
+    assertThat(run("member", "add", "n3", "--kind", "witness").err())
+        .contains("n3 is a voter already");
     assertThat(run("member", "remove", "n3").exitCode()).isZero();
 
     Ended tooEarly = run("member", "promote", "n2", "--wait", "1ms");
     assertThat(tooEarly.exitCode()).isEqualTo(1);
     assertThat(tooEarly.err()).contains("n2 doesn't answer: it gets a vote only once it runs");
-    assertThat(run("member", "remove", "n1", "--wait", "1ms").err())
-        .contains("no node has the role acceptor");
+    assertThat(run("member", "remove", "n1", "--wait", "1ms").err()).contains("no node is a voter");
     assertThat(run("member", "update", "n2", "--host", "127.0.0.3").out())
         .endsWith(": n2 has its new address\n");
-    assertThat(run("member", "list").out()).containsPattern("n2 +127.0.0.3 .* no +no answer");
+    assertThat(run("member", "list").out())
+        .containsPattern("n2 +127.0.0.3 .* replica +no +no answer");
 
     assertThat(run("member", "remove", "n2").out()).endsWith(": n2 may be switched off\n");
     assertThat(run("member", "remove", "n2").out()).endsWith(": no member is named n2\n");
     assertThat(run("put", "after", "changes").exitCode()).isZero();
     assertOutdatedChangeReturnsTheMembers();
+  }
+
+  @Test
+  void aLossThatIsNotRecordedCannotBeAcknowledged() {
+    Ended refused = run("member", "acknowledge-loss", "n1");
+    assertThat(refused.exitCode()).isEqualTo(1);
+    assertThat(refused.err()).contains("no loss is recorded for n1");
   }
 
   private static void assertOutdatedChangeReturnsTheMembers() throws Exception {

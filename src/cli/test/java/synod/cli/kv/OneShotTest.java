@@ -568,9 +568,52 @@ class OneShotTest {
     assertThat(node.received)
         .extracting(Received::method)
         .containsExactly("GET", "GET", "GET", "PUT", "GET");
-    assertThat(node.received.get(3).text()).contains("\"disk\":null");
-    assertThat(complaint()).contains("waiting: n2: no answer");
+    assertThat(node.received.get(3).text()).contains("\"disk\":\"new\"");
+    assertThat(complaint()).contains("waiting: n2 has not reported yet that it votes (no answer)");
     assertThat(printed()).isEqualTo("epoch 5: n2 votes with its current disk\n");
+  }
+
+  @Test
+  void aChangeIsRepeatedOnTheCurrentListAndNamesNoDisks() {
+    String members =
+        """
+        {"epoch":%d,"members":[{"name":"n1","disk":"a"},{"name":"n2"}%s]}
+        """;
+    Iterator<Reply> answers =
+        List.of(
+                Reply.json(200, members.formatted(4, "")),
+                Reply.json(200, members.formatted(4, "")),
+                Reply.problem(412, "condition_failed", ""),
+                Reply.json(200, members.formatted(5, ",{\"name\":\"n3\"}")),
+                Reply.json(200, "{\"epoch\":6}"))
+            .iterator();
+    FakeNode node = node(request -> answers.next());
+
+    assertThat(run("member", "remove", "n2")).isZero();
+
+    assertThat(node.received.get(4).text())
+        .isEqualTo("{\"members\":[{\"name\":\"n1\"},{\"name\":\"n3\"}]}");
+  }
+
+  @Test
+  void statusShowsWitnessesAndWhyANodeIsIsolated() {
+    String status =
+        """
+        {"node":"%s","ready":%s,"notReady":%s,"cluster":{"membership":"%s"},"roles":{"acceptor":{"state":"up"}},
+         "config":{"nodes":[{"name":"a","roles":["acceptor","learner"]},{"name":"w","roles":["acceptor"]}],
+           "acceptors":["a","w"],"quorums":{"phase1":2,"phase2":2}}}
+        """;
+    FakeNode fenced =
+        node(Reply.json(200, status.formatted("a", false, "\"it is claimed\"", "fenced")));
+    FakeNode witness = node(Reply.json(200, status.formatted("w", true, null, "voting")));
+
+    assertThat(runAsIs("status", "--http", fenced.address() + "," + witness.address()))
+        .isEqualTo(1);
+
+    assertThat(printed())
+        .containsPattern("voter +fenced")
+        .containsPattern("witness +ready")
+        .contains(": it is claimed", "1 of 2 acceptors are up", "synod health says what to do");
   }
 
   @Test
@@ -594,7 +637,7 @@ class OneShotTest {
         Files.writeString(files.resolve("old.conf"), old.formatted(former.address().split(":")[1]));
 
     assertThat(runAsIs("status", "--cluster", file.toString())).isZero();
-    assertThat(printed()).containsPattern("n4 +ready").doesNotContain("n1");
+    assertThat(printed()).containsPattern("n4 +- +ready").doesNotContain("n1");
     assertThat(runAsIs("status", "--cluster", file.toString(), "--node", "n1")).isEqualTo(1);
 
     assertThat(runAsIs("chaos", "off", "--cluster", file.toString())).isZero();

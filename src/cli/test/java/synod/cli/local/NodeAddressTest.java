@@ -163,6 +163,7 @@ class NodeAddressTest {
         ConfigFactory.parseString("synod.data-directory = \"" + files.data() + "\"")
             .withFallback(new ConfigFiles(files.settings(), files.cluster(), Map.of()).load());
     NodeConfig node = ConfigReader.read(config, name);
-    return Synod.start(node, ConfigReader.akkaConfig(config, node), new ClientEndpoint());
+    return Synod.start(
+        node, ConfigReader.akkaConfig(config, node), () -> List.of(new ClientEndpoint()));
   }
 }

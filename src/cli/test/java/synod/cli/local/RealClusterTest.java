@@ -1,10 +1,13 @@
 package synod.cli.local;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.PrintWriter;
+import java.io.StringWriter;
 import java.net.Socket;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -12,6 +15,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -20,15 +24,15 @@ import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
-import synod.cli.LocalMembers;
-import synod.cli.io.CommandFailedException;
+import synod.cli.EmptyBackup;
+import synod.cli.Main;
+import synod.cli.io.Streams;
 import synod.cli.io.Waiting;
 import synod.node.config.Ports;
 import synod.testkit.PackagedNodes;
@@ -100,33 +104,66 @@ class RealClusterTest {
   }
 
   @Test
-  @Tag("nightly")
-  void aPermanentlyLostNodeIsReplacedByOneCommand() throws Exception {
-    cluster = create(3);
+  void listedNodesJoinAndRemovedNodesExit() throws Exception {
+    cluster = create(5);
+    Path file = new LocalFiles(cluster.directory()).cluster();
+    String five = Files.readString(file);
+    Files.writeString(
+        file, five.replaceAll("(?m)^.*name = n[45],.*\n", "").replace(", n4, n5", ""));
+    synod("cluster", "start", "--dir", cluster.directory().toString());
+    put(cluster.node("n1"), "k", "kept");
+
+    Files.writeString(file, five);
+    cluster.start(TIMEOUT, System.out::println);
+    assertThat(synod("member", "list", "--cluster", file.toString()))
+        .contains("5 of 5 acceptors vote");
+    assertThat(get(cluster.node("n5"), "k")).isEqualTo("kept");
+
+    synod("member", "remove", "n4", "n5", "--cluster", file.toString());
+    eventually(() -> assertThat(cluster.nodes()).filteredOn(LocalNode::isAlive).hasSize(3));
+    assertThat(synod("member", "list", "--cluster", file.toString()))
+        .contains("3 of 3 acceptors vote");
+  }
+
+  @Test
+  void aRestoredClusterWithAWitnessIsRestartedAndSurvivesTheLossOfAVoter() throws Exception {
+    String dir = "--dir=" + directory.resolve("c");
+    Path backup = Files.write(directory.resolve("backup"), EmptyBackup.bytes());
+    synod(
+        "cluster",
+        "restore",
+        backup.toString(),
+        dir,
+        "--nodes=3",
+        "--witnesses=n3",
+        "--free-ports");
+    cluster = LocalCluster.open(directory.resolve("c"), NodeLauncher.BESIDE_OTHERS);
     cluster.start(TIMEOUT, System.out::println);
     put(cluster.node("n1"), "k", "kept");
-    cluster.node("n3").kill();
 
-    Consumer<String> breakOff =
-        progress -> {
-          throw new CommandFailedException("broken off");
-        };
-    assertThatThrownBy(
-            () ->
-                new LocalMembers(cluster.directory(), NodeLauncher.BESIDE_OTHERS, breakOff)
-                    .replace("n3"))
-        .hasMessage("broken off");
-    cluster = LocalCluster.open(cluster.directory(), NodeLauncher.BESIDE_OTHERS);
+    synod("cluster", "rolling-restart", dir);
+    assertThat(
+            synod(
+                "member",
+                "list",
+                "--cluster",
+                new LocalFiles(cluster.directory()).cluster().toString()))
+        .containsPattern("n3 .* witness +yes +voting");
 
-    LocalMembers members =
-        new LocalMembers(cluster.directory(), NodeLauncher.BESIDE_OTHERS, System.out::println);
-    assertThat(members.replace("n3")).isEqualTo("n4");
-
-    cluster = LocalCluster.open(cluster.directory(), NodeLauncher.BESIDE_OTHERS);
-    assertThat(cluster.nodes()).extracting(LocalNode::name).containsExactly("n1", "n2", "n4");
     cluster.node("n1").kill();
-    put(cluster.node("n2"), "k", "still there");
-    assertThat(get(cluster.node("n4"), "k")).isEqualTo("still there");
+    assertThat(get(cluster.node("n2"), "k")).isEqualTo("kept");
+    put(cluster.node("n2"), "k", "changed");
+  }
+
+  private static String synod(String... arguments) {
+    ByteArrayOutputStream out = new ByteArrayOutputStream();
+    StringWriter err = new StringWriter();
+    int code =
+        Main.commandLine(new Streams(InputStream.nullInputStream(), out, Streams.Format.RAW))
+            .setErr(new PrintWriter(err))
+            .execute(arguments);
+    assertThat(code).as(err.toString()).isZero();
+    return out.toString(StandardCharsets.UTF_8);
   }
 
   @Test

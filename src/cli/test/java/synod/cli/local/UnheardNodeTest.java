@@ -45,24 +45,20 @@ class UnheardNodeTest {
   @Tag("slow")
   @Test
   void isNotReady() throws IOException {
-    Synod leader = start("n1", "127.0.0.1");
-    Synod other = start("n2", "127.0.0.1");
+    Synod leader = start("n1");
+    Synod other = start("n2");
     assertThat(other.awaitReady()).isTrue();
     await(() -> ready(others).statusCode() == 200);
-    other.stop();
-    other.awaitEnd();
 
-    // Node n2 sends its messages for the leader to an address where nothing is listening.
-    other = start("n2", "127.0.0.2");
-    Synod unheard = other;
+    other.disturb((to, transmission) -> {});
     try {
-      await(() -> unheard.services().status().view().ready());
+      await(() -> other.services().status().view().ready());
       await(
           () -> {
             HttpResponse<String> answer = ready(others);
             assertThat(answer.statusCode()).as(answer.body()).isEqualTo(503);
             return answer.body().contains("a linearizable read was not served within 1000 ms")
-                && unheard.services().status().view().ready();
+                && other.services().status().view().ready();
           });
       await(() -> ready(leaders).statusCode() == 200);
     } finally {
@@ -73,10 +69,7 @@ class UnheardNodeTest {
     }
   }
 
-  /**
-   * @param leadersHost the leader's host in this node's configuration
-   */
-  private Synod start(String name, String leadersHost) throws IOException {
+  private Synod start(String name) throws IOException {
     Path cluster = directory.resolve(name + ".conf");
     Files.writeString(
         cluster,
@@ -84,7 +77,7 @@ class UnheardNodeTest {
         synod.cluster {
           name = synod
           nodes = [
-            { name = n1, host = %s, peer-port = %d, client-port = %d,
+            { name = n1, host = 127.0.0.1, peer-port = %d, client-port = %d,
               roles = [acceptor, proposer, learner, gateway] }
             { name = n2, host = 127.0.0.1, peer-port = %d, client-port = %d, roles = [learner, gateway] }
           ]
@@ -92,7 +85,7 @@ class UnheardNodeTest {
           quorum { phase1 = majority, phase2 = majority }
         }
         """
-            .formatted(leadersHost, leaders.akka(), leaders.http(), others.akka(), others.http()));
+            .formatted(leaders.akka(), leaders.http(), others.akka(), others.http()));
     Config config =
         ConfigFactory.parseString(
                 """
@@ -102,7 +95,8 @@ class UnheardNodeTest {
                     .formatted(directory.resolve("data")))
             .withFallback(new ConfigFiles(null, cluster, Map.of()).load());
     NodeConfig node = ConfigReader.read(config, name);
-    return Synod.start(node, ConfigReader.akkaConfig(config, node), new ClientEndpoint());
+    return Synod.start(
+        node, ConfigReader.akkaConfig(config, node), () -> List.of(new ClientEndpoint()));
   }
 
   private HttpResponse<String> ready(Ports of) {

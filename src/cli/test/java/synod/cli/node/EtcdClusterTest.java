@@ -30,9 +30,10 @@ import org.junit.jupiter.api.io.TempDir;
 import synod.cli.EmptyBackup;
 import synod.cli.Main;
 import synod.cli.etcd.EtcdFlags;
-import synod.cli.io.CommandFailedException;
 import synod.cli.io.Streams;
 import synod.endpoint.ClientEndpoint;
+import synod.membership.MemberState;
+import synod.membership.NodeRecord;
 import synod.node.Synod;
 import synod.node.config.Addresses;
 import synod.node.config.ConfigReader;
@@ -41,6 +42,7 @@ import synod.node.config.NodeConfig;
 import synod.node.config.Ports;
 import synod.storage.Restore;
 import synod.storage.backup.BackupFile;
+import synod.storage.file.Identity;
 
 /** Tests nodes started with etcd's flags, including a node that joins a running cluster. */
 class EtcdClusterTest {
@@ -70,14 +72,34 @@ class EtcdClusterTest {
   }
 
   private static Synod start(EtcdSettings settings, Config config) {
+    Synod started = launch(settings, config);
+    assertThat(started.awaitReady()).isTrue();
+    return started;
+  }
+
+  private static Synod launch(EtcdSettings settings) {
+    return launch(settings, settings.config());
+  }
+
+  private static void awaitState(Synod node, MemberState.Kind kind, String problem) {
+    long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(20);
+    while (true) {
+      MemberState state = node.services().status().view().membership();
+      if (state.kind() == kind && state.problem().contains(problem)) {
+        return;
+      }
+      assertThat(System.nanoTime() - deadline).as("%s", state).isNegative();
+      LockSupport.parkNanos(10_000_000);
+    }
+  }
+
+  private static Synod launch(EtcdSettings settings, Config config) {
     NodeConfig node = ConfigReader.read(config, settings.cluster().node());
     settings.data().assignTo(node);
-    Synod started =
-        Synod.start(
-            node, ConfigReader.akkaConfig(config, node), new ClientEndpoint(settings.options()));
-    assertThat(started.awaitReady()).isTrue();
-    settings.cluster().keep(config);
-    return started;
+    return Synod.start(
+        node,
+        ConfigReader.akkaConfig(config, node),
+        () -> List.of(new ClientEndpoint(settings.options())));
   }
 
   private String ask(String call, String body) throws Exception {
@@ -118,8 +140,7 @@ class EtcdClusterTest {
     again.config();
     assertThat(old).isEmptyDirectory();
 
-    String both = "--initial-cluster=a=http://127.0.0.1:%d,b=http://b:1".formatted(a.akka());
-    assertThat(ConfigReader.read(settings("a", a, both).config(), "a").nodes()).hasSize(1);
+    settings("a", a).config();
     assertThat(settings("a", a, force).warnings()).isEmpty();
   }
 
@@ -163,6 +184,8 @@ class EtcdClusterTest {
         assertThat(post("/v3/kv/put", key)).contains("\"revision\":\"2\"");
       }
     }
+    Path data = directory.resolve("a/a");
+    String original = Identity.read(data).clusterId().orElseThrow();
     for (boolean isForced : List.of(true, false)) {
       try (Synod alone = start(settings("a", a, both, "--force-new-cluster=" + isForced))) {
         assertThat(alone.services().members().get().quorums().acceptors()).containsExactly("a");
@@ -171,6 +194,9 @@ class EtcdClusterTest {
             .doesNotContain("\"revision\":\"2\"");
       }
     }
+    String forced = Identity.read(data).clusterId().orElseThrow();
+    start(settings("a", a, "--force-new-cluster")).close();
+    assertThat(Identity.read(data).membership().ignored()).containsExactly(original, forced);
   }
 
   @Tag("slow")
@@ -181,10 +207,9 @@ class EtcdClusterTest {
       "--initial-cluster-state=existing"
     };
     try (Synod first = start(settings("a", a))) {
-      EtcdSettings stranger = settings("b", b, flags);
-      assertThatThrownBy(stranger::config)
-          .isInstanceOf(CommandFailedException.class)
-          .hasMessageContaining("etcdctl member add b --peer-urls=http://127.0.0.1:" + b.akka());
+      try (Synod stranger = launch(settings("b", b, flags))) {
+        awaitState(stranger, MemberState.Kind.APPLYING, "etcdctl member add");
+      }
 
       ask("add", "{\"peerURLs\":[\"http://127.0.0.1:%d\"]}".formatted(b.akka()));
       try (Synod second = start(settings("b", b, flags))) {
@@ -204,21 +229,57 @@ class EtcdClusterTest {
           .execute("health", "--http", "127.0.0.1:" + a.http(), "--can-stop", "b");
       assertThat(out.toString(UTF_8)).contains("b cannot be stopped now");
     }
-    // From now on the initial-cluster flags are ignored.
-    EtcdSettings later = settings("a", a, flags);
-    NodeConfig again = ConfigReader.read(later.config(), later.cluster().node());
-    assertThat(again.quorums().acceptors()).containsExactly("a");
-
-    EtcdSettings joined = settings("b", b);
-    assertThat(ConfigReader.read(joined.config(), joined.cluster().node()).quorums().acceptors())
-        .hasSize(2)
-        .contains("a", joined.cluster().node());
+    // From now on the initial-cluster flags are not needed.
+    try (Synod first = launch(settings("a", a, flags));
+        Synod second = start(settings("b", b))) {
+      assertThat(first.awaitReady()).isTrue();
+      assertThat(second.services().members().get().quorums().acceptors()).containsExactly("a", "b");
+    }
   }
 
   @Tag("slow")
   @Test
-  void aMemberRefusesTheDirectoryOfAnotherCluster() throws Exception {
-    start(settings("a", a, "--initial-cluster-token=other")).close();
+  void anAddedWitnessStaysAWitnessWithoutItsFlags() throws Exception {
+    String both =
+        "--initial-cluster=a=http://127.0.0.1:%d,b=http://127.0.0.1:%d"
+            .formatted(a.akka(), b.akka());
+    try (Synod first = start(settings("a", a))) {
+      ask("add", "{\"peerURLs\":[\"http://127.0.0.1:%d\"]}".formatted(b.akka()));
+      start(settings("b", b, both, "--initial-cluster-state=existing", "--witnesses=b")).close();
+
+      assertThatThrownBy(settings("b", b, "--force-new-cluster")::config)
+          .hasMessageContaining("b is a witness");
+      try (Synod witness = start(settings("b", b))) {
+        assertThat(witness.services().config().self().isWitness()).isTrue();
+        assertThat(first.services().members().get().configuration().witnesses())
+            .containsExactly("b");
+        assertThat(post("/v3/kv/put", "{\"key\":\"aw==\"}")).contains("\"revision\":\"2\"");
+      }
+    }
+  }
+
+  @Test
+  void aWitnessDropsRestoredData() throws Exception {
+    String both = "--initial-cluster=a=http://127.0.0.1:%d,b=http://b:1".formatted(a.akka());
+    EtcdSettings settings = settings("a", a, both, "--witnesses=a");
+    Path backup = Files.write(directory.resolve("backup"), EmptyBackup.bytes());
+    settings.data().restore(BackupFile.verify(backup), Restore.Revisions.KEEP);
+
+    settings.data().assignTo(ConfigReader.read(settings.config(), "a"));
+
+    NodeRecord stored = Identity.read(directory.resolve("a/a")).membership();
+    assertThat(stored.origin()).isEmpty();
+    assertThat(stored.ignored()).containsExactly(EmptyBackup.CLUSTER);
+    assertThat(directory.resolve("a/a/state/CURRENT")).doesNotExist();
+  }
+
+  @Tag("slow")
+  @Test
+  void aMemberOnTheDirectoryOfAnotherClusterIsFenced() throws Exception {
+    try (Synod other = start(settings("a", a, "--initial-cluster-token=other"))) {
+      assertThat(other.isReady()).isTrue();
+      post("/v3/kv/put", "{\"key\":\"aw==\"}");
+    }
     Path foreign = Files.move(directory.resolve("a"), directory.resolve("foreign"));
     Ports c = ports.get(2);
     String all =
@@ -235,8 +296,15 @@ class EtcdClusterTest {
       members.forEach(CompletableFuture::join);
       members.get(0).join().close();
 
-      assertThatThrownBy(settings("a", a, all, "--data-dir=" + foreign)::config)
-          .hasMessageContainingAll(foreign.toString(), "is a member of the running cluster");
+      try (Synod fenced = launch(settings("a", a, all, "--data-dir=" + foreign))) {
+        awaitState(fenced, MemberState.Kind.FENCED, "synod unfence");
+      }
+
+      assertThat(Main.commandLine().execute("unfence", foreign.toString())).isZero();
+      try (Synod unfenced = start(settings("a", a, all, "--data-dir=" + foreign))) {
+        assertThat(unfenced.isReady()).isTrue();
+        assertThat(post("/v3/kv/range", "{\"key\":\"aw==\"}")).contains("\"mod_revision\":\"2\"");
+      }
     } finally {
       members.forEach(member -> member.thenAccept(Synod::close));
     }

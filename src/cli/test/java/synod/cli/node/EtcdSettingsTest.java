@@ -1,7 +1,5 @@
 package synod.cli.node;
 
-import static java.nio.file.attribute.PosixFilePermission.OWNER_READ;
-import static java.nio.file.attribute.PosixFilePermission.OWNER_WRITE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -75,7 +73,7 @@ class EtcdSettingsTest {
                 "--auto-compaction-retention=1h30m",
                 "--quota-backend-bytes=8589934592"));
     assertThat(node.security().userTokenTtl()).hasSeconds(30);
-    assertThat(node.clusterName()).isEqualTo("my-token");
+    assertThat(node.clusterName()).isEqualTo("etcd-cluster");
     assertThat(node.quorums().acceptors()).containsExactlyInAnyOrder("a", "b");
     assertThat(node.self().host()).isEqualTo("10.0.0.2");
     assertThat(node.listening().host()).isEqualTo("0.0.0.0");
@@ -260,15 +258,6 @@ class EtcdSettingsTest {
             })
         .isInstanceOf(CommandFailedException.class)
         .hasMessageContaining(message);
-  }
-
-  @Test
-  void anEmptyClusterFileFromAPowerCutIsIgnoredAndReplaced() throws IOException {
-    Path file = Files.createFile(directory.resolve("cluster.conf"));
-    EtcdSettings settings = new EtcdSettings(flags(Map.of(), "--data-dir=" + directory));
-    settings.cluster().keep(settings.config());
-    assertThat(file).content().contains("node = \"default\"");
-    assertThat(Files.getPosixFilePermissions(file)).containsOnly(OWNER_READ, OWNER_WRITE);
   }
 
   @Test

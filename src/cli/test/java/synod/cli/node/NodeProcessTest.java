@@ -10,6 +10,8 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -18,6 +20,9 @@ import org.junit.jupiter.api.io.TempDir;
 import synod.cli.local.LocalCluster;
 import synod.cli.local.LocalFiles;
 import synod.cli.local.NodeLauncher;
+import synod.membership.MembershipEffect;
+import synod.membership.NodeRecord;
+import synod.node.Endpoint;
 import synod.node.Synod;
 import synod.node.config.ConfigFiles;
 import synod.node.config.ConfigReader;
@@ -37,30 +42,40 @@ class NodeProcessTest {
   @Test
   void aStopDuringTheRestartForARepairStopsTheNewNode(@TempDir Path directory) throws Exception {
     Config settings = threeNodes(directory);
-    try (Synod n1 = Synod.start("n1", settings);
-        Synod n2 = Synod.start("n2", settings)) {
-      try (Synod n3 = Synod.start("n3", settings)) {
+    try (Synod n1 = Synod.start("n1", settings, List::of);
+        Synod n2 = Synod.start("n2", settings, List::of)) {
+      try (Synod n3 = Synod.start("n3", settings, List::of)) {
         assertThat(List.of(n1, n2, n3)).allMatch(Synod::awaitReady);
       }
       NodeConfig config = ConfigReader.read(settings, "n3");
       Config akka = ConfigReader.akkaConfig(settings, config);
       NodeProcess process = new NodeProcess(config);
 
-      process.serve(
+      AtomicInteger starts = new AtomicInteger();
+      // Each start of the node asks for its endpoints, after the previous node has ended.
+      Supplier<List<Endpoint>> endpoints =
           () -> {
-            assertThat(started).allMatch(ended -> ended.services().loop().isTerminated());
-            Synod node = Synod.start(config, akka);
-            started.add(node);
-            if (started.size() == 1) {
-              node.services().state().stopReasons().reportDamage();
-            } else {
+            if (starts.incrementAndGet() == 2) {
               process.requestStop();
             }
-            return node;
-          },
-          () -> {});
+            return List.of();
+          };
 
-      assertThat(started).hasSize(2).allMatch(Synod::hasEnded);
+      process.serve(
+          () -> {
+            started.add(Synod.start(config, akka, endpoints));
+            return started.get(0);
+          },
+          () ->
+              started
+                  .get(0)
+                  .services()
+                  .state()
+                  .stopReasons()
+                  .discard(new MembershipEffect.Discard(NodeRecord.empty("new"), "a test")));
+
+      assertThat(starts).hasValue(2);
+      assertThat(started.get(0).hasEnded()).isTrue();
     }
   }
 

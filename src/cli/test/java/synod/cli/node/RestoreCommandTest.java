@@ -7,12 +7,16 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import synod.cli.EmptyBackup;
 import synod.cli.Main;
+import synod.membership.NodeRecord;
+import synod.storage.file.Identity;
 
 class RestoreCommandTest {
   @ParameterizedTest
@@ -28,6 +32,22 @@ class RestoreCommandTest {
 
     assertThat(out.toString()).startsWith("restored revision ");
     assertThat(out.toString().contains("revision will jump")).isEqualTo(jumps);
+  }
+
+  @Test
+  void allNodesIgnoreTheReplacedClusterAndAWitnessGetsNoData(@TempDir Path directory)
+      throws IOException {
+    Path backup = Files.write(directory.resolve("backup"), EmptyBackup.bytes());
+    String command =
+        "cluster restore %s --dir %s --nodes 3 --witnesses n3".formatted(backup, directory);
+
+    assertThat(Main.commandLine().execute(command.split(" "))).isZero();
+
+    for (String node : List.of("n1", "n2", "n3")) {
+      NodeRecord stored = Identity.read(directory.resolve("data").resolve(node)).membership();
+      assertThat(stored.ignored()).containsExactly(EmptyBackup.CLUSTER);
+      assertThat(stored.origin().isEmpty()).isEqualTo(node.equals("n3"));
+    }
   }
 
   @ParameterizedTest

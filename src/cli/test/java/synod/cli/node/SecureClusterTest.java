@@ -148,7 +148,9 @@ class SecureClusterTest {
         ConfigFactory.parseString(tls + settings)
             .withFallback(new ConfigFiles(null, clusterFile, Map.of()).load());
     NodeConfig node = ConfigReader.read(config, name);
-    Synod running = Synod.start(node, ConfigReader.akkaConfig(config, node), new ClientEndpoint());
+    Synod running =
+        Synod.start(
+            node, ConfigReader.akkaConfig(config, node), () -> List.of(new ClientEndpoint()));
     RUNNING.add(running);
     return running;
   }

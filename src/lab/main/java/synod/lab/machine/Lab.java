@@ -130,8 +130,7 @@ public final class Lab implements AutoCloseable {
    * @throws CommandFailedException with the last error, if the change does not succeed in time
    */
   public void change(Consumer<LocalMembers> change) {
-    LocalMembers members =
-        new LocalMembers(cluster().directory(), launcher(), RECOVERY_TIMEOUT, line -> {});
+    LocalMembers members = new LocalMembers(cluster().directory(), launcher(), RECOVERY_TIMEOUT);
     long start = System.nanoTime();
     while (true) {
       try {

@@ -269,43 +269,22 @@ class DeployScriptTest {
 
   @Test
   @Tag("nightly")
-  void membersAreReplacedRemovedAndAddedByOneCommandEach() throws IOException {
+  void aClusterWithAWitnessIsRestartedAndRestored() throws IOException {
+    Files.writeString(hosts, Files.readString(hosts).replace("m-n3", "m-n3 roles=acceptor"));
     assertThat(deploy(hosts, secured()).exitCode()).isZero();
     assertThat(deploy(hosts, "start").exitCode()).isZero();
     client("n1", "put", "deployed", "yes");
-    skipArchive(SPARE);
-    String at = network.address(SPARE);
-    String[] replace = {"replace", "n3", at, "dir=" + path("m-" + SPARE), "--certs", path("certs")};
+    client("n1", "backup", path("backup"));
+    assertThat(deploy(hosts, "restart").exitCode()).isZero();
+    client("n1", "put", "deployed", "later");
 
-    // The first attempt fails because the new machine is not reachable yet.
-    String before = Files.readString(hosts);
-    Ended failed = deploy(hosts, replace);
-    assertThat(failed.exitCode()).isEqualTo(1);
-    assertThat(line(failed, SPARE)).contains("can't be reached: ssh: ");
-    assertThat(failed.said()).contains("repeat the command");
-    assertThat(hosts).hasContent(before);
+    assertThat(deploy(hosts, "stop").exitCode()).isZero();
+    assertThat(deploy(hosts, "restore", path("backup")).exitCode()).isZero();
+    assertThat(deploy(hosts, "start").exitCode()).isZero();
 
-    startSshd(SPARE);
-    Ended replaced = deploy(hosts, replace);
-    assertThat(replaced.exitCode()).isZero();
-    assertThat(replaced.said()).contains("n4 has taken the place of n3");
-    assertThat(line(replaced, "n3")).contains("uninstalled, its data is kept in ");
-    assertThat(Files.readString(hosts))
-        .contains("n4 " + at + " dir=", "# made by a test")
-        .doesNotContain("n3 ");
-    assertThat(client(SPARE, "get", "deployed")).isEqualTo("yes");
-    assertThat(deploy(hosts, replace).said()).contains("nothing to do");
-
-    assertThat(deploy(hosts, "remove", "n1").exitCode()).isZero();
-    skipArchive("n3");
-    String n3 = network.address("n3");
-    Ended added = deploy(hosts, "add", "n3", n3, "dir=" + path("m-n3"), "--certs", path("certs"));
-    assertThat(added.said()).contains("n3 votes");
-    assertThat(client("n3", "member", "list"))
-        .contains("3 of 3 acceptors vote")
-        .doesNotContain("n1 ");
-
-    goOnAfterTheLossOfAMajority();
+    assertThat(client("n1", "member", "list")).containsPattern("n3 .* witness +yes +voting");
+    kill("n1");
+    assertThat(client("n2", "get", "deployed")).isEqualTo("yes");
   }
 
   @Test
@@ -328,10 +307,10 @@ class DeployScriptTest {
     assertThat(deploy(hosts, "start").exitCode()).isZero();
     assertThat(client("n1", "member", "list")).contains("5 of 5 acceptors vote");
 
-    assertThat(deploy(hosts, "remove", "n4", "n5").exitCode()).isZero();
-    Ended repeated = deploy(hosts, "remove", "n4", "n5");
-    assertThat(repeated.exitCode()).isZero();
-    assertThat(repeated.said()).contains("no member is named n4, n5");
+    client("n1", "member", "remove", "n4", "n5");
+    Ended uninstalled = deploy(hosts, "uninstall", "n4", "n5");
+    assertThat(line(uninstalled, "n4")).contains("uninstalled, its data is kept in ");
+    assertThat(line(uninstalled, "n1")).isEmpty();
     assertThat(client("n1", "member", "list")).contains("3 of 3 acceptors vote");
 
     // The nodes return with the data that they had when they were removed.
@@ -340,23 +319,35 @@ class DeployScriptTest {
     skipArchive("n5");
     assertThat(deploy(hosts, install).exitCode()).isZero();
     assertThat(line(deploy(hosts, "start"), "n4")).contains("it was removed from the cluster");
-    for (String node : List.of("n4", "n5")) {
-      assertThat(deploy(hosts, "add", node, at, "--certs", path("certs")).exitCode()).isZero();
-    }
+    client("n1", "member", "add", "n4", "--host", at);
+    client(
+        "n1",
+        "member",
+        "add",
+        "n5",
+        "--host",
+        at,
+        "--peer-port=25521",
+        "--client-port=8081",
+        "--etcd-port=2380");
+    assertThat(deploy(hosts, "start").exitCode()).isZero();
     assertThat(client("n1", "member", "list")).contains("5 of 5 acceptors vote");
     assertThat(client(SPARE, "get", "deployed")).isEqualTo("yes");
+
+    goOnAfterTheLossOfAMajority();
   }
 
   /**
    * Recovers from the loss of a majority as described in docs/operations.md. The surviving node was
-   * not a founding member of the old cluster.
+   * not a founding member of the old cluster. Another old member keeps running, and is ignored.
    */
   private void goOnAfterTheLossOfAMajority() throws IOException {
     client(SPARE, "put", "last", "applied");
-    kill("n2");
-    kill("n3");
+    for (String node : List.of("n2", "n3", "n5")) {
+      kill(node);
+    }
     Path left = directory.resolve("left.txt");
-    Files.writeString(left, Files.readString(hosts).replaceAll("(?m)^n[23] .*\n", ""));
+    Files.writeString(left, Files.readString(hosts).replaceAll("(?m)^n[1235] .*\n", ""));
     client(SPARE, "backup", path("last.backup"), "--stale");
     assertThat(deploy(left, "restore", path("last.backup")).said())
         .contains("is running: stop the cluster first", "nothing is restored");
@@ -397,7 +388,7 @@ class DeployScriptTest {
         .contains("another node is named n1");
     assertThat(deploy(directory.resolve("nowhere"), "status").said()).contains("no such file");
     assertThat(deploy(hosts, "explode").said()).contains("no such command: explode");
-    assertThat(deploy(hosts, "replace", "n3").said()).contains("needs a node's name and");
+    assertThat(deploy(hosts, "uninstall", "n9").said()).contains("names no n9");
     assertThat(deploy(hosts, "start", "--purge").said()).contains("start doesn't take --purge");
     assertThat(deploy(hosts, "install", "--certs", path("wrong.txt")).said())
         .contains("lacks ca.crt");

@@ -67,7 +67,7 @@ final class HealthChecks {
                         + " holds them, up to its slot "
                         + loss.getValue().upTo()
                         + ".",
-                    "Save them with \"synod backup --stale\" at that node. Then run \"synod member acknowledge-loss "
+                    "Save them with \"synod backup --stale FILE --http ADDRESS\", with that node's client address. Then run \"synod member acknowledge-loss "
                         + loss.getKey()
                         + "\"."))
         .toList();
@@ -113,6 +113,11 @@ final class HealthChecks {
     MemberState.Kind state = requireNonNull(member.report()).state();
     if (state.isIsolated() || state == MemberState.Kind.DAMAGED) {
       add(state.label(), "does not serve", "It reports: " + sentence(member.report().problem()));
+    } else if (state.hasCluster() && !member.report().isOf(member.members().cluster())) {
+      add(
+          "foreign",
+          "runs with the data of another cluster",
+          "To make it join, stop it, move its data directory aside and start it. Otherwise remove the member.");
     } else if (!condition.failure().isEmpty()) {
       add(
           "failed",

@@ -92,7 +92,7 @@ public final class ScheduledBackups {
         attempted = Optional.of(status.lastBackup().orElse(Instant.EPOCH));
       }
       if (isDue(now) && isCurrent(state.facts().view())) {
-        backUp(directory, now);
+        backUp(directory, cluster, now);
       }
     } catch (IOException | RuntimeException e) {
       attempted = Optional.of(now);
@@ -143,14 +143,14 @@ public final class ScheduledBackups {
     return isCurrent;
   }
 
-  private void backUp(BackupDirectory directory, Instant now) throws IOException {
+  private void backUp(BackupDirectory directory, String cluster, Instant now) throws IOException {
     try (ReadView view = state.views().pin()) {
       if (view == null) {
         return;
       }
       // Puts are refused below twice the low-space limit, so a backup must stay clear of it.
       long reserve = 3 * Math.min(config.limits().lowSpaceBytes(), Long.MAX_VALUE / 3);
-      BackupWriter writer = new BackupWriter(view, config.admission().heap());
+      BackupWriter writer = new BackupWriter(view, cluster, config.admission().heap());
       Path file = directory.add(writer, now, settings.keep(), config.dataDirectory(), reserve);
       attempted = Optional.of(now);
       status.backupSucceeded(now);

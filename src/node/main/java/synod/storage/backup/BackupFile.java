@@ -8,6 +8,7 @@ import java.nio.channels.FileChannel;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.security.MessageDigest;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import synod.bytes.CodecException;
 import synod.concurrent.Causes;
@@ -45,13 +46,13 @@ public final class BackupFile {
 
   private final Path file;
   private final Summary summary;
-  private final long logTime;
+  private final Extras extras;
 
   private BackupFile(Path file, boolean hasChecksum) {
     this.file = file;
     BackupContents contents = read(hasChecksum, null);
     summary = contents.summary();
-    logTime = contents.extras().logTime();
+    extras = contents.extras();
   }
 
   /**
@@ -73,6 +74,11 @@ public final class BackupFile {
     return summary;
   }
 
+  /** The ID of the cluster that wrote the backup; empty for etcd's snapshots and older backups. */
+  public Optional<String> cluster() {
+    return Optional.of(extras.cluster()).filter(id -> !id.isEmpty());
+  }
+
   /**
    * Writes the contents into an empty store.
    *
@@ -80,7 +86,8 @@ public final class BackupFile {
    * @throws SnapshotException if the file has changed since it was verified
    */
   public long loadInto(OrderedStore store) {
-    BackupContents contents = read(false, new StateBuilder(store, summary.compacted(), logTime));
+    BackupContents contents =
+        read(false, new StateBuilder(store, summary.compacted(), extras.logTime()));
     if (!contents.summary().equals(summary)) {
       throw unusable("it changed while it was being restored", null);
     }

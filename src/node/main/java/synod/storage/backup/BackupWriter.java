@@ -45,6 +45,7 @@ public final class BackupWriter {
   private static final int HEAP_PER_VERSION = 4096;
 
   private final ReadView view;
+  private final String cluster;
   private final int batchSize;
   private final BoltWriter trial;
   private final BoltWriter pages;
@@ -56,9 +57,11 @@ public final class BackupWriter {
   private long offset;
 
   /**
+   * @param cluster the ID of the view's cluster; empty if the cluster has not formed
    * @param heapBytes the size of the heap, of which the writer uses a small share
    */
-  public BackupWriter(ReadView view, long heapBytes) {
+  public BackupWriter(ReadView view, String cluster, long heapBytes) {
+    this.cluster = cluster;
     this.view = view;
     batchSize = (int) Math.max(1, heapBytes / HEAP_PER_VERSION);
     trial = new BoltWriter(buckets());
@@ -114,7 +117,7 @@ public final class BackupWriter {
             SessionRecords.page(view.expiring().store(), key)
                 .forEach(
                     record -> page.add(Entry.of(record.key(), requireNonNull(record.value()))));
-    Entry position = EtcdSchema.entry(EtcdSchema.POSITION, Extras.of(view).encode());
+    Entry position = EtcdSchema.entry(EtcdSchema.POSITION, Extras.of(view, cluster).encode());
     page.add(position);
     return () -> {
       Entry entry = page.poll();

@@ -15,6 +15,7 @@ import synod.store.Restores.Restore;
  * sessions continue in a restored store. It also prevents that store from reusing the revisions and
  * session IDs of its predecessors, even if the clock is wrong.
  *
+ * @param cluster the ID of the cluster that wrote the backup; empty if it is not known
  * @param slot the last applied slot. It is at least 1, so that the log of a restored cluster never
  *     starts at the beginning, which forces a node without the backup to fetch the state
  * @param revision the store's revision
@@ -24,24 +25,31 @@ import synod.store.Restores.Restore;
  *     to these values
  */
 record Extras(
-    long slot, long revision, long logTime, List<Restore> restores, Map<String, Long> since) {
+    String cluster,
+    long slot,
+    long revision,
+    long logTime,
+    List<Restore> restores,
+    Map<String, Long> since) {
   /** The defaults for a snapshot that was written by etcd. */
-  static final Extras NONE = new Extras(1, 1, 0, List.of(), Map.of());
+  static final Extras NONE = new Extras("", 1, 1, 0, List.of(), Map.of());
 
-  private static final int VERSION = 1;
+  private static final int WITHOUT_CLUSTER = 1;
+  private static final int VERSION = 2;
   private static final int MAX_ELEMENTS = 200_000;
 
-  static Extras of(ReadView view) {
+  static Extras of(ReadView view, String cluster) {
     Map<String, Long> since = new TreeMap<>();
     view.access().users().forEach((name, user) -> since.put(name, user.since()));
     long logTime = Math.max(0, view.expiring().logTime());
     return new Extras(
-        Math.max(1, view.applied()), view.revision(), logTime, view.restores(), since);
+        cluster, Math.max(1, view.applied()), view.revision(), logTime, view.restores(), since);
   }
 
   byte[] encode() {
     return new ByteWriter()
         .oneByte(VERSION)
+        .string(cluster)
         .varint(slot)
         .varint(revision)
         .varint(logTime)
@@ -59,9 +67,10 @@ record Extras(
    */
   static Extras decode(byte[] record) {
     ByteReader from = new ByteReader(record, MAX_ELEMENTS);
-    from.version(VERSION, "the bucket " + EtcdSchema.EXTRAS);
+    int version = from.version(WITHOUT_CLUSTER, VERSION, "the bucket " + EtcdSchema.EXTRAS);
     Extras extras =
         new Extras(
+            version == WITHOUT_CLUSTER ? "" : from.string(),
             number(from),
             number(from),
             number(from),
@@ -69,6 +78,7 @@ record Extras(
             new TreeMap<>());
     from.list(each -> extras.since.put(each.string(), number(each)));
     require(extras.slot > 0 && extras.revision > 0, "a position is out of range");
+    require(extras.cluster.matches("[!-~]{0,200}"), "its cluster ID is invalid");
     from.end();
     long base = 0;
     for (Restore restore : extras.restores) {

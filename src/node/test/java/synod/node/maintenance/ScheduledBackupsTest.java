@@ -176,7 +176,7 @@ class ScheduledBackupsTest {
   void aBackupThatDoesNotFitDeletesNothing() throws IOException {
     runAt(0);
     try (ReadView view = state.views().pin()) {
-      BackupWriter writer = new BackupWriter(view, 1 << 20);
+      BackupWriter writer = new BackupWriter(view, "", 1 << 20);
       BackupDirectory full = new BackupDirectory(own(), "a");
       assertThatThrownBy(() -> full.add(writer, Instant.now(), 1, directory, Long.MAX_VALUE))
           .hasMessageContaining("free some space");

@@ -29,7 +29,7 @@ public final class TestBackups {
   }
 
   public static byte[] of(ReadView view) {
-    BackupWriter writer = new BackupWriter(view, HEAP_BYTES);
+    BackupWriter writer = new BackupWriter(view, "", HEAP_BYTES);
     ByteArrayOutputStream file = new ByteArrayOutputStream();
     do {
       if (writer.measure()) {

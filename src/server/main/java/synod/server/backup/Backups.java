@@ -1,5 +1,7 @@
 package synod.server.backup;
 
+import static java.util.Objects.requireNonNullElse;
+
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -64,13 +66,14 @@ public final class Backups {
     }
     running++;
     long heap = resources.services().config().admission().heap();
+    String cluster = requireNonNullElse(resources.services().status().view().clusterId(), "");
     return resources
         .reader()
         .send(
             minSlot,
             permission,
             false,
-            view -> new Parts<>(new BackupWriter(view, heap), convert),
+            view -> new Parts<>(new BackupWriter(view, cluster, heap), convert),
             new LongRunning<>(receiver, isSalvage))
         .whenComplete((sent, failure) -> running--);
   }
