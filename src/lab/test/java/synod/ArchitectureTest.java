@@ -1,5 +1,8 @@
 package synod;
 
+import static com.tngtech.archunit.base.DescribedPredicate.not;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.belongToAnyOf;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 
@@ -13,6 +16,8 @@ import com.tngtech.archunit.lang.ArchRule;
 import java.io.File;
 import java.io.PrintStream;
 import java.io.PrintWriter;
+import java.net.URI;
+import java.net.URISyntaxException;
 import java.text.Format;
 import java.time.Clock;
 import java.time.Instant;
@@ -44,6 +49,11 @@ class ArchitectureTest {
       usesOnly(
           "synod.gateway..", "synod.paxos..", "synod.store..", "synod.bytes..", "synod.model..");
 
+  @ArchTest
+  static final ArchRule membershipUsesOnlyTheOtherCores =
+      usesOnly(
+          "synod.membership..", "synod.paxos..", "synod.store..", "synod.bytes..", "synod.model..");
+
   /** The checker verifies histories of any store, so it must not share code with Synod. */
   @ArchTest
   static final ArchRule theCheckerUsesOnlyTheJdkAndJackson =
@@ -51,14 +61,19 @@ class ArchitectureTest {
 
   /**
    * The core classes receive time, randomness and stored data as inputs, so that runs are
-   * reproducible.
+   * reproducible. They may use {@link URI}, which only parses text.
    */
   @ArchTest
   static final ArchRule coresReadNoClockAndNoRandomNumber =
       noClasses()
           .that()
           .resideInAnyPackage(
-              "synod.paxos..", "synod.bytes..", "synod.model..", "synod.store..", "synod.gateway..")
+              "synod.paxos..",
+              "synod.bytes..",
+              "synod.model..",
+              "synod.store..",
+              "synod.gateway..",
+              "synod.membership..")
           .should()
           .callMethod(System.class, "currentTimeMillis")
           .orShould()
@@ -73,9 +88,13 @@ class ArchitectureTest {
           .dependOnClassesThat()
           .belongToAnyOf(Clock.class, Thread.class, Random.class, File.class)
           .orShould()
-          .dependOnClassesThat()
-          .resideInAnyPackage(
-              "java.util.random..", "java.util.concurrent..", "java.nio.file..", "java.net..");
+          .dependOnClassesThat(
+              resideInAnyPackage(
+                      "java.util.random..",
+                      "java.util.concurrent..",
+                      "java.nio.file..",
+                      "java.net..")
+                  .and(not(belongToAnyOf(URI.class, URISyntaxException.class))));
 
   /**
    * An embedded node runs in the application's locale, which may format numbers with non-ASCII
@@ -116,6 +135,7 @@ class ArchitectureTest {
           "synod.store..",
           "synod.bytes..",
           "synod.model..",
+          "synod.membership..",
           "synod.concurrent..",
           "synod.node.config..",
           "org.rocksdb..",
@@ -126,6 +146,7 @@ class ArchitectureTest {
       usesOnly(
           "synod.node.peer.channel..",
           "javax.net.ssl..",
+          "synod.membership..",
           "synod.concurrent..",
           "synod.paxos..",
           "synod.store..",

@@ -13,8 +13,8 @@ import org.jline.reader.LineReader;
 import org.jline.reader.ParsedLine;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.OptionSpec;
-import synod.cli.remote.Address;
 import synod.cli.remote.ClusterAccess;
+import synod.cli.remote.HttpAddress;
 import synod.paxos.Role;
 
 /** Completes commands, their options, known keys and the arguments of chaos commands. */
@@ -82,7 +82,7 @@ final class ConsoleCompleter implements Completer {
   }
 
   private Stream<String> nodes() {
-    return access.nodes().addresses().stream().map(Address::name);
+    return access.nodes().addresses().stream().map(HttpAddress::name);
   }
 
   private static Stream<String> roles(String ending) {

@@ -11,7 +11,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
 import picocli.CommandLine.ParseResult;
-import synod.cli.remote.Address;
+import synod.cli.remote.HttpAddress;
 
 /** Tests the root command's help, version and usage errors, independently of its subcommands. */
 class MainTest {
@@ -81,7 +81,7 @@ class MainTest {
     "http://[::1]:2,http://[::1]:2"
   })
   void anAddressIsAUrlOrAHostAndPort(String given, String url) {
-    assertThat(Address.parse("--http", given, false).url()).isEqualTo(url);
+    assertThat(HttpAddress.parse("--http", given, false).url()).isEqualTo(url);
   }
 
   @Test

@@ -9,6 +9,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import synod.model.internal.Result;
 import synod.model.request.Outcome;
+import synod.node.state.NodeState;
 import synod.paxos.Role;
 import synod.storage.DataDirectory;
 import synod.storage.rocksdb.StateStorage;
@@ -28,6 +29,7 @@ class AgreementClusterTest {
       putEverywhere(cluster);
       cluster.stop("n3");
       tamper(cluster.dataDirectory("n3"));
+      cluster.configure("n3", "synod.auto-join = off");
       cluster.start("n3");
       TestCluster.await(() -> cluster.status("n3").appliedSlot() > 0, "n3 has its state back");
       assertThat(cluster.put("n1", "a", "2")).isInstanceOf(Outcome.Written.class);
@@ -48,13 +50,19 @@ class AgreementClusterTest {
       // Without n2, the cluster needs the vote of n3, so n3 must keep its data.
       cluster.stop("n2");
       cluster.stop("n3");
-      cluster.start("n3");
+      cluster.configure("n3", "");
+      Node damaged = cluster.start("n3");
       TestCluster.await(() -> !cluster.status("n3").live(), "n3 remembers it");
       assertThat(cluster.status("n3").roles().get(Role.LEARNER).detail())
           .contains("found before the last start");
 
+      NodeState n3 = damaged.services().state();
+      TestCluster.await(
+          () -> n3.membership().view().reports().containsKey("n1"), "n3 has heard of n1");
+      assertThat(damaged.wantsRestart()).isFalse();
+
       cluster.start("n2");
-      TestCluster.await(() -> cluster.status("n2").ready(), "n2 votes");
+      TestCluster.await(damaged::wantsRestart, "n3 moves its data aside");
       cluster.stop("n3");
       cluster.start("n3");
       TestCluster.await(() -> cluster.status("n3").ready(), "n3 is repaired");

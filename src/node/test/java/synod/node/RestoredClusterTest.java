@@ -40,6 +40,7 @@ class RestoredClusterTest {
         new TestCluster(Files.createDirectory(directory.resolve("old")), 1, "")) {
       old.startAll();
       old.put("n1", "lock", "nobody");
+      assertThat(old.change("n1", old.members("n1").nodes()).members().epoch()).isOne();
       Files.write(file, backup(old.node("n1").services()));
       lateSession = new Request.Stamp(open(old, "n1"), 1, 0);
       lateRevision = applied(old.put("n1", "lock", "old"));
@@ -52,6 +53,7 @@ class RestoredClusterTest {
         Restore.into(node, BackupFile.verify(file), Restore.Revisions.RAISE);
       }
       restored.startAll();
+      assertThat(restored.members("n1").epoch()).as("the old members are not restored").isZero();
 
       long revision = applied(restored.put("n2", "lock", "new"));
       assertThat(revision).isGreaterThan(lateRevision + 1_000_000_000);

@@ -65,7 +65,7 @@ class NodeHttpTest {
     Answer stale = server.get("/v1/kv/a?consistency=stale");
 
     assertThat(stale.status()).isEqualTo(503);
-    assertThat(stale.text()).contains("no member any more");
+    assertThat(stale.text()).contains("no longer a member");
   }
 
   @Test
@@ -77,7 +77,7 @@ class NodeHttpTest {
 
     assertThat(status.path("node").asText()).isEqualTo("n1");
     assertThat(status.path("cluster"))
-        .hasToString("{\"name\":\"synod\",\"id\":\"c1d2\",\"membership\":\"member\"}");
+        .hasToString("{\"name\":\"synod\",\"id\":\"c1d2\",\"membership\":\"voting\"}");
     assertThat(status.path("ready").asBoolean()).isTrue();
     assertThat(status.get("notReady").isNull()).isTrue();
     assertThat(status.path("leader"))
@@ -98,7 +98,7 @@ class NodeHttpTest {
     assertThat(status.at("/config/nodes/1"))
         .hasToString(
             "{\"name\":\"n2\",\"host\":\"127.0.0.1\",\"peerPort\":25522,\"clientPort\":8082,"
-                + "\"roles\":[\"learner\"]}");
+                + "\"kind\":\"replica\",\"roles\":[\"learner\"]}");
     assertThat(status.at("/config/acceptors")).hasToString("[\"n1\"]");
     assertThat(status.at("/config/quorums")).hasToString("{\"phase1\":1,\"phase2\":1}");
   }
@@ -167,14 +167,14 @@ class NodeHttpTest {
   }
 
   @Test
-  void aNodeWithoutGatewayAndLearnerSaysSo() throws Exception {
+  void aWitnessSaysThatItServesNoData() throws Exception {
     NodeConfig acceptor =
         ServerFixture.config(0, server.services.config().security(), Set.of(Role.ACCEPTOR));
     NodeServices bare =
         new NodeServices(
             server.system,
             server.services.loop(),
-            ServerFixture.config(0),
+            acceptor,
             server.services.members(),
             server.state,
             server.status,
@@ -193,7 +193,7 @@ class NodeHttpTest {
       HttpResponse<String> answer =
           client.send(HttpRequest.newBuilder(uri).build(), BodyHandlers.ofString());
       assertThat(answer.statusCode()).isEqualTo(503);
-      assertThat(answer.body()).contains("this node runs no ");
+      assertThat(answer.body()).contains("this node is a witness");
     }
   }
 

@@ -43,9 +43,7 @@ public final class NodeControls {
   /** Returns the relay actor's behavior for a node that cannot reach any other node. */
   public static Behavior<RelayMessage> relay(NodeConfig config) {
     return RelayActor.create(
-        config,
-        () -> members(config),
-        relay -> new PeerActors(config.self().name(), () -> members(config), (to, lost) -> {}));
+        config, () -> members(config), relay -> new PeerActors((to, lost) -> {}));
   }
 
   /**

@@ -151,8 +151,11 @@ final class Script {
     }
   }
 
-  /** Stops a node, and starts it again after doing something with its disk. */
+  /**
+   * Stops a node, and starts it again after doing something with its disk. Reachable nodes notice.
+   */
   void restart(SimNode node, Consumer<SimDisk> change) {
+    sim.nodes().forEach(node::seemDownTo);
     node.crash();
     change.accept(node.disk());
     node.start();

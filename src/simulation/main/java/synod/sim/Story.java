@@ -13,6 +13,7 @@ import synod.membership.MemberState;
 import synod.model.internal.Query;
 import synod.model.request.Operation;
 import synod.paxos.Role;
+import synod.sim.client.Operator;
 import synod.sim.mutant.Mutant;
 import synod.sim.node.SimDisk;
 import synod.sim.node.SimNode;
@@ -38,6 +39,7 @@ public enum Story {
   A_REPLACED_DISK_RETURNS(false, Plot::replacedDisk),
   A_FROZEN_MEMBER_RETURNS(false, Plot::frozenMember),
   A_TWIN_GETS_NOTHING(false, Plot::twin),
+  A_TWIN_OF_THE_ONLY_VOTER_FORMS_NO_CLUSTER(false, Plot::twinOfTheOnlyVoter),
   ONLY_LISTED_NODES_JOIN(false, Plot::onlyListedNodesJoin);
 
   private final boolean grows;
@@ -297,6 +299,20 @@ public enum Story {
       script.during(A_WHILE, "the clone gets no data", () -> d.servesUpTo() < paid);
       script.restart(d, SimDisk::replace);
       script.during(A_WHILE, "the twin does not join", () -> !d.disk().membership().isFormed());
+    }
+
+    /** The only voter has lost its disk, and starts at another address. Its replicas still run. */
+    void twinOfTheOnlyVoter() {
+      script.change(
+          a,
+          nodes ->
+              nodes.map(node -> node.name().equals("a") ? node : node.withRoles(Operator.REPLICA)));
+      a.lose();
+      d.rename("a");
+      sim.operator()
+          .pin(d, b.member().withRoles(Operator.REPLICA), c.member().withRoles(Operator.REPLICA));
+      d.start();
+      staysOut("a node that knows a running cluster forms no other");
     }
 
     void onlyListedNodesJoin() {

@@ -27,7 +27,7 @@ final class HistoryCodec {
     return JsonNodeFactory.instance.objectNode().put("format", FORMAT).put("version", VERSION);
   }
 
-  static void checkHeader(Fields fields) {
+  static void checkHeader(JsonFields fields) {
     if (!FORMAT.equals(fields.text("format"))) {
       throw new IllegalArgumentException("not the header of a " + FORMAT);
     }
@@ -116,7 +116,7 @@ final class HistoryCodec {
   }
 
   /** Decodes an operation from the type-specific fields of an invoke event. */
-  static Invocation operation(Fields fields) {
+  static Invocation operation(JsonFields fields) {
     String op = fields.text("op");
     Bytes key = fields.bytes("key");
     return switch (op) {
@@ -128,7 +128,7 @@ final class HistoryCodec {
     };
   }
 
-  private static Condition condition(Fields fields) {
+  private static Condition condition(JsonFields fields) {
     Object condition = fields.any("if");
     if (condition == null) {
       return Condition.NONE;
@@ -144,7 +144,7 @@ final class HistoryCodec {
   }
 
   /** Decodes an outcome from the type-specific fields of a completion event. */
-  static Response outcome(Fields fields) {
+  static Response outcome(JsonFields fields) {
     String result = fields.text("result");
     return switch (result) {
       case "applied" -> new Response.Applied(fields.number("revision"), previous(fields));
@@ -161,7 +161,7 @@ final class HistoryCodec {
     };
   }
 
-  private static @Nullable Seen previous(Fields fields) {
+  private static @Nullable Seen previous(JsonFields fields) {
     long revision = fields.reported("previousRevision");
     if (fields.has("previous") || fields.has("previous64")) {
       return new Seen(fields.bytes("previous"), revision);

@@ -35,7 +35,7 @@ public final class HistoryReader {
   }
 
   private void line(String text) {
-    Fields fields = new Fields(text);
+    JsonFields fields = new JsonFields(text);
     if (!headerSeen) {
       HistoryCodec.checkHeader(fields);
       headerSeen = true;
@@ -51,7 +51,7 @@ public final class HistoryReader {
     }
   }
 
-  private void invoke(Fields fields, long id, long time) {
+  private void invoke(JsonFields fields, long id, long time) {
     String process = fields.text("process");
     String node = fields.text("node");
     Invocation operation = HistoryCodec.operation(fields);
@@ -63,7 +63,7 @@ public final class HistoryReader {
     pending.put(id, history.invoke(process, node, operation, time));
   }
 
-  private void complete(Fields fields, long id, long time) {
+  private void complete(JsonFields fields, long id, long time) {
     Response outcome = HistoryCodec.outcome(fields);
     fields.end();
     Long operation = pending.get(id);

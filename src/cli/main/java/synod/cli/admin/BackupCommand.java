@@ -22,7 +22,7 @@ import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import synod.cli.io.JsonOutput;
-import synod.cli.remote.Address;
+import synod.cli.remote.HttpAddress;
 import synod.cli.remote.StoreCommand;
 import synod.client.exception.RefusedException;
 import synod.model.Reason;
@@ -79,7 +79,7 @@ public final class BackupCommand extends StoreCommand {
     long begin = System.nanoTime();
     Path part = file.resolveSibling(file.getFileName() + ".part");
     List<String> troubles = new ArrayList<>();
-    for (Address node : access().nodes().gatewaysInTurn()) {
+    for (HttpAddress node : access().nodes().gatewaysInTurn()) {
       try {
         fetch(node, part);
         BackupFile backup = BackupFile.verify(part);
@@ -105,7 +105,7 @@ public final class BackupCommand extends StoreCommand {
         Reason.UNAVAILABLE, "no backup was made (" + String.join("; ", troubles) + ")");
   }
 
-  private void fetch(Address node, Path to) throws IOException {
+  private void fetch(HttpAddress node, Path to) throws IOException {
     String url = node.url() + "/v1/snapshot" + (stale ? "?consistency=stale" : "");
     try (InputStream in = access().nodes().open(url, timeout());
         OutputStream out = DurableFiles.create(to)) {
@@ -151,7 +151,7 @@ public final class BackupCommand extends StoreCommand {
     }
   }
 
-  private void report(BackupFile backup, Address node, double seconds) throws IOException {
+  private void report(BackupFile backup, HttpAddress node, double seconds) throws IOException {
     long bytes = Files.size(file);
     print(
         JsonOutput.object()

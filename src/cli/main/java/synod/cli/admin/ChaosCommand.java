@@ -8,7 +8,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 import synod.cli.io.JsonOutput;
 import synod.cli.io.Table;
-import synod.cli.remote.Address;
+import synod.cli.remote.HttpAddress;
 import synod.cli.remote.NodeAnswers;
 import synod.cli.remote.NodeAnswers.NodeAnswer;
 import synod.cli.remote.PresentMembers;
@@ -132,7 +132,7 @@ public final class ChaosCommand {
     @Override
     public int run() {
       ObjectNode body = ChaosWords.kill(words);
-      Address node = Address.named(words.get(2), PresentMembers.addresses(access()));
+      HttpAddress node = HttpAddress.named(words.get(2), PresentMembers.addresses(access()));
       return report(
           NodeAnswers.ask(access().nodes(), List.of(node), timeout(), "POST", KILL, body));
     }

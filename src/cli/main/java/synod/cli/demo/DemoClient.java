@@ -1,9 +1,9 @@
 package synod.cli.demo;
 
 import static java.util.Map.entry;
-import static synod.cli.workload.Tally.Kind.DELETE;
-import static synod.cli.workload.Tally.Kind.GET;
-import static synod.cli.workload.Tally.Kind.PUT;
+import static synod.cli.workload.OperationTally.Kind.DELETE;
+import static synod.cli.workload.OperationTally.Kind.GET;
+import static synod.cli.workload.OperationTally.Kind.PUT;
 
 import java.util.ArrayList;
 import java.util.Collections;
@@ -17,9 +17,9 @@ import synod.checker.history.Bytes;
 import synod.checker.history.Invocation;
 import synod.checker.history.Invocation.Condition;
 import synod.cli.io.HttpNode;
+import synod.cli.workload.OperationTally;
 import synod.cli.workload.Pace;
 import synod.cli.workload.StoreClient;
-import synod.cli.workload.Tally;
 
 /** One client of the demo. It puts, gets and deletes the keys of capital cities. */
 final class DemoClient {
@@ -49,7 +49,7 @@ final class DemoClient {
   /** Minimum number of operations of each kind, regardless of the demo's duration. */
   private static final int AT_LEAST = 5;
 
-  private static final List<Tally.Kind> MIX = List.of(PUT, PUT, GET, GET, DELETE);
+  private static final List<OperationTally.Kind> MIX = List.of(PUT, PUT, GET, GET, DELETE);
 
   private final String prefix;
   private final List<? extends HttpNode> nodes;
@@ -73,8 +73,8 @@ final class DemoClient {
 
   /** Performs random operations until the run ends, and reports each successful operation. */
   void run(Pace pace, BooleanSupplier goesOn, Consumer<StoreClient.Done> successes) {
-    List<Tally.Kind> first = new ArrayList<>();
-    for (Tally.Kind kind : List.of(PUT, GET, DELETE)) {
+    List<OperationTally.Kind> first = new ArrayList<>();
+    for (OperationTally.Kind kind : List.of(PUT, GET, DELETE)) {
       first.addAll(Collections.nCopies(AT_LEAST, kind));
     }
     Collections.shuffle(first, random);
@@ -101,7 +101,7 @@ final class DemoClient {
     COUNTRIES.forEach(country -> client.readEverywhere(key(country), nodes));
   }
 
-  private StoreClient.Done perform(Tally.Kind kind, String country) {
+  private StoreClient.Done perform(OperationTally.Kind kind, String country) {
     return switch (kind) {
       case PUT -> client.write(visit(country), nodes);
       case DELETE -> client.write(new Invocation.Delete(key(country), Condition.NONE), nodes);

@@ -31,10 +31,10 @@ import synod.cli.workload.Acknowledged;
 import synod.cli.workload.Availability;
 import synod.cli.workload.Failover;
 import synod.cli.workload.NodeStatuses;
+import synod.cli.workload.OperationTally;
 import synod.cli.workload.Pace;
 import synod.cli.workload.RunReport;
 import synod.cli.workload.StoreClient;
-import synod.cli.workload.Tally;
 import synod.paxos.Quorums;
 
 /**
@@ -72,7 +72,7 @@ final class DemoRun {
   private final Path historyFile;
   private final HistoryWriter history;
   private final Acknowledged acknowledged = new Acknowledged();
-  private final Tally tally = new Tally();
+  private final OperationTally tally = new OperationTally();
   private final Availability availability = new Availability();
   private final DemoChaos chaos;
   private long startNanos;
@@ -144,7 +144,7 @@ final class DemoRun {
 
   /** Writes the initial value of every key, and returns a description of the data. */
   String populate() {
-    return client("setup", new Tally(), 0).populate();
+    return client("setup", new OperationTally(), 0).populate();
   }
 
   /**
@@ -185,7 +185,7 @@ final class DemoRun {
     NodeStatuses.await(nodes, http, recovered)
         .stops()
         .forEach((role, count) -> stops.merge(role, count, Long::sum));
-    client("reader", new Tally(), 0).readEverywhere();
+    client("reader", new OperationTally(), 0).readEverywhere();
   }
 
   private void watch(List<Future<?>> working, Consumer<NodeStatuses> observer)
@@ -234,7 +234,7 @@ final class DemoRun {
     }
   }
 
-  private DemoClient client(String name, Tally counting, int number) {
+  private DemoClient client(String name, OperationTally counting, int number) {
     Random random = new Random(options.seed() + number);
     StoreClient client =
         new StoreClient(name, http, history, acknowledged, counting, CLIENT_TIMEOUTS, random);

@@ -1,5 +1,6 @@
 package synod.cli.local;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigParseOptions;
@@ -263,13 +264,15 @@ public final class LocalCluster {
    * claim leadership, returns the node with the highest ballot.
    */
   public Optional<LocalNode> leader() {
-    Map<LocalNode, Long> leading = new HashMap<>();
+    Map<LocalNode, JsonNode> leading = new HashMap<>();
     for (LocalNode node : nodes) {
       node.status()
           .filter(status -> status.path("leading").asBoolean())
-          .ifPresent(status -> leading.put(node, status.at("/leader/round").asLong()));
+          .ifPresent(status -> leading.put(node, status));
     }
-    return leading.entrySet().stream().max(Map.Entry.comparingByValue()).map(Map.Entry::getKey);
+    return leading.entrySet().stream()
+        .max(Map.Entry.comparingByValue(LocalNode.BY_BALLOT))
+        .map(Map.Entry::getKey);
   }
 
   private static void await(

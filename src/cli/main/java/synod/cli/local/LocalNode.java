@@ -7,6 +7,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -29,6 +30,11 @@ import synod.paxos.Role;
  * pid file. Signals are sent only to the process that was started for this node. Thread-safe.
  */
 public final class LocalNode implements HttpNode {
+  /** Orders the statuses of nodes by the ballots of their leaders. */
+  public static final Comparator<JsonNode> BY_BALLOT =
+      Comparator.<JsonNode>comparingLong(status -> status.at("/leader/epoch").asLong())
+          .thenComparingLong(status -> status.at("/leader/round").asLong());
+
   /** State of a node's process. */
   public enum ProcessState {
     RUNNING,

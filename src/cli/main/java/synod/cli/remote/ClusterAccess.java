@@ -129,19 +129,19 @@ public final class ClusterAccess implements AutoCloseable {
   /** The nodes' HTTP API, for status and administration. */
   public HttpNodes nodes() {
     if (nodes == null) {
-      List<Address> addresses = addresses();
+      List<HttpAddress> addresses = addresses();
       token = tokenSupplier(addresses);
       nodes = new HttpNodes(addresses, token, trust());
     }
     return nodes;
   }
 
-  private List<Address> addresses() {
-    List<Address> all =
+  private List<HttpAddress> addresses() {
+    List<HttpAddress> all =
         given.isEmpty()
             ? configured()
-            : given.stream().map(value -> Address.parse("--http", value, ca != null)).toList();
-    return only == null ? all : List.of(Address.named(only, all));
+            : given.stream().map(value -> HttpAddress.parse("--http", value, ca != null)).toList();
+    return only == null ? all : List.of(HttpAddress.named(only, all));
   }
 
   /** Whether the command targets all members, because no nodes were selected by name or address. */
@@ -159,9 +159,9 @@ public final class ClusterAccess implements AutoCloseable {
    */
   public SynodClient client(Duration timeout) {
     if (client == null) {
-      List<Address> addresses = addresses();
-      if (addresses.stream().allMatch(Address::refusesConnections)) {
-        List<String> urls = addresses.stream().map(Address::url).toList();
+      List<HttpAddress> addresses = addresses();
+      if (addresses.stream().allMatch(HttpAddress::refusesConnections)) {
+        List<String> urls = addresses.stream().map(HttpAddress::url).toList();
         throw HttpNodes.unreachable("at " + String.join(", ", urls));
       }
       client = connect(timeout);
@@ -233,7 +233,7 @@ public final class ClusterAccess implements AutoCloseable {
   /** Returns the client settings for the selected nodes. */
   public ClientSettings.Builder settings() {
     ClientSettings.Builder settings = ClientSettings.builder();
-    List<Address> gateways = addresses().stream().filter(Address::servesClients).toList();
+    List<HttpAddress> gateways = addresses().stream().filter(HttpAddress::servesClients).toList();
     if (gateways.isEmpty()) {
       throw new UsageException("none of the nodes serves clients: they have no gateway");
     }
@@ -251,7 +251,7 @@ public final class ClusterAccess implements AutoCloseable {
    * Returns the token supplier. Logs in immediately, so that a wrong password is reported before
    * the first request.
    */
-  private Optional<Supplier<String>> tokenSupplier(List<Address> addresses) {
+  private Optional<Supplier<String>> tokenSupplier(List<HttpAddress> addresses) {
     if (user == null) {
       return token().map(token -> () -> token);
     }
@@ -320,7 +320,7 @@ public final class ClusterAccess implements AutoCloseable {
   /**
    * @throws synod.node.config.ConfigurationException if the cluster file is unreadable or invalid
    */
-  private List<Address> configured() {
+  private List<HttpAddress> configured() {
     Path file =
         Optional.ofNullable(clusterFile)
             .or(LocalCluster::clusterFileHere)
@@ -330,8 +330,8 @@ public final class ClusterAccess implements AutoCloseable {
     return ConfigReader.nodes(config).stream().map(this::address).toList();
   }
 
-  private Address address(Member node) {
-    return new Address(
+  private HttpAddress address(Member node) {
+    return new HttpAddress(
         node.name(),
         node.host(),
         node.clientPort(),

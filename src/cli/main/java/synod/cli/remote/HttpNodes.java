@@ -46,8 +46,8 @@ public final class HttpNodes {
 
   private static final int SERVICE_UNAVAILABLE = 503;
 
-  private final List<Address> addresses;
-  private final List<Address> gateways;
+  private final List<HttpAddress> addresses;
+  private final List<HttpAddress> gateways;
   private final Http http;
 
   /**
@@ -55,14 +55,14 @@ public final class HttpNodes {
    * @param trust the TLS context, for nodes that use TLS
    */
   public HttpNodes(
-      List<Address> addresses, Optional<Supplier<String>> token, Optional<SSLContext> trust) {
+      List<HttpAddress> addresses, Optional<Supplier<String>> token, Optional<SSLContext> trust) {
     this.http = new Http(CONNECT_TIMEOUT, token, trust);
     this.addresses = List.copyOf(addresses);
-    this.gateways = addresses.stream().filter(Address::servesClients).toList();
+    this.gateways = addresses.stream().filter(HttpAddress::servesClients).toList();
   }
 
   /** The addresses of all nodes, in the order of the configuration. */
-  public List<Address> addresses() {
+  public List<HttpAddress> addresses() {
     return addresses;
   }
 
@@ -82,12 +82,12 @@ public final class HttpNodes {
   }
 
   /** Returns the nodes that serve clients, in round-robin order from a random starting node. */
-  public List<Address> gatewaysInTurn() {
+  public List<HttpAddress> gatewaysInTurn() {
     if (gateways.isEmpty()) {
       throw new RefusedException(
-          Reason.UNAVAILABLE, Address.names(addresses) + " doesn't serve clients");
+          Reason.UNAVAILABLE, HttpAddress.names(addresses) + " doesn't serve clients");
     }
-    List<Address> order = new ArrayList<>(gateways);
+    List<HttpAddress> order = new ArrayList<>(gateways);
     Collections.rotate(order, ThreadLocalRandom.current().nextInt(order.size()));
     return order;
   }
@@ -106,10 +106,10 @@ public final class HttpNodes {
       Duration timeout,
       Function<String, HttpRequest.Builder> request) {
     long deadline = System.nanoTime() + timeout.toNanos();
-    Map<Address, String> troubles = new HashMap<>();
+    Map<HttpAddress, String> troubles = new HashMap<>();
     while (true) {
       int unreachable = 0;
-      for (Address node : gatewaysInTurn()) {
+      for (HttpAddress node : gatewaysInTurn()) {
         Duration left = Duration.ofNanos(deadline - System.nanoTime());
         if (left.toMillis() < 1) {
           throw refused("not served within " + timeout.toMillis() + " ms", troubles);
@@ -203,11 +203,11 @@ public final class HttpNodes {
             .formatted(tried));
   }
 
-  private RefusedException refused(String what, Map<Address, String> troubles) {
+  private RefusedException refused(String what, Map<HttpAddress, String> troubles) {
     return new RefusedException(Reason.UNAVAILABLE, what + " (" + text(troubles) + ")");
   }
 
-  private String text(Map<Address, String> troubles) {
+  private String text(Map<HttpAddress, String> troubles) {
     return gateways.stream()
         .filter(troubles::containsKey)
         .map(node -> node.name() + ": " + troubles.get(node))

@@ -26,8 +26,8 @@ public final class NodeAnswers {
    * @param json the answer; JSON null if the request failed
    * @param problem why the request failed; null if it succeeded
    */
-  public record NodeAnswer(Address node, JsonNode json, @Nullable String problem) {
-    NodeAnswer(Address node, String problem) {
+  public record NodeAnswer(HttpAddress node, JsonNode json, @Nullable String problem) {
+    NodeAnswer(HttpAddress node, String problem) {
       this(node, NullNode.getInstance(), problem);
     }
 
@@ -45,7 +45,7 @@ public final class NodeAnswers {
    */
   public static List<NodeAnswer> ask(
       HttpNodes http,
-      List<Address> nodes,
+      List<HttpAddress> nodes,
       Duration timeout,
       String method,
       String target,
@@ -53,7 +53,7 @@ public final class NodeAnswers {
     ExecutorService threads = Executors.newFixedThreadPool(nodes.size());
     try {
       List<CompletableFuture<NodeAnswer>> asked = new ArrayList<>();
-      for (Address node : nodes) {
+      for (HttpAddress node : nodes) {
         HttpRequest.Builder request = Http.request(method, node.url() + target, body);
         asked.add(CompletableFuture.supplyAsync(() -> ask(http, node, request, timeout), threads));
       }
@@ -64,7 +64,7 @@ public final class NodeAnswers {
   }
 
   private static NodeAnswer ask(
-      HttpNodes http, Address node, HttpRequest.Builder request, Duration timeout) {
+      HttpNodes http, HttpAddress node, HttpRequest.Builder request, Duration timeout) {
     try {
       HttpAnswer answer = askWithRetry(http, node, request, timeout);
       return answer.status() == 200
@@ -84,7 +84,7 @@ public final class NodeAnswers {
    * handshake can exceed that timeout.
    */
   private static HttpAnswer askWithRetry(
-      HttpNodes http, Address node, HttpRequest.Builder request, Duration timeout)
+      HttpNodes http, HttpAddress node, HttpRequest.Builder request, Duration timeout)
       throws IOException {
     long deadline = System.nanoTime() + timeout.toNanos();
     Duration left = timeout;

@@ -22,7 +22,7 @@ public final class PresentMembers {
   private PresentMembers() {}
 
   /** Returns the addresses of the nodes that the user selected, or of all members by default. */
-  public static List<Address> addresses(ClusterAccess access) {
+  public static List<HttpAddress> addresses(ClusterAccess access) {
     return access.isWholeCluster()
         ? statuses(access, TIMEOUT).stream().map(NodeAnswer::node).toList()
         : access.nodes().addresses();
@@ -43,8 +43,8 @@ public final class PresentMembers {
     boolean tls = answers.get(0).node().tls();
     List<NodeAnswer> present = new ArrayList<>();
     for (JsonNode member : latest.get().path("nodes")) {
-      Address at =
-          new Address(
+      HttpAddress at =
+          new HttpAddress(
               member.path("name").asText(),
               member.path("host").asText(),
               member.path("clientPort").asInt(),
@@ -60,7 +60,8 @@ public final class PresentMembers {
     return present;
   }
 
-  private static List<NodeAnswer> ask(ClusterAccess access, List<Address> nodes, Duration timeout) {
+  private static List<NodeAnswer> ask(
+      ClusterAccess access, List<HttpAddress> nodes, Duration timeout) {
     return NodeAnswers.ask(access.nodes(), nodes, timeout, "GET", "/v1/status", null);
   }
 }

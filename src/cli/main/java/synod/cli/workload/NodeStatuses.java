@@ -20,6 +20,7 @@ import synod.cli.io.Http;
 import synod.cli.io.HttpNode;
 import synod.cli.io.JsonOutput;
 import synod.cli.io.Poll;
+import synod.cli.local.LocalNode;
 import synod.paxos.Quorums;
 
 /** A snapshot of the status of all nodes. Nodes that do not respond are omitted. */
@@ -68,12 +69,17 @@ public record NodeStatuses(Map<String, JsonNode> nodes) {
   public Optional<String> leader() {
     return nodes.keySet().stream()
         .filter(name -> of(name).path("leading").asBoolean())
-        .max(Comparator.comparingLong(name -> of(name).at("/leader/round").asLong()));
+        .max(Comparator.comparing(this::of, LocalNode.BY_BALLOT));
   }
 
+  /** The ballot of the leader that a node knows, in the notation of the logs. */
   public String ballot(String node) {
     JsonNode leader = of(node).path("leader");
-    return leader.path("round").asText() + "." + leader.path("proposer").asText();
+    long epoch = leader.path("epoch").asLong();
+    return (epoch > 0 ? epoch + ":" : "")
+        + leader.path("round").asText()
+        + "."
+        + leader.path("proposer").asText();
   }
 
   /**

@@ -54,12 +54,15 @@ public final class RunReport {
   }
 
   /** Adds the table of operations with their counts and latencies. */
-  public void operations(Tally tally, double perSecond) {
-    List<Tally.Line> operations =
-        Stream.of(Tally.Kind.values()).map(tally::line).filter(line -> line.count() > 0).toList();
+  public void operations(OperationTally tally, double perSecond) {
+    List<OperationTally.Line> operations =
+        Stream.of(OperationTally.Kind.values())
+            .map(tally::line)
+            .filter(line -> line.count() > 0)
+            .toList();
     List<List<String>> rows = new ArrayList<>();
     rows.add(List.of("operation", "count", "succeeded", "failed", "p50", "p99"));
-    for (Tally.Line line : operations) {
+    for (OperationTally.Line line : operations) {
       rows.add(
           List.of(
               line.kind().name().toLowerCase(Locale.ROOT),

@@ -31,7 +31,7 @@ public final class StoreClient {
   private final Http http;
   private final HistoryWriter history;
   private final Acknowledged acknowledged;
-  private final Tally tally;
+  private final OperationTally tally;
   private final StoreRequests requests;
   private final Failover failover;
 
@@ -57,7 +57,7 @@ public final class StoreClient {
       Http http,
       HistoryWriter history,
       Acknowledged acknowledged,
-      Tally tally,
+      OperationTally tally,
       Timeouts timeouts,
       Random random) {
     this.name = name;
@@ -78,7 +78,8 @@ public final class StoreClient {
    * and sequence number.
    */
   public Done write(Invocation write, List<? extends HttpNode> at) {
-    Tally.Kind kind = write instanceof Invocation.Put ? Tally.Kind.PUT : Tally.Kind.DELETE;
+    OperationTally.Kind kind =
+        write instanceof Invocation.Put ? OperationTally.Kind.PUT : OperationTally.Kind.DELETE;
     sequence = session == null ? 1 : sequence + 1;
     Failover.Attempt attempt =
         node -> {
@@ -103,7 +104,7 @@ public final class StoreClient {
 
   /** Performs a linearizable or stale read through one of the given nodes. */
   public Done read(Invocation read, List<? extends HttpNode> at) {
-    return perform(Tally.Kind.GET, read, at, node -> http.ask(requests.read(node, read)));
+    return perform(OperationTally.Kind.GET, read, at, node -> http.ask(requests.read(node, read)));
   }
 
   /** Performs a linearizable read of a key through each of the nodes. */
@@ -112,7 +113,7 @@ public final class StoreClient {
   }
 
   private Done perform(
-      Tally.Kind kind,
+      OperationTally.Kind kind,
       Invocation operation,
       List<? extends HttpNode> at,
       Failover.Attempt attempt) {
@@ -125,7 +126,7 @@ public final class StoreClient {
     Response outcome =
         response == null
             ? withoutResponse(kind)
-            : kind == Tally.Kind.GET ? ofRead(response) : ofWrite(response);
+            : kind == OperationTally.Kind.GET ? ofRead(response) : ofWrite(response);
     history.complete(id, outcome);
     if (outcome instanceof Response.Applied applied) {
       acknowledged.add(applied.revision(), operation);
@@ -140,8 +141,8 @@ public final class StoreClient {
     return new Done(outcome, succeeded, end);
   }
 
-  private Response withoutResponse(Tally.Kind kind) {
-    if (kind == Tally.Kind.GET) {
+  private Response withoutResponse(OperationTally.Kind kind) {
+    if (kind == OperationTally.Kind.GET) {
       return new Response.Refused(GAVE_UP);
     }
     return session == null

@@ -63,6 +63,11 @@ public abstract class WorkloadOptions {
     return clients;
   }
 
+  /** The target rate of all clients together, in operations per second. */
+  public final int rate() {
+    return rate;
+  }
+
   /** Returns the interval at which each client starts operations. */
   public final long intervalNanos() {
     return Duration.ofSeconds(clients).toNanos() / rate;

@@ -19,8 +19,8 @@ class NodeAnswersTest {
     ExecutorService thread = Executors.newSingleThreadExecutor();
     try (ServerSocket silent = new ServerSocket(0, 5, InetAddress.getByName("127.0.0.1"))) {
       silent.setSoTimeout(20_000);
-      List<Address> one =
-          List.of(new Address("n1", "127.0.0.1", silent.getLocalPort(), true, true));
+      List<HttpAddress> one =
+          List.of(new HttpAddress("n1", "127.0.0.1", silent.getLocalPort(), true, true));
       HttpNodes http = new HttpNodes(one, Optional.empty(), Optional.of(SSLContext.getDefault()));
       thread.submit(() -> NodeAnswers.ask(http, one, Duration.ofMinutes(1), "GET", "/", null));
 

@@ -68,7 +68,7 @@ class StoreClientTest {
             new Http(Duration.ofSeconds(5)),
             history,
             acknowledged,
-            new Tally(),
+            new OperationTally(),
             new Failover.Timeouts(
                 Duration.ofSeconds(5),
                 Duration.ofSeconds(5),

@@ -9,8 +9,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
-import synod.bench.cluster.Servers.Member;
 import synod.cli.io.Version;
+import synod.cli.local.LocalNode;
+import synod.membership.Member;
 import synod.node.config.ConfigFiles;
 import synod.node.config.ConfigReader;
 import synod.paxos.Role;
@@ -21,9 +22,9 @@ public abstract class SynodServers implements Servers {
   private static final String NO_LEADER =
       "no node reports itself as leader; is the cluster running?";
 
-  private final List<Member> nodes;
+  private final List<synod.membership.Member> nodes;
 
-  SynodServers(List<Member> nodes) {
+  SynodServers(List<synod.membership.Member> nodes) {
     this.nodes = nodes;
   }
 
@@ -33,7 +34,7 @@ public abstract class SynodServers implements Servers {
    * @throws synod.node.config.ConfigurationException if the cluster file can't be used
    */
   public static SynodServers running(Path clusterFile) {
-    List<Member> gateways =
+    List<synod.membership.Member> gateways =
         ConfigReader.nodes(new ConfigFiles(null, clusterFile, Map.of()).load()).stream()
             .filter(node -> node.roles().contains(Role.GATEWAY))
             .toList();
@@ -63,7 +64,7 @@ public abstract class SynodServers implements Servers {
     return nodes.stream().map(this::member).toList();
   }
 
-  private Member member(Member node) {
+  private Member member(synod.membership.Member node) {
     InetSocketAddress grpc = new InetSocketAddress(node.host(), node.etcdPort().number());
     InetSocketAddress http = new InetSocketAddress(node.host(), node.clientPort());
     return new Member(node.name(), http, grpc, pid(node.name()));
@@ -80,14 +81,14 @@ public abstract class SynodServers implements Servers {
 
   private Member findLeader() {
     Member leader = null;
-    long highest = -1;
+    JsonNode highest = null;
     for (Member member : members()) {
       try {
         JsonNode status = member.get("/v1/status");
-        long round = status.at("/leader/round").asLong();
-        if (status.path("leading").asBoolean() && round > highest) {
+        if (status.path("leading").asBoolean()
+            && (highest == null || LocalNode.BY_BALLOT.compare(status, highest) > 0)) {
           leader = member;
-          highest = round;
+          highest = status;
         }
       } catch (IOException e) {
         continue; // Treat an unreachable node as not being the leader.

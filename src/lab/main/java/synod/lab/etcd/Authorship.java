@@ -34,10 +34,10 @@ final class Authorship {
   private final Map<Integer, Long> assigned = new HashMap<>();
 
   private final RevisionModel model;
-  private final Knowledge knowledge;
+  private final KnownRevisions knowledge;
   private final Findings findings;
 
-  Authorship(RevisionModel model, Knowledge knowledge, Findings findings) {
+  Authorship(RevisionModel model, KnownRevisions knowledge, Findings findings) {
     this.model = model;
     this.knowledge = knowledge;
     this.findings = findings;
@@ -86,11 +86,11 @@ final class Authorship {
    *
    * @param readAtNode the revisions that reads have returned, by node
    */
-  void countLostAnswers(Map<String, Knowledge.HighWater> readAtNode) {
+  void countLostAnswers(Map<String, KnownRevisions.HighWater> readAtNode) {
     assigned.forEach(
         (index, revision) -> {
           Observation write = unknown.get(index);
-          Knowledge.HighWater read = readAtNode.get(write.node());
+          KnownRevisions.HighWater read = readAtNode.get(write.node());
           boolean timedOut =
               write.error().startsWith("DEADLINE_EXCEEDED") || write.error().endsWith("timed out");
           boolean lost =

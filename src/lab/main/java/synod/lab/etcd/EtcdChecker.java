@@ -37,11 +37,11 @@ final class EtcdChecker {
 
   private final Findings findings = new Findings();
   private final RevisionModel model = new RevisionModel();
-  private final Knowledge knowledge = new Knowledge();
+  private final KnownRevisions knowledge = new KnownRevisions();
   private final LeaseRules leases = new LeaseRules(model, knowledge, findings);
   private final WatchRules watches = new WatchRules(model, knowledge, findings);
   private final Authorship authors = new Authorship(model, knowledge, findings);
-  private final Map<String, Knowledge.HighWater> readAtNode = new HashMap<>();
+  private final Map<String, KnownRevisions.HighWater> readAtNode = new HashMap<>();
 
   private EtcdChecker() {}
 
@@ -152,8 +152,8 @@ final class EtcdChecker {
   }
 
   private void checkRange(Observation call, RangeRequest range) {
-    Knowledge.HighWater read =
-        readAtNode.computeIfAbsent(call.node(), node -> new Knowledge.HighWater());
+    KnownRevisions.HighWater read =
+        readAtNode.computeIfAbsent(call.node(), node -> new KnownRevisions.HighWater());
     if (!range.getSerializable()) {
       requireCurrent(call, call.revision());
     } else {

@@ -27,9 +27,9 @@ import java.util.function.BooleanSupplier;
 import synod.cli.io.CommandFailedException;
 import synod.cli.io.Poll;
 import synod.cli.workload.Acknowledged;
+import synod.cli.workload.OperationTally;
 import synod.cli.workload.Pace;
 import synod.cli.workload.RunReport;
-import synod.cli.workload.Tally;
 import synod.lab.load.TortureLoad;
 
 /**
@@ -111,12 +111,12 @@ public final class EtcdWorkload implements TortureLoad {
   private void record(Observation call) {
     log.append(call);
     revision.accumulateAndGet(call.revision(), Math::max);
-    Tally.Kind kind =
+    OperationTally.Kind kind =
         switch (call.request().getDescriptorForType().getName()) {
-          case "PutRequest" -> Tally.Kind.PUT;
-          case "RangeRequest" -> Tally.Kind.GET;
-          case "DeleteRangeRequest" -> Tally.Kind.DELETE;
-          case "TxnRequest" -> Tally.Kind.TRANSACTION;
+          case "PutRequest" -> OperationTally.Kind.PUT;
+          case "RangeRequest" -> OperationTally.Kind.GET;
+          case "DeleteRangeRequest" -> OperationTally.Kind.DELETE;
+          case "TxnRequest" -> OperationTally.Kind.TRANSACTION;
           default -> null;
         };
     if (kind != null && call.hasUnknownOutcome()) {
@@ -355,6 +355,6 @@ public final class EtcdWorkload implements TortureLoad {
     findings.problems().forEach(report::problem);
     // The on-disk history is compacted, so writes are verified by the final range reads instead of
     // being looked up individually.
-    report.auditDisks(shared.lab().nodes(), new Acknowledged());
+    report.auditDisks(shared.lab().replicas(), new Acknowledged());
   }
 }

@@ -67,10 +67,10 @@ final class LeaseRules {
   private final NavigableMap<Long, Long> putsSent = new TreeMap<>();
 
   private final RevisionModel model;
-  private final Knowledge knowledge;
+  private final KnownRevisions knowledge;
   private final Findings findings;
 
-  LeaseRules(RevisionModel model, Knowledge knowledge, Findings findings) {
+  LeaseRules(RevisionModel model, KnownRevisions knowledge, Findings findings) {
     this.model = model;
     this.knowledge = knowledge;
     this.findings = findings;

@@ -20,10 +20,10 @@ final class WatchRules {
   private final Map<String, Long> positions = new HashMap<>();
 
   private final RevisionModel model;
-  private final Knowledge knowledge;
+  private final KnownRevisions knowledge;
   private final Findings findings;
 
-  WatchRules(RevisionModel model, Knowledge knowledge, Findings findings) {
+  WatchRules(RevisionModel model, KnownRevisions knowledge, Findings findings) {
     this.model = model;
     this.knowledge = knowledge;
     this.findings = findings;

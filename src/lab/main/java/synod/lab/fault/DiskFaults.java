@@ -50,16 +50,21 @@ record DiskFaults(Lab lab, Disks disks) {
    */
   Effect cutPower(Injection fault, int count) {
     List<LocalNode> victims = fault.shuffledNodes().subList(0, count);
+    long lossy = cutPower(victims);
+    fault.holdDown(victims);
+    victims.forEach(lab::start);
+    return new Effect(
+        lossy == count, "%d of %d disks lost data that was not synced".formatted(lossy, count));
+  }
+
+  /** Leaves the nodes stopped, and returns the number of disks that have lost data. */
+  long cutPower(List<LocalNode> victims) {
     // Pause the nodes first, because a running node would see disk errors, which never happens in a
     // real power loss.
     victims.parallelStream().forEach(LocalNode::pause);
     victims.forEach(node -> disks.cutPower(node.name()));
     victims.parallelStream().forEach(LocalNode::kill);
-    long lossy = victims.stream().filter(node -> disks.restorePower(node.name())).count();
-    fault.holdDown(victims);
-    victims.forEach(lab::start);
-    return new Effect(
-        lossy == count, "%d of %d disks lost data that was not synced".formatted(lossy, count));
+    return victims.stream().filter(node -> disks.restorePower(node.name())).count();
   }
 
   /**

@@ -2,15 +2,21 @@ package synod.lab.fault;
 
 import static synod.lab.machine.FaultKind.BANDWIDTH;
 import static synod.lab.machine.FaultKind.CLOCK;
+import static synod.lab.machine.FaultKind.CLONED_DISK;
 import static synod.lab.machine.FaultKind.CPU;
 import static synod.lab.machine.FaultKind.DISK_FULL;
 import static synod.lab.machine.FaultKind.DISK_LOSS;
 import static synod.lab.machine.FaultKind.FILE_TABLE;
+import static synod.lab.machine.FaultKind.FOREIGN_DISK;
+import static synod.lab.machine.FaultKind.FROZEN;
+import static synod.lab.machine.FaultKind.GROWTH;
 import static synod.lab.machine.FaultKind.HOSTILE;
 import static synod.lab.machine.FaultKind.KILL;
+import static synod.lab.machine.FaultKind.LAST_FRAME;
 import static synod.lab.machine.FaultKind.LATENCY;
 import static synod.lab.machine.FaultKind.LOSS;
 import static synod.lab.machine.FaultKind.MEMBERS;
+import static synod.lab.machine.FaultKind.OLD_DISK;
 import static synod.lab.machine.FaultKind.PARTITION;
 import static synod.lab.machine.FaultKind.PAUSE;
 import static synod.lab.machine.FaultKind.POWER_LOSS;
@@ -20,6 +26,7 @@ import static synod.lab.machine.FaultKind.TURNOVER;
 import static synod.lab.machine.FaultKind.TURNOVER_KILL;
 import static synod.lab.machine.FaultKind.VANISH;
 import static synod.lab.machine.FaultKind.WIPE_ALL;
+import static synod.lab.machine.FaultKind.WITNESS;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -73,6 +80,9 @@ public final class Faults {
     faults.add(HOSTILE, "unfinished streams", HostileFaults::unfinishedStreams);
     faults.addMembers("replace", MemberFaults::replaceOne);
     faults.addMembers("grow and shrink", MemberFaults::growAndShrink);
+    faults.add(FROZEN, "", fault -> new MemberFaults(fault, false).replaceFrozen());
+    faults.add(GROWTH, "", fault -> new MemberFaults(fault, false).growFromOne());
+    faults.add(WITNESS, "", fault -> new MemberFaults(fault, false).useWitness());
     faults.add(TURNOVER, "", fault -> new MemberFaults(fault, false).turnOver());
     faults.add(TURNOVER_KILL, "", fault -> new MemberFaults(fault, true).turnOver());
     machines.clocks().ifPresent(clocks -> faults.addClocks(new ClockFaults(lab, clocks)));
@@ -133,6 +143,7 @@ public final class Faults {
       add(POWER_LOSS, "a minority", fault -> disks.cutPower(fault, nodes / 2));
     }
     add(POWER_LOSS, "all nodes", fault -> disks.cutPower(fault, nodes));
+    add(LAST_FRAME, "", fault -> new RepairFaults(fault).damageLastFrame(disks));
     add(DISK_FULL, "one nearly", fault -> disks.fill(fault, 1, Depth.NEARLY));
     add(DISK_FULL, "three nearly", fault -> disks.fill(fault, 3, Depth.NEARLY));
     add(DISK_FULL, "one to the last byte", fault -> disks.fill(fault, 1, Depth.FULL));
@@ -141,10 +152,14 @@ public final class Faults {
 
   private void addRepairs() {
     add(DISK_LOSS, "wiped", fault -> new RepairFaults(fault).wipe());
-    add(DISK_LOSS, "rolled back", fault -> new RepairFaults(fault).rollBack());
     addDamage("identity", Identity.FILE);
     addDamage("log", DataDirectory.ACCEPTOR + "/" + AcknowledgedMark.FILE);
     addDamage("state", StateStorage.DIRECTORY + "/CURRENT");
+    add(OLD_DISK, "", fault -> new RepairFaults(fault).rollBack());
+    add(CLONED_DISK, "the original runs", fault -> new RepairFaults(fault).cloneDisk(false));
+    add(CLONED_DISK, "the original is frozen", fault -> new RepairFaults(fault).cloneDisk(true));
+    add(FOREIGN_DISK, "with data", fault -> new RepairFaults(fault).foreignDisk());
+    add(FOREIGN_DISK, "unwritten", fault -> new RepairFaults(fault).unwrittenForeignDisk());
     add(WIPE_ALL, "", fault -> new RepairFaults(fault).wipeAll());
   }
 

@@ -14,6 +14,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import synod.cli.io.CommandFailedException;
@@ -36,6 +37,8 @@ record Injection(Lab lab, Random random, Consumer<String> narration, Consumer<St
   private static final long WATCH_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
   private static final Duration ELECTION_TIMEOUT = Duration.ofSeconds(5);
   private static final Duration WRITE_TIMEOUT = Duration.ofSeconds(5);
+  private static final Duration PROBE_TIMEOUT = Duration.ofMillis(700);
+  private static final String STRAY = "/v1/kv/stray";
 
   /** A request to a node. */
   interface Question<T> {
@@ -56,6 +59,11 @@ record Injection(Lab lab, Random random, Consumer<String> narration, Consumer<St
    */
   void hold(String what, long millis, Runnable watch) {
     narration.accept(what);
+    watch(millis, watch);
+  }
+
+  /** Runs a check a few times per second for the given time. */
+  static void watch(long millis, Runnable watch) {
     long end = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(millis);
     while (System.nanoTime() - end < 0) {
       watch.run();
@@ -67,6 +75,12 @@ record Injection(Lab lab, Random random, Consumer<String> narration, Consumer<St
     return lab.nodes().get(random.nextInt(lab.size()));
   }
 
+  /** Returns the leader in at least half of the cases. */
+  LocalNode leaderOrAny() {
+    LocalNode any = anyNode();
+    return random.nextBoolean() ? awaitLeader().orElse(any) : any;
+  }
+
   /** A new list of all nodes, in random order. */
   List<LocalNode> shuffledNodes() {
     List<LocalNode> nodes = new ArrayList<>(lab.nodes());
@@ -75,7 +89,7 @@ record Injection(Lab lab, Random random, Consumer<String> narration, Consumer<St
   }
 
   List<LocalNode> nodesExcept(LocalNode excluded) {
-    return lab.nodes().stream().filter(node -> node != excluded).toList();
+    return lab.nodes().stream().filter(node -> !node.name().equals(excluded.name())).toList();
   }
 
   static String names(Collection<LocalNode> nodes) {
@@ -138,6 +152,101 @@ record Injection(Lab lab, Random random, Consumer<String> narration, Consumer<St
       problems.accept(e.getMessage());
       return e.getMessage();
     }
+  }
+
+  /** Creates a new key through one of the nodes, and returns its path once it is acknowledged. */
+  String writeMarker(List<LocalNode> nodes) {
+    String marker = "/v1/kv/marker-" + Long.toHexString(random.nextLong());
+    ask(
+        "a write succeeds",
+        nodes.stream().filter(node -> !node.config().isWitness()).toList(),
+        node -> send(node, "PUT", marker, WRITE_TIMEOUT).requireOk());
+    return marker;
+  }
+
+  /** Fails the run unless a node has the write that {@link #writeMarker} has made. */
+  void requireMarker(LocalNode reader, String marker) {
+    int status =
+        ask(
+            reader.name() + " serves a read",
+            List.of(reader),
+            node -> {
+              int answer = send(node, "GET", marker, PROBE_TIMEOUT).status();
+              return answer < 500 ? answer : null;
+            });
+    if (status != 200) {
+      throw new CommandFailedException(
+          "%s answers a read of an acknowledged write with %d".formatted(reader.name(), status));
+    }
+  }
+
+  /**
+   * Fails the run if a node serves a write or a linearizable read.
+   *
+   * @param why the reason why it must not, as a predicate of the node
+   */
+  void requireNoQuorum(LocalNode node, String why) {
+    requireRefusal(node, why, "PUT", STRAY);
+    requireRefusal(node, why, "GET", STRAY);
+  }
+
+  /** Like {@link #requireNoQuorum}, but the node must also refuse stale reads. */
+  void requireNoService(LocalNode node, String why) {
+    requireNoQuorum(node, why);
+    requireRefusal(node, why, "GET", STRAY + "?consistency=stale");
+  }
+
+  private void requireRefusal(LocalNode node, String why, String method, String path) {
+    try {
+      int status = send(node, method, path, PROBE_TIMEOUT).status();
+      if (status < 500 && !node.config().isWitness()) {
+        throw new CommandFailedException(
+            "%s %s, but answered %s %s with %d; see %s"
+                .formatted(node.name(), why, method, path, status, node.log()));
+      }
+    } catch (IOException e) {
+      // A node that does not answer serves nothing.
+    }
+  }
+
+  /** Waits until a node answers HTTP requests, whatever its state is. */
+  void awaitAnswer(LocalNode node) {
+    await(node, "answers", asked -> lab.http().get(node.url() + "/health/live"));
+  }
+
+  /** Waits until a starting node either answers or exits, and returns whether it runs. */
+  boolean awaitStart(LocalNode node) {
+    Poll.require(
+        Lab.RECOVERY_TIMEOUT,
+        () -> node.name() + " answers or exits",
+        () -> !node.isAlive() || state(node).isPresent());
+    return node.isAlive();
+  }
+
+  void awaitReady(LocalNode node) {
+    await(node, "is ready", asked -> lab.http().get(node.url() + "/health/ready").requireOk());
+  }
+
+  /** Waits until a node's {@link #state} meets a condition, and returns that state. */
+  String awaitState(LocalNode node, String what, Predicate<String> condition) {
+    return await(node, what, asked -> state(node).filter(condition).orElse(null));
+  }
+
+  /** The label of a node's {@link synod.membership.MemberState}; empty if it does not answer. */
+  Optional<String> state(LocalNode node) {
+    return node.status().map(status -> status.at("/cluster/membership").asText());
+  }
+
+  private static <T> T await(LocalNode node, String what, Question<T> question) {
+    return ask(
+        node.name() + " " + what,
+        List.of(node),
+        asked -> {
+          if (!node.isAlive()) {
+            throw new CommandFailedException(node.name() + " exited; see " + node.log());
+          }
+          return question.ask(node);
+        });
   }
 
   /** Transfers leadership to the given node. */

@@ -1,17 +1,12 @@
 package synod.lab.fault;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import java.io.IOException;
-import java.time.Duration;
-import java.util.ArrayList;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Consumer;
-import synod.cli.LocalMembers;
+import java.util.stream.Stream;
 import synod.cli.io.CommandFailedException;
 import synod.cli.io.Poll;
 import synod.cli.local.LocalNode;
-import synod.cli.workload.NodeStatuses;
 import synod.lab.fault.Fault.Effect;
 import synod.lab.machine.Lab;
 
@@ -23,10 +18,15 @@ final class MemberFaults {
   /** The number of nodes by which the cluster grows or shrinks. */
   private static final int STEP = 2;
 
-  private static final Duration TIMEOUT = Duration.ofSeconds(1);
   private static final String FAREWELL = "has been removed from the cluster";
   private static final int TAIL_LINES = 100;
-  private static final int LATEST_KILL_MILLIS = 150;
+
+  /** A removal takes about this long. */
+  private static final int REMOVAL_MILLIS = 150;
+
+  /** A new node gets its vote about this long after it has been admitted. */
+  private static final int JOIN_MILLIS = 1_000;
+
   private static final int SHORTEST_ABSENCE_MILLIS = 300;
   private static final int LONGEST_ABSENCE_MILLIS = 1_500;
 
@@ -69,6 +69,76 @@ final class MemberFaults {
     return effect(List.of(old), "; " + old.name() + " came back and stopped");
   }
 
+  /**
+   * Freezes a machine, replaces it, and lets it continue. It still believes that it is a member,
+   * and possibly the leader.
+   */
+  Effect replaceFrozen() {
+    LocalNode old = fault.leaderOrAny();
+    Outage outage = Outage.draw(fault, Outage.NONE, Outage.LATE);
+    old.pause();
+    fault.hold(old.name() + outage.remark(), 0);
+    replace(old);
+    if (outage == Outage.LATE) {
+      Outage.cutOff(fault, old);
+      old.resume();
+      Outage.endure(fault, old);
+    } else {
+      old.resume();
+    }
+    requireExit(old);
+    lab.scrap(old);
+    return effect(List.of(old), "; " + old.name() + " continued and stopped");
+  }
+
+  /**
+   * Shrinks the cluster to one member and grows it again. That member then restarts on a copy of
+   * its disk from the time when it was alone. The network is never late, because a node that is a
+   * quorum by its own disk serves until somebody reaches it.
+   */
+  Effect growFromOne() {
+    List<LocalNode> nodes = fault.shuffledNodes();
+    LocalNode first = nodes.get(0);
+    List<LocalNode> leaving = nodes.subList(1, nodes.size());
+    Outage outage = Outage.draw(fault, Outage.NONE, Outage.FAILING);
+    fault.hold("from " + first.name() + outage.remark(), 0);
+    shrink(leaving);
+    RepairFaults repairs = new RepairFaults(fault);
+    fault.writeMarker(List.of(first));
+    Path copy = repairs.copyOf(first);
+    join(leaving.size(), false);
+    boolean caughtUp = repairs.rollBack(first, copy, outage);
+    Effect grown = effect(leaving, "; " + first.name() + " caught up from its copy");
+    return new Effect(grown.occurred() && caughtUp, grown.evidence());
+  }
+
+  /**
+   * Replaces a voter with a witness. The witness and then a voter lose their disks, and the other
+   * members must serve writes meanwhile. Finally, a new voter replaces the witness.
+   */
+  Effect useWitness() {
+    List<LocalNode> nodes = fault.shuffledNodes();
+    LocalNode old = nodes.get(0);
+    Outage outage = Outage.draw(fault, Outage.values());
+    fault.hold("in place of " + old.name() + outage.remark(), 0);
+    LocalNode witness = join(1, true).get(0);
+    shrink(List.of(old));
+    RepairFaults repairs = new RepairFaults(fault);
+    boolean repaired = repairs.wipe(witness, outage);
+    // With these nodes down, every quorum includes the witness.
+    List<LocalNode> absent = nodes.subList(2, 1 + lab.size() / 2);
+    absent.forEach(LocalNode::kill);
+    repaired &= repairs.wipe(nodes.get(1), Outage.NONE);
+    absent.forEach(lab::start);
+    lab.awaitServing(lab.nodes());
+    join(1, false);
+    shrink(List.of(witness));
+    String wiped =
+        "; the witness %s and %s were wiped".formatted(witness.name(), nodes.get(1).name());
+    Effect replaced = effect(List.of(old, witness), wiped);
+    return new Effect(replaced.occurred() && repaired, replaced.evidence());
+  }
+
   /** Adds members and then removes members, or vice versa. */
   Effect growAndShrink() {
     List<LocalNode> leaving = fault.shuffledNodes().subList(0, STEP);
@@ -108,51 +178,56 @@ final class MemberFaults {
   }
 
   private void replace(LocalNode old) {
-    String successor = join(1).get(0).name();
-    change(members -> members.replace(old.name(), successor), List.of(old.name()));
+    join(1, false, old);
+    dismiss(List.of(old));
   }
 
   private void resize(List<LocalNode> leaving, boolean growsFirst) {
     if (growsFirst) {
-      grow();
+      join(STEP, false);
       shrink(leaving);
     } else {
       shrink(leaving);
-      grow();
+      join(STEP, false);
     }
   }
 
-  private void grow() {
-    List<String> names = join(STEP).stream().map(LocalNode::name).toList();
-    change(members -> members.promote(names), names);
-  }
-
   private void shrink(List<LocalNode> leaving) {
-    List<String> names = leaving.stream().map(LocalNode::name).toList();
-    change(members -> members.dismiss(names), names);
+    dismiss(leaving);
     leaving.forEach(this::requireExit);
     leaving.forEach(lab::scrap);
   }
 
-  /** Starts new nodes as non-voting members. */
-  private List<LocalNode> join(int count) {
-    List<LocalNode> joined = new ArrayList<>();
-    for (int i = 0; i < count; i++) {
-      LocalNode node = lab.admitNew();
-      // Start the node before admitting the next one, because after that cluster.conf no longer
-      // assigns all roles to this node.
-      lab.start(node);
-      joined.add(node);
-    }
-    lab.awaitServing(joined);
+  private void dismiss(List<LocalNode> leaving) {
+    List<String> names = leaving.stream().map(LocalNode::name).toList();
+    change(() -> lab.dismiss(names), names, REMOVAL_MILLIS);
+  }
+
+  /**
+   * Lists and starts new nodes, and waits until they vote.
+   *
+   * @param leaving members that are about to be removed, and that may be down
+   */
+  private List<LocalNode> join(int count, boolean isWitness, LocalNode... leaving) {
+    List<LocalNode> joined = Stream.generate(() -> lab.listNew(isWitness)).limit(count).toList();
+    joined.forEach(lab::start);
+    joined.forEach(node -> fault.awaitState(node, "finds the cluster", s -> !s.equals("forming")));
+    change(
+        () -> joined.forEach(node -> fault.awaitState(node, "votes", "voting"::equals)),
+        Stream.concat(joined.stream(), Stream.of(leaving)).map(LocalNode::name).toList(),
+        JOIN_MILLIS);
     return joined;
   }
 
-  /** Performs a membership change and, if configured, kills another node during it. */
-  private void change(Consumer<LocalMembers> change, List<String> spared) {
+  /**
+   * Performs a membership change and, if configured, kills another node during it.
+   *
+   * @param millis the latest time of the kill
+   */
+  private void change(Runnable change, List<String> spared, int millis) {
     changes++;
     if (!kills) {
-      lab.change(change);
+      change.run();
       return;
     }
     List<LocalNode> staying =
@@ -161,7 +236,7 @@ final class MemberFaults {
     // members running to complete the change.
     lab.awaitServing(staying);
     LocalNode victim = staying.get(fault.random().nextInt(staying.size()));
-    int delay = fault.random().nextInt(LATEST_KILL_MILLIS);
+    int delay = fault.random().nextInt(millis);
     int absence = fault.random().nextInt(SHORTEST_ABSENCE_MILLIS, LONGEST_ABSENCE_MILLIS);
     CompletableFuture<Long> killedAt =
         CompletableFuture.supplyAsync(
@@ -173,7 +248,7 @@ final class MemberFaults {
               lab.start(victim);
               return now;
             });
-    lab.change(change);
+    change.run();
     long done = System.nanoTime();
     killed += killedAt.join() - done < 0 ? 1 : 0;
   }
@@ -190,26 +265,14 @@ final class MemberFaults {
           if (!node.isAlive()) {
             return node;
           }
-          JsonNode membership = NodeStatuses.status(node, lab.http()).at("/cluster/membership");
-          if (membership.asText().equals("removed")) {
-            requireRefusal(node, "PUT", "/v1/kv/former");
-            requireRefusal(node, "GET", "/v1/kv/former");
-            requireRefusal(node, "GET", "/v1/kv/former?consistency=stale");
+          if (fault.state(node).filter("removed"::equals).isPresent()) {
+            fault.requireNoService(node, "is no longer a member");
           }
           return null;
         });
     if (former.logTail(TAIL_LINES).stream().noneMatch(line -> line.contains(FAREWELL))) {
       throw new CommandFailedException(
           former.name() + " exited without saying that it was removed; see " + former.log());
-    }
-  }
-
-  private void requireRefusal(LocalNode former, String method, String path) throws IOException {
-    int status = fault.send(former, method, path, TIMEOUT).status();
-    if (status < 500) {
-      throw new CommandFailedException(
-          "%s is no longer a member and answered %s %s with %d"
-              .formatted(former.name(), method, path, status));
     }
   }
 

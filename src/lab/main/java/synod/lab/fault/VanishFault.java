@@ -29,8 +29,7 @@ final class VanishFault {
    */
   static Effect apply(Injection fault, Network network, boolean all) {
     Lab lab = fault.lab();
-    LocalNode any = fault.anyNode();
-    LocalNode one = fault.random().nextBoolean() ? fault.awaitLeader().orElse(any) : any;
+    LocalNode one = fault.leaderOrAny();
     List<LocalNode> victims = all ? lab.nodes() : List.of(one);
     long abandoned = victims.stream().mapToLong(node -> network.connections(node.name())).sum();
     victims.forEach(node -> network.unplug(node.name()));
@@ -39,10 +38,7 @@ final class VanishFault {
     lab.move(victims);
     long started = System.nanoTime();
     victims.forEach(lab::start);
-    for (LocalNode node : victims) {
-      String url = node.url() + "/health/live";
-      Injection.ask(node.name() + " answers", List.of(node), asked -> lab.http().get(url));
-    }
+    victims.forEach(fault::awaitAnswer);
     long answered = System.nanoTime();
     lab.awaitServing(victims);
     long served = System.nanoTime();

@@ -5,8 +5,8 @@ import java.util.List;
 import java.util.function.BooleanSupplier;
 import synod.cli.workload.Acknowledged;
 import synod.cli.workload.Availability;
+import synod.cli.workload.OperationTally;
 import synod.cli.workload.RunReport;
-import synod.cli.workload.Tally;
 import synod.lab.machine.Lab;
 
 /**
@@ -21,7 +21,7 @@ public interface TortureLoad {
    */
   record Shared(
       Lab lab,
-      Tally tally,
+      OperationTally tally,
       Availability availability,
       Acknowledged acknowledged,
       BooleanSupplier working) {}

@@ -10,6 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
@@ -18,16 +19,18 @@ import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import synod.cli.LocalMembers;
 import synod.cli.io.CommandFailedException;
 import synod.cli.io.Http;
 import synod.cli.io.Poll;
 import synod.cli.local.LocalCluster;
+import synod.cli.local.LocalFiles;
 import synod.cli.local.LocalNode;
 import synod.cli.local.NodeLauncher;
 import synod.client.config.ClientSettings;
 import synod.membership.Hosts;
+import synod.membership.Member;
 import synod.node.config.Ports;
+import synod.paxos.Role;
 
 /**
  * A test cluster that supports fault injection. It has three or five nodes, except during
@@ -67,6 +70,7 @@ public final class Lab implements AutoCloseable {
   /** The numeric suffix of the newest node's name. */
   private int lastNumber;
 
+  private int twins;
   private boolean closed;
 
   /**
@@ -109,12 +113,26 @@ public final class Lab implements AutoCloseable {
     return machines.launcher();
   }
 
-  /** Sets up a new machine and adds its node as a non-voting member. The node isn't started. */
-  public LocalNode admitNew() {
+  /**
+   * Sets up a new machine and lists its node in the configuration of all members, which admit the
+   * node once it has been started.
+   */
+  public LocalNode listNew(boolean isWitness) {
     String name = newMachine();
-    Ports ports = machines.ports(1).get(0);
-    change(members -> members.admit(name, machines.host(name), ports));
+    Set<Role> roles = isWitness ? Set.of(Role.ACCEPTOR) : EnumSet.allOf(Role.class);
+    Member added = member(name, machines.ports(1).get(0), roles);
+    list(Stream.concat(nodes().stream().map(LocalNode::config), Stream.of(added)).toList());
     return cluster().node(name);
+  }
+
+  private Member member(String name, Ports ports, Set<Role> roles) {
+    Member.EtcdPort etcd = new Member.EtcdPort(ports.etcd(), true);
+    return new Member(name, machines.host(name), ports.akka(), ports.http(), etcd, roles);
+  }
+
+  private void list(List<Member> members) {
+    MemberEdits.write(cluster().directory(), members);
+    cluster = LocalCluster.open(cluster().directory(), launcher());
   }
 
   private synchronized String newMachine() {
@@ -125,25 +143,27 @@ public final class Lab implements AutoCloseable {
   }
 
   /**
-   * Changes the membership, retrying until the change succeeds.
+   * Removes members from the cluster, and then from its configuration. Stops no process. The change
+   * is repeated until it succeeds, because other nodes may fail meanwhile.
    *
    * @throws CommandFailedException with the last error, if the change does not succeed in time
    */
-  public void change(Consumer<LocalMembers> change) {
-    LocalMembers members = new LocalMembers(cluster().directory(), launcher(), RECOVERY_TIMEOUT);
+  public void dismiss(List<String> names) {
+    List<LocalNode> staying =
+        nodes().stream().filter(node -> !names.contains(node.name())).toList();
     long start = System.nanoTime();
-    while (true) {
+    for (int attempt = 0; ; attempt++) {
       try {
-        change.accept(members);
+        MemberEdits.remove(http(), staying.get(attempt % staying.size()), names);
         break;
-      } catch (CommandFailedException e) {
+      } catch (IOException e) {
         if (System.nanoTime() - start > RECOVERY_TIMEOUT.toNanos()) {
-          throw e;
+          throw new CommandFailedException(names + " can't be removed: " + e.getMessage(), e);
         }
         Poll.pause(Poll.INTERVAL_MILLIS);
       }
     }
-    cluster = LocalCluster.open(cluster().directory(), launcher());
+    list(staying.stream().map(LocalNode::config).toList());
   }
 
   /**
@@ -152,16 +172,37 @@ public final class Lab implements AutoCloseable {
    */
   public LocalNode keepFiles(LocalNode node) {
     Path kept = directory.resolve("former").resolve(node.name());
-    try {
-      Files.createDirectories(kept.resolve("run"));
-      for (String file : List.of("cluster.conf", "application.conf")) {
-        Files.copy(cluster().directory().resolve(file), kept.resolve(file));
-      }
-      Files.createSymbolicLink(kept.resolve("data"), node.dataDirectory().getParent());
-    } catch (IOException e) {
-      throw new CommandFailedException("the files of " + node.name() + " can't be kept: " + e, e);
-    }
+    configure(kept, nodes().stream().map(LocalNode::config).toList());
+    Shell.files(
+        "the files of " + node.name() + " can't be kept",
+        () -> Files.createSymbolicLink(kept.resolve("data"), node.dataDirectory().getParent()));
     return LocalCluster.open(kept, launcher()).node(node.name());
+  }
+
+  /**
+   * Configures a second node with the name of the given one, on the same machine. It has other
+   * ports and its own data directory, which does not exist yet. Clients do not know it.
+   *
+   * @param peers the other nodes in its configuration
+   */
+  public LocalNode twin(LocalNode node, List<LocalNode> peers) {
+    Path home = directory.resolve("twins").resolve(++twins + "-" + node.name());
+    Member twin = member(node.name(), Ports.free(1).get(0), node.config().roles());
+    configure(home, Stream.concat(peers.stream().map(LocalNode::config), Stream.of(twin)).toList());
+    Shell.files(home + " can't be written", () -> Files.createDirectories(home.resolve("data")));
+    return LocalCluster.open(home, launcher()).node(node.name());
+  }
+
+  /** Creates another cluster directory with this cluster's settings. */
+  private void configure(Path home, List<Member> members) {
+    Shell.files(
+        home + " can't be written",
+        () -> {
+          Files.createDirectories(home.resolve("run"));
+          Files.copy(
+              new LocalFiles(cluster().directory()).settings(), new LocalFiles(home).settings());
+        });
+    MemberEdits.write(home, members);
   }
 
   /** Permanently removes a former member's process, disk and address. */
@@ -189,9 +230,13 @@ public final class Lab implements AutoCloseable {
     return Duration.ofMillis(roleChaos ? ROLE_DOWNTIME_MILLIS : 0);
   }
 
-  /** The log files of all nodes that were ever started. */
+  /** The log files of all members that were ever started. */
   public synchronized List<Path> logs() {
-    return started.stream().map(LocalNode::log).distinct().toList();
+    return started.stream()
+        .map(LocalNode::log)
+        .filter(log -> !log.startsWith(directory.resolve("twins")))
+        .distinct()
+        .toList();
   }
 
   private static String settings(long seed, boolean chaos) {
@@ -230,6 +275,11 @@ public final class Lab implements AutoCloseable {
 
   public List<LocalNode> nodes() {
     return cluster().nodes();
+  }
+
+  /** The nodes that serve clients, which are all nodes except a witness. */
+  public List<LocalNode> replicas() {
+    return nodes().stream().filter(node -> !node.config().isWitness()).toList();
   }
 
   /** Returns the normal number of nodes. The actual number may differ during membership changes. */

@@ -32,6 +32,16 @@ public final class Machines {
   /** JVM flags for short-lived nodes, like those that the demo uses. */
   private static final List<String> JVM_FLAGS = NodeLauncher.small(192, "-XX:TieredStopAtLevel=1");
 
+  /** The faults that also cut the network if they can, but that work without namespaces too. */
+  private static final Set<FaultKind> OUTAGES =
+      EnumSet.of(
+          FaultKind.DISK_LOSS,
+          FaultKind.OLD_DISK,
+          FaultKind.CLONED_DISK,
+          FaultKind.FOREIGN_DISK,
+          FaultKind.GROWTH,
+          FaultKind.WITNESS);
+
   private final String runName = "synod-" + ProcessHandle.current().pid();
   private final Set<FaultKind> wanted;
   private final Map<FaultKind, String> missing = new EnumMap<>(FaultKind.class);
@@ -64,6 +74,7 @@ public final class Machines {
             FaultKind.BANDWIDTH,
             FaultKind.TURNOVER,
             FaultKind.TURNOVER_KILL);
+    onNetwork.addAll(OUTAGES);
     // Set up the host names first, because the JVM chooses its resolver when it first uses the
     // network.
     names =
@@ -72,6 +83,7 @@ public final class Machines {
             Set.of(FaultKind.VANISH),
             () -> new HostNames(directory.resolve("hosts")));
     network = tryFor("network namespaces", onNetwork, () -> Network.create(runName, nodes));
+    missing.keySet().removeAll(OUTAGES);
     cpuLimits = tryFor("control groups", Set.of(FaultKind.CPU), () -> new CpuLimits(runName));
     nodes.forEach(this::publishAddress);
     clocks =
@@ -93,7 +105,7 @@ public final class Machines {
     disks =
         tryFor(
             "loop devices",
-            Set.of(FaultKind.POWER_LOSS),
+            Set.of(FaultKind.POWER_LOSS, FaultKind.LAST_FRAME),
             () -> Disks.mount(runName, data, bytes, true));
     if (disks == null) {
       disks =

@@ -99,6 +99,6 @@ final class HttpLoad implements TortureLoad {
   public void check(RunReport report) throws IOException {
     lock.addTo(report);
     report.checkHistory(historyFile);
-    report.auditDisks(shared.lab().nodes(), shared.acknowledged());
+    report.auditDisks(shared.lab().replicas(), shared.acknowledged());
   }
 }

@@ -57,9 +57,11 @@ final class TortureClient {
     } else if (dice < 47) {
       write(register, new Invocation.Delete(key, Condition.NONE));
     } else if (dice < 90) {
-      seen(register, client.read(new Invocation.Get(key), shared.lab().nodes()));
+      seen(register, client.read(new Invocation.Get(key), shared.lab().replicas()));
     } else {
-      seen(register, client.read(new Invocation.StaleGet(key, lastRevision), shared.lab().nodes()));
+      seen(
+          register,
+          client.read(new Invocation.StaleGet(key, lastRevision), shared.lab().replicas()));
     }
   }
 
@@ -68,7 +70,7 @@ final class TortureClient {
   }
 
   private void write(Registers.Register register, Invocation write) {
-    StoreClient.Done done = client.write(write, shared.lab().nodes());
+    StoreClient.Done done = client.write(write, shared.lab().replicas());
     know(register, 0);
     if (done.outcome() instanceof Response.Applied applied) {
       shared.availability().acknowledged(done.endNanos());
@@ -90,7 +92,8 @@ final class TortureClient {
 
   /** Reads every key that is in use from every node. */
   void readEverywhere() {
-    keys.current().forEach(register -> client.readEverywhere(register.key(), shared.lab().nodes()));
+    keys.current()
+        .forEach(register -> client.readEverywhere(register.key(), shared.lab().replicas()));
   }
 
   private void know(Registers.Register register, long modRevision) {

@@ -28,6 +28,7 @@ import synod.storage.file.DurableFiles;
       "Starts five nodes (or three), isolated from each other like separate machines (network namespace, small disk, clock), and runs concurrent clients against all of them while injecting one fault after another. Then checks that the history is linearizable, that a lock never had two holders, that every acknowledged write is present, that the replicas agree, and that every node recovered by itself.",
       "With --interface etcd the clients use etcd's gRPC interface: transactions, multi-megabyte ranges, reads at past revisions, leases, compaction, and watches that resume at other nodes. Every response and every watch is checked against a model of all revisions, and no lease may expire early or late.",
       "Most faults need root. Without root or a needed tool, the run reports this and skips them. The run verifies that each fault had an effect, and counts ineffective faults separately.",
+      "The clients and the nodes share this machine, so the default load is 8 clients and 100 operations per second for each core, up to six cores. The report shows the processor time that the clients have used.",
       "Memory: about 250 MiB per node. With disk faults, each of up to three full disks takes 128 MiB plus 0.5 MiB per second of the duration (384 MiB more with --interface etcd). With power-loss the disks are sparse files in the run's directory instead.",
       "",
       "Faults:",
@@ -42,7 +43,11 @@ import synod.storage.file.DurableFiles;
       "  bandwidth        limits all nodes to 250 to 1500 kbit/s, so that packets queue (tc tbf)",
       "  latency          a round trip of 50 to 500 ms between all nodes, or 500 ms and kill -9 of the leader (a TUN device and perl)",
       "  disk-full        the disk of one node or of three becomes nearly full, or one disk becomes completely full",
-      "  disk-loss        a node's data directory is wiped, replaced by an older copy, or damaged; the node must repair itself",
+      "  disk-loss        a node's data directory is wiped or damaged; the node must repair itself",
+      "  old-disk         a node restarts on a recent copy of its disk, and must catch up",
+      "  cloned-disk      a second process starts on a copy of a running or frozen node's disk, and must neither vote nor serve",
+      "  last-frame       a minority lags, the others lose power, and the last frame of one log is damaged; that node returns first",
+      "  foreign-disk     a node starts on the disk of another cluster, and must fence itself, or join if that disk has no data",
       "  wipe-all         all nodes are wiped one after the other, three times over, waiting only for readiness",
       "  file-table       a node runs out of file descriptors (prlimit), and is then killed and restarted",
       "  slow-readers     48 clients request changes, lists and large values of a node and never read the answers",
@@ -51,9 +56,14 @@ import synod.storage.file.DurableFiles;
       "                   ahead and stays there (libfaketime)",
       "  members          a machine fails permanently and a new one replaces it; or the cluster grows by two nodes and shrinks",
       "                   again, or the reverse; also with kill -9 of another node in the middle",
+      "  frozen           a machine is frozen, replaced, and then continues; it must not serve, and must stop",
+      "  growth           the cluster shrinks to one member and grows again; that member then restarts on a copy from before the growth",
+      "  witness          a witness replaces a voter; then the witness and a voter lose their disks, one after the other",
       "  turnover         all five machines are replaced one after the other, then the cluster shrinks to three and grows again",
-      "  turnover-kill    the same with kill -9 of another node in each of these seven changes",
+      "  turnover-kill    the same with kill -9 of another node in each of these changes",
       "  roles            chaos stops single roles continuously, alongside all other faults",
+      "",
+      "A node with a bad disk often also starts without its peers, or loses them as soon as it has heard from them.",
       ""
     },
     exitCodeListHeading = "Exit codes:%n",
@@ -75,10 +85,11 @@ public final class TortureCommand implements AddedCommand {
             ? Files.createTempDirectory("synod-torture-")
             : Files.createDirectories(options.directory.toAbsolutePath().normalize());
     say(
-        "seed %d, %d s, %d clients, faults: %s; in %s",
+        "seed %d, %d s, %d clients, %d operations per second, faults: %s; in %s",
         options.seed(),
         options.duration.toSeconds(),
         options.clients(),
+        options.rate(),
         FaultKind.labels(options.wanted()),
         directory);
     Lab lab = new Lab(directory, options.nodes, options.wanted());

@@ -14,6 +14,13 @@ import synod.lab.machine.Shell;
 
 /** The options of {@code synod torture}. */
 final class TortureOptions extends WorkloadOptions {
+  /**
+   * The number of cores for which the default load is sized. The clients and all nodes share this
+   * machine, so more clients, or faster ones, would take the processor time that a restarted node
+   * has on a machine of its own.
+   */
+  private static final int CORES = Math.min(6, Runtime.getRuntime().availableProcessors());
+
   @Option(
       names = "--duration",
       converter = Durations.class,
@@ -52,10 +59,8 @@ final class TortureOptions extends WorkloadOptions {
   @Option(
       names = "--at-least",
       paramLabel = "RATE",
-      defaultValue = "300",
-      description =
-          "Fail if the overall rate is lower, in operations per second (${DEFAULT-VALUE}).")
-  int leastRate;
+      description = "Fail if the overall rate is lower, in operations per second (half of --rate).")
+  private Integer leastRate;
 
   @Option(
       names = "--dir",
@@ -65,7 +70,11 @@ final class TortureOptions extends WorkloadOptions {
   Path directory;
 
   TortureOptions() {
-    super(48, 600);
+    super(8 * CORES, 100 * CORES);
+  }
+
+  int leastRate() {
+    return leastRate == null ? rate() / 2 : leastRate;
   }
 
   boolean isEtcd() {

@@ -21,8 +21,8 @@ import synod.cli.local.LocalNode;
 import synod.cli.workload.Acknowledged;
 import synod.cli.workload.Availability;
 import synod.cli.workload.NodeStatuses;
+import synod.cli.workload.OperationTally;
 import synod.cli.workload.RunReport;
-import synod.cli.workload.Tally;
 import synod.lab.etcd.EtcdWorkload;
 import synod.lab.fault.Fault;
 import synod.lab.fault.Faults;
@@ -42,7 +42,7 @@ final class TortureRun {
   private final RunReport report;
   private final Map<FaultKind, String> missing = new EnumMap<>(FaultKind.class);
   private final Progress progress;
-  private final Tally tally = new Tally();
+  private final OperationTally tally = new OperationTally();
   private final Availability availability = new Availability();
   private final AtomicBoolean working = new AtomicBoolean(true);
 
@@ -73,7 +73,8 @@ final class TortureRun {
             without.computeIfAbsent(why, w -> EnumSet.noneOf(FaultKind.class)).add(kind));
     without.forEach((why, kinds) -> progress.say("WITHOUT %s: %s", FaultKind.labels(kinds), why));
     if (lab.machines().network().isEmpty()) {
-      progress.say("no network namespaces: all nodes are on the loopback interface");
+      progress.say(
+          "no network namespaces: all nodes are on the loopback interface, and no fault cuts a node off");
     }
     if (faults.isEmpty()) {
       throw new CommandFailedException(
@@ -106,6 +107,7 @@ final class TortureRun {
 
   private void torture(List<Fault> faults, TortureLoad load) throws InterruptedException {
     long start = System.nanoTime();
+    Duration usedBefore = processorTime();
     Nemesis nemesis =
         new Nemesis(
             lab,
@@ -150,6 +152,14 @@ final class TortureRun {
     leftOut.forEach((kind, why) -> report.line(kind + ": left out, " + why));
     report.field("leftOut", leftOut);
     reportOperations((end - start) / 1e9);
+    report.line(
+        "the clients and the faults used %.2f of this machine's %d cores",
+        (double) processorTime().minus(usedBefore).toNanos() / (end - start),
+        Runtime.getRuntime().availableProcessors());
+  }
+
+  private static Duration processorTime() {
+    return ProcessHandle.current().info().totalCpuDuration().orElse(Duration.ZERO);
   }
 
   private void reportOperations(double seconds) {
@@ -157,8 +167,9 @@ final class TortureRun {
     report.operations(tally, perSecond);
     report.line("%.0f operations per second over %.0f s", perSecond, seconds);
     report.field("seconds", seconds);
-    if (perSecond < options.leastRate) {
-      report.problem("only %.0f operations per second, less than %d", perSecond, options.leastRate);
+    if (perSecond < options.leastRate()) {
+      report.problem(
+          "only %.0f operations per second, less than %d", perSecond, options.leastRate());
     }
   }
 

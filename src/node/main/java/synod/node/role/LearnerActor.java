@@ -133,7 +133,7 @@ public final class LearnerActor extends RoleActor {
     machine = openState(node);
     log.replay(machine.applied(), this::replay);
     showState();
-    enterEpoch();
+    configuration = enterEpoch();
     NodeConfig config = node.config();
     learner =
         new Learner(
@@ -367,18 +367,19 @@ public final class LearnerActor extends RoleActor {
    * Flushes the state and enters the new epoch. The new members' decisions depend on the earlier
    * log entries, so those entries must survive even if all nodes lose power.
    */
-  private void enterEpoch() {
-    configuration = membership.view().configuration(machine.epoch());
+  private Configuration enterEpoch() {
+    Configuration entered = membership.view().configuration(machine.epoch());
     if (machine.epoch().number() > membership.reached().number()) {
       node.storage().state().flush();
       membership.reach(machine.epoch());
     }
     membership.lineage(machine.lineage());
+    return entered;
   }
 
   private List<Effect> continueInNewEpoch() {
     Set<String> before = configuration.learners();
-    enterEpoch();
+    configuration = enterEpoch();
     if (!before.containsAll(configuration.learners())) {
       snapshotting.prepareForNewNode();
     }

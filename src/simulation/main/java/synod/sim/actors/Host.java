@@ -117,7 +117,11 @@ final class Host extends Computer {
 
   @Override
   public long servesUpTo() {
-    return isUp() && roles.stream().allMatch(facts()::isUp) ? facts().appliedSlot() : -1;
+    return isUp()
+            && facts().isUp(Role.LEARNER)
+            && roles.stream().filter(view()::mayRun).allMatch(facts()::isUp)
+        ? facts().appliedSlot()
+        : -1;
   }
 
   @Override

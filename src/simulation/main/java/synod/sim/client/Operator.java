@@ -27,7 +27,9 @@ import synod.sim.rule.Epochs;
 public final class Operator {
   private static final int LARGEST = 7;
   private static final Duration TIMEOUT = Duration.ofMillis(800);
-  private static final Set<Role> REPLICA = Set.of(Role.LEARNER, Role.GATEWAY);
+
+  /** The roles of a member that does not vote. */
+  public static final Set<Role> REPLICA = Set.of(Role.LEARNER, Role.GATEWAY);
 
   private final Schedule sim;
   private final SplittableRandom random;
@@ -83,8 +85,8 @@ public final class Operator {
   }
 
   /** Makes a node's configuration list only the given nodes, from its next start on. */
-  public void pin(Computer node, Computer... others) {
-    pinned.put(node, Stream.of(others).map(Computer::member).toList());
+  public void pin(Computer node, Member... others) {
+    pinned.put(node, List.of(others));
   }
 
   /** Adds a node to all configurations, even if it has been removed. */

@@ -187,7 +187,14 @@ public final class MembershipLife implements ReportLinks.Listener {
 
   private void submit(MembershipEffect.Submit submit) {
     Members next = proposed(submit);
-    sim.trace().say("%s  submits %s", node, next);
+    if (sim.trace().isReadable()) {
+      List<String> nodes =
+          next.nodes().stream().map(member -> member.name() + " " + member.kind().label()).toList();
+      sim.trace()
+          .say(
+              "%s  submits epoch %d of %s, %s, %s",
+              node, next.epoch(), nodes, next.quorums(), next.votes());
+    }
     if (changes.values().stream()
         .noneMatch(asked -> asked.request().nodes().equals(next.nodes()))) {
       sim.watch().decided(node, next);

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import synod.membership.Address;
+import synod.membership.Membership;
 import synod.membership.PeerReport;
 import synod.sim.Schedule;
 import synod.sim.Swarm;
@@ -26,7 +27,7 @@ public final class ReportLinks {
     void disconnected(Address from);
   }
 
-  private static final long RETRY = 100 * Swarm.MILLI;
+  private static final long RETRY = Membership.LISTEN * 2 / 5;
 
   private final Schedule sim;
   private final Computer node;

@@ -14,7 +14,6 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -127,14 +126,16 @@ class EmbeddedClusterTest {
   @Test
   void theClientItsWatchAndTheHealthSurviveARepair() throws Exception {
     List<String> three = NAMES.subList(0, 3);
-    three.forEach(name -> start(name, three));
+    // A snapshot writes the values to the files of the state.
+    three.forEach(name -> start(name, three, "synod.replica.settings.snapshots.after-bytes=1MiB"));
     three.forEach(this::awaitUp);
     Random random = new Random(1);
     for (int i = 0; i < 20; i++) {
-      byte[] value = new byte[50_000];
+      byte[] value = new byte[100_000];
       random.nextBytes(value);
       client("n3").put(new byte[] {'k', (byte) i}, value).await();
     }
+    await(() -> largestFile(directory.resolve("n3/state")).length() > 900_000);
     // After a restart, the values are only on the disk.
     instances.remove("n3").close();
     start("n3", three);
@@ -150,7 +151,7 @@ class EmbeddedClusterTest {
       client("n1").put("watched/before", "").await();
       assertThat(seen.take()).isEqualTo("watched/before");
 
-      damageLargestFile(directory.resolve("n3/state"));
+      damage(largestFile(directory.resolve("n3/state")));
       assertThatThrownBy(client("n3").range(RangeQuery.prefix("k"))::await)
           .isInstanceOf(RefusedException.class);
       await(() -> !replica.status().isReady());
@@ -171,12 +172,14 @@ class EmbeddedClusterTest {
     assertThat(replica.whenStopped()).isNotDone();
   }
 
-  private static void damageLargestFile(Path state) throws IOException {
-    try (Stream<Path> files = Files.list(state);
-        RandomAccessFile file =
-            new RandomAccessFile(
-                files.map(Path::toFile).max(Comparator.comparingLong(File::length)).orElseThrow(),
-                "rw")) {
+  private static File largestFile(Path directory) {
+    return Stream.of(directory.toFile().listFiles())
+        .max(Comparator.comparingLong(File::length))
+        .orElseThrow();
+  }
+
+  private static void damage(File damaged) throws IOException {
+    try (RandomAccessFile file = new RandomAccessFile(damaged, "rw")) {
       file.seek(file.length() / 2);
       file.writeLong(0);
     }

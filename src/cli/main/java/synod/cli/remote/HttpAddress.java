@@ -19,7 +19,7 @@ import synod.membership.Hosts;
  * @param tls whether to use HTTPS
  * @param servesClients false if the node is known to have no gateway
  */
-public record Address(String name, String host, int port, boolean tls, boolean servesClients)
+public record HttpAddress(String name, String host, int port, boolean tls, boolean servesClients)
     implements HttpNode {
   private static final int PROBE_MILLIS = 100;
   private static final Pattern ADDRESS =
@@ -32,7 +32,7 @@ public record Address(String name, String host, int port, boolean tls, boolean s
    * @param tls whether a CA certificate is configured
    * @throws UsageException if the value has another form, or its scheme contradicts {@code tls}
    */
-  public static Address parse(String option, String value, boolean tls) {
+  public static HttpAddress parse(String option, String value, boolean tls) {
     String scheme = tls ? "https" : "http";
     Matcher parts = ADDRESS.matcher(value);
     String wrong =
@@ -51,7 +51,7 @@ public record Address(String name, String host, int port, boolean tls, boolean s
     String name = parts.group("host") + ":" + port;
     try {
       ClientSettings.Node node = ClientSettings.Node.at(name, name);
-      return new Address(name, node.host(), node.port(), tls, true);
+      return new HttpAddress(name, node.host(), node.port(), tls, true);
     } catch (IllegalArgumentException e) {
       throw new UsageException(wrong);
     }
@@ -62,8 +62,8 @@ public record Address(String name, String host, int port, boolean tls, boolean s
    *
    * @throws UsageException if there is no such node; the message lists the valid names
    */
-  public static Address named(String name, List<Address> nodes) {
-    for (Address node : nodes) {
+  public static HttpAddress named(String name, List<HttpAddress> nodes) {
+    for (HttpAddress node : nodes) {
       if (node.name().equals(name)) {
         return node;
       }
@@ -71,8 +71,8 @@ public record Address(String name, String host, int port, boolean tls, boolean s
     throw new UsageException("no node is named " + name + ": the nodes are " + names(nodes));
   }
 
-  static String names(List<Address> nodes) {
-    return String.join(", ", nodes.stream().map(Address::name).toList());
+  static String names(List<HttpAddress> nodes) {
+    return String.join(", ", nodes.stream().map(HttpAddress::name).toList());
   }
 
   /**

@@ -5,7 +5,7 @@ import java.util.Map;
 import org.HdrHistogram.Histogram;
 
 /** Counts the operations of all clients, and measures their latency. Thread-safe. */
-public final class Tally {
+public final class OperationTally {
   /** Kinds of operations. */
   public enum Kind {
     PUT,

@@ -18,14 +18,14 @@ import org.jspecify.annotations.Nullable;
  * fields are unknown to the reader. On invalid input, all methods throw an IllegalArgumentException
  * that names the offending field.
  */
-final class Fields {
+final class JsonFields {
   private static final JsonFactory JSON =
       JsonFactory.builder().enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION).build();
 
   private final Map<String, Object> fields = new LinkedHashMap<>();
 
   /** Parses a flat JSON object whose numbers are integers that fit in a long. */
-  Fields(String line) {
+  JsonFields(String line) {
     try (JsonParser json = JSON.createParser(line)) {
       if (json.nextToken() != JsonToken.START_OBJECT) {
         throw new JsonParseException(json, "not a JSON object");

@@ -6,7 +6,7 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 
 /** Tracks when clients first learned of each revision and compaction. Times are in nanoseconds. */
-final class Knowledge {
+final class KnownRevisions {
   /** A high-water mark that records the time of each increase. */
   static final class HighWater {
     private final NavigableMap<Long, Long> times = new TreeMap<>();
