@@ -157,7 +157,11 @@ final class Evidence {
     Members own = known.latest();
     Members other = peer.report.cluster().orElseThrow();
     String name = peer.report.name();
-    if (peer.report.state().isIsolated() || own.hasRemoved(name)) {
+    if (peer.report.state().isIsolated() || hasOutgrown(own, other)) {
+      return false;
+    } else if (hasOutgrown(other, own) && other.node(known.name()).isPresent()) {
+      return true;
+    } else if (own.hasRemoved(name)) {
       return false;
     } else if (other.node(known.name()).isEmpty() || own.node(name).isEmpty()) {
       // One side has never heard of a change that the other side has made.
@@ -165,5 +169,14 @@ final class Evidence {
     }
     boolean isLarger = other.quorums().size() > own.quorums().size();
     return peer.progress().hearsLeader() && (isLarger || !known.progress().hearsLeader());
+  }
+
+  /**
+   * Whether a quorum of an earlier member list is only a minority of a later one. Such a quorum may
+   * consist of old disks, so neither its leader nor its removals count against the later members.
+   */
+  private static boolean hasOutgrown(Members later, Members earlier) {
+    return later.listedSince() > earlier.listedSince()
+        && 2 * earlier.quorum() < later.quorums().size();
   }
 }
