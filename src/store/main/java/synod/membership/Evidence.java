@@ -25,6 +25,8 @@ final class Evidence {
     if (own != null && known.table().compare(stored.clusterId(), own) && known.reached() != null) {
       // Whatever this node has only heard may have come from the other side of the fork.
       stored = stored.withMembers(known.reached(), stored.founding()).withChosenElsewhere(0);
+      // The peers on this side must therefore be noted again.
+      known.ownPeers().forEach(peer -> peer.isNoted = false);
     }
     stored = withLatestEpoch(known.with(stored));
     stored = withChosenElsewhere(known.with(stored));
