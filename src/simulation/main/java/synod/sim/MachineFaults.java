@@ -36,7 +36,9 @@ final class MachineFaults {
   }
 
   void strike(Swarm.Fault fault, Computer victim) {
-    if (!epochs.isFormed() && fault != Swarm.Fault.DISK_LOSS) {
+    // A disk that is set aside stays intact only if no copy of it is used meanwhile.
+    if ((!epochs.isFormed() && fault != Swarm.Fault.DISK_LOSS)
+        || (fault == Swarm.Fault.ROLLBACK && unmounted.contains(victim))) {
       return;
     } else if (fault == Swarm.Fault.ROLLBACK && !copies.containsKey(victim)) {
       victim.crash();
@@ -66,7 +68,9 @@ final class MachineFaults {
                 sim.node(victim.name()) == victim ? epochs.latest().epoch() : Long.MAX_VALUE));
       }
       case LATE_MOUNT -> {
-        unmounted.add(victim);
+        if (!unmounted.remove(victim)) {
+          unmounted.add(victim);
+        }
         disk.toggleMount();
       }
       case DAMAGE -> {

@@ -6,13 +6,17 @@ import static synod.membership.MemberState.Kind.FENCED;
 import static synod.sim.Script.A_WHILE;
 import static synod.sim.Script.FOREVER;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
+import synod.membership.ChangeRequest;
+import synod.membership.Member;
 import synod.membership.MemberState;
 import synod.model.internal.Query;
 import synod.model.request.Operation;
 import synod.paxos.Role;
+import synod.paxos.VotingRight;
 import synod.sim.client.Operator;
 import synod.sim.mutant.Mutant;
 import synod.sim.node.SimDisk;
@@ -29,6 +33,8 @@ public enum Story {
   A_RESTART_WITH_ONE_MEMBER_DEAD(false, Plot::restartWithOneDead),
   A_SLOW_MEMBER_IS_AWAITED(false, Plot::slowMember),
   REPORTED_WRITES_SURVIVE(false, Plot::reportedWrites),
+  REPORTED_WRITES_SURVIVE_A_COPY_WITHOUT_A_VOTE(false, Plot::copyFromBeforeTheVote),
+  SLOTS_OF_A_PAST_EPOCH_ARE_LEARNED(false, Plot::slotsOfAPastEpoch),
   THE_ONLY_COPY_RETURNS(false, Plot::onlyCopy),
   A_COPY_FROM_BEFORE_GROWTH_CATCHES_UP(true, Plot::copyFromBeforeGrowth),
   A_COPY_FROM_BEFORE_GROWTH_IS_REACHED_LATE(true, Plot::copyReachedLate),
@@ -36,6 +42,7 @@ public enum Story {
   THE_WIPED_FIRST_MEMBER_IS_REACHED_LATE(true, Plot::wipedAndReachedLate),
   A_FOREIGN_DISK_IS_FENCED(false, Plot::foreignDisk),
   DAMAGE_WAITS_FOR_A_QUORUM(true, Plot::damage),
+  DAMAGE_WAITS_FOR_THE_NEW_VOTERS(false, Plot::damageAfterGrowth),
   A_REPLACED_DISK_RETURNS(false, Plot::replacedDisk),
   A_FROZEN_MEMBER_RETURNS(false, Plot::frozenMember),
   A_TWIN_GETS_NOTHING(false, Plot::twin),
@@ -125,11 +132,7 @@ public enum Story {
 
     /** The member with the only copy answers c, but cannot send the write. */
     void slowMember() {
-      SimDisk.Image old = payWithoutB();
-      a.stop(Role.PROPOSER, FOREVER);
-      a.stop(Role.LEARNER, FOREVER);
-      script.rollBack(c, old);
-      script.await("c hears from a", () -> c.disk().membership().chosenElsewhere() > 0);
+      rollBackWhileAIsSlow(payWithoutB());
       sim.network().cut(a, b, 1);
       script.reconnect(b);
       script.refuses(b, Script.put("later"), 1_000 * Swarm.MILLI);
@@ -140,11 +143,44 @@ public enum Story {
 
     /** The member with the only copy reports it to c, and then fails. */
     void reportedWrites() {
-      SimDisk.Image old = payWithoutB();
+      survivesBeingReported(payWithoutB());
+    }
+
+    /** The copy is from the time when c was a replica. It finds its vote only in the log of b. */
+    void copyFromBeforeTheVote() {
+      keepVotes(a, b);
+      SimDisk.Image[] old = {null};
+      script.restart(c, disk -> old[0] = disk.image());
+      keepVotes(a, b, c);
+      script.awaitVotes(a, b, c);
+      script.isolate(b);
+      script.write(a, "paid");
+      survivesBeingReported(old[0]);
+    }
+
+    /** Makes the given nodes voters, and the other members replicas. */
+    private void keepVotes(SimNode... voters) {
+      script.change(
+          a,
+          nodes ->
+              nodes.map(
+                  node ->
+                      List.of(voters).contains(sim.node(node.name()))
+                          ? sim.node(node.name()).member()
+                          : node.withRoles(Operator.REPLICA)));
+    }
+
+    /** Rolls c back while a answers, but cannot send its log. */
+    private void rollBackWhileAIsSlow(SimDisk.Image old) {
       a.stop(Role.PROPOSER, FOREVER);
       a.stop(Role.LEARNER, FOREVER);
       script.rollBack(c, old);
-      script.await("c hears from a", () -> c.disk().membership().chosenElsewhere() > 0);
+      script.await("c hears from a", () -> c.membership().view().knows("a"));
+      script.pass(50 * Swarm.MILLI);
+    }
+
+    private void survivesBeingReported(SimDisk.Image old) {
+      rollBackWhileAIsSlow(old);
       script.isolate(a);
       script.restart(c);
       script.reconnect(b);
@@ -153,6 +189,20 @@ public enum Story {
       script.reconnect(a);
       script.read(b, "paid", true);
       script.awaitVotes(a, b, c);
+    }
+
+    /** A member in a later epoch is no companion, so c must not help to decide its slots again. */
+    void slotsOfAPastEpoch() {
+      SimDisk.Image old = payWithoutB();
+      script.restart(a);
+      script.awaitVotes(a, c);
+      long applied = a.servesUpTo();
+      rollBackWhileAIsSlow(old);
+      script.await("c votes", () -> c.is(MemberState.Kind.PROVISIONAL));
+      script.require(
+          "c votes only for later slots",
+          c.membership().view().state().right() instanceof VotingRight.Provisional right
+              && right.appliedElsewhere() >= applied);
     }
 
     void onlyCopy() {
@@ -263,6 +313,26 @@ public enum Story {
       }
     }
 
+    /** Only the damaged disk holds the entry that has given the other members their votes. */
+    void damageAfterGrowth() {
+      keepVotes(a);
+      script.write(a, "paid");
+      long epoch = a.epoch();
+      List<Member> voters = List.of(a.member(), b.member(), c.member());
+      sim.operator()
+          .request(a, new ChangeRequest(epoch, voters, Duration.ofSeconds(1)), result -> {});
+      script.await("a enters the next epoch", () -> a.epoch() > epoch);
+      a.stop(Role.PROPOSER, FOREVER);
+      Stream.of(a, b, c).forEach(node -> node.stop(Role.LEARNER, 200 * Swarm.MILLI));
+      script.await("b hears of the epoch", () -> b.membership().view().members().epoch() > epoch);
+      String disk = a.disk().id();
+      script.restart(a, damaged -> damaged.damage(SimDisk.Damage.STATE));
+      script.during(
+          2_000 * Swarm.MILLI,
+          "the only copy of an entry is kept",
+          () -> a.disk().id().equals(disk));
+    }
+
     /** The old disk of c lacks a write that only its replacement and a have. */
     void replacedDisk() {
       script.restart(c, SimDisk::toggleMount);
@@ -303,10 +373,7 @@ public enum Story {
 
     /** The only voter has lost its disk, and starts at another address. Its replicas still run. */
     void twinOfTheOnlyVoter() {
-      script.change(
-          a,
-          nodes ->
-              nodes.map(node -> node.name().equals("a") ? node : node.withRoles(Operator.REPLICA)));
+      keepVotes(a);
       a.lose();
       d.rename("a");
       sim.operator()

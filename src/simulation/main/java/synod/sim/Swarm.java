@@ -209,7 +209,7 @@ public record Swarm(
       more.put(Fault.CHANGE, pick(random, 300, 1_000, 3_000) * MILLI);
       for (Fault fault : EnumSet.range(Fault.ROLLBACK, Fault.JOIN)) {
         if (fault == Fault.JOIN || fault == Fault.ROLLBACK || random.nextBoolean()) {
-          more.put(fault, pick(random, 200, 500, 2_000) * MILLI);
+          more.put(fault, (fault == Fault.FREEZE ? 4_000 : pick(random, 200, 500, 2_000)) * MILLI);
         }
       }
     }

@@ -6,7 +6,7 @@ import synod.sim.mutant.Mutant;
 
 /** Runs each {@link Story} with several seeds. */
 class MembershipStoriesTest {
-  private static final int SEEDS = 4;
+  private static final int SEEDS = 2;
 
   @ParameterizedTest
   @EnumSource

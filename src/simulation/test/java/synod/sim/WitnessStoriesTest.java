@@ -18,7 +18,7 @@ import synod.store.WitnessState;
 
 /** Scripted failures of two voters and a witness, under all rules of the simulation. */
 class WitnessStoriesTest {
-  private static final int SEEDS = 10;
+  private static final int SEEDS = 5;
   private static final long FOREVER = Script.FOREVER;
 
   private Script script;

@@ -57,7 +57,13 @@ public final class Clusters {
                 cluster.isEmpty()
                     ? members.at(self.address()).isPresent()
                     : members.cluster().equals(cluster))
-        .filter(members -> hasQuorum(members, reports, isIntact))
+        // Acceptors that have only heard of an epoch may lack the entries before it.
+        .filter(
+            members ->
+                hasQuorum(
+                    members,
+                    reports,
+                    isIntact.and(report -> report.progress().epoch() == members.epoch())))
         .findFirst()
         .map(members -> NodeRecord.returningTo(members, newDisk));
   }

@@ -58,9 +58,11 @@ final class Companions {
     } else if (awake - progressAt >= STALLED_AFTER * known.settings().silence()) {
       return new VotingRight.Provisional(new TreeSet<>(), applied, chosen);
     }
+    // A peer in a later epoch is no companion, so its slots count even while it cannot send them.
     long appliedElsewhere =
         known.ownPeers().stream()
-            .filter(peer -> peer.isCompared && peer.isConnected && peer.progress().learns())
+            .filter(peer -> peer.isCompared && peer.isConnected)
+            .filter(peer -> peer.progress().learns() || peer.progress().epoch() > reached.epoch())
             .mapToLong(peer -> peer.progress().applied())
             .reduce(applied, Math::max);
     return new VotingRight.Provisional(companions, appliedElsewhere, chosen);

@@ -57,7 +57,11 @@ final class Evidence {
     for (Peer peer : known.ownPeers()) {
       if (peer.isCompared && !peer.isNoted) {
         peer.isNoted = peer.report.echoOf(known.process()).isPresent();
-        if (known.holdsVotes()
+        // An old copy may be from before this disk got its vote.
+        boolean mayHaveVoted =
+            known.holdsVotes()
+                || peer.report.cluster().orElseThrow().admits(known.name(), known.stored().disk());
+        if (mayHaveVoted
             && !known.isConfirmed()
             && peer.progress().applied() > known.progress().applied()) {
           slot = Math.max(slot, peer.progress().applied());

@@ -73,10 +73,9 @@ final class Formation {
    */
   NodeRecord next(Knowledge known, boolean hasListened) {
     NodeRecord stored = known.stored();
-    Members agreed = stored.members();
-    if (agreed != null
-        && known.reports().stream().anyMatch(report -> report.isOf(agreed.cluster()))) {
-      return stored.in(NodeRecord.Stage.FORMED, agreed, stored.disk());
+    Optional<Members> formed = formedWithThisDisk(known);
+    if (formed.isPresent()) {
+      return stored.in(NodeRecord.Stage.FORMED, formed.get(), stored.disk());
     }
     Knowledge claimed = known.with(stored.withClaim(claim(known)));
     Members earlier = proposal;
@@ -86,10 +85,32 @@ final class Formation {
       return stored.in(NodeRecord.Stage.FORMED, admitting.get(), newDisk.get());
     } else if (!hasListened
         || founders(claimed).isEmpty()
+        || (stored.origin().isEmpty() && candidate(claimed).isPresent())
         || !known.settings().self().has(Role.ACCEPTOR)) {
       return claimed.stored();
     }
     return founder(known).name().equals(known.name()) ? found(claimed, earlier) : agree(claimed);
+  }
+
+  /**
+   * Returns the members of a cluster that has formed with this disk. That need not be the proposal
+   * to which the disk has agreed last: a founder may form a cluster, lose its disk, and propose
+   * another cluster before this node has heard of the first one.
+   */
+  private static Optional<Members> formedWithThisDisk(Knowledge known) {
+    NodeRecord stored = known.stored();
+    Members agreed = stored.members();
+    if (agreed == null) {
+      return Optional.empty();
+    }
+    return known.reports().stream()
+        .flatMap(report -> report.cluster().stream())
+        .filter(
+            members ->
+                members.cluster().equals(agreed.cluster())
+                    || members.admits(known.name(), stored.disk()))
+        .map(members -> members.cluster().equals(agreed.cluster()) ? agreed : members)
+        .findFirst();
   }
 
   /**
@@ -288,7 +309,9 @@ final class Formation {
   /** Explains what a node without a cluster is waiting for. */
   static MemberState state(Knowledge known) {
     Optional<Members> running = candidate(known);
-    if (running.isPresent()) {
+    if (formedWithThisDisk(known).isPresent()) {
+      return new MemberState.Forming("this node is recording that the cluster has formed");
+    } else if (running.isPresent()) {
       String obstacle = obstacle(known, running.get());
       return new MemberState.Applying(
           obstacle.isEmpty() ? withoutQuorum(known, running.get()) : obstacle);

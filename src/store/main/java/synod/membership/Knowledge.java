@@ -2,7 +2,6 @@ package synod.membership;
 
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -62,20 +61,24 @@ record Knowledge(
    * has moved, the one at the address that this node's configuration lists.
    */
   Optional<Peer> verified(Member member) {
-    Stream<Address> listed =
+    Optional<Peer> recorded = verifiedAt(member.address(), member.name());
+    if (recorded.isPresent() && isAnswering(recorded.get())) {
+      return recorded;
+    }
+    Optional<Peer> moved =
         settings.listed().stream()
             .filter(node -> node.name().equals(member.name()))
-            .map(Member::address);
-    List<Peer> found =
-        Stream.concat(Stream.of(member.address()), listed)
-            .flatMap(address -> table.at(address).stream())
-            .filter(peer -> peer.report.name().equals(member.name()))
-            .filter(peer -> peer.isVerified(stored.clusterId(), process))
-            .toList();
-    return found.stream()
-        .filter(this::isAnswering)
-        .findFirst()
-        .or(() -> found.stream().findFirst());
+            .findFirst()
+            .flatMap(node -> verifiedAt(node.address(), node.name()));
+    return moved.filter(this::isAnswering).or(() -> recorded).or(() -> moved);
+  }
+
+  private Optional<Peer> verifiedAt(Address address, String name) {
+    return table
+        .at(address)
+        .filter(
+            peer ->
+                peer.report.name().equals(name) && peer.isVerified(stored.clusterId(), process));
   }
 
   /** Returns the node that answers for a member now, whether or not it has joined the cluster. */

@@ -90,7 +90,12 @@ public record Members(
 
   /** Returns the current member with this name. */
   public Optional<Member> node(String name) {
-    return nodes.stream().filter(node -> node.name().equals(name)).findFirst();
+    for (Member node : nodes) {
+      if (node.name().equals(name)) {
+        return Optional.of(node);
+      }
+    }
+    return Optional.empty();
   }
 
   /** Returns the current member at this address. */

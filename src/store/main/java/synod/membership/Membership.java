@@ -229,7 +229,12 @@ public final class Membership {
       act(known, answering, now);
     }
     // Progress matters while this node waits for its rights, or somebody waits for an answer.
-    boolean isWaiting = !state.kind().isSettled() || polls.isOpen() || !changes.isEmpty();
+    boolean awaitsRights =
+        switch (state.kind()) {
+          case CHECKING, PROVISIONAL, CATCHING_UP -> true;
+          default -> !hasListened;
+        };
+    boolean isWaiting = awaitsRights || polls.isOpen() || !changes.isEmpty();
     long next =
         now
             + (isWaiting
@@ -251,7 +256,7 @@ public final class Membership {
       reached = Members.of(local.epoch());
     }
     Knowledge known = new Knowledge(settings, process, wanted, local, reached, table);
-    hasListened |= hasListened(known, now);
+    hasListened = hasListened || hasListened(known, now);
     if (!wanted.isFormed()) {
       wanted = formation.next(known, hasListened);
     } else if (durable.isFormed()) {

@@ -68,11 +68,18 @@ public record PeerReport(
 
   /** Whether the sender has joined the cluster with this ID. */
   public boolean isOf(String clusterId) {
-    return cluster().filter(own -> own.cluster().equals(clusterId)).isPresent();
+    return stage == NodeRecord.Stage.FORMED
+        && members != null
+        && members.cluster().equals(clusterId);
   }
 
   Optional<Echo> echoOf(long other) {
-    return echoes.stream().filter(echo -> echo.process == other).findFirst();
+    for (Echo echo : echoes) {
+      if (echo.process == other) {
+        return Optional.of(echo);
+      }
+    }
+    return Optional.empty();
   }
 
   /** Returns the text with which a report endorses a node: {@code NAME@HOST:PORT}. */

@@ -13,7 +13,6 @@ import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -26,7 +25,9 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import synod.cli.Main;
 import synod.cli.io.Streams;
+import synod.membership.NodeRecord;
 import synod.node.config.Ports;
+import synod.storage.file.Identity;
 import synod.testkit.PackagedNodes;
 
 /** Checks with real processes that a cluster restored from a backup has the backup's contents. */
@@ -123,7 +124,8 @@ class BackupRestoreTest {
         send("GET", third, "/v1/kv/k49?consistency=stale&min-revision=" + seen, "");
     assertThat(stale.statusCode()).as(stale.body()).isEqualTo(400);
     send("PUT", third, "/v1/kv/next", "1");
-    assertThat(identity(restored, "n1")).contains("restored-from=").contains("standing=MEMBER");
+    assertThat(stored(restored).origin()).isNotEmpty();
+    assertThat(stored(restored).ignored()).containsExactly(clusterId(old));
     assertThat(clusterId(restored)).isNotEqualTo(clusterId(old));
 
     assertThat(restored.stop(Duration.ofSeconds(20))).isEmpty();
@@ -181,11 +183,12 @@ class BackupRestoreTest {
     return "127.0.0.1:" + node.config().clientPort();
   }
 
-  private static String identity(LocalCluster cluster, String node) throws Exception {
-    return Files.readString(cluster.directory().resolve("data").resolve(node).resolve("identity"));
+  private static NodeRecord stored(LocalCluster cluster) {
+    return Identity.read(cluster.node("n1").dataDirectory()).membership();
   }
 
-  private static String clusterId(LocalCluster cluster) throws Exception {
-    return identity(cluster, "n1").replaceAll("(?s).*cluster-id=([^\n]+).*", "$1");
+  private static String clusterId(LocalCluster cluster) {
+    assertThat(stored(cluster).isFormed()).isTrue();
+    return stored(cluster).clusterId();
   }
 }

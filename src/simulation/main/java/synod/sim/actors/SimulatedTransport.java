@@ -30,7 +30,7 @@ final class SimulatedTransport implements PeerTransport, ReportLinks.Listener {
 
   @Override
   public void publish(PeerReport report) {
-    links.publish(report);
+    links.publish(PeerReport.decode(report.encode()));
   }
 
   /** Does nothing, because {@link VirtualNode#tell} finds the actor. */

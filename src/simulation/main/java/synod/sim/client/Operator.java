@@ -65,10 +65,14 @@ public final class Operator {
     Quorums first = sim.swarm().quorums();
     Quorums founders =
         first.acceptors().equals(Set.copyOf(acceptors)) ? first : Quorums.majority(acceptors);
+    // A twin of the only acceptor could not know better than to form a cluster before it is
+    // reached.
+    boolean onlyJoins =
+        acceptors.size() == 1 && sim.node(node.name()) != node && !pinned.containsKey(node);
     return new MembershipSettings(
         node.member(),
         nodes,
-        founders,
+        onlyJoins ? null : founders,
         true,
         List.of(),
         sim.swarm().repairs(),

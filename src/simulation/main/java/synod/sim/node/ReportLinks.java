@@ -124,7 +124,7 @@ public final class ReportLinks {
   }
 
   public void publish(PeerReport report) {
-    latest = PeerReport.decode(report.encode());
+    latest = report;
     inbound.forEach(link -> link.send(latest));
   }
 

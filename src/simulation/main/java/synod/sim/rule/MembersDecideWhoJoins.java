@@ -73,7 +73,11 @@ public final class MembersDecideWhoJoins implements Watcher {
     for (Member node : next.nodes()) {
       Members.Vote vote = next.votes().get(node.name());
       if (!present.nodes().contains(node)) {
-        require(leader.sim().operator().lists(node), "the members decide who joins", next);
+        // Configurations also list the members of later epochs, which this leader has missed.
+        boolean isListed =
+            leader.sim().operator().lists(node)
+                || isMemberSince(next.epoch(), leader.sim().node(node.host()));
+        require(isListed, "the members decide who joins", next);
         require(
             epochs.since(0).stream()
                 .limit(next.epoch())

@@ -59,13 +59,14 @@ class BrokenShellsTest {
             "if (false) {"),
         mistake(
             "a record that is reported as durable, but never written",
-            ".",
+            "each slot has one epoch",
             20,
             "MembershipActor",
             "node.storage().save(stored)",
             "{}"),
         mistake(
             "an acceptor that votes whatever its right is",
+            // Any rule counts, because the first one to break depends on the disk that votes.
             ".",
             300,
             "AcceptorActor",
