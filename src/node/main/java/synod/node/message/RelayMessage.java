@@ -23,7 +23,7 @@ public sealed interface RelayMessage {
   /** This node has executed another node's request. */
   record Answered(FromNode request, byte[] answer) implements RelayMessage {}
 
-  /** The kind of a message between relays. */
+  /** The kind of a message between relays. The peer channel sends the ordinal, so only append. */
   enum Kind {
     /**
      * Subscribes to the receiver's reports for a limited time, and requests the receiver's

@@ -2,18 +2,13 @@ package synod.node.peer;
 
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
-import akka.actor.typed.javadsl.Adapter;
-import akka.serialization.SerializationExtension;
-import akka.serialization.SerializerWithStringManifest;
-import java.io.NotSerializableException;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Queue;
 import java.util.Set;
-import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
+import synod.bytes.CodecException;
 import synod.log.Log;
 import synod.membership.Address;
 import synod.membership.MembershipView;
@@ -34,14 +29,10 @@ import synod.paxos.Role;
 
 /**
  * Connects a node's actors to its {@link PeerChannels}. The transport does not wait for Akka's
- * remoting or the Akka cluster. Akka is used only to serialize the messages of actors other than
- * roles.
+ * remoting or the Akka cluster.
  */
 public final class ChannelTransport implements PeerTransport, PeerChannels.Local {
   private static final Log LOG = Log.of(ChannelTransport.class);
-
-  /** Maximum number of actor messages queued for deserialization; further messages are dropped. */
-  private static final int MAX_UNDECODED = 64;
 
   /**
    * Maximum number of refused senders that are logged. An attacker can make up any number of sender
@@ -57,7 +48,6 @@ public final class ChannelTransport implements PeerTransport, PeerChannels.Local
   private final ReportChannels reports;
   private final Reports received = new Reports();
   private final Map<String, ActorRef<CborSerializable>> actors = new ConcurrentHashMap<>();
-  private final Queue<Runnable> undecoded = new ArrayBlockingQueue<>(MAX_UNDECODED);
 
   /** The senders whose refusal has been logged. */
   private final Set<String> refusals = ConcurrentHashMap.newKeySet();
@@ -101,7 +91,7 @@ public final class ChannelTransport implements PeerTransport, PeerChannels.Local
     node.load().peers(channels.traffic());
   }
 
-  /** Starts delivering actor messages and forwarding Akka connections to the actor system. */
+  /** Starts forwarding Akka connections to the actor system. */
   public void attach(ActorSystem<?> started) {
     system = started;
     AkkaRemoting.share(port, started);
@@ -147,31 +137,17 @@ public final class ChannelTransport implements PeerTransport, PeerChannels.Local
 
   @Override
   public void send(String to, String actor, CborSerializable message) {
-    if (system != null) {
-      SerializerWithStringManifest cbor = serializer();
-      var encoded =
-          new PeerChannels.ActorMessage(actor, cbor.manifest(message), cbor.toBinary(message));
-      if (message.yieldsToPaxos()) {
-        channels.sendUnlessCongested(to, encoded);
-      } else {
-        channels.send(to, encoded);
-      }
+    PeerChannels.ActorMessage encoded = ActorMessageCodec.encode(actor, message);
+    if (message.yieldsToPaxos()) {
+      channels.sendUnlessCongested(to, encoded);
+    } else {
+      channels.send(to, encoded);
     }
   }
 
   @Override
   public void register(String actor, ActorRef<CborSerializable> ref) {
     actors.put(actor, ref);
-  }
-
-  private SerializerWithStringManifest serializer() {
-    try {
-      return (SerializerWithStringManifest)
-          SerializationExtension.get(Adapter.toClassic(system))
-              .serializerFor(CborSerializable.class);
-    } catch (NotSerializableException e) {
-      throw new IllegalStateException("actor-system.conf binds no serializer", e);
-    }
   }
 
   @Override
@@ -195,29 +171,12 @@ public final class ChannelTransport implements PeerTransport, PeerChannels.Local
   @Override
   public void receive(String from, long process, PeerChannels.ActorMessage message) {
     ActorRef<CborSerializable> actor = actors.get(message.actor());
-    if (actor != null
-        && system != null
-        && membership.view().isVerified(from, process)
-        && undecoded.offer(() -> deliver(from, message, actor))) {
-      // Deserialize on another thread: Jackson is slow on first use and must not delay the roles.
-      system.executionContext().execute(this::deliverNext);
+    if (actor == null || !membership.view().isVerified(from, process)) {
+      return;
     }
-  }
-
-  /**
-   * Delivers the oldest message. The lock keeps the pool's threads from reordering messages: the
-   * live page would discard a report that was overtaken. The loop never takes this lock.
-   */
-  private synchronized void deliverNext() {
-    undecoded.remove().run();
-  }
-
-  private void deliver(
-      String from, PeerChannels.ActorMessage message, ActorRef<CborSerializable> actor) {
     try {
-      // The serializer loads only classes that are bound to it in Akka's configuration.
-      actor.tell((CborSerializable) serializer().fromBinary(message.content(), message.type()));
-    } catch (NotSerializableException | RuntimeException e) {
+      actor.tell(ActorMessageCodec.decode(message));
+    } catch (CodecException e) {
       LOG.warn("a message from {} can't be decoded and is dropped: {}", from, e.toString());
     }
   }

@@ -9,6 +9,7 @@ import synod.bytes.ByteReader;
 import synod.membership.NodeRecord;
 import synod.membership.PeerReport;
 import synod.node.message.NodeCondition;
+import synod.node.peer.ActorMessageCodec;
 import synod.store.expiry.StoreFuzzTargets;
 import synod.testkit.FuzzTarget;
 
@@ -21,6 +22,10 @@ public final class ChannelFuzzTargets {
           StoreFuzzTargets.binary("channel-messages", ChannelFuzzTargets::message),
           StoreFuzzTargets.binary(
               "peer-reports", input -> NodeCondition.of(PeerReport.decode(input))),
+          StoreFuzzTargets.binary(
+              "actor-messages",
+              input ->
+                  ActorMessageCodec.decode(new PeerChannels.ActorMessage("relay", "relay", input))),
           StoreFuzzTargets.binary("node-records", NodeRecord::decode),
           new FuzzTarget(
               "channel-frames",
