@@ -129,7 +129,9 @@ public final class LocalCluster {
     try {
       DurableFiles.createDirectories(files.data());
       Files.createDirectories(files.run());
-      DurableFiles.replace(files.settings(), CHAOS + settings);
+      // Settings that the user has put into the directory come last, so that they take precedence.
+      String own = Files.exists(files.settings()) ? "\n" + Files.readString(files.settings()) : "";
+      DurableFiles.replace(files.settings(), CHAOS + settings + own);
       DurableFiles.replace(files.cluster(), clusterConf);
     } catch (IOException e) {
       throw new CommandFailedException(

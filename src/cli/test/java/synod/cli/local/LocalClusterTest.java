@@ -60,6 +60,16 @@ class LocalClusterTest {
   }
 
   @Test
+  void aNewClusterKeepsTheSettingsThatAreInItsDirectory() throws IOException {
+    LocalFiles files = new LocalFiles(directory);
+    Files.writeString(files.settings(), "synod.chaos.http = off");
+
+    LocalCluster.create(directory, Ports.free(1), "", FAKE);
+
+    assertThat(files.load().getBoolean("synod.chaos.http")).isFalse();
+  }
+
+  @Test
   void anotherRunFindsTheProcessesAgain() {
     cluster.start(TIMEOUT, said::add);
 

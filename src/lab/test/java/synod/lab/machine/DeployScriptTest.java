@@ -78,7 +78,7 @@ class DeployScriptTest {
   @AfterEach
   void removeMachines() throws IOException {
     if (hosts != null) {
-      deploy(hosts, "uninstall", "--purge");
+      deploy(hosts, "uninstall", "--all", "--purge");
     }
     for (Process daemon : daemons) {
       daemon.destroyForcibly().onExit().join();
@@ -239,10 +239,7 @@ class DeployScriptTest {
                 .contains("started, serves at https://" + network.address(node) + ":8080, pid "));
     assertThat(client("n1", "put", "deployed", "yes")).startsWith("revision 2");
     assertThat(line(deploy(hosts, "start"), "n2")).contains("already running");
-    assertThat(
-            deploy(hosts, "install", "--certs", path("certs"), "--tokens", path("tokens"))
-                .exitCode())
-        .isZero();
+    assertThat(deploy(hosts, "install").exitCode()).isZero();
 
     assertThat(deploy(hosts, "restart").exitCode()).isZero();
     assertThat(client("n3", "get", "deployed")).isEqualTo("yes");
@@ -261,7 +258,7 @@ class DeployScriptTest {
     assertThat(stopped.exitCode()).isZero();
     NODES.forEach(node -> assertThat(line(stopped, node)).endsWith(" stopped"));
     assertThat(line(deploy(hosts, "stop"), "n1")).contains("isn't running");
-    assertThat(line(deploy(hosts, "uninstall"), "n1")).contains("its data is kept in ");
+    assertThat(line(deploy(hosts, "uninstall", "--all"), "n1")).contains("its data is kept in ");
     assertThat(directory.resolve("m-n1/data/n1")).isDirectory();
     assertThat(directory.resolve("m-n1/app")).doesNotExist();
     assertThat(line(deploy(hosts, "status"), "n1")).contains("not installed");
@@ -366,6 +363,31 @@ class DeployScriptTest {
     ProcessHandle process = ProcessHandle.of(Long.parseLong(pid)).orElseThrow();
     process.destroyForcibly();
     process.onExit().join();
+  }
+
+  @Test
+  void whatIsNotGivenAgainIsKept() throws IOException {
+    Path one = Files.writeString(directory.resolve("one.txt"), Files.readAllLines(hosts).get(1));
+    Path etc = directory.resolve("m-n1/etc");
+    Files.writeString(directory.resolve("first.conf"), "synod.first = 1");
+    Files.writeString(directory.resolve("second.conf"), "synod.second = 2");
+    assertThat(deploy(one, "install", "--config", path("first.conf")).exitCode()).isZero();
+    assertThat(deploy(one, secured()).exitCode()).isZero();
+    String settings = Files.readString(etc.resolve("node.conf"));
+    assertThat(settings).contains("synod.first = 1\n", "security.tls", "tokens-file");
+
+    assertThat(deploy(one, "uninstall", "--purge").said()).contains("names of nodes or --all");
+    assertThat(deploy(one, "uninstall", "n1").exitCode()).isZero();
+    skipArchive("n1");
+    assertThat(deploy(one, "install").said()).contains("with certificates and tokens");
+    assertThat(etc.resolve("node.conf")).hasContent(settings);
+    assertThat(etc.resolve("certs/n1.key")).hasSameTextualContentAs(Path.of(path("certs/n1.key")));
+    assertThat(etc.resolve("tokens")).hasSameTextualContentAs(Path.of(path("tokens")));
+
+    assertThat(deploy(one, "install", "--config", path("second.conf")).exitCode()).isZero();
+    assertThat(etc.resolve("node.conf")).hasContent(settings.replace("first = 1", "second = 2"));
+    assertThat(deploy(one, "uninstall", "--all", "--purge").exitCode()).isZero();
+    assertThat(etc).doesNotExist();
   }
 
   @Test
