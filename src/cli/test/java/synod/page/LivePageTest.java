@@ -317,6 +317,20 @@ class LivePageTest {
   }
 
   @Test
+  void slowMotionDrawsAPrepareToTheAcceptorsOutsideTheQuorumToo() {
+    String receivers =
+        withModel(
+            """
+        model.config = { acceptors: ['n1', 'n2', 'n3'], nodes: [] };
+        take('elected', 'n3', { ballot: '2.n3', promisedBy: ['n2', 'n3'], fromSlot: 7, recoverUpTo: 6 });
+        take('accepted', 'n2', { slot: 7, ballot: '2.n3' });
+        const { stepsOf } = await import('/page/sequence.js');
+        return `${stepsOf(model, model.slot(7))[0].to} ${[...model.answers.keys()]}`;
+        """);
+    assertThat(receivers).isEqualTo("n1,n2,n3 n1,n2,n3");
+  }
+
+  @Test
   void ofSeveralNodesThatClaimToLeadTheHighestBallotIsShown() {
     String leader =
         withModel(
@@ -393,6 +407,10 @@ class LivePageTest {
     try {
       browser.await("summary", "(?!" + old + ")n. leads.* 1 of 3 acceptors is down", TIMEOUT);
       assertThat(browser.text("picture")).contains("Down");
+
+      browser.id("election").click();
+      browser.await("step", "hears from no leader", TIMEOUT);
+      browser.id("live").click();
 
       stepUntil(Keys.ARROW_LEFT, "leads at ballot");
       stepUntil(Keys.ARROW_LEFT, "prepares ballot");

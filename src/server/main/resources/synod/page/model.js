@@ -448,11 +448,13 @@ const HANDLERS = {
     election(model, event.ballot).promised.set(event.node, event.atMicros);
   },
   elected(model, event) {
-    election(model, event.ballot).elected = event;
+    // A prepare goes to every acceptor, but the event names only the quorum that answered first.
+    const asked = [...new Set([...(model.config?.acceptors ?? []), ...(event.promisedBy ?? [])])];
+    Object.assign(election(model, event.ballot), { elected: event, asked });
     Object.assign(model.node(event.node), { timer: null, isCandidate: false });
     anticipate(model, event, () => ({ leading: true, leader: ballotOf(event.ballot) }));
     // An acceptor also reports a promise when it recovers, so only this event proves that messages were exchanged.
-    event.promisedBy?.forEach((name) => model.answers.set(name, event));
+    asked.forEach((name) => model.answers.set(name, event));
   },
 };
 
@@ -464,7 +466,7 @@ const CONTACT = new Set(['status', 'progress', 'silent', 'heard']);
 
 function election(model, ballot) {
   if (!model.elections.has(ballot)) {
-    model.elections.set(ballot, { ballot, promised: new Map(), elected: null });
+    model.elections.set(ballot, { ballot, promised: new Map(), elected: null, asked: [] });
     if (model.elections.size > 50) {
       model.elections.delete(model.elections.keys().next().value);
     }

@@ -120,7 +120,7 @@ export class Picture {
         model.answers.delete(name);
         const proposer = this.nodes.get(ballotOf(event.ballot).proposer);
         if (node && proposer && proposer !== node && model.newestMicros - event.atMicros < FRESH_MICROS) {
-          this.exchange(proposer, node, event.kind === 'elected' ? ['prepare', 'promise'] : ['accept', 'accepted']);
+          this.exchange(proposer, node, event.kind === 'elected' ? this.phase1With(name, event) : ['accept', 'accepted']);
         }
       }
     }
@@ -133,9 +133,14 @@ export class Picture {
     model.heartbeats.clear();
   }
 
+  /** Every acceptor is sent a prepare, but one that is down or has promised a higher ballot returns no promise. */
+  phase1With(name, { ballot, promisedBy }) {
+    return promisedBy?.includes(name) || this.model.elections.get(ballot)?.promised.has(name) ? ['prepare', 'promise'] : ['prepare'];
+  }
+
   async exchange(proposer, acceptor, [request, reply]) {
     acceptor.isBusy = true;
-    for (const [label, from, to] of [[request, proposer, acceptor], [reply, acceptor, proposer]]) {
+    for (const [label, from, to] of [[request, proposer, acceptor], [reply, acceptor, proposer]].filter(([each]) => each)) {
       await fly(acceptor.lane.appendChild(el('span', { class: `message ${label}` }, label)), from, to);
     }
     acceptor.isBusy = false;

@@ -52,6 +52,7 @@ export class Player {
   listen() {
     const on = (id, name, act) => byId(id).addEventListener(name, (event) => { act(event); this.onJump(); });
     on('play', 'click', () => this.toggle());
+    on('election', 'click', () => { this.rewindToElection(); byId('position').focus(); });
     on('back', 'click', () => this.stepBack());
     on('forward', 'click', () => this.stepForward());
     on('live', 'click', () => this.goLive());
@@ -201,6 +202,17 @@ export class Player {
   stepBack() {
     const { start, next, step } = this;
     this.stepTo(this.entries.findLastIndex((entry, index) => index < next && entry.at >= start && entry.event !== step && isStep(entry)));
+  }
+
+  /** Goes to the start of the previous election: the winner's timeout or, if it took over without a timeout, its prepare. */
+  rewindToElection() {
+    const { start, next, entries } = this;
+    const last = (before, matches) => entries.findLastIndex(({ at, event }, index) => index < before && at >= start && event && matches(event));
+    const elected = last(next, ({ kind }) => kind === 'elected');
+    const winner = entries[elected]?.event;
+    const prepared = last(elected, ({ kind, ballot }) => kind === 'prepare' && ballot === winner.ballot);
+    const cause = last(prepared, ({ kind, node }) => kind === 'elected' || (kind === 'leader-missed' && node === winner.node));
+    this.stepTo(entries[cause]?.event.kind === 'leader-missed' ? cause : prepared >= 0 ? prepared : elected);
   }
 
   stepForward() {

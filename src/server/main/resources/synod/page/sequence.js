@@ -21,8 +21,8 @@ export function stepsOf(model, slot) {
 function phase1(model, election, leader) {
   const { ballot, promisedBy, fromSlot } = election.elected;
   return [
-    { from: leader, to: promisedBy, label: 'prepare', kind: 'request',
-      text: `Phase 1, once for all slots: ${leader} asks for a promise to accept nothing below ballot ${ballot}, and for earlier votes from slot ${fromSlot} on.` },
+    { from: leader, to: election.asked, label: 'prepare', kind: 'request',
+      text: `Phase 1, once for all slots: ${leader} asks every acceptor for a promise to accept nothing below ballot ${ballot}, and for earlier votes from slot ${fromSlot} on.` },
     ...promisedBy.map((name) => ({ from: name, to: [leader], label: 'promise', kind: 'answer', text: `${name} promises, and ${report(model, election, name)}.` })),
   ];
 }
