@@ -29,6 +29,7 @@
     <module>src/client</module>
     <module>src/node</module>
     <module>src/akka</module>
+    <module>src/actorkit</module>
     <module>src/simulation</module>
     <module>src/etcd-messages</module>
     <module>src/server</module>
@@ -205,6 +206,11 @@
       <dependency>
         <groupId>${project.groupId}</groupId>
         <artifactId>synod-junit</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>${project.groupId}</groupId>
+        <artifactId>synod-actorkit</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
@@ -771,6 +777,7 @@ has passed). 2.8.6 is under the BSL until 2027-06-27, and from 2.8.8 on an actor
             <configuration>
               <!-- The supported API. SupportedApiTest compares this list with docs/api.md and with the package comments. -->
               <sourceFileIncludes>
+                <include>synod/actorkit/*.java</include>
                 <include>synod/akka/*.java</include>
                 <include>synod/client/*.java</include>
                 <include>synod/client/config/*.java</include>

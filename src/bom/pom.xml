@@ -73,6 +73,11 @@
       </dependency>
       <dependency>
         <groupId>${project.groupId}</groupId>
+        <artifactId>synod-actorkit</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>${project.groupId}</groupId>
         <artifactId>synod-spring-boot-starter</artifactId>
         <version>${project.version}</version>
       </dependency>

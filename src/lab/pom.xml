@@ -146,6 +146,11 @@
           <artifactId>synod-junit</artifactId>
           <scope>test</scope>
         </dependency>
+        <dependency>
+          <groupId>${project.groupId}</groupId>
+          <artifactId>synod-actorkit</artifactId>
+          <scope>test</scope>
+        </dependency>
       </dependencies>
     </profile>
   </profiles>

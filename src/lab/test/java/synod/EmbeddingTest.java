@@ -49,6 +49,7 @@ class EmbeddingTest {
           <module>client</module>
           <module>embedded</module>
           <module>service</module>
+          <module>simulation</module>
           <module>worker</module>
         </modules>
       </project>
@@ -62,7 +63,7 @@ class EmbeddingTest {
   @BeforeAll
   static void build() throws Exception {
     ForeignBuild build = ForeignBuild.in(DIRECTORY);
-    for (String example : List.of("client", "embedded", "service", "worker")) {
+    for (String example : List.of("client", "embedded", "service", "simulation", "worker")) {
       build.copy(Path.of("examples", example));
     }
     Files.writeString(DIRECTORY.resolve("pom.xml"), ALL);
@@ -74,6 +75,15 @@ class EmbeddingTest {
     assertThat(DIRECTORY.resolve("service/target/surefire-reports/example.GreeterTest.txt"))
         .content()
         .contains("Tests run: 1, Failures: 0, Errors: 0, Skipped: 0");
+  }
+
+  @Test
+  void paxosIsSimulatedInTheActorTestKit() {
+    for (String test : List.of("AcceptorRestartTest", "DuelTest", "NewLeaderTest")) {
+      assertThat(DIRECTORY.resolve("simulation/target/surefire-reports/example." + test + ".txt"))
+          .content()
+          .contains("Tests run: 1, Failures: 0, Errors: 0, Skipped: 0");
+    }
   }
 
   @Test

@@ -4,7 +4,6 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import synod.membership.NodeRecord;
-import synod.node.FakeSnapshots;
 import synod.node.TestMembers;
 import synod.paxos.DurableRecord;
 import synod.paxos.acceptor.AcceptorLog;
@@ -12,6 +11,7 @@ import synod.paxos.acceptor.MemoryAcceptorLog;
 import synod.storage.file.DiskUse;
 import synod.storage.file.TransientStorageFailure;
 import synod.storage.log.LearnerLog;
+import synod.storage.snapshot.ImmediateSnapshotStore;
 import synod.storage.snapshot.SnapshotStore;
 import synod.store.backend.MemoryStore;
 import synod.store.backend.OrderedStore;
@@ -41,7 +41,7 @@ public final class FakeStorage implements NodeStorage {
           });
 
   private final MemoryStore state = new MemoryStore();
-  private final FakeSnapshots snapshots = new FakeSnapshots(state);
+  private final ImmediateSnapshotStore snapshots = new ImmediateSnapshotStore(state);
   private final Deque<Queued> queue = new ArrayDeque<>();
   private volatile NodeRecord membership = NodeRecord.empty(TestMembers.DISK);
   private boolean held;

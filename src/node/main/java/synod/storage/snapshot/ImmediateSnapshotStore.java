@@ -1,17 +1,16 @@
-package synod.node;
+package synod.storage.snapshot;
 
 import java.util.function.Consumer;
 import synod.paxos.Snapshot;
-import synod.storage.snapshot.MemorySnapshotStore;
 import synod.store.backend.MemoryStore;
 
 /**
  * In-memory snapshots of an in-memory state. All work is done immediately, on the caller's thread.
  */
-public final class FakeSnapshots extends MemorySnapshotStore {
+public final class ImmediateSnapshotStore extends MemorySnapshotStore {
   private final MemoryStore state;
 
-  public FakeSnapshots(MemoryStore state) {
+  public ImmediateSnapshotStore(MemoryStore state) {
     this.state = state;
   }
 

@@ -1,0 +1,99 @@
+package synod.actorkit;
+
+import java.util.List;
+import java.util.concurrent.Executor;
+import synod.membership.NodeRecord;
+import synod.paxos.DurableRecord;
+import synod.paxos.acceptor.AcceptorLog;
+import synod.paxos.acceptor.MemoryAcceptorLog;
+import synod.storage.NodeStorage;
+import synod.storage.file.DiskUse;
+import synod.storage.log.LearnerLog;
+import synod.storage.snapshot.ImmediateSnapshotStore;
+import synod.storage.snapshot.SnapshotStore;
+import synod.store.backend.MemoryStore;
+import synod.store.backend.OrderedStore;
+
+/** A disk in memory that never fails. It outlives the restarts of roles. Not thread-safe. */
+final class MemoryStorage implements NodeStorage {
+  private final MemoryAcceptorLog log = new MemoryAcceptorLog();
+  private final MemoryStore state = new MemoryStore();
+  private final SnapshotStore snapshots = new ImmediateSnapshotStore(state);
+  private final Executor completions;
+  private final LearnerLog learnerLog;
+  private NodeRecord membership;
+
+  /** The executor must run the completions of writes in the order of their submission. */
+  MemoryStorage(NodeRecord membership, Executor completions) {
+    this.membership = membership;
+    this.completions = completions;
+    learnerLog =
+        new LearnerLog(
+            log.chosen(),
+            log.trimmedBelow(),
+            log,
+            (records, onDurable) -> {
+              log.write(records);
+              completions.execute(onDurable);
+            });
+  }
+
+  @Override
+  public NodeRecord membership() {
+    return membership;
+  }
+
+  @Override
+  public void save(NodeRecord next) {
+    membership = next;
+  }
+
+  @Override
+  public String whyNoRepair() {
+    return "";
+  }
+
+  @Override
+  public AcceptorLog acceptorLog() {
+    return log;
+  }
+
+  @Override
+  public LearnerLog learnerLog() {
+    return learnerLog;
+  }
+
+  @Override
+  public long round() {
+    return log.round();
+  }
+
+  @Override
+  public void write(List<DurableRecord> records, Runnable onDurable) {
+    learnerLog.write(records, onDurable);
+  }
+
+  @Override
+  public void barrier(Runnable onEnd) {
+    completions.execute(onEnd);
+  }
+
+  @Override
+  public OrderedStore state() {
+    state.rollBack();
+    return state;
+  }
+
+  @Override
+  public SnapshotStore snapshots() {
+    return snapshots;
+  }
+
+  @Override
+  public DiskUse diskUse() {
+    return DiskUse.UNKNOWN;
+  }
+
+  @Override
+  public void close() {}
+}

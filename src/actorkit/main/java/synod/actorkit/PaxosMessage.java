@@ -1,0 +1,77 @@
+package synod.actorkit;
+
+import java.util.Comparator;
+import java.util.Map;
+
+/**
+ * Describes a message between two roles, which may be on the same node.
+ *
+ * @param from the sending node
+ * @param to the receiving node
+ * @param kind the step of the protocol
+ * @param ballot the ballot that the message proposes or answers. For a {@code REJECTED}, it is the
+ *     higher ballot that the acceptor has promised. An {@code OTHER} message has round 0
+ * @param slot the slot of an {@code ACCEPT} or {@code ACCEPTED}, the first slot of a {@code
+ *     PREPARE} or {@code PROMISE}, or the last slot of a {@code CHOSEN}; otherwise 0
+ * @param writes the keys and values that an {@code ACCEPT} proposes, or that the votes in a {@code
+ *     PROMISE} contain. It is empty for other messages, and for entries that only open a session or
+ *     fill a gap
+ */
+public record PaxosMessage(
+    String from, String to, Kind kind, Ballot ballot, long slot, Map<String, String> writes) {
+
+  /** The steps of the protocol. */
+  public enum Kind {
+    /** Phase 1a: a proposer asks for a promise. */
+    PREPARE,
+    /** Phase 1b: an acceptor promises, and reports its votes. */
+    PROMISE,
+    /** Phase 2a: the leader proposes a value for a slot. */
+    ACCEPT,
+    /** Phase 2b: an acceptor votes for the value. */
+    ACCEPTED,
+    /** An acceptor refuses a ballot, because it has promised a higher one. */
+    REJECTED,
+    /** The leader notifies a learner that slots are chosen. */
+    CHOSEN,
+    /** The leader shows that it is alive. */
+    HEARTBEAT,
+    /** Any other message, such as a client's write on its way to the leader, or catch-up. */
+    OTHER
+  }
+
+  /**
+   * A proposal number. Ballots are ordered by round, and then by the name of the proposer's node.
+   *
+   * @param round starts at 1
+   * @param proposer the node that owns the ballot
+   */
+  public record Ballot(long round, String proposer) implements Comparable<Ballot> {
+    @Override
+    public int compareTo(Ballot other) {
+      return Comparator.comparingLong(Ballot::round)
+          .thenComparing(Ballot::proposer)
+          .compare(this, other);
+    }
+
+    @Override
+    public String toString() {
+      return round + "." + proposer;
+    }
+  }
+
+  /** Returns whether this message is of the given kind. */
+  public boolean is(Kind wanted) {
+    return kind == wanted;
+  }
+
+  /** Returns whether the given node has sent this message. */
+  public boolean isFrom(String node) {
+    return from.equals(node);
+  }
+
+  /** Returns whether this message is addressed to the given node. */
+  public boolean isTo(String node) {
+    return to.equals(node);
+  }
+}
