@@ -61,9 +61,9 @@ configs:
       synod.cluster {
         name = synod
         nodes = [
-          { name = n1, host = n1, peer-port = 25520, client-port = 8080, roles = [acceptor, proposer, learner, gateway] }
-          { name = n2, host = n2, peer-port = 25520, client-port = 8080, roles = [acceptor, proposer, learner, gateway] }
-          { name = n3, host = n3, peer-port = 25520, client-port = 8080, roles = [acceptor, proposer, learner, gateway] }
+          { name = n1, host = n1, peer-port = 25520, akka-port = 25620, client-port = 8080, roles = [acceptor, proposer, learner, gateway] }
+          { name = n2, host = n2, peer-port = 25520, akka-port = 25620, client-port = 8080, roles = [acceptor, proposer, learner, gateway] }
+          { name = n3, host = n3, peer-port = 25520, akka-port = 25620, client-port = 8080, roles = [acceptor, proposer, learner, gateway] }
         ]
         acceptors = [n1, n2, n3]
         seed-nodes = [n1, n2]

@@ -5,7 +5,6 @@
     </encoder>
   </appender>
   <!-- Warns of every connection to a node that is down. -->
-  <logger name="akka.stream" level="ERROR"/>
   <root level="WARN">
     <appender-ref ref="console"/>
   </root>

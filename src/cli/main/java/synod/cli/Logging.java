@@ -61,6 +61,8 @@ public final class Logging extends ContextAwareBase implements Configurator {
     logs.getLogger("akka.cluster.Cluster").setLevel(level);
     // This logger would report a down node every second; the membership log reports it once.
     logs.getLogger("akka.stream.Materializer").setLevel(Level.ERROR);
+    // This logger would report a quarantine for every message; the node reports the fallback once.
+    logs.getLogger("akka.remote.artery.ArteryTransport").setLevel(Level.ERROR);
     // This logger emits a harmless warning if no MAC address is available for connection IDs.
     logs.getLogger("io.netty.util.internal.MacAddressUtil").setLevel(Level.ERROR);
     logs.getLogger("io.netty.synod.util.internal.MacAddressUtil").setLevel(Level.ERROR);

@@ -42,6 +42,7 @@ import synod.node.Synod;
 import synod.node.config.ConfigReader;
 import synod.node.config.NodeConfig;
 import synod.node.config.Ports;
+import synod.node.health.AkkaStatus;
 import synod.node.health.NodeStatus;
 import synod.storage.file.DurableFiles;
 
@@ -68,7 +69,7 @@ final class RehearseCommand implements Runnable {
       """
       synod.limits.low-space-bytes = 0
       synod.timing.drain-time = 1 ms
-      akka.cluster { seed-node-timeout = 500 ms, gossip-interval = 100 ms, leader-actions-interval = 100 ms }
+      akka.cluster { gossip-interval = 100 ms, leader-actions-interval = 100 ms }
       """;
 
   private static final Duration POLL = Duration.ofMillis(50);
@@ -108,7 +109,7 @@ final class RehearseCommand implements Runnable {
         Main.commandLine(streams).execute((command + " --cluster " + files.cluster()).split(" "));
       }
       putOverGrpc(etcdPort);
-      // Nodes join the Akka cluster only after they have become ready.
+      // The classes of the routes through Akka are loaded only after the nodes have joined.
       NodeStatus status = running.get(0).services().status();
       running
           .get(0)
@@ -116,7 +117,9 @@ final class RehearseCommand implements Runnable {
           .state()
           .facts()
           .waiters()
-          .until(() -> status.akka().up().size() == NODES, START_TIMEOUT)
+          .until(
+              () -> status.routes().values().stream().allMatch(AkkaStatus.Route::usesAkka),
+              START_TIMEOUT)
           .join();
     } finally {
       running.forEach(Synod::stop);

@@ -101,9 +101,6 @@ public final class SynodCluster implements AutoCloseable {
     return Map.of(
         "synod.cluster.name",
         "test",
-        // A single seed node forms the Akka cluster without waiting for the others.
-        "synod.cluster.seed-nodes",
-        List.of("n1"),
         "synod.data-directory",
         directory.toString(),
         "synod.limits.low-space-bytes",

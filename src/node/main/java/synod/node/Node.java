@@ -6,12 +6,9 @@ import akka.actor.CoordinatedShutdown;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.javadsl.AskPattern;
-import akka.cluster.Cluster;
 import com.typesafe.config.Config;
-import com.typesafe.config.ConfigValueFactory;
 import java.security.SecureRandom;
 import java.time.Duration;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
@@ -23,6 +20,7 @@ import synod.log.Log;
 import synod.membership.Membership;
 import synod.membership.MembershipEffect;
 import synod.model.internal.FormatVersion;
+import synod.node.config.AkkaSettings;
 import synod.node.config.ConfigReader;
 import synod.node.config.NodeConfig;
 import synod.node.health.EventLogger;
@@ -34,6 +32,7 @@ import synod.node.membership.DiskRepair;
 import synod.node.membership.MembershipActor;
 import synod.node.message.GatewayMessage;
 import synod.node.message.ProposerMessage;
+import synod.node.peer.AkkaProcess;
 import synod.node.peer.ChannelTransport;
 import synod.node.peer.NetworkFaults;
 import synod.node.peer.Peers;
@@ -63,7 +62,6 @@ public final class Node {
   /** Time allowed for the actor system to terminate after the node's roles have stopped. */
   private static final Duration TERMINATION_TIMEOUT = Duration.ofSeconds(3);
 
-  private static final String SEED_NODES = "akka.cluster.seed-nodes";
   private static final Log LOG = Log.of(Node.class);
 
   private final NodeContext node;
@@ -82,16 +80,22 @@ public final class Node {
     CompletableFuture<NodeGuardian.Started> spawned = new CompletableFuture<>();
     Membership core = MembershipActor.core(node);
     ChannelTransport transport = ChannelTransport.open(node, roles, loop);
-    peers = new Peers(node, roles, transport);
-    system = createSystem(akka, loop, core, spawned);
-    transport.attach(system);
+    Config settings = akka;
+    if (AkkaSettings.usesAkka(akka)) {
+      settings =
+          AkkaSettings.forStart(akka, new AkkaProcess(node.name(), node.incarnation()).role());
+      peers = new Peers(node, roles, transport, transport.akkaRoutes());
+    } else {
+      peers = new Peers(node, roles, transport);
+    }
+    system = createSystem(settings, loop, core, spawned);
 
     storage.onFailure(cause -> system.tell(new NodeGuardian.StorageFailed(storageFailure(cause))));
     NodeGuardian.Started started = spawned.join();
 
     addShutdownTasks();
     CredentialRenewal.begin(system, node.config().security());
-    services = startServices(loop, akka.getStringList(SEED_NODES));
+    services = startServices(loop);
     Runnable stopBackups = ScheduledBackups.begin(node.config(), node.state(), node.status());
     terminated =
         ended(started.rolesEnded())
@@ -241,12 +245,11 @@ public final class Node {
     return ActorSystem.create(
         NodeGuardian.create(node, roles, core, peers, started),
         cluster,
-        BootstrapSetup.create(
-                akka.withValue(SEED_NODES, ConfigValueFactory.fromIterable(List.of())))
+        BootstrapSetup.create(akka)
             .withDefaultExecutionContext(ExecutionContext.fromExecutor(loop)));
   }
 
-  private NodeServices startServices(NodeLoop loop, List<String> seeds) {
+  private NodeServices startServices(NodeLoop loop) {
     CompletableFuture<NodeServices> started = new CompletableFuture<>();
     system
         .getWhenTerminated()
@@ -254,7 +257,7 @@ public final class Node {
             () ->
                 started.completeExceptionally(
                     new IllegalStateException("the node has stopped during its start")));
-    system.tell(new NodeGuardian.StartServices(loop, seeds, started));
+    system.tell(new NodeGuardian.StartServices(loop, started));
     return started.join();
   }
 
@@ -304,9 +307,6 @@ public final class Node {
 
   private CompletionStage<Done> drain() {
     node.facts().update(NodeFacts.View::withStopping);
-    // The shutdown does not wait for Akka's gossip, so the departure spreads during the drain time.
-    Cluster cluster = Cluster.get(system);
-    cluster.leave(cluster.selfAddress());
     return new CompletableFuture<Done>()
         .completeOnTimeout(
             Done.done(), node.config().timing().drainTime().toMillis(), TimeUnit.MILLISECONDS);

@@ -13,7 +13,6 @@ import akka.actor.typed.javadsl.Behaviors;
 import akka.actor.typed.javadsl.Receive;
 import java.time.Duration;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -27,7 +26,8 @@ import synod.node.membership.MembershipActor;
 import synod.node.message.AcceptorMessage;
 import synod.node.message.ChaosMessage;
 import synod.node.message.MembersMessage;
-import synod.node.peer.AkkaMembershipListener;
+import synod.node.peer.AkkaClusterActor;
+import synod.node.peer.AkkaRoutes;
 import synod.node.peer.Peers;
 import synod.node.peer.RelayActor;
 import synod.node.peer.channel.NodeLoop;
@@ -63,13 +63,8 @@ final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
   /** Stable storage failed. */
   record StorageFailed(RuntimeException cause) implements Command {}
 
-  /**
-   * Spawns the actors that need the real network. The peer port must already forward Akka's
-   * connections.
-   *
-   * @param seeds the addresses of the configured seed nodes
-   */
-  record StartServices(NodeLoop loop, List<String> seeds, CompletableFuture<NodeServices> services)
+  /** Spawns the actors that need the real network. */
+  record StartServices(NodeLoop loop, CompletableFuture<NodeServices> services)
       implements Command {}
 
   private record SpaceChecked(DiskUse use) implements Command {}
@@ -182,9 +177,10 @@ final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
   }
 
   private NodeServices startServices(StartServices start) {
-    spawnResuming(
-        AkkaMembershipListener.create(node, node.membership()::members, start.seeds()),
-        "akka-membership");
+    AkkaRoutes routes = peers.akka();
+    if (routes != null) {
+      spawnResuming(AkkaClusterActor.create(node, roles, routes), "akka-cluster");
+    }
     return new NodeServices(
         getContext().getSystem(),
         start.loop(),
@@ -212,7 +208,8 @@ final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
 
   private <M> void spawn(Role role, Behavior<M> behavior, RoleRef<M> address) {
     if (node.config().runs(role)) {
-      ActorRef<M> actor = getContext().spawn(behavior, role.label(), NodeDispatchers.LOOP);
+      ActorRef<M> actor =
+          getContext().spawn(peers.guard(behavior), role.label(), NodeDispatchers.LOOP);
       getContext().watch(actor);
       roleOf.put(actor, role);
       address.bind(actor);

@@ -203,7 +203,7 @@ class MembersClusterTest {
 
   @Test
   void theMembersCanBeChangedAfterAkkaHasQuarantinedANode() throws Exception {
-    try (TestCluster cluster = new TestCluster(directory, 2, "").startAll()) {
+    try (TestCluster cluster = new TestCluster(directory, 2, TestCluster.AKKA).startAll()) {
       cluster.quarantine("n1", "n2");
 
       assertDone(cluster.change("n1", cluster.members("n1").nodes()));

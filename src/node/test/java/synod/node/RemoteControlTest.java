@@ -23,7 +23,6 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import synod.node.config.NodeConfig;
 
 /**
  * Tests that a program that connects to a node's Akka port can neither create nor stop actors on
@@ -55,11 +54,10 @@ class RemoteControlTest {
         ActorSystem.create(
             "intruder",
             ConfigFactory.parseString(INTRUDER).withFallback(ConfigFactory.defaultReference()));
-    try (TestCluster cluster = new TestCluster(directory, 1, "")) {
+    try (TestCluster cluster = new TestCluster(directory, 1, TestCluster.AKKA)) {
       ActorSystem node = Adapter.toClassic(cluster.start("n1").services().system());
       TestCluster.await(() -> cluster.status("n1").ready(), "n1 serves");
-      NodeConfig config = cluster.config("n1");
-      String address = config.self().akkaAddress(config.clusterName());
+      String address = cluster.node("n1").services().system().address().toString();
 
       Deploy onNode = new Deploy(new RemoteScope(AddressFromURIString.parse(address)));
       ActorRef payload =

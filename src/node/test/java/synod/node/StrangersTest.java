@@ -20,8 +20,8 @@ import org.junit.jupiter.api.io.TempDir;
 import synod.testkit.Programs;
 
 /**
- * Tests a node that receives arbitrary bytes on its Akka port, to which anyone can connect without
- * TLS.
+ * Tests a node that receives arbitrary bytes on its Akka port and its peer port, to which anyone
+ * can connect without TLS.
  */
 @Timeout(120)
 class StrangersTest {
@@ -39,6 +39,11 @@ class StrangersTest {
               "bore impossible lengths",
               "bore garbage",
               "bore frames of garbage",
+              "bore an endless frame",
+              "bore impossible lengths",
+              "bore garbage",
+              "bore frames of garbage",
+              "bore half-sent frames",
               "bore half-sent frames",
               "a peer serves");
     } finally {
@@ -47,12 +52,15 @@ class StrangersTest {
   }
 
   static final class Victim {
-    private static final int LONGEST = 256 << 10;
+    private static final int LONGEST = 128 << 10;
     private static final int HALF_SENT = 1_000;
+
+    /** More than Akka accepts, but few enough for the rest to wait in its backlog. */
+    private static final int HALF_SENT_TO_AKKA = 200;
+
     private static final Random RANDOM = new Random(1);
 
     private static TestCluster cluster;
-    private static int port;
     private static int puts;
 
     public static void main(String[] arguments) {
@@ -67,32 +75,18 @@ class StrangersTest {
     }
 
     private static void meetStrangers(String[] arguments) throws Exception {
-      cluster = new TestCluster(Path.of(arguments[0]), 2, 1, "");
-      port = cluster.config("n1").self().peerPort();
-      cluster.start("n1");
+      cluster = new TestCluster(Path.of(arguments[0]), 2, 1, TestCluster.AKKA);
+      int akkaPort = cluster.start("n1").services().system().address().getPort().orElseThrow();
+      int peerPort = cluster.config("n1").self().peerPort();
       TestCluster.await(() -> cluster.status("n1").ready(), "n1 serves");
-
-      expectEnd(send(frame(2, Integer.MAX_VALUE, 0)));
-      expectService("an endless frame");
-      for (int length : new int[] {Integer.MIN_VALUE, -1, LONGEST + 1}) {
-        expectEnd(send(frame(2, length, 1)));
-      }
-      expectService("impossible lengths");
-      send("GET / HTTP/1.1\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
-      send(garbage(100_000));
-      expectService("garbage");
-      for (int stream = 0; stream < 5; stream++) {
-        send(frame(stream, 500, 500));
-      }
-      expectService("frames of garbage");
-      List<Socket> open = new ArrayList<>();
-      for (int i = 0; i < HALF_SENT; i++) {
-        open.add(send(frame(1 + i % 2, LONGEST, LONGEST - 1)));
-      }
-      expectService("half-sent frames");
+      sendGarbage(akkaPort);
+      sendGarbage(peerPort);
+      List<Socket> open = sendHalfFrames(peerPort, HALF_SENT);
 
       cluster.start("n2");
       TestCluster.await(() -> cluster.status("n2").ready(), "n2 serves");
+      cluster.awaitRoute("n2", "n1");
+      open.addAll(sendHalfFrames(akkaPort, HALF_SENT_TO_AKKA));
       cluster.put("n2", "key", "of a peer");
       if ("of a peer".equals(cluster.get("n2", "key"))) {
         System.out.println("a peer serves");
@@ -100,6 +94,34 @@ class StrangersTest {
       for (Socket socket : open) {
         socket.close();
       }
+    }
+
+    private static void sendGarbage(int port) throws IOException {
+      expectEnd(send(port, frame(2, Integer.MAX_VALUE, 0)));
+      expectService("an endless frame");
+
+      for (int length : new int[] {Integer.MIN_VALUE, -4, -1, LONGEST + 1}) {
+        expectEnd(send(port, frame(2, length, 1)));
+      }
+      expectService("impossible lengths");
+
+      send(port, "GET / HTTP/1.1\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
+      send(port, garbage(100_000));
+      expectService("garbage");
+
+      for (int stream = 0; stream < 5; stream++) {
+        send(port, frame(stream, 500, 500));
+      }
+      expectService("frames of garbage");
+    }
+
+    private static List<Socket> sendHalfFrames(int port, int count) throws IOException {
+      List<Socket> open = new ArrayList<>();
+      for (int i = 0; i < count; i++) {
+        open.add(send(port, frame(1 + i % 2, LONGEST, LONGEST - 1)));
+      }
+      expectService("half-sent frames");
+      return open;
     }
 
     private static void expectService(String after) {
@@ -139,7 +161,7 @@ class StrangersTest {
     }
 
     /** Sends the bytes on a new connection and leaves the connection open. */
-    private static Socket send(byte[] bytes) throws IOException {
+    private static Socket send(int port, byte[] bytes) throws IOException {
       Socket socket = new Socket(InetAddress.getLoopbackAddress(), port);
       try {
         socket.getOutputStream().write(bytes);

@@ -58,6 +58,18 @@ import synod.storage.file.DurableFiles;
 public final class TestCluster implements AutoCloseable {
   static final Duration TIMEOUT = Duration.ofSeconds(20);
 
+  /** Overrides that choose the transport {@code akka}, with a cluster that forms quickly. */
+  public static final String AKKA =
+      """
+      synod.transport = akka
+      # A route is used only if it answers within two thirds of the election timeout.
+      synod.timing { election-timeout-min = 3 s, election-timeout-max = 4 s }
+      akka.cluster {
+        gossip-interval = 200 ms, leader-actions-interval = 200 ms, retry-unsuccessful-join-after = 1 s
+        typed.receptionist.distributed-data { gossip-interval = 200 ms, notify-subscribers-interval = 100 ms }
+      }
+      """;
+
   private static final String VOTER = "acceptor, proposer, learner, gateway";
 
   private final Path directory;
@@ -109,6 +121,7 @@ public final class TestCluster implements AutoCloseable {
         """
         synod.data-directory = "%s"
         synod.limits.low-space-bytes = 0
+        synod.transport = direct
         # There are no clients that would have to go elsewhere.
         synod.timing.drain-time = 1 ms
         synod.cluster {
@@ -377,9 +390,28 @@ public final class TestCluster implements AutoCloseable {
     }
   }
 
+  /** Waits until one node sends its Paxos messages to another node through Akka. */
+  void awaitRoute(String from, String to) {
+    await(
+        () -> node(from).services().status().routes().get(to).usesAkka(),
+        from + " reaches " + to + " through Akka");
+  }
+
+  /** Gives a node the same Akka port at each start. */
+  void fixAkkaPort(String name, int port) {
+    List<Object> nodes = new ArrayList<>();
+    for (Config node : config.getConfigList("synod.cluster.nodes")) {
+      int own = node.getString("name").equals(name) ? port : 0;
+      nodes.add(
+          ConfigFactory.parseMap(Map.of("akka-port", own)).withFallback(node).root().unwrapped());
+    }
+    configs.put(
+        name, ConfigFactory.parseMap(Map.of("synod.cluster.nodes", nodes)).withFallback(config));
+  }
+
   /** Makes Akka's remoting on one node drop all messages to and from another node's process. */
   public void quarantine(String by, String victim) {
-    await(() -> node(by).services().status().akka().up().contains(victim), victim + " has joined");
+    awaitRoute(by, victim);
     ExtendedActorSystem other = classicSystem(victim);
     ((RemoteActorRefProvider) classicSystem(by).provider())
         .quarantine(other.provider().getDefaultAddress(), Option.apply(other.uid()), "a test");

@@ -9,7 +9,17 @@ function alerts(model) {
   return health?.findings.length ? [health.summary, ...health.findings.map(({ problem, action }) => `${problem} ${action}`)] : [];
 }
 
-/** The columns from Promised to Version. */
+/** Says how a node's Paxos messages reach its peers, such as "Akka; channel to n3". */
+function routes({ transport }) {
+  const peers = Object.keys(transport.routes);
+  const onChannel = peers.filter((peer) => transport.routes[peer].via === 'channel');
+  if (onChannel.length === peers.length) {
+    return peers.length === 0 ? '–' : 'channel';
+  }
+  return onChannel.length === 0 ? 'Akka' : `Akka; channel to ${onChannel.join(', ')}`;
+}
+
+/** The columns from Promised to Sends through. */
 const FIGURES = [
   ({ promised }) => (promised ? `${promised.epoch > 0 ? `${promised.epoch}:` : ''}${promised.round}.${promised.proposer}` : '–'),
   ({ slots }) => number(slots.applied),
@@ -17,6 +27,7 @@ const FIGURES = [
   ({ disk }) => bytes(Object.values(disk.used).reduce((sum, part) => sum + part, 0)),
   ({ disk }) => bytes(disk.free),
   ({ version }) => version.release ?? '–',
+  (status) => (status.transport ? routes(status) : '–'),
 ];
 
 export class Members {

@@ -91,8 +91,11 @@ class NodeHttpTest {
     assertThat(acceptor.path("stops").asLong()).isEqualTo(4);
     assertThat(acceptor.path("failures").asLong()).isEqualTo(1);
     assertThat(acceptor.path("backInMillis").asLong()).isBetween(1L, 60_000L);
-    assertThat(status.path("members")).hasToString("[\"n1\",\"n2\"]");
-    assertThat(status.path("unreachable")).hasToString("[\"n3\"]");
+    // The fixture has received no reports.
+    assertThat(status.path("members")).isEmpty();
+    assertThat(status.path("unreachable")).hasToString("[\"n1\",\"n2\"]");
+    assertThat(status.at("/transport/name").asText()).isEqualTo("direct");
+    assertThat(status.at("/transport/routes/n2/via").asText()).isEqualTo("channel");
     assertThat(status.at("/disk/quota").asLong()).isEqualTo(300L << 20);
     assertThat(status.path("overQuota")).isEmpty();
     assertThat(status.at("/config/nodes/1"))

@@ -41,7 +41,6 @@ import synod.node.config.ConfigFiles;
 import synod.node.config.NodeConfig;
 import synod.node.health.NodeEvents;
 import synod.node.health.NodeStatus;
-import synod.node.health.Reachability;
 import synod.node.message.ChaosMessage;
 import synod.node.message.LeaderMessage;
 import synod.node.message.LearnerMessage;
@@ -118,7 +117,6 @@ public final class ServerFixture implements AutoCloseable {
     NodeControls.membership(state, config, new MemberState.Voting(VotingRight.FULL), "disk");
     NodeControls.update(state, view -> NodeControls.serving(view, new Ballot(3, "n2", -1)));
     NodeControls.access(state, AccessControl.NONE);
-    status.akka(new Reachability(Set.of("n1", "n2"), Set.of("n3")));
     Metrics metrics = new Metrics();
     events.listen(metrics::count);
     try {

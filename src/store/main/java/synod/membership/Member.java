@@ -72,11 +72,6 @@ public record Member(
     return new Member(name, host, peerPort, clientPort, etcdPort, other);
   }
 
-  /** Returns the address of the node's actor system in the named cluster. */
-  public String akkaAddress(String clusterName) {
-    return "akka://" + clusterName + "@" + address();
-  }
-
   /** The base URL for clients, without a trailing slash. */
   public String url(boolean tls) {
     return url(tls, clientPort);

@@ -37,12 +37,17 @@ import synod.storage.file.DurableFiles;
     description = {
       "Show in seven steps how Paxos survives failures, and check that nothing is lost.",
       "The options for the workload and for chaos apply to step 6, the random failures.",
-      "The exit code is 0 only if every step happened, every acknowledged write is present, the history is linearizable and the replicas agree."
+      "The exit code is 0 only if every step happened, every acknowledged write is present, the history is linearizable, the replicas agree and most Paxos messages travelled through Akka."
     })
 public final class DemoCommand implements AddedCommand {
   private static final String SETTINGS =
       """
       synod.chaos.seed = %d
+      # The nodes find each other sooner.
+      akka.cluster {
+        gossip-interval = 500 ms, leader-actions-interval = 500 ms
+        typed.receptionist.distributed-data.gossip-interval = 500 ms
+      }
       # Lets the leader outlast the wait for a quorum in step 4.
       synod.timing { election-timeout-min = 1000 ms, election-timeout-max = 1200 ms }
       # The replicas are compared at the end, so their digests need not take slots in the story.
@@ -121,7 +126,7 @@ public final class DemoCommand implements AddedCommand {
       throws IOException, InterruptedException {
     Quorums quorums = Quorums.majority(cluster.nodes().stream().map(LocalNode::name).toList());
     introduce(quorums);
-    heading("The first election");
+    heading("The first election, and the Akka cluster");
     screen.status("  starting " + nodes + " Java processes");
     startNodes(cluster);
     cluster.awaitServing(cluster.nodes(), Stage.TIMEOUT, progress -> {});

@@ -71,6 +71,7 @@ final class Story implements AutoCloseable {
   private final Narrator narrator;
   private final DemoRun run;
   private final StoryClient client;
+  private final AkkaStory akka;
 
   /** The acceptors whose votes were counted for the latest write. */
   private Set<String> lastVoters = Set.of();
@@ -85,16 +86,18 @@ final class Story implements AutoCloseable {
     this.stage = stage;
     this.narrator = stage.narrator();
     this.run = run;
+    this.akka = new AkkaStory(cluster.nodes(), stage);
     this.client =
         new StoryClient(cluster.nodes(), run.history(), run.acknowledged(), Stage.TIMEOUT);
   }
 
-  void firstElection() {
+  void firstElection() throws IOException {
     stage.await("all acceptors", () -> narrator.upAcceptors().size() == nodes.size());
     Ballot ballot = awaitLeader();
     reason(
         "a quorum has promised to reject all ballots below %s in all those slots, so %s needs only phase 2 for each write.",
         ballot, ballot.proposer());
+    akka.join();
   }
 
   void ordinaryOperations() {
@@ -214,6 +217,7 @@ final class Story implements AutoCloseable {
     screen.status("  reading every key at every node, then stopping the nodes");
     run.readEverywhere(statuses -> statuses.atRest(nodes.size()));
     NodeStatuses.await(cluster.nodes(), run.http(), statuses -> statuses.atRest(nodes.size()));
+    String routes = akka.verdict();
     List<String> killed = cluster.stop(STOP_TIMEOUT);
     screen.status("  checking the history and the disks");
     RunReport report = run.report();
@@ -226,6 +230,7 @@ final class Story implements AutoCloseable {
       throw new CommandFailedException("a check failed, as shown above");
     }
     report.publish(line -> {}, "");
+    screen.line(Tone.PLAIN, routes);
     screen.line(
         Tone.PLAIN,
         "All %,d operations, including the final reads, are linearizable: the replicas acted as one.",

@@ -399,6 +399,7 @@ public final class LocalCluster {
             .collect(Collectors.joining());
     return """
     # A cluster on this machine, made by "synod cluster start". Synod's own cluster.conf explains the settings.
+    # The nodes have no akka-port, so Akka takes a free port at each start.
     synod.cluster {
       name = synod
       nodes = [

@@ -72,9 +72,9 @@ record MemberList(ObjectNode json) {
         all().stream().filter(MemberEntry::hasVote).map(MemberEntry::name).toList();
     return """
       # The members of a running cluster, as listed for %s.
+      # If there is a firewall between the nodes, add the akka-port of each.
       synod.cluster {
         name = %s
-
         nodes = [
       %s  ]
         acceptors = [%s]

@@ -9,11 +9,9 @@ import java.net.URI;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import synod.cli.io.CommandFailedException;
@@ -91,7 +89,7 @@ record EtcdCluster(
                   listed.putIfAbsent(
                       member.name(), new Entry(member.address(), member.isWitness())));
     }
-    return config(settings, stored.node(), listed, seed -> recorded.node(seed).isPresent());
+    return config(settings, stored.node(), listed);
   }
 
   /** Returns the configuration of a node that belongs to no cluster yet. */
@@ -101,7 +99,7 @@ record EtcdCluster(
           "--witnesses must name members of --initial-cluster, which has "
               + String.join(", ", members.keySet()));
     }
-    return config(settings, node, listed(node), seed -> true);
+    return config(settings, node, listed(node));
   }
 
   private Map<String, Entry> listed(String node) {
@@ -130,20 +128,7 @@ record EtcdCluster(
     }
   }
 
-  private Config config(
-      Map<String, String> others,
-      String self,
-      Map<String, Entry> listed,
-      Predicate<String> isMember) {
-    // As the first seed node, a joining node would form an Akka cluster whenever its peers were
-    // slow.
-    List<String> peers =
-        listed.keySet().stream().filter(seed -> !seed.equals(self) && isMember.test(seed)).toList();
-    List<String> seeds =
-        listed.keySet().stream()
-            .filter(
-                seed -> seed.equals(self) ? !isRunning || peers.isEmpty() : peers.contains(seed))
-            .toList();
+  private Config config(Map<String, String> others, String self, Map<String, Entry> listed) {
     Map<String, String> settings = new HashMap<>(others);
     settings.put("synod.forms-cluster", Boolean.toString(!isRunning));
     settings.put("synod.cluster.name", CLUSTER_NAME);
@@ -153,7 +138,7 @@ record EtcdCluster(
             .map(each -> node(each.getKey(), each.getValue(), each.getKey().equals(self)))
             .collect(Collectors.joining(",", "[", "]")));
     settings.put("synod.cluster.acceptors", list(listed.keySet()));
-    settings.put("synod.cluster.seed-nodes", list(seeds));
+    settings.put("synod.cluster.seed-nodes", list(listed.keySet()));
     return new ConfigFiles(null, null, settings).load();
   }
 

@@ -23,6 +23,7 @@ import synod.membership.Hosts;
 import synod.membership.Member;
 import synod.model.internal.RequestLimits;
 import synod.node.config.Addresses;
+import synod.node.config.AkkaSettings;
 import synod.node.config.ConfigReader;
 import synod.node.config.FreePorts;
 import synod.server.net.Listener;
@@ -271,6 +272,8 @@ final class EtcdSettings {
     }
     Map<String, String> settings = new HashMap<>();
     settings.put("synod.etcd-flags", "on");
+    // etcd's flags name only one port for peers.
+    settings.put(AkkaSettings.TRANSPORT, System.getProperty(AkkaSettings.TRANSPORT, "direct"));
     settings.put("synod.data-directory", quoteString(data.toString()));
     settings.put("synod.listen.host", quoteString(Hosts.bare(peerUrl.getHost())));
     settings.put("synod.listen.peer-port", Integer.toString(peerUrl.getPort()));

@@ -141,6 +141,8 @@ class SecureClusterTest {
         """
         synod.data-directory = "%s"
         synod.limits.low-space-bytes = 0
+        # A route through Akka is used only if it answers within two thirds of the election timeout.
+        synod.timing { election-timeout-min = 3 s, election-timeout-max = 4 s }
         synod.security.tokens-file = "%s"
         """
             .formatted(directory.resolve("data"), directory.resolve("tokens"));
@@ -161,15 +163,15 @@ class SecureClusterTest {
   void onlyNodesWithACertificateFromTheCaJoin() {
     Synod plain = start("n3", "");
     Synod stranger = start("n4", strangers.settings());
-    List.of(plain, stranger).forEach(SecureClusterTest::awaitJoinAttempt);
     Synod friend = start("n2", lab.settings());
 
     assertThat(friend.awaitReady()).isTrue();
-    // The unauthorized nodes began to join before n2 was started, so by the time n2 has
-    // joined, they have had enough time to attempt to join.
+    // The unauthorized nodes were started before n2, so they have had more time to connect.
     long deadline = System.nanoTime() + TIMEOUT.toNanos();
-    while (!members(first).contains("n2")) {
-      assertThat(System.nanoTime()).as("n2 is a member").isLessThan(deadline);
+    while (!first.services().status().routes().get("n2").usesAkka()) {
+      assertThat(System.nanoTime())
+          .as("n1 reaches n2 through Akka: %s", first.services().status().routes().get("n2"))
+          .isLessThan(deadline);
       Waiting.pause(Duration.ofMillis(20));
     }
 
@@ -180,31 +182,23 @@ class SecureClusterTest {
     }
   }
 
-  /** A node that never becomes ready tries to join the Akka cluster after a few seconds. */
-  private static void awaitJoinAttempt(Synod node) {
-    long deadline = System.nanoTime() + TIMEOUT.toNanos();
-    while (!node.services().system().printTree().contains("joinSeedNodeProcess")) {
-      assertThat(System.nanoTime()).as("the node tries to join").isLessThan(deadline);
-      Waiting.pause(Duration.ofMillis(100));
-    }
-  }
-
   private static Set<String> members(Synod node) {
-    return node.services().status().akka().up();
+    return node.services().status().reachability().up();
   }
 
   /**
-   * Whether the peer port accepts a TLS connection and keeps it open. The test client trusts every
+   * Whether a port accepts a TLS connection and keeps it open. The test client trusts every
    * certificate, so only the node can refuse the connection.
    *
    * @param of the source of the client certificate; null to present no certificate
    */
-  private static boolean isLetIn(Certificates of, String name, Duration timeout) throws Exception {
+  private static boolean isLetIn(int port, Certificates of, String name, Duration timeout)
+      throws Exception {
     KeyManager[] keys = of == null ? null : keys(of, name);
     SSLContext context = SSLContext.getInstance("TLS");
     context.init(keys, new TrustManager[] {new Trusting()}, null);
     try (SSLSocket socket =
-        (SSLSocket) context.getSocketFactory().createSocket("127.0.0.1", nodes.get(0).peerPort())) {
+        (SSLSocket) context.getSocketFactory().createSocket("127.0.0.1", port)) {
       socket.setSoTimeout((int) timeout.toMillis());
       socket.startHandshake();
       assertThat(socket.getInputStream().read()).isEqualTo(-1);
@@ -218,13 +212,25 @@ class SecureClusterTest {
 
   @Test
   void thePeerPortRefusesConnectionsWithoutAValidCertificate() throws Exception {
-    assertThat(isLetIn(lab, "n2", Duration.ofMillis(500))).isTrue();
+    int port = nodes.get(0).peerPort();
+    assertLetsInOnlyNodes(port);
+    assertThat(isLetIn(port, lab, "far", TIMEOUT))
+        .as("a certificate for another address")
+        .isFalse();
+  }
 
-    assertThat(isLetIn(null, "", TIMEOUT)).isFalse();
-    assertThat(isLetIn(strangers, "n4", TIMEOUT)).isFalse();
-    assertThat(isLetIn(lab, "old", TIMEOUT)).isFalse();
-    assertThat(isLetIn(lab, "far", TIMEOUT)).as("a certificate for another address").isFalse();
-    assertThat(isLetIn(lab, "ann", TIMEOUT)).as("a user's certificate").isFalse();
+  @Test
+  void theAkkaPortRefusesConnectionsWithoutAValidCertificate() throws Exception {
+    assertLetsInOnlyNodes(first.services().system().address().getPort().orElseThrow());
+  }
+
+  private static void assertLetsInOnlyNodes(int port) throws Exception {
+    assertThat(isLetIn(port, lab, "n2", Duration.ofMillis(500))).isTrue();
+
+    assertThat(isLetIn(port, null, "", TIMEOUT)).isFalse();
+    assertThat(isLetIn(port, strangers, "n4", TIMEOUT)).isFalse();
+    assertThat(isLetIn(port, lab, "old", TIMEOUT)).isFalse();
+    assertThat(isLetIn(port, lab, "ann", TIMEOUT)).as("a user's certificate").isFalse();
   }
 
   private static KeyManager[] keys(Certificates of, String name)

@@ -13,6 +13,7 @@ import synod.embedded.internal.NodeSpec;
 import synod.embedded.internal.ReplicaLauncher;
 import synod.endpoint.ClientEndpoint;
 import synod.node.Synod;
+import synod.node.config.AkkaSettings;
 import synod.node.config.ConfigurationException;
 import synod.node.config.FreePorts;
 import synod.node.config.StartException;
@@ -63,6 +64,10 @@ public final class HostedLauncher implements ReplicaLauncher {
     }
     for (Map.Entry<String, Object> setting : spec.settings().entrySet()) {
       config = parse(Map.of(setting.getKey(), setting.getValue())).withFallback(config);
+    }
+    if (config.hasPath(AkkaSettings.TRANSPORT) && AkkaSettings.usesAkka(config)) {
+      throw new IllegalArgumentException(
+          "synod.transport must be direct, because an embedded replica does not contain Akka Cluster");
     }
     if (!config.hasPath("synod.data-directory")) {
       throw new IllegalArgumentException(

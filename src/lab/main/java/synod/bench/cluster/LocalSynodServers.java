@@ -36,7 +36,7 @@ public class LocalSynodServers extends SynodServers {
   public static LocalSynodServers create(Path directory, int nodes, Path build) {
     NodeLauncher launcher = build == null ? NodeLauncher.REAL : NodeLauncher.ofBuild(build);
     return new LocalSynodServers(
-        LocalCluster.create(directory, Ports.free(nodes), "", launcher), build);
+        LocalCluster.create(directory, Ports.free(nodes), TRANSPORT, launcher), build);
   }
 
   @Override

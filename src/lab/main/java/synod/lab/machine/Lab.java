@@ -88,11 +88,13 @@ public final class Lab implements AutoCloseable {
    * Prepares the resources that the faults need, as far as this machine supports them. Does not
    * start any node.
    *
+   * @param transport the value of {@code synod.transport}
    * @param tls whether all client and peer connections are encrypted
    * @param duration how long clients will write
    * @param extraDiskBytes space on each disk in addition to what small values need
    */
-  public synchronized void prepare(boolean tls, Duration duration, long extraDiskBytes, long seed) {
+  public synchronized void prepare(
+      String transport, boolean tls, Duration duration, long extraDiskBytes, long seed) {
     requireOpen();
     List<String> names = IntStream.rangeClosed(1, size).mapToObj(i -> "n" + i).toList();
     machines.create(directory, names, tls);
@@ -101,7 +103,7 @@ public final class Lab implements AutoCloseable {
             directory.resolve("cluster"),
             names.stream().map(machines::host).toList(),
             machines.ports(size),
-            settings(seed, roleChaos)
+            settings(transport, seed, roleChaos)
                 + machines.ca().map(CertificateAuthority::settings).orElse(""),
             launcher());
     http = http(HTTP_TIMEOUT);
@@ -239,8 +241,9 @@ public final class Lab implements AutoCloseable {
         .toList();
   }
 
-  private static String settings(long seed, boolean chaos) {
+  private static String settings(String transport, long seed, boolean chaos) {
     return """
+    synod.transport = %s
     # The nodes are on a private network.
     synod.security.allow-insecure = on
     synod.limits.low-space-bytes = %d
@@ -259,6 +262,7 @@ public final class Lab implements AutoCloseable {
     }
     """
         .formatted(
+            transport,
             LOW_SPACE_BYTES,
             chaos ? "acceptor, proposer, learner, gateway" : "",
             ROLE_DOWNTIME_MILLIS,

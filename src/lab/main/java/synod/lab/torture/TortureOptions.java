@@ -51,6 +51,13 @@ final class TortureOptions extends WorkloadOptions {
   int nodes;
 
   @Option(
+      names = "--transport",
+      paramLabel = "NAME",
+      defaultValue = "akka",
+      description = "How Paxos messages travel, akka or direct (${DEFAULT-VALUE}).")
+  String transport;
+
+  @Option(
       names = "--tls",
       description =
           "Encrypt all connections, between nodes and to clients, with certificates from a CA created for the run. Needs openssl.")
@@ -98,6 +105,7 @@ final class TortureOptions extends WorkloadOptions {
     }
     super.check();
     require(nodes == 3 || nodes == 5, "--nodes must be 3 or 5");
+    require(transport.matches("akka|direct"), "--transport must be akka or direct");
     require(isEtcd() || api.equals("http"), "--interface must be http or etcd");
     if (isEtcd() && getClass().getResource("/io/grpc/Channel.class") == null) {
       throw new CommandFailedException(

@@ -61,6 +61,7 @@ final class TortureRun {
 
   RunReport play() throws IOException, InterruptedException {
     lab.prepare(
+        options.transport,
         options.tls,
         options.duration,
         options.isEtcd() ? EtcdWorkload.DISK_BYTES : 0,

@@ -40,6 +40,7 @@ public final class ClusterReader {
 
   private final List<String> allowed;
   private final Map<String, Integer> nodesByHost = new HashMap<>();
+  private final Map<String, Integer> akkaPorts = new HashMap<>();
   private final String name;
   private final List<Member> nodes;
 
@@ -75,9 +76,33 @@ public final class ClusterReader {
     ofEntries.forEach(
         problem -> entries.get(problem.index()).problem(problem.field(), problem.text()));
     if (ofEntries.isEmpty()) {
+      checkAkkaPorts(entries);
       (quorums == null ? MemberRules.problems(nodes) : MemberRules.problems(nodes, quorums))
           .forEach(problem -> settings.problem(NODES, problem));
     }
+  }
+
+  /** Akka starts before the client port opens, and would take a port that is meant for that. */
+  private void checkAkkaPorts(List<Settings> entries) {
+    for (int i = 0; i < nodes.size(); i++) {
+      Member node = nodes.get(i);
+      int port = akkaPort(node.name());
+      for (Member other : nodes) {
+        boolean isTaken =
+            port == other.peerPort()
+                || port == other.clientPort()
+                || port == other.etcdPort().number()
+                || (!other.equals(node) && port == akkaPort(other.name()));
+        if (port != 0 && other.host().equals(node.host()) && isTaken) {
+          entries.get(i).problem("akka-port", other.name() + " uses port " + port + " already");
+        }
+      }
+    }
+  }
+
+  /** Returns a node's Akka port, or 0 if it may use any free port. */
+  int akkaPort(String node) {
+    return akkaPorts.getOrDefault(node, 0);
   }
 
   String name() {
@@ -116,6 +141,9 @@ public final class ClusterReader {
             node.integer("client-port", 0, 65535),
             etcdPort(node, host),
             ConfigReader.roles(node, "roles"));
+    if (node.has("akka-port")) {
+      akkaPorts.put(read.name(), node.integer("akka-port", 0, 65535));
+    }
     node.refuseUnknown("");
     return read;
   }

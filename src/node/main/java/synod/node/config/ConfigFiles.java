@@ -33,6 +33,7 @@ public record ConfigFiles(
   private static final String CLUSTER = "synod.cluster";
   private static final String APPLICATION_OWNS_THE_JVM =
       "akka { jvm-exit-on-fatal-error = off, jvm-shutdown-hooks = off }";
+  private static final String DIRECT = AkkaSettings.TRANSPORT + " = direct";
 
   public ConfigFiles {
     settings = Map.copyOf(settings);
@@ -60,13 +61,14 @@ public record ConfigFiles(
   /**
    * Returns the resolved configuration of a replica that is embedded in an application. Only the
    * application's settings under {@code synod} are used, because its Akka settings are meant for
-   * its own actor system.
+   * its own actor system. The default transport is {@code direct}.
    */
   public static Config embedded(Config settings) {
     try {
       Config own = settings.withOnlyPath("synod");
       return (own.hasPath(CLUSTER) ? alone(own) : own)
           .withFallback(ConfigFactory.parseString(APPLICATION_OWNS_THE_JVM))
+          .withFallback(ConfigFactory.parseString(DIRECT))
           .withFallback(defaults())
           .resolve();
     } catch (ConfigException e) {

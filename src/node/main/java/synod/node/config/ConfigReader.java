@@ -3,12 +3,9 @@ package synod.node.config;
 import static java.util.Objects.requireNonNull;
 
 import com.typesafe.config.Config;
-import com.typesafe.config.ConfigFactory;
-import java.net.InetAddress;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.EnumSet;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -17,7 +14,6 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import synod.membership.Hosts;
 import synod.membership.Member;
 import synod.model.internal.RequestLimits;
 import synod.node.security.LocalAccess;
@@ -44,9 +40,8 @@ public final class ConfigReader {
   private static final String HEAP = "synod.limits.heap";
   private static final String REQUEST_BYTES = "synod.limits.max-request-bytes";
   private static final String PART = "synod.limits.part-bytes";
-  private static final String BIND = "akka.remote.artery.bind";
   private static final String LISTEN_HOST = "synod.listen.host";
-  private static final String LISTEN_AKKA = "synod.listen.peer-port";
+  private static final String LISTEN_PEER = "synod.listen.peer-port";
   private static final String LISTEN_HTTP = "synod.listen.client-port";
   private static final String LISTEN_ETCD = "synod.listen.etcd-port";
   private static final String LIBRARY = "synod.storage.library-directory";
@@ -68,10 +63,12 @@ public final class ConfigReader {
   private static final Pattern ANYTHING_OR_NOTHING = Pattern.compile(".*");
   private static final Pattern THREE_NUMBERS = Pattern.compile("[0-9]+\\.[0-9]+\\.[0-9]+");
 
+  private final Config config;
   private final Settings settings;
 
   private ConfigReader(Config config) {
-    settings = new Settings(config.withOnlyPath("synod").withFallback(config.withOnlyPath(BIND)));
+    this.config = config;
+    settings = new Settings(config.withOnlyPath("synod").withFallback(config.withOnlyPath("akka")));
   }
 
   /**
@@ -112,31 +109,14 @@ public final class ConfigReader {
   }
 
   /**
-   * Returns the configuration of the node's actor system. Akka's address, seed nodes, roles and TLS
+   * Returns the configuration of the node's actor system. Akka's provider, address, roles and TLS
    * settings are derived from the node's configuration.
    *
    * @param config the configuration that {@code node} was read from
    */
   public static Config akkaConfig(Config config, NodeConfig node) {
-    List<String> seeds =
-        node.seedNodes().stream()
-            .map(seed -> node.node(seed).akkaAddress(node.clusterName()))
-            .toList();
-    Map<String, Object> derived = new HashMap<>();
-    derived.put("akka.remote.artery.canonical.hostname", Hosts.bracketed(node.self().host()));
-    derived.put("akka.remote.artery.canonical.port", node.self().peerPort());
-    // Other nodes reach Akka through the peer port, which forwards their connections.
-    derived.put(BIND + ".hostname", InetAddress.getLoopbackAddress().getHostAddress());
-    derived.put(BIND + ".port", 0);
-    derived.put("akka.cluster.seed-nodes", seeds);
-    derived.put(
-        "akka.cluster.roles", node.self().roles().stream().map(Role::label).sorted().toList());
-    derived.put(
-        "akka.coordinated-shutdown.phases.before-service-unbind.timeout",
-        node.timing().drainTime().plus(NodeConfig.SHUTDOWN_STEP_TIMEOUT));
-    derived.put(FINGERPRINT, node.fingerprint());
-    node.security().tls().ifPresent(tls -> derived.putAll(tls.akkaSettings()));
-    return ConfigFactory.parseMap(derived, "derived from synod").withFallback(config);
+    ClusterReader cluster = new ClusterReader(new Settings(config));
+    return AkkaSettings.derive(config, node, cluster.akkaPort(node.self().name()));
   }
 
   private NodeConfig read(String nodeName) {
@@ -160,6 +140,7 @@ public final class ConfigReader {
     NodeConfig.Security security =
         new SecurityReader(settings, self).read(listening == null ? "" : listening.host());
     NodeConfig.Housekeeping housekeeping = housekeeping(backups(self, data));
+    AkkaSettings.check(settings, config);
     refuseUnknown();
     failIfWrong();
     // A missing node or quorum has been reported as a problem.
@@ -207,14 +188,9 @@ public final class ConfigReader {
   private @Nullable Member listening(@Nullable Member self) {
     boolean elsewhere = !settings.text(LISTEN_HOST, ANYTHING_OR_NOTHING, "text").isEmpty();
     String host = elsewhere ? settings.host(LISTEN_HOST) : "";
-    int peerPort = settings.integer(LISTEN_AKKA, 0, 65535);
+    int peerPort = settings.integer(LISTEN_PEER, 0, 65535);
     int clientPort = settings.integer(LISTEN_HTTP, 0, 65535);
     int etcdPort = settings.integer(LISTEN_ETCD, 0, 65535);
-    for (String bind : List.of(BIND + ".hostname", BIND + ".port")) {
-      if (!settings.text(bind, ANYTHING_OR_NOTHING, "text").isEmpty()) {
-        settings.problem(bind, "is not configurable: use synod.listen");
-      }
-    }
     if (self == null) {
       return null;
     }

@@ -106,6 +106,10 @@ final class HealthChecks {
     if (backup != null) {
       checkBackup(backup);
     }
+    NodeCondition.Akka akka = condition.akka();
+    if (akka != null && !akka.fallback().isEmpty()) {
+      add("route", akka.fallback(), AkkaStatus.REMEDY);
+    }
   }
 
   /** Reports only the first cause, because each of these problems implies the following ones. */

@@ -54,7 +54,8 @@ public final class NodeConditions {
             .certificateExpiry()
             .map(end -> Duration.between(now, end).toSeconds())
             .orElse(null),
-        config.housekeeping().backups().map(backups -> backup(backups, status, now)).orElse(null));
+        config.housekeeping().backups().map(backups -> backup(backups, status, now)).orElse(null),
+        status.akka().map(AkkaStatus::condition).orElse(null));
   }
 
   private static NodeCondition.Backup backup(

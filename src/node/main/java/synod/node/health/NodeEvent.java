@@ -85,7 +85,7 @@ public sealed interface NodeEvent {
   /** This node has got the vote that it lacked. */
   record Repaired(String node, Repair kind) implements NodeEvent {}
 
-  /** The Akka cluster's set of members or of unreachable members has changed. */
+  /** The set of members that answer this node, or of members that do not, has changed. */
   record MembershipChanged(String node, Set<String> members, Set<String> unreachable)
       implements NodeEvent {}
 

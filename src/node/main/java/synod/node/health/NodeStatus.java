@@ -4,9 +4,11 @@ import java.time.Instant;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
+import synod.membership.Member;
 import synod.membership.Members;
 import synod.membership.MembershipView;
 import synod.node.message.NodeCondition;
@@ -25,7 +27,7 @@ import synod.storage.file.DiskUse;
 public final class NodeStatus {
   private final NodeState state;
   private final NodeLoad load = new NodeLoad();
-  private volatile Reachability akka = new Reachability(Set.of(), Set.of());
+  private volatile @Nullable AkkaStatus akka;
 
   private volatile @Nullable Instant lastBackup;
   private volatile @Nullable String backupProblem;
@@ -57,15 +59,46 @@ public final class NodeStatus {
     return state.space().overQuota();
   }
 
-  /** Akka's view of the cluster. */
-  public Reachability akka() {
-    return akka;
+  public Reachability reachability() {
+    return Reachability.of(state.membership().view());
   }
 
-  /** Sets Akka's view of the cluster, and wakes the callers that wait for a change. */
-  public void akka(Reachability now) {
+  /** The node's place in the Akka cluster; empty with the transport {@code direct}. */
+  public Optional<AkkaStatus> akka() {
+    return Optional.ofNullable(akka);
+  }
+
+  /** Sets {@link #akka()}, and announces any change to the peers and to waiting callers. */
+  public void akka(AkkaStatus now) {
+    AkkaStatus before = akka;
     akka = now;
-    state.facts().waiters().wake();
+    if (before == null || !before.condition().equals(now.condition())) {
+      state.facts().changed();
+    }
+    if (!now.equals(before)) {
+      state.facts().waiters().wake();
+    }
+  }
+
+  /** How small Paxos messages reach each of the other members, by name. */
+  public SortedMap<String, AkkaStatus.Route> routes() {
+    SortedMap<String, AkkaStatus.Route> routes = new TreeMap<>();
+    Optional<AkkaStatus> known = akka();
+    Set<String> answering = reachability().up();
+    for (Member member : members().nodes()) {
+      String name = member.name();
+      String reason =
+          known.isEmpty()
+              ? view().node() + " has the transport direct"
+              : name
+                  + (answering.contains(name)
+                      ? " offers no route through Akka"
+                      : " does not answer");
+      routes.put(
+          name, known.map(now -> now.routes().get(name)).orElse(AkkaStatus.Route.channel(reason)));
+    }
+    routes.remove(view().node());
+    return routes;
   }
 
   /** The highest format version that each answering member supports, by name. */

@@ -11,6 +11,7 @@ import synod.membership.Members;
 import synod.membership.MembershipView;
 import synod.node.health.ClusterHealth;
 import synod.node.health.NodeEvent;
+import synod.node.health.Reachability;
 import synod.node.runtime.NodeContext;
 
 /**
@@ -50,6 +51,13 @@ final class MembershipLog {
     } else if (!hasAnnouncedCluster) {
       hasAnnouncedCluster = true;
       node.events().publish(new NodeEvent.Formed(node.name(), members.cluster(), state.kind()));
+    }
+    Reachability reachability = Reachability.of(view);
+    if (!reachability.equals(Reachability.of(before))) {
+      node.events()
+          .publish(
+              new NodeEvent.MembershipChanged(
+                  node.name(), reachability.up(), reachability.unreachable()));
     }
     Members reached = view.reached();
     if (reached != null && before.reached() != null && reached.epoch() > before.reached().epoch()) {

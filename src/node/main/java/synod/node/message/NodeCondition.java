@@ -17,6 +17,7 @@ import synod.membership.PeerReport;
  * @param users null if the node does not know whether users are enabled
  * @param certificateSeconds the time until the certificate expires; null without TLS
  * @param backup null if the node takes no scheduled backups
+ * @param akka null if the node does not use the Akka cluster
  */
 public record NodeCondition(
     String failure,
@@ -27,7 +28,8 @@ public record NodeCondition(
     List<String> differing,
     @Nullable Users users,
     @Nullable Long certificateSeconds,
-    @Nullable Backup backup) {
+    @Nullable Backup backup,
+    @Nullable Akka akka) {
 
   /** How long before its expiry a certificate should be renewed. */
   public static final Duration CERTIFICATE_WARNING = Duration.ofDays(30);
@@ -65,6 +67,16 @@ public record NodeCondition(
    */
   public record Backup(long intervalSeconds, @Nullable Long ageSeconds, String problem) {}
 
+  /**
+   * The node's place in the Akka cluster.
+   *
+   * @param port the port at which other nodes reach the node's actor system
+   * @param hasJoined whether the node is in an Akka cluster, or is founding one
+   * @param fallback which peers the node has not reached through Akka for a long time, and why, as
+   *     the predicate of a sentence; empty if there are none
+   */
+  public record Akka(int port, boolean hasJoined, String fallback) {}
+
   public byte[] encode() {
     ByteWriter to = new ByteWriter().string(failure).string(trouble);
     to.bool(space.nearlyFull)
@@ -84,6 +96,8 @@ public record NodeCondition(
                 out.varint(each.intervalSeconds)
                     .optional(each.ageSeconds, ByteWriter::varint)
                     .string(each.problem))
+        .optional(
+            akka, (out, each) -> out.varint(each.port).bool(each.hasJoined).string(each.fallback))
         .toBytes();
   }
 
@@ -103,6 +117,7 @@ public record NodeCondition(
         from.list(ByteReader::string),
         from.optional(in -> new Users(in.varint(), in.bool())),
         from.optional(ByteReader::varint),
-        from.optional(in -> new Backup(in.varint(), in.optional(ByteReader::varint), in.string())));
+        from.optional(in -> new Backup(in.varint(), in.optional(ByteReader::varint), in.string())),
+        from.optional(in -> new Akka(in.intVarint(), in.bool(), in.string())));
   }
 }

@@ -10,6 +10,7 @@ public sealed interface RoleMessage
     extends ProposerMessage, AcceptorMessage, LearnerMessage, GatewayMessage
     permits RoleMessage.FromHere,
         RoleMessage.FromPeer,
+        RoleMessage.FromAkka,
         RoleMessage.Stop,
         RoleMessage.DowntimeOver,
         RoleMessage.StorageLost,
@@ -17,8 +18,14 @@ public sealed interface RoleMessage
   /** A Paxos message from another role of this node. */
   record FromHere(Message message) implements RoleMessage {}
 
-  /** A Paxos message that arrived over the channel from the named node. */
+  /** A Paxos message from the named node, whose identity has been checked. */
   record FromPeer(String peer, Message message) implements RoleMessage {}
+
+  /**
+   * A Paxos message that another node sends through Akka. It reaches the role as a {@link FromPeer}
+   * if the ticket identifies the sender, and is dropped otherwise.
+   */
+  record FromAkka(long ticket, Message message) implements RoleMessage {}
 
   /** Makes the role fail now and stay down for the given time. Sent by the chaos scheduler. */
   record Stop(Duration downtime) implements RoleMessage {}

@@ -1,18 +1,21 @@
 package synod.node.peer;
 
 import akka.actor.typed.ActorRef;
-import akka.actor.typed.ActorSystem;
+import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import org.jspecify.annotations.Nullable;
 import synod.bytes.CodecException;
 import synod.log.Log;
 import synod.membership.Address;
+import synod.membership.Hosts;
+import synod.membership.Member;
 import synod.membership.MembershipView;
 import synod.membership.PeerReport;
+import synod.node.config.StartException;
 import synod.node.health.NodeEvent;
 import synod.node.message.CborSerializable;
 import synod.node.message.MembersMessage;
@@ -52,9 +55,6 @@ public final class ChannelTransport implements PeerTransport, PeerChannels.Local
   /** The senders whose refusal has been logged. */
   private final Set<String> refusals = ConcurrentHashMap.newKeySet();
 
-  /** The node's actor system; null until it has started. */
-  private volatile @Nullable ActorSystem<?> system;
-
   // What the channels were last told. Only the membership actor changes it after the start.
   private Map<String, PeerChannels.Peer> peers = Map.of();
   private List<Address> contacts = List.of();
@@ -66,10 +66,16 @@ public final class ChannelTransport implements PeerTransport, PeerChannels.Local
    */
   public static ChannelTransport open(NodeContext node, LocalRoles roles, NodeLoop loop) {
     ChannelTransport transport = new ChannelTransport(node, roles, loop);
-    AkkaRemoting.listen(
-        transport.port,
-        node.config(),
-        connection -> transport.channels.accept(connection, transport.reports));
+    Member at = node.config().listening();
+    try {
+      transport.port.listen(
+          new InetSocketAddress(at.host(), at.peerPort()),
+          connection -> transport.channels.accept(connection, transport.reports));
+    } catch (IOException e) {
+      String address = Hosts.withPort(at.host(), at.peerPort());
+      throw new StartException(
+          at.name() + " can't listen on " + address + ": " + e.getMessage(), e);
+    }
     transport.connectTo(transport.membership.view());
     return transport;
   }
@@ -91,10 +97,9 @@ public final class ChannelTransport implements PeerTransport, PeerChannels.Local
     node.load().peers(channels.traffic());
   }
 
-  /** Starts forwarding Akka connections to the actor system. */
-  public void attach(ActorSystem<?> started) {
-    system = started;
-    AkkaRemoting.share(port, started);
+  /** Creates the routes through Akka, which rely on the handshakes of these channels. */
+  public AkkaRoutes akkaRoutes() {
+    return new AkkaRoutes(node, channels);
   }
 
   @Override
@@ -186,13 +191,6 @@ public final class ChannelTransport implements PeerTransport, PeerChannels.Local
     node.events().publish(new NodeEvent.MessageRefused(node.name(), from));
     if (refusals.size() < MAX_LOGGED_REFUSALS && refusals.add(from)) {
       LOG.warn("messages from {} are refused: {}", from, reason);
-    }
-  }
-
-  @Override
-  public void vanished(String peer) {
-    if (system != null) {
-      AkkaRemoting.reconnect(system);
     }
   }
 }

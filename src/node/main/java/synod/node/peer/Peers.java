@@ -1,6 +1,7 @@
 package synod.node.peer;
 
 import akka.actor.typed.ActorRef;
+import akka.actor.typed.Behavior;
 import org.jspecify.annotations.Nullable;
 import synod.node.message.RoleMessage;
 import synod.node.runtime.LocalRoles;
@@ -15,11 +16,20 @@ public final class Peers {
   private final LocalRoles roles;
   private final MembershipFacts membership;
   private final PeerTransport transport;
+  private final @Nullable AkkaRoutes akka;
 
   /** The injected network faults; null except in tests. */
   private volatile @Nullable NetworkFaults faults;
 
+  /** Sends all messages through the transport. */
   public Peers(NodeContext node, LocalRoles roles, PeerTransport transport) {
+    this(node, roles, transport, null);
+  }
+
+  /** Sends small Paxos messages through Akka, where there is a route. */
+  public Peers(
+      NodeContext node, LocalRoles roles, PeerTransport transport, @Nullable AkkaRoutes akka) {
+    this.akka = akka;
     this.node = node;
     this.roles = roles;
     membership = node.state().membership();
@@ -29,6 +39,16 @@ public final class Peers {
   /** The transport, which also carries the reports of the membership protocol. */
   public PeerTransport transport() {
     return transport;
+  }
+
+  /** The routes through Akka; null if the node does not use them. */
+  public @Nullable AkkaRoutes akka() {
+    return akka;
+  }
+
+  /** Wraps a role's behavior, so that the role can receive messages through Akka. */
+  public <M> Behavior<M> guard(Behavior<M> role) {
+    return akka == null ? role : akka.guard(role);
   }
 
   public void disturb(NetworkFaults chosen) {
@@ -62,9 +82,15 @@ public final class Peers {
     }
     NetworkFaults present = faults;
     if (present == null) {
-      transport.send(to, role, message);
+      transmit(to, role, message);
     } else {
-      present.carry(to, () -> transport.send(to, role, message));
+      present.carry(to, () -> transmit(to, role, message));
+    }
+  }
+
+  private void transmit(String to, Role role, Message message) {
+    if (akka == null || !akka.tell(to, role, message)) {
+      transport.send(to, role, message);
     }
   }
 }

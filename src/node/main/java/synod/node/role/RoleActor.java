@@ -88,7 +88,8 @@ abstract class RoleActor extends AbstractBehavior<RoleProtocol> {
     this.blocked =
         incarnation
             .withInterruptions(newReceiveBuilder().onMessage(Unblocked.class, this::onUnblocked))
-            .onAnyMessage(this::onMessageWhileBlocked)
+            // Akka delivers a message of any type that another machine sends to this actor.
+            .onMessage(RoleProtocol.class, this::onMessageWhileBlocked)
             .build();
   }
 

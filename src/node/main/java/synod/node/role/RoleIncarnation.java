@@ -183,7 +183,7 @@ final class RoleIncarnation {
     return withInterruptions(stage)
         .onMessage(ProposerMessage.HandOver.class, request -> alreadyDone(request.replyTo()))
         .onMessage(GatewayMessage.Drain.class, request -> alreadyDone(request.replyTo()))
-        .onAnyMessage(dropped -> Behaviors.same())
+        .onMessage(RoleProtocol.class, dropped -> Behaviors.same())
         .build();
   }
 

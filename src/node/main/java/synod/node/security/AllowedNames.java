@@ -5,6 +5,7 @@ import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.util.Arrays;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.Stream;
@@ -57,6 +58,25 @@ public record AllowedNames(List<String> commonNames, List<String> hosts) {
     } catch (NamingException e) {
       return "";
     }
+  }
+
+  /** Requires that two certificates have a common name or a DNS name in common. */
+  static void requireSharedName(X509Certificate peer, X509Certificate own)
+      throws CertificateException {
+    if (Collections.disjoint(namesOf(peer), namesOf(own))) {
+      throw new CertificateException(
+          "none of the peer's names " + namesOf(peer) + " is among this node's, " + namesOf(own));
+    }
+  }
+
+  private static List<String> namesOf(X509Certificate certificate) throws CertificateException {
+    Stream<String> dnsNames =
+        alternativeNames(certificate)
+            .filter(name -> name.get(0).equals(DNS_NAME))
+            .map(name -> name.get(1).toString());
+    return Stream.concat(Stream.of(commonName(certificate)), dnsNames)
+        .filter(name -> !name.isEmpty())
+        .toList();
   }
 
   /** The host names and IP addresses for which a certificate was issued. */

@@ -17,8 +17,8 @@ import synod.node.security.TlsSettings.AddressCheck;
 /**
  * Compares a peer's certificate with the peer's address, after the CA has been checked. The
  * comparison may query DNS. It is therefore part of the handshake's delegated tasks, which do not
- * run on the node's loop. An engine without a peer host connects two parts of one node, and is
- * exempt. Thread-safe.
+ * run on the node's loop. An engine without a peer host is exempt: see {@link
+ * ReloadingSslEngines#createServerSSLEngine}. Thread-safe.
  */
 final class PeerAddresses extends X509ExtendedTrustManager {
   private static final Log LOG = Log.of(PeerAddresses.class);

@@ -27,10 +27,13 @@ public final class ReloadingSslEngines implements SSLEngineProvider {
     tls = new Tls(TlsSettings.ofAkka(system.settings().config()));
   }
 
-  /** Akka listens only on loopback, behind the peer port, which has checked the peer's address. */
+  /**
+   * Akka does not reveal from where a peer connects. The peer port checks that address instead, and
+   * a role accepts a message from Akka only with a ticket that was issued there.
+   */
   @Override
   public SSLEngine createServerSSLEngine(String hostname, int port) {
-    return latest().localEngine(false);
+    return latest().acceptingEngine();
   }
 
   @Override

@@ -1,6 +1,5 @@
 package synod.node.security;
 
-import akka.remote.artery.tcp.ssl.PeerSubjectVerifier;
 import io.netty.handler.ssl.util.InsecureTrustManagerFactory;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -25,7 +24,6 @@ import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509ExtendedTrustManager;
 import org.jspecify.annotations.Nullable;
-import scala.Option;
 import synod.node.peer.channel.Encryption;
 import synod.node.security.TlsSettings.AddressCheck;
 import synod.node.security.TlsSettings.Identity;
@@ -181,9 +179,9 @@ public final class Tls implements Encryption {
     return configured(context(isClient).createSSLEngine(host, port), isClient);
   }
 
-  @Override
-  public SSLEngine localEngine(boolean isClient) {
-    return configured(context(isClient).createSSLEngine(), isClient);
+  /** Creates an engine that accepts a connection whose source is unknown, as on Akka's port. */
+  SSLEngine acceptingEngine() {
+    return configured(context(false).createSSLEngine(), false);
   }
 
   private SSLContext context(boolean isClient) {
@@ -220,16 +218,11 @@ public final class Tls implements Encryption {
         throw new CertificateException(
             "the certificate of " + other.getSubjectX500Principal() + " is not a node certificate");
       }
+      if (settings.peers() == Peers.SHARED_NAME) {
+        AllowedNames.requireSharedName(other, now.own().chain().get(0));
+      }
     } catch (CertificateException e) {
       throw new SSLException(e.getMessage(), e);
-    }
-    if (settings.peers() == Peers.SHARED_NAME) {
-      Option<Throwable> problem =
-          new PeerSubjectVerifier(now.own().chain().get(0))
-              .verifyClientSession(session.getPeerHost(), session);
-      if (problem.isDefined()) {
-        throw new SSLException(problem.get().getMessage(), problem.get());
-      }
     }
   }
 

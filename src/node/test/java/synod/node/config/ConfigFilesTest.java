@@ -113,14 +113,14 @@ class ConfigFilesTest {
     Config application =
         ConfigFactory.parseString(
             """
-            akka { actor.provider = local, cluster.downing-provider-class = other, loglevel = DEBUG }
+            akka { actor.provider = remote, cluster.downing-provider-class = other, loglevel = DEBUG }
             other = 1
             synod { limits.pipeline-depth = 7, cluster.name = mine }
             """);
 
     Config config = ConfigFiles.embedded(application);
 
-    assertThat(config.getString("akka.actor.provider")).isEqualTo("cluster");
+    assertThat(config.getString("akka.actor.provider")).isEqualTo("local");
     assertThat(config.getString("akka.cluster.downing-provider-class")).isEmpty();
     assertThat(config.getString("akka.loglevel")).isEqualTo("INFO");
     assertThat(config.hasPath("other")).isFalse();

@@ -61,15 +61,14 @@ class ConfigReaderTest {
   }
 
   @Test
-  void theActorSystemGetsItsAddressSeedsRolesAndFingerprintFromTheCluster() {
+  void theActorSystemGetsItsAddressRolesAndFingerprintFromTheCluster() {
     NodeConfig n2 = ConfigReader.read(SHIPPED, "n2");
     Config akka = ConfigReader.akkaConfig(SHIPPED, n2);
 
     assertThat(akka.getString("akka.actor.provider")).isEqualTo("cluster");
     assertThat(akka.getString("akka.remote.artery.canonical.hostname")).isEqualTo("127.0.0.1");
-    assertThat(akka.getInt("akka.remote.artery.canonical.port")).isEqualTo(25522);
-    assertThat(akka.getStringList("akka.cluster.seed-nodes"))
-        .containsExactly("akka://synod@127.0.0.1:25521", "akka://synod@127.0.0.1:25522");
+    assertThat(akka.getInt("akka.remote.artery.canonical.port")).isEqualTo(25622);
+
     assertThat(akka.getStringList("akka.cluster.roles"))
         .containsExactly("acceptor", "gateway", "learner", "proposer");
     assertThat(akka.getString("synod.cluster.fingerprint")).isEqualTo(n2.fingerprint());
@@ -91,14 +90,14 @@ class ConfigReaderTest {
     assertThat(n1.self().host()).isEqualTo("::1");
     assertThat(n1.self().url(false)).isEqualTo("http://[::1]:2");
     assertThat(akka.getString("akka.remote.artery.canonical.hostname")).isEqualTo("[::1]");
-    assertThat(akka.getStringList("akka.cluster.seed-nodes"))
-        .containsExactly("akka://synod@[::1]:1");
+    assertThat(akka.getInt("akka.remote.artery.canonical.port")).as("any free port").isZero();
   }
 
   @Test
   void theBindAddressMayDifferFromTheAdvertisedAddress() {
     Config config =
-        with("synod.listen { host = 127.0.0.9, peer-port = 7, client-port = 8, etcd-port = 9 }");
+        with(
+            "synod.listen { host = 127.0.0.9, peer-port = 7, akka-port = 6, client-port = 8, etcd-port = 9 }");
     NodeConfig n1 = ConfigReader.read(config, "n1");
     Config artery = ConfigReader.akkaConfig(config, n1).getConfig("akka.remote.artery");
 
@@ -107,9 +106,9 @@ class ConfigReaderTest {
         .isEqualTo(
             new Member("n1", "127.0.0.9", 7, 8, new Member.EtcdPort(9, true), n1.self().roles()));
     assertThat(artery.getString("canonical.hostname")).isEqualTo("127.0.0.1");
-    assertThat(artery.getInt("canonical.port")).isEqualTo(25521);
-    assertThat(artery.getString("bind.hostname")).isEqualTo("127.0.0.1");
-    assertThat(artery.getInt("bind.port")).isZero();
+    assertThat(artery.getInt("canonical.port")).isEqualTo(25621);
+    assertThat(artery.getString("bind.hostname")).isEqualTo("127.0.0.9");
+    assertThat(artery.getInt("bind.port")).isEqualTo(6);
   }
 
   @ParameterizedTest(name = "{0}")
@@ -167,6 +166,8 @@ class ConfigReaderTest {
         "synod.listen.host = `a b` | synod.listen.host: `a b` must be a host",
         "synod.listen.client-port = 25521 | synod.listen: port 25521 is for both other nodes and clients",
         "akka.remote.artery.bind.hostname = h | akka.remote.artery.bind.hostname: is not configurable",
+        "akka.cluster.seed-nodes = [a] | akka.cluster.seed-nodes: is not configurable: name the nodes in synod.cluster.seed-nodes",
+        "synod.transport = udp | synod.transport: ",
         // Unknown settings
         "synod.timing.hearbeat-interval = 5 ms | synod.timing.hearbeat-interval: unknown setting; did you mean synod.timing.heartbeat-interval?",
         "synod.nonsense.deep = 5 | synod.nonsense.deep: unknown setting",
@@ -185,6 +186,7 @@ class ConfigReaderTest {
         "name = n1 | synod.cluster.nodes[1].name: two nodes are named n1",
         "name = a/b | synod.cluster.nodes[1].name: \"a/b\" must be",
         "peer-port = 25521 | synod.cluster.nodes[1].peer-port: 127.0.0.1:25521 is n1's peer port",
+        "akka-port = 8081 | synod.cluster.nodes[1].akka-port: n1 uses port 8081 already",
         "peer-port = 8082 | synod.cluster.nodes[1].client-port: 127.0.0.1:8082 is n2's peer port",
         "client-port = -1 | synod.cluster.nodes[1].client-port: -1 must lie between 0 and 65535",
         "client-port = 65536 | synod.cluster.nodes[1].client-port: 65536 must lie between 0 and 65535",

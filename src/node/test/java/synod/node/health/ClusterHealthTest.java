@@ -46,6 +46,7 @@ class ClusterHealthTest {
     List<String> differing = List.of();
     Long certificateSeconds;
     Backup backup;
+    NodeCondition.Akka akka;
 
     PeerReport report(Member self) {
       NodeCondition condition =
@@ -58,7 +59,8 @@ class ClusterHealthTest {
               differing,
               null,
               certificateSeconds,
-              backup);
+              backup,
+              akka);
       Progress progress =
           new Progress(
               0, applied, applied, applied, 1, Ballot.NONE, leads, true, accepts, true, null);
@@ -197,6 +199,8 @@ class ClusterHealthTest {
     node("n2").certificateSeconds = 29 * 24 * HOUR;
     node("n2").backup = new Backup(HOUR, 3 * HOUR, "");
     node("n3").backup = new Backup(HOUR, null, "No space left on device");
+    node("n3").akka = new NodeCondition.Akka(1, false, "sends to n1 through the peer channel");
+    node("n4").akka = new NodeCondition.Akka(1, true, "");
 
     assertThat(findings())
         .containsExactly(
@@ -206,6 +210,7 @@ class ClusterHealthTest {
             "certificate n2",
             "backup n2",
             "backup n3",
+            "route n3",
             "version null");
     assertThat(health().verdict()).isEqualTo(Verdict.DEGRADED);
     assertThat(stoppable()).hasSize(5);

@@ -59,6 +59,7 @@ class PeerConditionsTest {
             List.of(),
             null,
             null,
+            null,
             null));
   }
 }

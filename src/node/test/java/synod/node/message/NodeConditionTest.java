@@ -31,12 +31,13 @@ class NodeConditionTest {
           List.of("n2", "n3"),
           new NodeCondition.Users(7, true),
           -8L,
-          new NodeCondition.Backup(9, -10L, "problem"));
+          new NodeCondition.Backup(9, -10L, "problem"),
+          new NodeCondition.Akka(11, true, "fallback"));
 
   @Test
   void aConditionArrivesAsItWasSent() {
     NodeCondition bare =
-        new NodeCondition("", "", SPACE, MEMORY, SOFTWARE, List.of(), null, null, null);
+        new NodeCondition("", "", SPACE, MEMORY, SOFTWARE, List.of(), null, null, null, null);
 
     assertThat(decode(FULL.encode())).isEqualTo(FULL);
     assertThat(decode(bare.encode())).isEqualTo(bare);

@@ -62,7 +62,7 @@ class RelayTest {
 
   @Test
   void reportsAndRequestsArriveAfterAkkaHasQuarantinedANode() throws Exception {
-    try (TestCluster cluster = new TestCluster(directory, 2, "").startAll()) {
+    try (TestCluster cluster = new TestCluster(directory, 2, TestCluster.AKKA).startAll()) {
       cluster.quarantine("n1", "n2");
       Shown first = show(cluster.node("n1"));
       show(cluster.node("n2"));

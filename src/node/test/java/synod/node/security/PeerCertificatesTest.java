@@ -104,7 +104,7 @@ class PeerCertificatesTest {
     assertThatCode(() -> connect(node("a", Peers.CA), node("b", Peers.CA)))
         .doesNotThrowAnyException();
     assertThatThrownBy(() -> connect(node("a", Peers.CA), node("b", Peers.SHARED_NAME)))
-        .hasMessageContaining("None of the peer subject names");
+        .hasMessageContaining("none of the peer's names");
     assertThatThrownBy(() -> connect(node("ann", Peers.CA), node("b", Peers.CA)))
         .hasMessageContaining("is not a node certificate");
   }

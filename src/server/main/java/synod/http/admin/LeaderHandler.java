@@ -15,7 +15,6 @@ import synod.http.io.RequestOptions;
 import synod.http.io.RequestTarget;
 import synod.membership.Member;
 import synod.node.NodeServices;
-import synod.node.health.Reachability;
 import synod.node.message.LeaderMessage;
 import synod.paxos.Role;
 
@@ -91,14 +90,8 @@ public final class LeaderHandler {
     };
   }
 
-  /**
-   * Suggests why a leadership transfer failed. Akka's membership view is only a hint, so the
-   * transfer is always attempted first.
-   */
+  /** Suggests why a leadership transfer failed. */
   private String hint(String node) {
-    Reachability akka = services.status().akka();
-    return akka.unreachable().contains(node)
-        ? ", it can't be reached"
-        : akka.up().contains(node) ? "" : ", it is not up";
+    return services.status().reachability().up().contains(node) ? "" : ", it can't be reached";
   }
 }

@@ -46,6 +46,7 @@ public final class Metrics implements AutoCloseable {
     events.addTo(scrape, services.status().view().leader());
     TrafficMetrics.addClients(scrape, shared.traffic());
     TrafficMetrics.addPeers(scrape, services.status().members(), services.status().load().peers());
+    TrafficMetrics.addRoutes(scrape, services.status());
     ProcessMetrics.addTo(scrape);
     AuditLog.Counts audit = shared.authenticator().audit().counts();
     scrape.counter(

@@ -136,8 +136,8 @@ final class StatusMetrics {
         EtcdMembers.hasLostDisk(services));
     scrape.gauge(
         "synod_unreachable",
-        "Members that the Akka cluster can't reach",
-        status.akka().unreachable().size());
+        "Members that do not answer this node",
+        status.reachability().unreachable().size());
     scrape.gauge(
         "synod_replicas_differing",
         "Nodes whose replica was found to differ from this node's",

@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.function.Function;
 import synod.concurrent.LatencyHistogram;
 import synod.membership.Members;
+import synod.node.health.NodeStatus;
 import synod.node.peer.channel.PeerTraffic;
 import synod.server.members.EtcdMembers;
 import synod.server.metrics.ClientTraffic;
@@ -106,6 +107,30 @@ final class TrafficMetrics {
         "etcd_network_peer_round_trip_time_seconds",
         "Round-trip time of the pings to each peer, which are sent twice a second",
         byMember("To", members, peers, PeerTraffic::roundTrips));
+  }
+
+  static void addRoutes(Scrape scrape, NodeStatus status) {
+    Map<Labels, Long> routed = new HashMap<>();
+    status
+        .routes()
+        .forEach((peer, route) -> routed.put(Labels.of("peer", peer), route.usesAkka() ? 1L : 0L));
+    scrape.gauge(
+        "synod_peer_uses_akka",
+        "1 if small Paxos messages reach the peer through Akka, and 0 if they take the peer channel",
+        routed);
+    Map<Labels, Long> sent = new HashMap<>();
+    status
+        .load()
+        .peers()
+        .forEach(
+            (peer, traffic) -> {
+              sent.put(Labels.of("peer", peer, "route", "akka"), traffic.akkaMessages());
+              sent.put(Labels.of("peer", peer, "route", "channel"), traffic.channelMessages());
+            });
+    scrape.counter(
+        "synod_peer_messages",
+        "Paxos messages sent to each peer, by route (akka or channel)",
+        sent);
   }
 
   private static <T> Map<Labels, T> byMember(

@@ -19,8 +19,8 @@ import synod.bytes.CodecException;
 import synod.http.io.Json;
 import synod.log.Log;
 import synod.node.NodeServices;
+import synod.node.health.AkkaStatus;
 import synod.node.health.ClusterHealth;
-import synod.node.health.Reachability;
 import synod.node.message.LiveView;
 import synod.node.message.RelayMessage;
 import synod.node.peer.channel.PeerTraffic;
@@ -75,7 +75,7 @@ public final class ClusterView implements LiveView, AutoCloseable {
   private final Set<String> unreadable = new HashSet<>();
   private final List<StreamEvent> progress = new ArrayList<>();
   private NodeFacts.@Nullable View lastStatus;
-  private @Nullable Reachability lastAkka;
+  private Map<String, AkkaStatus.Route> lastRoutes = Map.of();
   private Optional<ClusterHealth> lastHealth = Optional.empty();
   private long lastStatusAt;
   private long ratesAt;
@@ -176,15 +176,15 @@ public final class ClusterView implements LiveView, AutoCloseable {
     List<StreamEvent> news = collector.drain();
     long now = System.nanoTime();
     NodeFacts.View view = services.status().view();
-    Reachability akka = services.status().akka();
+    Map<String, AkkaStatus.Route> routes = services.status().routes();
     Optional<ClusterHealth> health = services.status().health();
     if (lastStatus == null
         || !view.isLikeButForProgress(lastStatus)
-        || !akka.equals(lastAkka)
+        || !routes.equals(lastRoutes)
         || !health.equals(lastHealth)
         || now - lastStatusAt >= STATUS_NANOS) {
       lastStatus = view;
-      lastAkka = akka;
+      lastRoutes = routes;
       lastHealth = health;
       lastStatusAt = now;
       news.add(status());

@@ -14,6 +14,7 @@ import synod.membership.Member;
 import synod.membership.Members;
 import synod.node.NodeServices;
 import synod.node.config.NodeConfig;
+import synod.node.health.AkkaStatus;
 import synod.node.health.NodeStatus;
 import synod.node.health.NotReady;
 import synod.node.maintenance.CredentialRenewal;
@@ -62,6 +63,7 @@ public record StatusJson(
     Map<String, RoleJson> roles,
     SortedSet<String> members,
     SortedSet<String> unreachable,
+    Transport transport,
     Config config) {
 
   /**
@@ -127,6 +129,26 @@ public record StatusJson(
     static Certificate of(Instant expiry, long nowMillis) {
       return new Certificate(
           expiry.toString(), CredentialRenewal.isDue(expiry, Instant.ofEpochMilli(nowMillis)));
+    }
+  }
+
+  /**
+   * How this node's Paxos messages travel.
+   *
+   * @param name {@code akka} or {@code direct}
+   * @param address the address of the node's actor system; null with {@code direct}
+   * @param joinedThrough see {@link AkkaStatus#joinedThrough}
+   */
+  record Transport(
+      String name,
+      @Nullable String address,
+      List<String> joinedThrough,
+      SortedMap<String, AkkaStatus.Route> routes) {
+    static Transport of(NodeStatus status) {
+      return status
+          .akka()
+          .map(akka -> new Transport("akka", akka.address(), akka.joinedThrough(), status.routes()))
+          .orElseGet(() -> new Transport("direct", null, List.of(), status.routes()));
     }
   }
 
@@ -231,8 +253,9 @@ public record StatusJson(
         status.health().map(health -> HealthJson.of(services, health)).orElse(null),
         recentSlots,
         roles,
-        new TreeSet<>(status.akka().up()),
-        new TreeSet<>(status.akka().unreachable()),
+        status.reachability().up(),
+        status.reachability().unreachable(),
+        Transport.of(status),
         configuration(config, services.members().get()));
   }
 

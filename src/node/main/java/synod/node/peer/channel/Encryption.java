@@ -15,12 +15,6 @@ public interface Encryption {
   SSLEngine engine(String host, int port, boolean isClient);
 
   /**
-   * Creates an engine for the loopback connection between the peer port and this node's Akka
-   * listener. The node's certificate need not be valid for that address.
-   */
-  SSLEngine localEngine(boolean isClient);
-
-  /**
    * Verifies the peer's identity after its certificate has been validated.
    *
    * @throws SSLException if the peer is not a node of this cluster

@@ -6,7 +6,9 @@ import synod.bytes.ByteWriter;
 final class Frame {
   static final int HELLO = 1;
 
-  /** Accepts a {@link #HELLO}, with the receiver's incarnation; messages may follow. */
+  /**
+   * Accepts a {@link #HELLO}, with the receiver's incarnation and a ticket; messages may follow.
+   */
   static final int WELCOME = 2;
 
   /** Rejects a {@link #HELLO}, with the reason as text; the connection is then closed. */

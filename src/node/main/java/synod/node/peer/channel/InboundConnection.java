@@ -78,8 +78,7 @@ final class InboundConnection extends SimpleChannelInboundHandler<byte[]> {
     } else if (from == null || traffic == null) {
       onHello(context, kind, reader);
     } else if (kind == Frame.MESSAGE) {
-      traffic.received.addAndGet(frame.length);
-      onMessage(from, traffic, reader);
+      onMessage(from, traffic, reader, frame.length);
     } else if (kind == Frame.PING && context.channel().isWritable()) {
       channels.loop().write(context.channel(), Frame.of(Frame.ECHO, reader.varint()));
 
@@ -153,11 +152,11 @@ final class InboundConnection extends SimpleChannelInboundHandler<byte[]> {
     }
     from = hello.from();
     process = hello.incarnation();
-    channels.known(hello, context.channel());
+    long ticket = channels.known(hello, context.channel());
     traffic = channels.traffic(from);
     frames.maxBytes(PeerChannels.MAX_FRAME_BYTES);
     ByteWriter welcome = new ByteWriter().oneByte(Frame.WELCOME).varint(channels.incarnation());
-    channels.loop().write(context.channel(), welcome.toBytes());
+    channels.loop().write(context.channel(), welcome.varint(ticket).toBytes());
   }
 
   private void onInquiry(ChannelHandlerContext context, Inquiry inquiry) {
@@ -180,17 +179,16 @@ final class InboundConnection extends SimpleChannelInboundHandler<byte[]> {
   }
 
   /** Handles a message. Drops messages of unknown kinds, which a newer version may send. */
-  private void onMessage(String from, PeerTraffic traffic, ByteReader reader) {
+  private void onMessage(String from, PeerTraffic traffic, ByteReader reader, int bytes) {
     try {
       MessageCodec.Addressed message = MessageCodec.read(reader);
+      traffic.countReceived(message.message(), bytes);
       if (message.message() instanceof Message.ProposerDown) {
         heartbeat = null; // Redelivering it would delay the election.
-      } else if (message.message() instanceof Message.Heartbeat beat) {
-        traffic.heartbeats.incrementAndGet();
-        if (message.role() == Role.PROPOSER) {
-          heartbeat = beat;
-          heartbeatAt = System.nanoTime();
-        }
+      } else if (message.message() instanceof Message.Heartbeat beat
+          && message.role() == Role.PROPOSER) {
+        heartbeat = beat;
+        heartbeatAt = System.nanoTime();
       }
       channels.local().receive(from, process, message.role(), message.message());
     } catch (CodecException e) {

@@ -248,7 +248,8 @@ public final class MessageCodec {
     writeMessage(to.oneByte(ROLES.indexOf(role)), message);
   }
 
-  private static void writeMessage(ByteWriter to, Message message) {
+  /** Appends a message to the writer. */
+  public static void writeMessage(ByteWriter to, Message message) {
     Kind kind = requireNonNull(BY_TYPE.get(message.getClass()));
     kind.write().accept(to.oneByte(kind.number()), message);
   }
@@ -262,7 +263,8 @@ public final class MessageCodec {
     return new Addressed(ROLES.get(role), readMessage(from));
   }
 
-  private static Message readMessage(ByteReader from) {
+  /** Reads a message, which must consume all remaining bytes. */
+  public static Message readMessage(ByteReader from) {
     Message message = readKind(from).read().apply(from);
     from.end();
     return message;
@@ -298,7 +300,7 @@ public final class MessageCodec {
   }
 
   /** The approximate size of a message in bytes. */
-  static long sizeOf(Message message) {
+  public static long sizeOf(Message message) {
     long size = NUMBERS_BYTES;
     if (message instanceof Message.Accept accept) {
       size += accept.value().length;

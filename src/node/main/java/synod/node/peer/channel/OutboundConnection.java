@@ -77,9 +77,6 @@ final class OutboundConnection {
   /** The incarnation of the process that last connected to this node under the peer's name. */
   private long heardIncarnation;
 
-  /** The incarnation of the process whose connection was closed as unresponsive; 0 if none. */
-  private long silentIncarnation;
-
   OutboundConnection(PeerChannels channels, String name, PeerChannels.Peer peer) {
     this.channels = channels;
     this.name = name;
@@ -140,6 +137,10 @@ final class OutboundConnection {
     }
   }
 
+  void countPaxosMessage() {
+    traffic.channelMessages.incrementAndGet();
+  }
+
   void countDropped() {
     traffic.dropped.incrementAndGet();
   }
@@ -178,6 +179,9 @@ final class OutboundConnection {
   private void setUp(boolean up) {
     isUp = up;
     traffic.isConnected = up;
+    if (!up) {
+      traffic.ticket = 0;
+    }
   }
 
   private void retryAfter(long millis) {
@@ -225,13 +229,16 @@ final class OutboundConnection {
       Throwable cause = done.cause();
       if (attempt != this) {
         return;
-      } else if (cause == null) {
+      }
+      traffic.hasExited =
+          cause instanceof ConnectException && !(cause instanceof ConnectTimeoutException);
+      if (cause == null) {
         pings =
             channels
                 .loop()
                 .scheduleWithFixedDelay(
                     this::ping, PING_MILLIS, PING_MILLIS, TimeUnit.MILLISECONDS);
-      } else if (cause instanceof ConnectException && !(cause instanceof ConnectTimeoutException)) {
+      } else if (traffic.hasExited) {
         onClosedByPeer();
       } else {
         end(RETRY_MILLIS);
@@ -258,7 +265,6 @@ final class OutboundConnection {
       } else if (isUp
           && silentPings > (isReplaced ? MAX_SILENT_PINGS_IF_REPLACED : MAX_SILENT_PINGS)) {
         LOG.info("{} does not answer at {}: reconnecting", name, channel().remoteAddress());
-        silentIncarnation = peerIncarnation;
         end(0);
       }
     }
@@ -279,11 +285,8 @@ final class OutboundConnection {
       if (kind == Frame.WELCOME) {
         LOG.debug("the channel to {} is up", name);
         peerIncarnation = reader.varint();
-
-        if (silentIncarnation != 0 && silentIncarnation != peerIncarnation) {
-          channels.local().vanished(name);
-        }
-        silentIncarnation = 0;
+        traffic.process = peerIncarnation;
+        traffic.ticket = reader.varint();
         setUp(true);
       } else if (kind == Frame.ECHO) {
         traffic.roundTrips().record(System.nanoTime() - createdAt - reader.varint());

@@ -3,6 +3,7 @@ package synod.node.peer.channel;
 import static java.util.Objects.requireNonNull;
 
 import io.netty.channel.Channel;
+import java.security.SecureRandom;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.Map;
@@ -54,6 +55,9 @@ public final class PeerChannels {
   /** A serialized message for an actor other than a role. */
   public record ActorMessage(String actor, String type, byte[] content) {}
 
+  /** The process at the other end of an inbound connection, as its {@link Hello} has claimed. */
+  public record Sender(String name, long process, PeerTraffic traffic) {}
+
   /** This node's side of the connections. Called on the loop's thread. */
   public interface Local {
     /** Returns this node's cluster id, or an empty string while it is unknown. */
@@ -75,9 +79,6 @@ public final class PeerChannels {
      * Reports a refused connection or message. The sender's name is unverified and may be forged.
      */
     void refused(String from, String reason);
-
-    /** Reports that a new process has replaced a peer that never closed its connections. */
-    void vanished(String peer);
   }
 
   private final PeerPort port;
@@ -90,6 +91,11 @@ public final class PeerChannels {
   private final Map<String, OutboundConnection> links = new ConcurrentHashMap<>();
 
   private final Map<String, PeerTraffic> traffic = new ConcurrentHashMap<>();
+
+  private final SecureRandom random = new SecureRandom();
+
+  /** The senders of the open inbound connections, by ticket. */
+  private final Map<Long, Sender> tickets = new ConcurrentHashMap<>();
 
   private Map<String, Peer> known = Map.of();
 
@@ -140,6 +146,15 @@ public final class PeerChannels {
     return Collections.unmodifiableMap(traffic);
   }
 
+  /**
+   * Returns the sender to which a ticket was issued, or null. A ticket is a secret that a peer gets
+   * once its connection has passed all checks. It is valid while that connection is open, and
+   * identifies the peer in messages that travel by another way.
+   */
+  public @Nullable Sender holderOf(long ticket) {
+    return tickets.get(ticket);
+  }
+
   PeerTraffic traffic(String peer) {
     return traffic.computeIfAbsent(peer, name -> new PeerTraffic());
   }
@@ -152,6 +167,7 @@ public final class PeerChannels {
       ByteWriter frame = ByteWriter.sharing((int) Math.min(size, 2 * ByteWriter.SHARED_BYTES));
       MessageCodec.write(frame.oneByte(Frame.MESSAGE), role, message);
       write(link, frame, MAX_FRAME_BYTES, OutboundConnection::write);
+      link.countPaxosMessage();
     }
   }
 
@@ -259,12 +275,19 @@ public final class PeerChannels {
                 + "): all nodes need the same cluster name and message format");
   }
 
-  /** Registers a peer's connection after its {@link Hello} has been accepted. */
-  void known(Hello hello, Channel connection) {
+  /**
+   * Registers a peer's connection after its {@link Hello} has been accepted, and returns its
+   * ticket.
+   */
+  long known(Hello hello, Channel connection) {
     port.identified(connection);
     inbound
         .computeIfAbsent(hello.from(), peer -> new ConnectionLimit(MAX_INBOUND_PER_PEER))
         .add(connection);
     requireNonNull(links.get(hello.from())).heardFrom(hello.incarnation());
+    long ticket = random.nextLong(1, Long.MAX_VALUE);
+    tickets.put(ticket, new Sender(hello.from(), hello.incarnation(), traffic(hello.from())));
+    connection.closeFuture().addListener(closed -> tickets.remove(ticket));
+    return ticket;
   }
 }

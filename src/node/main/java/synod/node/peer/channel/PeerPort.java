@@ -2,7 +2,6 @@ package synod.node.peer.channel;
 
 import io.netty.bootstrap.Bootstrap;
 import io.netty.bootstrap.ServerBootstrap;
-import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandler;
@@ -12,12 +11,10 @@ import io.netty.channel.ChannelOption;
 import io.netty.channel.WriteBufferWaterMark;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
-import io.netty.handler.codec.ByteToMessageDecoder;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -26,20 +23,14 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import javax.net.ssl.SSLEngine;
-import org.jspecify.annotations.Nullable;
-import synod.log.Log;
 
 /**
- * The only port on which a node accepts connections from other nodes. After the TLS handshake, if
- * any, the first bytes identify a connection as a channel ({@link InboundConnection}) or as Akka's
- * remoting ({@link AkkaConnection}).
+ * The port on which a node accepts the channels of other nodes ({@link InboundConnection}).
  *
  * <p>Without TLS anyone can connect, so the number and lifetime of unidentified connections are
  * limited.
  */
 public final class PeerPort {
-  private static final Log LOG = Log.of(PeerPort.class);
-
   /** Time allowed for the TLS handshake and the first frame. */
   static final long HANDSHAKE_SECONDS = 5;
 
@@ -51,9 +42,6 @@ public final class PeerPort {
   private final Executor handshakes = threads("synod-handshake", 2);
   private final Executor lookups = threads("synod-dns", 8);
   private final ConnectionLimit unidentified = new ConnectionLimit(MAX_UNIDENTIFIED);
-
-  /** The destination of forwarded Akka connections; null until Akka is listening. */
-  private volatile AkkaConnection.@Nullable Target akka;
 
   public PeerPort(NodeLoop loop, Optional<Encryption> encryption) {
     this.loop = loop;
@@ -77,7 +65,7 @@ public final class PeerPort {
   /**
    * Binds the address and listens until the loop stops. Blocks.
    *
-   * @param channels takes over each connection that is not Akka's, on the loop's thread
+   * @param channels takes over each connection, on the loop's thread
    * @throws IOException if the address cannot be bound
    */
   public void listen(InetSocketAddress address, Consumer<Channel> channels) throws IOException {
@@ -97,7 +85,7 @@ public final class PeerPort {
                         connection,
                         tls ->
                             tls.engine(peer.getAddress().getHostAddress(), peer.getPort(), false));
-                    connection.pipeline().addLast(new Detector(channels));
+                    channels.accept(connection);
                     awaitIdentification(connection);
                   }
                 })
@@ -106,16 +94,6 @@ public final class PeerPort {
     if (!bound.isSuccess()) {
       throw new IOException(bound.cause().getMessage(), bound.cause());
     }
-  }
-
-  /**
-   * Starts forwarding Akka connections to the given listener. Before this call, such connections
-   * are closed.
-   *
-   * @param maxFrameBytes Akka's maximum frame size
-   */
-  public void forwardAkkaTo(InetSocketAddress listener, int maxFrameBytes) {
-    akka = new AkkaConnection.Target(listener, maxFrameBytes);
   }
 
   private void awaitIdentification(Channel connection) {
@@ -145,24 +123,6 @@ public final class PeerPort {
    *     queue has shrunk by half
    */
   ChannelFuture connect(InetSocketAddress address, int maxQueuedBytes, ChannelHandler... handlers) {
-    return connect(
-        address,
-        tls -> tls.engine(address.getHostString(), address.getPort(), true),
-        maxQueuedBytes,
-        handlers);
-  }
-
-  /** Opens a connection to this node's own Akka listener. */
-  ChannelFuture connectLocally(
-      InetSocketAddress address, int maxQueuedBytes, ChannelHandler handler) {
-    return connect(address, tls -> tls.localEngine(true), maxQueuedBytes, handler);
-  }
-
-  private ChannelFuture connect(
-      InetSocketAddress address,
-      Function<Encryption, SSLEngine> engine,
-      int maxQueuedBytes,
-      ChannelHandler... handlers) {
     return new Bootstrap()
         .group(loop)
         .channel(NioSocketChannel.class)
@@ -175,7 +135,9 @@ public final class PeerPort {
             new ChannelInitializer<>() {
               @Override
               protected void initChannel(Channel connection) {
-                secure(connection, engine);
+                secure(
+                    connection,
+                    tls -> tls.engine(address.getHostString(), address.getPort(), true));
                 connection.pipeline().addLast(handlers);
               }
             })
@@ -212,39 +174,5 @@ public final class PeerPort {
             connection
                 .pipeline()
                 .addLast(new SslHandler(engine.apply(tls), handshakes), new PeerCheck(tls)));
-  }
-
-  /**
-   * A handler that detects the protocol from the first bytes, and replaces itself with that
-   * protocol's handlers.
-   */
-  private final class Detector extends ByteToMessageDecoder {
-    private final Consumer<Channel> channels;
-
-    Detector(Consumer<Channel> channels) {
-      this.channels = channels;
-    }
-
-    @Override
-    protected void decode(ChannelHandlerContext context, ByteBuf in, List<Object> out) {
-      if (in.readableBytes() < Integer.BYTES) {
-        return;
-      }
-      if (in.getInt(in.readerIndex()) != AkkaConnection.MAGIC) {
-        channels.accept(context.channel());
-        context.pipeline().remove(this);
-      } else if (akka != null) {
-        context.pipeline().addLast(new AkkaConnection(PeerPort.this, akka)).remove(this);
-      } else {
-        in.skipBytes(in.readableBytes());
-        context.close();
-      }
-    }
-
-    @Override
-    public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
-      LOG.debug("closing the connection from {}", context.channel().remoteAddress(), cause);
-      context.close();
-    }
   }
 }

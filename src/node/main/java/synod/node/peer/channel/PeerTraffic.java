@@ -2,19 +2,64 @@ package synod.node.peer.channel;
 
 import java.util.concurrent.atomic.AtomicLong;
 import synod.concurrent.LatencyHistogram;
+import synod.paxos.Message;
 
 /** Counts the traffic between this node and one peer, across all connections. Thread-safe. */
 public final class PeerTraffic {
   final AtomicLong sent = new AtomicLong();
   final AtomicLong received = new AtomicLong();
   final AtomicLong dropped = new AtomicLong();
-  final AtomicLong heartbeats = new AtomicLong();
+  final AtomicLong channelMessages = new AtomicLong();
+  private final AtomicLong akkaMessages = new AtomicLong();
+  private final AtomicLong heartbeats = new AtomicLong();
   private final LatencyHistogram roundTrips = new LatencyHistogram();
   volatile boolean isConnected;
+  volatile boolean hasExited;
+  volatile long process;
+  volatile long ticket;
 
   /** Whether this node's connection to the peer is up. If it is not, messages are dropped. */
   public boolean isConnected() {
     return isConnected;
+  }
+
+  /** Whether nothing listened at the peer port when this node last tried to connect. */
+  public boolean hasExited() {
+    return hasExited;
+  }
+
+  /** The incarnation of the process that has last accepted this node's connection; 0 if none. */
+  public long process() {
+    return process;
+  }
+
+  /** The {@linkplain PeerChannels#holderOf ticket} of this node's connection; 0 if it is down. */
+  public long ticket() {
+    return ticket;
+  }
+
+  /** Counts a Paxos message that was sent through Akka. */
+  public void countSentThroughAkka(long bytes) {
+    akkaMessages.incrementAndGet();
+    sent.addAndGet(bytes);
+  }
+
+  /** Counts a Paxos message that has arrived by either route. */
+  public void countReceived(Message message, long bytes) {
+    received.addAndGet(bytes);
+    if (message instanceof Message.Heartbeat) {
+      heartbeats.incrementAndGet();
+    }
+  }
+
+  /** The number of Paxos messages sent to the peer through Akka. */
+  public long akkaMessages() {
+    return akkaMessages.get();
+  }
+
+  /** The number of Paxos messages sent to the peer through the channel. */
+  public long channelMessages() {
+    return channelMessages.get();
   }
 
   /** The size of the messages sent to the peer, without framing and TLS. */

@@ -3,9 +3,6 @@ package synod.node.peer.channel;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
-import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -124,7 +121,21 @@ class PeerChannelsTest {
     b.loop.stop();
 
     await(() -> a.down.contains("b"));
-    assertThat(a.vanished).isEmpty();
+    await(() -> a.channels.traffic().get("b").hasExited());
+  }
+
+  @Test
+  void aTicketIdentifiesItsHolderWhileTheConnectionIsOpen() throws IOException {
+    TestPeer a = peer("a");
+    TestPeer b = peer("b");
+    a.connectTo("b", b.port);
+    await(() -> a.reaches(b));
+    long ticket = a.channels.traffic().get("b").ticket();
+
+    assertThat(b.channels.holderOf(ticket).name()).isEqualTo("a");
+    assertThat(b.channels.holderOf(ticket + 1)).isNull();
+    a.loop.stop();
+    await(() -> b.channels.holderOf(ticket) == null);
   }
 
   @Test
@@ -318,7 +329,6 @@ class PeerChannelsTest {
         a.channels.send("b", Role.ACCEPTOR, accept(slot, 1 << 20));
       }
       await(() -> relay.connections() > 1 && a.reaches(b));
-      assertThat(a.vanished).as("the process is the same").isEmpty();
       assertThat(b.slots()).doesNotHaveDuplicates().hasSizeLessThan(120);
     }
   }
@@ -336,7 +346,6 @@ class PeerChannelsTest {
       after.connectTo("a", a.port);
 
       await(() -> a.reaches(after));
-      assertThat(a.vanished).containsExactly("b");
     }
   }
 
@@ -353,25 +362,6 @@ class PeerChannelsTest {
       a.channels.send("b", Role.ACCEPTOR, accept(1, 1 << 20));
 
       await(() -> b.slots().contains(1L));
-      assertThat(a.vanished).isEmpty();
-    }
-  }
-
-  @Test
-  void akkaReceivesOnlyCompleteFramesOfAValidLength() throws IOException {
-    TestPeer b = peer("b");
-    byte[] valid = {'A', 'K', 'K', 'A', 2, 2, 0, 0, 0, 7, 8};
-    try (ServerSocket akka = new ServerSocket(0, 10, InetAddress.getLoopbackAddress());
-        Socket socket = new Socket(HOST, b.port)) {
-      b.listener.forwardAkkaTo((InetSocketAddress) akka.getLocalSocketAddress(), 100);
-      socket.getOutputStream().write(valid);
-      try (Socket forwarded = akka.accept()) {
-        assertThat(forwarded.getInputStream().readNBytes(valid.length)).isEqualTo(valid);
-
-        socket.getOutputStream().write(new byte[] {-1, -1, -1, 127, 1});
-        assertThat(forwarded.getInputStream().readAllBytes()).isEmpty();
-        assertThat(socket.getInputStream().read()).as("is closed").isNegative();
-      }
     }
   }
 

@@ -40,7 +40,6 @@ final class TestPeer implements PeerChannels.Local, ReportChannels.Listener {
   final List<Address> callers = new CopyOnWriteArrayList<>();
   final List<Message> received = new CopyOnWriteArrayList<>();
   final List<String> refusals = new CopyOnWriteArrayList<>();
-  final List<String> vanished = new CopyOnWriteArrayList<>();
 
   final Set<String> down = ConcurrentHashMap.newKeySet();
 
@@ -144,11 +143,6 @@ final class TestPeer implements PeerChannels.Local, ReportChannels.Listener {
   @Override
   public void refused(String from, String reason) {
     refusals.add(reason);
-  }
-
-  @Override
-  public void vanished(String peer) {
-    vanished.add(peer);
   }
 
   @Override

@@ -3,6 +3,8 @@ package synod.node.peer.channel;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.handler.codec.CorruptedFrameException;
+import java.net.ProtocolException;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import synod.bytes.ByteReader;
@@ -10,6 +12,7 @@ import synod.membership.NodeRecord;
 import synod.membership.PeerReport;
 import synod.node.message.NodeCondition;
 import synod.node.peer.ActorMessageCodec;
+import synod.node.peer.guard.FrameCheck;
 import synod.store.expiry.StoreFuzzTargets;
 import synod.testkit.FuzzTarget;
 
@@ -17,6 +20,9 @@ import synod.testkit.FuzzTarget;
  * The fuzz targets of the channel between nodes, and of the record that is made from its reports.
  */
 public final class ChannelFuzzTargets {
+  /** A frame may expand to 1 MiB, which is copied while its buffer grows. */
+  private static final int AKKA_FIXED_BYTES = 16 << 20;
+
   public static final List<FuzzTarget> ALL =
       List.of(
           StoreFuzzTargets.binary("channel-messages", ChannelFuzzTargets::message),
@@ -35,9 +41,9 @@ public final class ChannelFuzzTargets {
               ChannelFuzzTargets::frames),
           new FuzzTarget(
               "akka-frames",
-              CorruptedFrameException.class,
+              ProtocolException.class,
               32,
-              FuzzTarget.SMALL,
+              AKKA_FIXED_BYTES,
               ChannelFuzzTargets::akkaFrames));
 
   private ChannelFuzzTargets() {}
@@ -56,13 +62,8 @@ public final class ChannelFuzzTargets {
     }
   }
 
-  private static void akkaFrames(byte[] input) {
-    ByteBuf from = Unpooled.wrappedBuffer(input);
-    int bytes;
-    do {
-      bytes = AkkaConnection.frameBytes(from, from.readerIndex() == 0, 256 << 10);
-      from.skipBytes(bytes);
-    } while (bytes > 0);
+  private static void akkaFrames(byte[] input) throws ProtocolException {
+    new FrameCheck(128 << 10).check(ByteBuffer.wrap(input));
   }
 
   private static void frames(byte[] input) {

@@ -1,0 +1,47 @@
+package synod.node.health;
+
+import java.util.List;
+import java.util.SortedMap;
+import org.jspecify.annotations.Nullable;
+import synod.node.message.NodeCondition;
+
+/**
+ * A node's place in the Akka cluster. It is only displayed; safety never depends on it.
+ *
+ * @param address the address of the node's actor system
+ * @param joinedThrough the nodes that this node has asked to admit it; itself if it is the founder
+ * @param routes the routes to the members that answer and use Akka, by name
+ * @param condition what the node reports to its peers
+ */
+public record AkkaStatus(
+    String address,
+    List<String> joinedThrough,
+    SortedMap<String, Route> routes,
+    NodeCondition.Akka condition) {
+  /** What to do about a lasting fallback to the peer channel. */
+  public static final String REMEDY =
+      "Requests are not affected. Check that all nodes list the same seed-nodes and can reach each other's akka-port."
+          + " Then restart the nodes that are outside the Akka cluster or quarantined, one at a time.";
+
+  /**
+   * How small Paxos messages reach a peer.
+   *
+   * @param via {@code akka} or {@code channel}
+   * @param acceptor the path of the peer's acceptor actor; null on the channel, or if it has none
+   * @param reason why the channel is used; null if it is not
+   */
+  public record Route(String via, @Nullable String acceptor, @Nullable String reason) {
+    public static Route akka(@Nullable String acceptor) {
+      return new Route("akka", acceptor, null);
+    }
+
+    public static Route channel(String reason) {
+      return new Route("channel", null, reason);
+    }
+
+    /** Whether the messages travel through Akka. */
+    public boolean usesAkka() {
+      return reason == null;
+    }
+  }
+}

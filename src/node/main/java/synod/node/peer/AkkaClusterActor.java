@@ -1,0 +1,218 @@
+package synod.node.peer;
+
+import akka.actor.Address;
+import akka.actor.typed.Behavior;
+import akka.actor.typed.javadsl.AbstractBehavior;
+import akka.actor.typed.javadsl.ActorContext;
+import akka.actor.typed.javadsl.Behaviors;
+import akka.actor.typed.javadsl.Receive;
+import akka.cluster.ClusterEvent;
+import akka.cluster.Member;
+import akka.cluster.MemberStatus;
+import akka.cluster.typed.Cluster;
+import akka.cluster.typed.Down;
+import akka.cluster.typed.Join;
+import akka.cluster.typed.JoinSeedNodes;
+import akka.cluster.typed.Subscribe;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+import synod.log.Log;
+import synod.membership.Members;
+import synod.node.peer.channel.PeerTraffic;
+import synod.node.runtime.LocalRoles;
+import synod.node.runtime.NodeContext;
+import synod.node.runtime.Supervision;
+import synod.node.state.NodeFacts;
+
+/**
+ * Joins the Akka cluster, and downs the members whose process is gone so that their successors can
+ * join. Quorums never depend on the Akka cluster: a node that is outside it, or in another one,
+ * uses the peer channel.
+ */
+public final class AkkaClusterActor extends AbstractBehavior<AkkaClusterActor.Command> {
+  private static final Log LOG = Log.of(AkkaClusterActor.class);
+  private static final Duration INTERVAL = Duration.ofMillis(500);
+
+  /**
+   * The number of checks for which a quorum must have answered before the node joins. By then it
+   * has heard whether its peers have an Akka cluster, and has served its first requests.
+   */
+  private static final int CHECKS_BEFORE_JOINING = 3;
+
+  /** The messages that this actor sends to itself. */
+  public sealed interface Command {}
+
+  private enum Timer implements Command {
+    CHECK
+  }
+
+  private record MemberChanged(Member member) implements Command {}
+
+  private final NodeContext node;
+  private final Cluster cluster;
+  private final RouteMonitor monitor;
+
+  /** The Akka members to whose process this node's channel has been connected. */
+  private final Set<AkkaProcess> met = new HashSet<>();
+
+  /** The nodes through which this node has last tried to join; itself if it is the founder. */
+  private List<String> joinedThrough = List.of();
+
+  private List<Address> tried = List.of();
+  private int checksWithQuorum;
+  private Stage stage = Stage.JOINING;
+
+  /** This node's relation to the Akka cluster. Akka never readmits a process that it removed. */
+  enum Stage {
+    JOINING,
+    JOINED,
+    REMOVED
+  }
+
+  /** Returns the actor, which also spawns the node's {@link RoleDirectory}. */
+  public static Behavior<Command> create(NodeContext node, LocalRoles roles, AkkaRoutes routes) {
+    return Behaviors.setup(
+        context -> {
+          context.spawn(Supervision.resuming(RoleDirectory.create(node, roles, routes)), "roles");
+          return Behaviors.withTimers(
+              timers -> {
+                timers.startTimerWithFixedDelay(Timer.CHECK, INTERVAL);
+                return new AkkaClusterActor(context, node, routes);
+              });
+        });
+  }
+
+  private AkkaClusterActor(ActorContext<Command> context, NodeContext node, AkkaRoutes routes) {
+    super(context);
+    this.node = node;
+    cluster = Cluster.get(context.getSystem());
+    monitor = new RouteMonitor(node, routes, context.getSystem().address());
+    var events =
+        context.messageAdapter(
+            ClusterEvent.MemberEvent.class, event -> new MemberChanged(event.member()));
+    cluster.subscriptions().tell(Subscribe.create(events, ClusterEvent.MemberEvent.class));
+    monitor.publish(stage, joinedThrough, List.of());
+  }
+
+  @Override
+  public Receive<Command> createReceive() {
+    return newReceiveBuilder()
+        .onMessage(MemberChanged.class, this::onMemberChanged)
+        .onMessageEquals(Timer.CHECK, this::onCheck)
+        .build();
+  }
+
+  private Behavior<Command> onMemberChanged(MemberChanged changed) {
+    Member member = changed.member();
+    if (member.uniqueAddress().equals(cluster.selfMember().uniqueAddress())) {
+      if (!isActive(member)) {
+        stage = Stage.REMOVED;
+      } else if (stage == Stage.JOINING) {
+        stage = Stage.JOINED;
+        LOG.info("{} has joined the Akka cluster through {}", member.address(), joinedThrough);
+      }
+    } else if (member.status().equals(MemberStatus.removed())) {
+      met.remove(AkkaProcess.of(member.getRoles()));
+    }
+    return this;
+  }
+
+  private Behavior<Command> onCheck() {
+    if (node.facts().view().stopping()) {
+      return this;
+    }
+    List<Member> members = new ArrayList<>();
+    if (stage == Stage.JOINING) {
+      join();
+    } else if (stage == Stage.JOINED) {
+      cluster.state().getMembers().forEach(members::add);
+      members.removeIf(member -> member.status().equals(MemberStatus.down()));
+      members.stream().filter(this::isGone).forEach(this::down);
+    }
+    monitor.publish(stage, joinedThrough, members.stream().map(Member::address).toList());
+    return this;
+  }
+
+  /**
+   * Joins through the seed nodes that are in an Akka cluster, or through other members if no seed
+   * is. If no member is, the first seed that answers founds the cluster.
+   */
+  private void join() {
+    boolean hasQuorum =
+        node.membership().view().verifiedReports().size() >= node.membership().members().quorum()
+            && node.facts().view().membership().kind().isSettled();
+    checksWithQuorum = hasQuorum ? checksWithQuorum + 1 : 0;
+    if (checksWithQuorum < CHECKS_BEFORE_JOINING || joinedThrough.contains(node.name())) {
+      return;
+    }
+    List<String> seeds = node.config().seedNodes();
+    List<AkkaPeer> peers = AkkaPeer.all(node);
+    List<AkkaPeer> joined = peers.stream().filter(AkkaPeer::hasJoined).toList();
+    List<AkkaPeer> joinedSeeds =
+        joined.stream().filter(peer -> seeds.contains(peer.name())).toList();
+    List<AkkaPeer> through = joinedSeeds.isEmpty() ? joined : joinedSeeds;
+    List<Address> addresses = through.stream().map(AkkaPeer::address).toList();
+    if (through.isEmpty() && isFounder(seeds, peers)) {
+      joinedThrough = List.of(node.name());
+      cluster.manager().tell(Join.create(cluster.selfMember().address()));
+    } else if (!through.isEmpty() && !addresses.equals(tried)) {
+      joinedThrough = through.stream().map(AkkaPeer::name).toList();
+      tried = addresses;
+      cluster.manager().tell(new JoinSeedNodes(addresses));
+    }
+  }
+
+  private boolean isFounder(List<String> seeds, List<AkkaPeer> peers) {
+    List<String> present =
+        Stream.concat(Stream.of(node.name()), peers.stream().map(AkkaPeer::name)).sorted().toList();
+    return seeds.stream()
+        .filter(present::contains)
+        .findFirst()
+        .orElse(present.get(0))
+        .equals(node.name());
+  }
+
+  /**
+   * Whether a member's process is known to be gone. Silence proves nothing, so the members on the
+   * other side of a partition are kept, and their routes return when it heals.
+   */
+  private boolean isGone(Member member) {
+    AkkaProcess process = AkkaProcess.of(member.getRoles());
+    PeerTraffic channel = node.load().peers().get(process.node());
+    if (channel != null && channel.isConnected() && channel.process() == process.id()) {
+      met.add(process);
+      return false;
+    }
+    boolean isUnreachable = cluster.state().getUnreachable().contains(member);
+    if (process.node().equals(node.name())) {
+      return process.id() != node.incarnation() && isUnreachable;
+    }
+    // A process that this node has never met may be newer than what the channel knows.
+    boolean isAbsent = channel != null && (channel.hasExited() || channel.isConnected());
+    return (isAbsent && (met.contains(process) || isUnreachable))
+        || (isUnreachable && isNoMember(process.node()));
+  }
+
+  /** Only a node that is in contact with the current leader knows the current members. */
+  private boolean isNoMember(String name) {
+    NodeFacts.View view = node.facts().view();
+    Members members = node.membership().members();
+    return view.leadership().isHeard()
+        && view.leader().epoch() == members.epoch()
+        && members.nodes().stream().noneMatch(member -> member.name().equals(name));
+  }
+
+  private void down(Member member) {
+    LOG.info("{} is gone, and is removed from the Akka cluster", member.address());
+    cluster.manager().tell(new Down(member.address()));
+  }
+
+  private static boolean isActive(Member member) {
+    return List.of(MemberStatus.joining(), MemberStatus.weaklyUp(), MemberStatus.up())
+        .contains(member.status());
+  }
+}

@@ -1,0 +1,117 @@
+package synod.node.peer;
+
+import akka.actor.typed.ActorRef;
+import akka.actor.typed.Behavior;
+import akka.actor.typed.BehaviorInterceptor;
+import akka.actor.typed.TypedActorContext;
+import akka.actor.typed.javadsl.Behaviors;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
+import synod.node.message.RoleMessage;
+import synod.node.peer.channel.MessageCodec;
+import synod.node.peer.channel.PeerChannels;
+import synod.node.peer.channel.PeerTraffic;
+import synod.node.runtime.NodeContext;
+import synod.paxos.Message;
+import synod.paxos.Role;
+
+/**
+ * Carries small Paxos messages to the role actors of other nodes through Akka. The {@link
+ * RoleDirectory} finds those actors. Without a confirmed route the caller uses the peer channel, so
+ * no state of Akka can stop the store.
+ *
+ * <p>Akka does not say who has sent a message. Each message therefore carries the {@linkplain
+ * PeerChannels#holderOf ticket} that the receiver issued in the handshake of the sender's channel,
+ * and is treated as if it had arrived on that channel. Thread-safe.
+ */
+public final class AkkaRoutes {
+  /** Larger messages take the channel, because they would delay heartbeats in Akka's queue. */
+  private static final int MAX_MESSAGE_BYTES = 64 << 10;
+
+  /**
+   * The role actors of another node's process.
+   *
+   * @param ticket the ticket that the process has issued to this node
+   * @param validUntil the time after which the route is not used, unless it is confirmed again
+   */
+  record Route(Map<Role, ActorRef<RoleMessage>> roles, long ticket, long validUntil) {}
+
+  private final NodeContext node;
+  private final PeerChannels channels;
+  private final Map<String, Route> routes = new ConcurrentHashMap<>();
+
+  AkkaRoutes(NodeContext node, PeerChannels channels) {
+    this.node = node;
+    this.channels = channels;
+  }
+
+  /** Sends a message, which may be lost. Returns false if it must take the channel instead. */
+  boolean tell(String to, Role role, Message message) {
+    Route route = routeTo(to);
+    PeerTraffic traffic = channels.traffic().get(to);
+    long size = MessageCodec.sizeOf(message);
+    if (route == null || traffic == null || size > MAX_MESSAGE_BYTES) {
+      return false;
+    }
+    ActorRef<RoleMessage> actor = route.roles().get(role);
+    if (actor != null) {
+      actor.tell(new RoleMessage.FromAkka(route.ticket(), message));
+      traffic.countSentThroughAkka(size);
+    }
+    return true;
+  }
+
+  /** Returns the route to a peer, or null if it has lapsed or leads to an earlier process. */
+  @Nullable Route routeTo(String peer) {
+    Route route = routes.get(peer);
+    PeerTraffic traffic = channels.traffic().get(peer);
+    boolean works =
+        route != null
+            && traffic != null
+            && route.ticket() == traffic.ticket()
+            && node.now() - route.validUntil() < 0;
+    return works ? route : null;
+  }
+
+  void confirm(String peer, Route route) {
+    routes.keySet().retainAll(channels.traffic().keySet());
+    routes.put(peer, route);
+  }
+
+  PeerChannels channels() {
+    return channels;
+  }
+
+  /**
+   * Wraps the behavior of a role, so that it receives a message from Akka as a {@link
+   * RoleMessage.FromPeer}, and only if the channel would have delivered that message.
+   */
+  <M> Behavior<M> guard(Behavior<M> role) {
+    return Behaviors.intercept(Guard::new, role.<Object>unsafeCast()).narrow();
+  }
+
+  private final class Guard extends BehaviorInterceptor<Object, Object> {
+    Guard() {
+      super(Object.class);
+    }
+
+    @Override
+    public Behavior<Object> aroundReceive(
+        TypedActorContext<Object> context, Object received, ReceiveTarget<Object> role) {
+      if (!(received instanceof RoleMessage.FromAkka sent)) {
+        return role.apply(context, received);
+      }
+      Message message = sent.message();
+      PeerChannels.Sender from = channels.holderOf(sent.ticket());
+      if (from == null
+          || !node.membership()
+              .view()
+              .mayReceive(from.name(), from.process(), message, node.now())) {
+        return Behaviors.same();
+      }
+      from.traffic().countReceived(message, MessageCodec.sizeOf(message));
+      return role.apply(context, new RoleMessage.FromPeer(from.name(), message));
+    }
+  }
+}

@@ -1,0 +1,99 @@
+package synod.node.peer;
+
+import akka.actor.Address;
+import akka.actor.typed.ActorRef;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import synod.log.Log;
+import synod.node.health.AkkaStatus;
+import synod.node.message.NodeCondition;
+import synod.node.message.RoleMessage;
+import synod.node.runtime.NodeContext;
+import synod.paxos.Role;
+
+/**
+ * Publishes each peer's route in the node's status, and reports a fallback to the channel once it
+ * has lasted. Used only by the {@link AkkaClusterActor}.
+ */
+final class RouteMonitor {
+  private static final Log LOG = Log.of(RouteMonitor.class);
+
+  /** Longer than a restarted node needs to replace its predecessor in the Akka cluster. */
+  private static final Duration LASTING = Duration.ofSeconds(45);
+
+  private final NodeContext node;
+  private final AkkaRoutes routes;
+  private final Address self;
+
+  /** The time at which each fallback began, by the peer's ticket, which a restart changes. */
+  private Map<Long, Long> fallbackSince = Map.of();
+
+  private String logged = "";
+
+  RouteMonitor(NodeContext node, AkkaRoutes routes, Address self) {
+    this.node = node;
+    this.routes = routes;
+    this.self = self;
+  }
+
+  /**
+   * @param members the addresses of the members of this node's Akka cluster
+   */
+  void publish(AkkaClusterActor.Stage stage, List<String> joinedThrough, List<Address> members) {
+    SortedMap<String, AkkaStatus.Route> shown = new TreeMap<>();
+    SortedMap<String, String> lasting = new TreeMap<>();
+    Map<Long, Long> since = new HashMap<>();
+    for (AkkaPeer peer : AkkaPeer.all(node)) {
+      AkkaRoutes.Route route = routes.routeTo(peer.name());
+      if (route != null) {
+        ActorRef<RoleMessage> acceptor = route.roles().get(Role.ACCEPTOR);
+        shown.put(
+            peer.name(),
+            AkkaStatus.Route.akka(acceptor == null ? null : acceptor.path().toString()));
+        continue;
+      }
+      String reason = whyNoRoute(stage, peer, members);
+      shown.put(peer.name(), AkkaStatus.Route.channel(reason));
+      long began = fallbackSince.getOrDefault(peer.ticket(), node.now());
+      since.put(peer.ticket(), began);
+      if (node.now() - began >= LASTING.toNanos()) {
+        lasting.put(peer.name(), reason);
+      }
+    }
+    fallbackSince = since;
+    String fallback =
+        lasting.isEmpty()
+            ? ""
+            : "sends to "
+                + String.join(", ", lasting.keySet())
+                + " through the peer channel instead of Akka, because "
+                + lasting.values().stream().distinct().collect(Collectors.joining("; "));
+    if (!fallback.equals(logged) && !fallback.isEmpty()) {
+      LOG.warn("{} {}. {}", node.name(), fallback, AkkaStatus.REMEDY);
+    }
+    logged = fallback;
+    boolean hasJoined =
+        stage == AkkaClusterActor.Stage.JOINED
+            || (stage == AkkaClusterActor.Stage.JOINING && joinedThrough.contains(node.name()));
+    var condition = new NodeCondition.Akka(self.getPort().orElseThrow(), hasJoined, fallback);
+    node.status().akka(new AkkaStatus(self.toString(), joinedThrough, shown, condition));
+  }
+
+  private String whyNoRoute(AkkaClusterActor.Stage stage, AkkaPeer peer, List<Address> members) {
+    if (stage == AkkaClusterActor.Stage.JOINING) {
+      return node.name() + " has not joined the Akka cluster";
+    } else if (stage == AkkaClusterActor.Stage.REMOVED) {
+      return node.name() + " has been removed from the Akka cluster";
+    } else if (!peer.hasJoined()) {
+      return peer.name() + " is not in the Akka cluster";
+    } else if (!members.contains(peer.address())) {
+      return peer.name() + " is in a separate Akka cluster";
+    }
+    return peer.address() + " does not answer or is quarantined";
+  }
+}
