@@ -783,7 +783,6 @@ has passed). 2.8.6 is under the BSL until 2027-06-27, and from 2.8.8 on an actor
                 <include>synod/client/config/*.java</include>
                 <include>synod/client/exception/*.java</include>
                 <include>synod/client/metrics/*.java</include>
-                <include>synod/client/recipe/*.java</include>
                 <include>synod/embedded/*.java</include>
                 <include>synod/junit/*.java</include>
                 <include>synod/model/*.java</include>

@@ -8,7 +8,7 @@ import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import synod.client.SynodClient;
 import synod.client.config.ClientSettings;
-import synod.client.recipe.PrefixCache;
+import synod.client.PrefixCache;
 import synod.model.KeyValue;
 
 /** A web service that picks up configuration changes from the store without a restart. */

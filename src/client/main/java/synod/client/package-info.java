@@ -1,6 +1,7 @@
 /**
- * The Java client: {@link synod.client.SynodClient}. Locks, elections and caches are in {@link
- * synod.client.recipe}.
+ * The Java client: {@link synod.client.SynodClient}. It also creates the recipes, such as locks,
+ * elections and caches. They are in this package because the client and the recipes refer to each
+ * other.
  *
  * <pre>{@code
  * try (SynodClient client = SynodClient.connect("127.0.0.1:8081")) {

@@ -13,7 +13,7 @@ import java.util.SplittableRandom;
 import java.util.function.Predicate;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
-import synod.client.recipe.SimulatedWaiter.Mode;
+import synod.client.SimulatedWaiter.Mode;
 import synod.sim.client.ClientProcess;
 import synod.sim.client.RecipeUser;
 import synod.sim.mutant.Mutant;

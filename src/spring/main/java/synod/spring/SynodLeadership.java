@@ -2,7 +2,7 @@ package synod.spring;
 
 import java.util.Optional;
 import java.util.function.Consumer;
-import synod.client.recipe.Ownership;
+import synod.client.Ownership;
 
 /**
  * This application instance's participation in the election {@code synod.election.name}. The

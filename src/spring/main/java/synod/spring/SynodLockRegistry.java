@@ -8,7 +8,7 @@ import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.Lock;
 import org.springframework.integration.support.locks.LockRegistry;
 import synod.client.SynodClient;
-import synod.client.recipe.SynodLock;
+import synod.client.SynodLock;
 import synod.spring.key.KeyNames;
 
 /**

@@ -28,8 +28,8 @@ import org.springframework.scheduling.annotation.ScheduledAnnotationBeanPostProc
 import org.springframework.scheduling.concurrent.SimpleAsyncTaskScheduler;
 import org.springframework.scheduling.concurrent.ThreadPoolTaskScheduler;
 import synod.client.SynodClient;
-import synod.client.recipe.LeaderElection;
-import synod.client.recipe.Ownership;
+import synod.client.LeaderElection;
+import synod.client.Ownership;
 import synod.embedded.SynodReplica;
 import synod.spring.autoconfigure.SynodAutoConfiguration;
 

@@ -17,8 +17,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import synod.client.SynodClient;
-import synod.client.recipe.Ownership;
-import synod.client.recipe.SynodLock;
+import synod.client.Ownership;
+import synod.client.SynodLock;
 import synod.spring.ExampleInstances.Term;
 import synod.testkit.ForeignBuild;
 

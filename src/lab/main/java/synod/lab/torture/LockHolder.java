@@ -8,8 +8,8 @@ import java.util.function.BooleanSupplier;
 import synod.client.SynodClient;
 import synod.client.config.ClientSettings;
 import synod.client.exception.RefusedException;
-import synod.client.recipe.Ownership;
-import synod.client.recipe.SynodLock;
+import synod.client.Ownership;
+import synod.client.SynodLock;
 
 /**
  * A client that repeatedly competes with other clients for one lock and holds the lock briefly. It

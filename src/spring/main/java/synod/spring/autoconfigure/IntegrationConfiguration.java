@@ -11,8 +11,8 @@ import org.springframework.integration.leader.event.OnGrantedEvent;
 import org.springframework.integration.leader.event.OnRevokedEvent;
 import org.springframework.integration.support.locks.LockRegistry;
 import synod.client.SynodClient;
-import synod.client.recipe.LeaderElection;
-import synod.client.recipe.Ownership;
+import synod.client.LeaderElection;
+import synod.client.Ownership;
 import synod.spring.SynodLeadership;
 import synod.spring.SynodLockRegistry;
 

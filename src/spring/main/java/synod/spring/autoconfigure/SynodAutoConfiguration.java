@@ -12,7 +12,7 @@ import org.springframework.context.annotation.Fallback;
 import org.springframework.context.annotation.Import;
 import org.springframework.context.annotation.Lazy;
 import synod.client.SynodClient;
-import synod.client.recipe.LeaderElection;
+import synod.client.LeaderElection;
 import synod.spring.SynodLeadership;
 import synod.spring.diagnostics.StartupException;
 import synod.spring.leader.Candidate;

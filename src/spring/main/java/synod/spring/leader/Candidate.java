@@ -7,8 +7,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.springframework.context.SmartLifecycle;
 import synod.client.SynodClient;
-import synod.client.recipe.LeaderElection;
-import synod.client.recipe.Ownership;
+import synod.client.LeaderElection;
+import synod.client.Ownership;
 import synod.spring.SynodLeadership;
 import synod.spring.key.KeyNames;
 

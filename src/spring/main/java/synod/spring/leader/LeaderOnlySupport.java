@@ -21,7 +21,7 @@ import org.springframework.scheduling.annotation.ScheduledAnnotationBeanPostProc
 import org.springframework.scheduling.annotation.Schedules;
 import org.springframework.scheduling.annotation.SchedulingConfiguration;
 import org.springframework.util.ReflectionUtils;
-import synod.client.recipe.Ownership;
+import synod.client.Ownership;
 import synod.spring.LeaderOnly;
 import synod.spring.SynodLeadership;
 import synod.spring.diagnostics.StartupException;

@@ -10,7 +10,7 @@ import org.springframework.scheduling.support.ScheduledTaskObservationContext;
 import org.springframework.scheduling.support.ScheduledTaskObservationDocumentation;
 import org.springframework.util.ReflectionUtils;
 import org.springframework.util.function.SingletonSupplier;
-import synod.client.recipe.Ownership;
+import synod.client.Ownership;
 import synod.spring.SynodLeadership;
 
 /** One schedule of a leader-only method. Thread-safe. */

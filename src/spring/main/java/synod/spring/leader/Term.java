@@ -7,7 +7,7 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import synod.client.recipe.Ownership;
+import synod.client.Ownership;
 
 /**
  * One period of leadership and the tasks that run in it. Thread-safe.

@@ -1,7 +1,5 @@
-package synod.client.recipe;
+package synod.client;
 
-import synod.client.Pending;
-import synod.client.SynodClient;
 
 /** A counter shared between processes, stored as decimal text in one key. Thread-safe. */
 public final class SharedCounter {

@@ -1,8 +1,7 @@
-package synod.client.recipe;
+package synod.client;
 
 import java.time.Duration;
 import java.util.concurrent.locks.ReadWriteLock;
-import synod.client.SynodClient;
 
 /**
  * A fair distributed lock that is held either by one writer or by any number of readers. A reader

@@ -1,8 +1,7 @@
-package synod.client.recipe;
+package synod.client;
 
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
-import synod.client.Pending;
 
 /**
  * One permit of a {@link SynodSemaphore}, which any thread may release. It can be lost in the same

@@ -1,11 +1,10 @@
-package synod.client.recipe;
+package synod.client;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
-import synod.client.SynodClient;
 import synod.client.exception.RefusedException;
 
 /**

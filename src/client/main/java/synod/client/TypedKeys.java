@@ -1,4 +1,4 @@
-package synod.client.recipe;
+package synod.client;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -7,12 +7,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Function;
-import synod.client.Pending;
-import synod.client.RangeQuery;
-import synod.client.RangeResult;
-import synod.client.SynodClient;
-import synod.client.WriteOptions;
-import synod.client.WriteResult;
 import synod.concurrent.Causes;
 import synod.model.KeyValue;
 

@@ -1,4 +1,4 @@
-package synod.client.recipe;
+package synod.client;
 
 /**
  * A live member of a {@link GroupMembership group}.

@@ -1,4 +1,4 @@
-package synod.client.recipe;
+package synod.client;
 
 import static java.util.Objects.requireNonNull;
 
@@ -15,12 +15,6 @@ import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import synod.client.InternalClient;
-import synod.client.Lease;
-import synod.client.RangeResult;
-import synod.client.SynodClient;
-import synod.client.Watch;
-import synod.client.WatchQuery;
 import synod.client.exception.LeaseEndedException;
 import synod.client.exception.RefusedException;
 import synod.concurrent.Causes;

@@ -1,4 +1,4 @@
-package synod.client.recipe;
+package synod.client;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 

@@ -1,4 +1,4 @@
-package synod.client.recipe;
+package synod.client;
 
 import java.time.Duration;
 import java.util.HashSet;
@@ -9,11 +9,6 @@ import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import synod.client.InternalClient;
-import synod.client.Lease;
-import synod.client.Pending;
-import synod.client.SynodClient;
-import synod.client.WriteOptions;
 import synod.concurrent.Causes;
 import synod.model.KeyValue;
 

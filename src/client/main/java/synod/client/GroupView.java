@@ -1,4 +1,4 @@
-package synod.client.recipe;
+package synod.client;
 
 import java.util.List;
 import java.util.Optional;

@@ -1,11 +1,8 @@
-package synod.client.recipe;
+package synod.client;
 
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import synod.client.InternalClient;
-import synod.client.Lease;
-import synod.client.SynodClient;
 import synod.client.exception.LeaseEndedException;
 import synod.client.exception.RefusedException;
 import synod.client.exception.UnknownOutcomeException;

@@ -1,4 +1,4 @@
-package synod.client.recipe;
+package synod.client;
 
 import java.time.Duration;
 import java.util.Map;
@@ -7,7 +7,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.Lock;
-import synod.client.SynodClient;
 import synod.client.exception.LockLostException;
 import synod.client.exception.RefusedException;
 

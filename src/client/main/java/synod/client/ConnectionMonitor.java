@@ -1,11 +1,9 @@
-package synod.client.recipe;
+package synod.client;
 
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
-import synod.client.InternalClient;
-import synod.client.SynodClient;
 import synod.client.thread.Scheduler;
 import synod.client.thread.SerialListener;
 import synod.model.internal.Query;

@@ -1,4 +1,4 @@
-package synod.client.recipe;
+package synod.client;
 
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -8,11 +8,6 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import synod.client.GetResult;
-import synod.client.InternalClient;
-import synod.client.Lease;
-import synod.client.Pending;
-import synod.client.SynodClient;
 import synod.concurrent.Causes;
 
 /**

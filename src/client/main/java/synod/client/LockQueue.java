@@ -1,13 +1,10 @@
-package synod.client.recipe;
+package synod.client;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
-import synod.client.Lease;
-import synod.client.RangeQuery;
-import synod.client.SynodClient;
 import synod.model.KeyRange;
 import synod.model.Selection.SortTarget;
 import synod.model.Transaction;

@@ -1,4 +1,4 @@
-package synod.client.recipe;
+package synod.client;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -15,13 +15,6 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import synod.client.InternalClient;
-import synod.client.Pending;
-import synod.client.RangeQuery;
-import synod.client.RangeResult;
-import synod.client.SynodClient;
-import synod.client.Watch;
-import synod.client.WatchQuery;
 import synod.client.exception.CompactedException;
 import synod.concurrent.Causes;
 import synod.model.KeyChange;

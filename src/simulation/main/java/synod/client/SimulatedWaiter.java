@@ -1,9 +1,8 @@
-package synod.client.recipe;
+package synod.client;
 
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
-import synod.client.SynodClient;
 
 /**
  * Exposes the request that the locks and the semaphore block on, because the single thread of a

@@ -1,4 +1,4 @@
-package synod.client.recipe;
+package synod.client;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -16,9 +16,6 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import synod.client.InternalClient;
-import synod.client.Pending;
-import synod.client.SynodClient;
 import synod.client.exception.RefusedException;
 import synod.client.thread.Scheduler;
 import synod.concurrent.Causes;
