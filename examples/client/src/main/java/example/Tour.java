@@ -7,16 +7,6 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CountDownLatch;
-import synod.client.RangeQuery;
-import synod.client.ReadOptions;
-import synod.client.SynodClient;
-import synod.client.TxnResult;
-import synod.client.Watch;
-import synod.client.WatchQuery;
-import synod.client.WriteResult;
-import synod.client.config.ClientSettings;
-import synod.client.exception.RefusedException;
-import synod.client.exception.UnknownOutcomeException;
 import synod.client.ConnectionMonitor;
 import synod.client.EphemeralKey;
 import synod.client.GroupMember;
@@ -24,14 +14,24 @@ import synod.client.GroupMembership;
 import synod.client.GroupView;
 import synod.client.LeaderElection;
 import synod.client.Ownership;
+import synod.client.Pending;
 import synod.client.Permit;
 import synod.client.PrefixCache;
-import synod.client.SharedCounter;
+import synod.client.RangeQuery;
+import synod.client.ReadOptions;
+import synod.client.SynodClient;
 import synod.client.SynodLock;
 import synod.client.SynodReadWriteLock;
 import synod.client.SynodSemaphore;
+import synod.client.TxnResult;
 import synod.client.TypedKeys;
 import synod.client.ValueCodec;
+import synod.client.Watch;
+import synod.client.WatchQuery;
+import synod.client.WriteResult;
+import synod.client.config.ClientSettings;
+import synod.client.exception.RefusedException;
+import synod.client.exception.UnknownOutcomeException;
 import synod.model.HealthReport;
 import synod.model.KeyChange;
 import synod.model.KeyValue;
@@ -59,7 +59,7 @@ public final class Tour {
       typed(client);
       cache(client);
       health(client);
-      long ticket = new SharedCounter(client, "tickets").add(1).await();
+      long ticket = client.counter("tickets").add(1).await();
       System.out.println("ticket " + ticket);
       System.out.println(later(client).toCompletableFuture().join());
     }
@@ -116,7 +116,7 @@ public final class Tour {
   }
 
   private static void lock(SynodClient client) {
-    SynodLock lock = new SynodLock(client, "backup");
+    SynodLock lock = client.lock("backup");
     lock.lock();
     try {
       lock.ownership().lost().thenAccept(why -> System.out.println("stop at once: " + why));
@@ -124,11 +124,14 @@ public final class Tour {
     } finally {
       lock.unlock();
     }
+    Pending<Ownership> granted = lock.acquireAsync();
+    CompletionStage<Void> released = granted.thenCompose(Ownership::release);
+    released.toCompletableFuture().join();
   }
 
   private static void share(SynodClient client) throws InterruptedException {
-    SynodReadWriteLock catalog = new SynodReadWriteLock(client, "catalog");
-    SynodSemaphore exports = new SynodSemaphore(client, "exports", 3);
+    SynodReadWriteLock catalog = client.readWriteLock("catalog");
+    SynodSemaphore exports = client.semaphore("exports", 3);
     try (Permit permit = exports.acquire();
         Ownership reading = catalog.readLock().acquire()) {
       System.out.println("exporting: " + (permit.isHeld() && reading.isHeld()));
@@ -151,14 +154,15 @@ public final class Tour {
           }
         };
     LeaderElection election =
-        LeaderElection.builder(client, "primary").value("10.0.0.1:5432").listener(listener).start();
+        client.election("primary").value("10.0.0.1:5432").listener(listener).start();
     leading.await();
     election.close();
   }
 
   private static void group(SynodClient client) {
     try (GroupMembership group =
-        GroupMembership.builder(client, "billing")
+        client
+            .group("billing")
             .payload("10.0.0.7:8080")
             .listener(view -> System.out.println("shard 5 is mine: " + owns(view, 5)))
             .join("worker-7")) {
@@ -172,8 +176,8 @@ public final class Tour {
   }
 
   private static void register(SynodClient client) {
-    EphemeralKey registration = EphemeralKey.register(client, "workers/7", "10.0.0.7");
-    ConnectionMonitor monitor = ConnectionMonitor.start(client, System.out::println);
+    EphemeralKey registration = client.ephemeralKey("workers/7", "10.0.0.7");
+    ConnectionMonitor monitor = client.monitor(System.out::println);
     registration.registered().await();
     registration.close();
     monitor.close();
@@ -181,7 +185,7 @@ public final class Tour {
 
   private static void typed(SynodClient client) {
     TypedKeys<Instant> runs =
-        new TypedKeys<>(client, "runs/", ValueCodec.ofText(Instant::toString, Instant::parse));
+        client.typedKeys("runs/", ValueCodec.ofText(Instant::toString, Instant::parse));
     runs.put("backup", Instant.now()).await();
     Optional<Instant> last = runs.get("backup").await();
     System.out.println("last backup: " + last.orElseThrow());
@@ -189,10 +193,9 @@ public final class Tour {
 
   private static void cache(SynodClient client) {
     try (PrefixCache config =
-        PrefixCache.of(
-                client,
-                "config/",
-                (cache, changes) -> System.out.println("config at " + cache.revision()))
+        client
+            .cache(
+                "config/", (cache, changes) -> System.out.println("config at " + cache.revision()))
             .await()) {
       long written = client.put("config/colour", "blue").await().revision();
       config.reached(written).await();

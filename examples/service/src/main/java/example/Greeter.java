@@ -6,9 +6,9 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
+import synod.client.PrefixCache;
 import synod.client.SynodClient;
 import synod.client.config.ClientSettings;
-import synod.client.PrefixCache;
 import synod.model.KeyValue;
 
 /** A web service that picks up configuration changes from the store without a restart. */
@@ -18,7 +18,7 @@ public final class Greeter implements AutoCloseable {
 
   /** Loads the configuration and then listens on the port; 0 picks a free port. */
   public Greeter(SynodClient store, int port) throws IOException {
-    config = PrefixCache.of(store, "greeter/", (cache, changes) -> announce(cache)).await();
+    config = store.cache("greeter/", (cache, changes) -> announce(cache)).await();
     server = HttpServer.create(new InetSocketAddress("127.0.0.1", port), 0);
     server.createContext("/", this::greet);
     server.start();

@@ -25,6 +25,9 @@ public final class ClientContext {
   private final Scheduler scheduler;
   private final Operations operations;
   private final Revisions revisions;
+  private final ChangeFeed feed = new ChangeFeed(this);
+  private final LockHolds holds = new LockHolds();
+  private final KeyUpdates updates = new KeyUpdates();
   private final LeaseKeeper leases = new LeaseKeeper();
   private final AtomicBoolean isClosed = new AtomicBoolean();
 
@@ -52,6 +55,18 @@ public final class ClientContext {
 
   Revisions revisions() {
     return revisions;
+  }
+
+  ChangeFeed feed() {
+    return feed;
+  }
+
+  LockHolds holds() {
+    return holds;
+  }
+
+  KeyUpdates updates() {
+    return updates;
   }
 
   LeaseKeeper leases() {

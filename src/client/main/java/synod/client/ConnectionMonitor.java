@@ -52,18 +52,7 @@ public final class ConnectionMonitor implements AutoCloseable {
     this.listener = new SerialListener<>(listener, scheduler.callbacks());
   }
 
-  /** Starts a monitor without a listener. Does not block. */
-  public static ConnectionMonitor start(SynodClient client) {
-    return start(client, state -> {});
-  }
-
-  /**
-   * Starts a monitor. Does not block.
-   *
-   * @param listener receives each new state. Calls are sequential and run on callback threads, so
-   *     the listener may block
-   */
-  public static ConnectionMonitor start(SynodClient client, Consumer<State> listener) {
+  static ConnectionMonitor start(SynodClient client, Consumer<State> listener) {
     ConnectionMonitor monitor = new ConnectionMonitor(client, listener);
     monitor.probe();
     return monitor;

@@ -17,7 +17,7 @@ import synod.model.KeyValue;
  * registration of a service instance.
  *
  * <pre>{@code
- * EphemeralKey registration = EphemeralKey.register(client, "workers/7", "10.0.0.7");
+ * EphemeralKey registration = client.ephemeralKey("workers/7", "10.0.0.7");
  * }</pre>
  *
  * <p>The key is attached to a lease. If the lease is lost, as in an outage, the key is written
@@ -52,22 +52,14 @@ public final class EphemeralKey implements AutoCloseable {
   private EphemeralKey(SynodClient client, String key, String value, Duration ttl) {
     this.client = client;
     this.key = Objects.requireNonNull(key, "key");
+    if (key.isEmpty()) {
+      throw new IllegalArgumentException("the ephemeral key is empty: use at least one character");
+    }
     this.value = Objects.requireNonNull(value, "value");
     this.ttl = Retries.checkTtl(ttl);
   }
 
-  /** Registers a key with a TTL of {@link SynodLock#DEFAULT_TTL}. */
-  public static EphemeralKey register(SynodClient client, String key, String value) {
-    return register(client, key, value, SynodLock.DEFAULT_TTL);
-  }
-
-  /**
-   * Registers a key, replacing any existing value. Does not block, and does not need the store to
-   * be available.
-   *
-   * @param ttl how long the key remains after this process dies; at least one second
-   */
-  public static EphemeralKey register(SynodClient client, String key, String value, Duration ttl) {
+  static EphemeralKey register(SynodClient client, String key, String value, Duration ttl) {
     EphemeralKey registration = new EphemeralKey(client, key, value, ttl);
     registration.grant();
     return registration;

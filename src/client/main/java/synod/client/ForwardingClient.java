@@ -12,7 +12,8 @@ import synod.model.Transaction;
 /**
  * A base class for decorators, which forwards every call to another client. The default methods of
  * {@link SynodClient} call the methods of this class, so overriding one {@code put} intercepts all
- * of them. A subclass keeps working when a release adds methods to the interface.
+ * of them, including the writes of the recipes that the decorator creates. A subclass keeps working
+ * when a release adds methods to the interface.
  */
 public abstract class ForwardingClient implements SynodClient {
   private final SynodClient delegate;

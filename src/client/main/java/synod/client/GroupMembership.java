@@ -3,6 +3,7 @@ package synod.client;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -14,6 +15,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import synod.client.internal.RecipeKind;
 import synod.client.thread.Scheduler;
 import synod.client.thread.SerialListener;
 import synod.concurrent.Causes;
@@ -24,7 +26,7 @@ import synod.model.KeyValue;
  *
  * <pre>{@code
  * GroupMembership group =
- *     GroupMembership.builder(client, "workers").payload("10.0.0.7").listener(this::assign).join("w7");
+ *     client.group("workers").payload("10.0.0.7").listener(this::assign).join("w7");
  * }</pre>
  *
  * <p>A member that cannot reach the store loses its membership as the holder of a {@link SynodLock}
@@ -34,7 +36,7 @@ import synod.model.KeyValue;
  *
  * <p>All processes see the changes in the same order, but not at the same moment. Work that is
  * assigned by the view may therefore overlap briefly after a change. Protect it with a lock if it
- * must not overlap. Names follow the same rule as those of a {@link SynodLock}. Thread-safe.
+ * must not overlap. Thread-safe.
  */
 public final class GroupMembership implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(GroupMembership.class);
@@ -43,13 +45,15 @@ public final class GroupMembership implements AutoCloseable {
   public static final class Builder {
     private final SynodClient client;
     private final String name;
+    private final String prefix;
     private String payload = "";
     private Duration ttl = SynodLock.DEFAULT_TTL;
     private Consumer<GroupView> listener = view -> {};
 
-    private Builder(SynodClient client, String name) {
-      this.client = Objects.requireNonNull(client, "client");
-      this.name = Objects.requireNonNull(name, "name");
+    Builder(SynodClient client, String name, String prefix) {
+      this.client = client;
+      this.name = name;
+      this.prefix = prefix;
     }
 
     /**
@@ -91,15 +95,13 @@ public final class GroupMembership implements AutoCloseable {
     /**
      * Joins the group. Does not block, and does not need the store to be available.
      *
-     * @param id identifies this member; not empty. Of several members with one ID, views show only
-     *     the latest, so a restarted process replaces its predecessor at once
+     * @param id identifies this member; 1 to 900 bytes in UTF-8. Of several members with one ID,
+     *     views show only the latest, so a restarted process replaces its predecessor at once
      */
     public GroupMembership join(String id) {
-      if (id.isEmpty()) {
-        throw new IllegalArgumentException("the ID of a member of " + name + " is empty");
-      }
+      RecipeKind.check("the ID of a member of " + name, id);
       GroupMembership group = new GroupMembership(this, id);
-      group.join(LockQueue.open(client, name, ttl, id + "/"));
+      group.join(LockQueue.open(client, name, prefix, ttl, id + "/"));
       group.follow();
       return group;
     }
@@ -115,7 +117,7 @@ public final class GroupMembership implements AutoCloseable {
   private final SynodClient client;
   private final Scheduler scheduler;
   private final String name;
-  private final byte[] payload;
+  private final String prefix;
   private final Duration ttl;
 
   /** This member's ID; null for an observer. */
@@ -128,6 +130,11 @@ public final class GroupMembership implements AutoCloseable {
   // The following fields are guarded by this object's monitor.
 
   private List<GroupMember> members = List.of();
+
+  /** The payload that this member should have. */
+  private String payload;
+
+  private boolean isWritingPayload;
 
   /** The latest view that was passed to the listener; null until the members have been read. */
   private @Nullable GroupView published;
@@ -143,14 +150,10 @@ public final class GroupMembership implements AutoCloseable {
     client = builder.client;
     scheduler = InternalClient.scheduler(client);
     name = builder.name;
-    payload = builder.payload.getBytes(UTF_8);
+    prefix = builder.prefix;
+    payload = builder.payload;
     ttl = builder.ttl;
     listener = new SerialListener<>(builder.listener, scheduler.callbacks());
-  }
-
-  /** Starts configuring a member or an observer of the group with the given name. */
-  public static Builder builder(SynodClient client, String name) {
-    return new Builder(client, name);
   }
 
   /**
@@ -172,11 +175,49 @@ public final class GroupMembership implements AutoCloseable {
     return Pending.of(ready.whenCompleteAsync((view, failure) -> {}, scheduler.callbacks()));
   }
 
+  /**
+   * Changes this member's payload, and keeps its place and its token. Does not block. The payload
+   * is written in the background, also after an outage, and then appears in the views. Of several
+   * changes in quick succession, views may show only the last.
+   *
+   * @throws IllegalStateException if this is an observer
+   */
+  public synchronized void setPayload(String text) {
+    if (id == null) {
+      throw new IllegalStateException("an observer of " + name + " has no payload: join the group");
+    }
+    payload = Objects.requireNonNull(text, "payload");
+    writePayload();
+  }
+
+  /** Compares with the view, so that an old write that arrives late is also corrected. */
+  private synchronized void writePayload() {
+    // Encoding replaces unpaired surrogates, so the text itself might never appear in a view.
+    byte[] wanted = payload.getBytes(UTF_8);
+    Ownership current = place;
+    boolean differs =
+        view()
+            .self()
+            .filter(self -> !Arrays.equals(self.payload().getBytes(UTF_8), wanted))
+            .isPresent();
+    if (current != null && differs && !isWritingPayload) {
+      isWritingPayload = true;
+      current
+          .publish(wanted)
+          .whenComplete((exists, failure) -> retry(failure, this::payloadWritten));
+    }
+  }
+
+  private synchronized void payloadWritten() {
+    isWritingPayload = false;
+    writePayload();
+  }
+
   private synchronized void join(LockQueue queue) {
     if (hasEnded()) {
       return;
     }
-    request = LockRequest.start(queue, payload, true);
+    request = LockRequest.start(queue, payload.getBytes(UTF_8), LockRequest.FOREVER);
     request
         .granted()
         .thenCompose(granted -> stay(granted.orElseThrow()))
@@ -193,12 +234,12 @@ public final class GroupMembership implements AutoCloseable {
     return granted
         .ended()
         .thenComposeAsync(why -> publishChange(), scheduler.callbacks())
-        .thenRun(granted::release);
+        .thenRun(granted::leave);
   }
 
   private synchronized void follow() {
     if (!hasEnded()) {
-      PrefixCache.of(client, name + "/", (updated, changes) -> update(updated))
+      PrefixCache.of(client, prefix, (updated, changes) -> update(updated))
           .thenCompose(PrefixCache::ended)
           .whenCompleteAsync((end, failure) -> retry(failure, this::follow), scheduler.callbacks());
     }
@@ -224,9 +265,12 @@ public final class GroupMembership implements AutoCloseable {
     publishChange();
   }
 
-  /** Parses the key {@code NAME/ID/LEASE}. The lease is optional, as in a key written by hand. */
+  /**
+   * Parses the key {@code ID/LEASE} after the prefix. The lease is optional, as in a key written by
+   * hand.
+   */
   private GroupMember member(KeyValue entry) {
-    String rest = entry.keyText().substring(name.length() + 1);
+    String rest = entry.keyText().substring(prefix.length());
     int slash = rest.lastIndexOf('/');
     return new GroupMember(
         slash < 0 ? rest : rest.substring(0, slash), entry.text(), entry.createRevision());
@@ -245,6 +289,7 @@ public final class GroupMembership implements AutoCloseable {
     if (cache != null && (id == null || hasJoined)) {
       ready.complete(view);
     }
+    writePayload();
     return listener.handled();
   }
 

@@ -29,11 +29,11 @@ public final class InternalClient {
     return new DefaultClient(worker, scheduler);
   }
 
-  private static ClientContext context(SynodClient client) {
+  static ClientContext context(SynodClient client) {
     ClientContext context = client.context();
     if (context == null) {
       throw new IllegalArgumentException(
-          "a recipe cannot run on a mock of the client: mock the recipe, or use a client from synod-junit");
+          "a recipe cannot run on a mock of the client: let the mock return a mock of the recipe, or use a client from synod-junit");
     }
     return context;
   }

@@ -21,6 +21,7 @@ import synod.client.thread.Scheduler;
 import synod.concurrent.Causes;
 import synod.model.KeyValue;
 import synod.model.Reason;
+import synod.model.Selection.SortTarget;
 
 /**
  * A candidate in the election of one leader among several processes. The leader publishes a value,
@@ -28,12 +29,12 @@ import synod.model.Reason;
  *
  * <pre>{@code
  * LeaderElection election =
- *     LeaderElection.builder(client, "primary").value("10.0.0.1:5432").listener(listener).start();
+ *     client.election("primary").value("10.0.0.1:5432").listener(listener).start();
  * }</pre>
  *
  * <p>Candidates are elected in the order in which they join. A candidate joins again whenever it
  * loses its leadership or its place in the queue, as in an outage of the store, until it or its
- * client is closed. Names follow the same rule as those of a {@link SynodLock}. Thread-safe.
+ * client is closed. Thread-safe.
  */
 public final class LeaderElection implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(LeaderElection.class);
@@ -61,17 +62,19 @@ public final class LeaderElection implements AutoCloseable {
     default void revoked(String reason) {}
   }
 
-  /** Configures a candidate. Not thread-safe. */
+  /** Configures a candidate, or reads the leader without being one. Not thread-safe. */
   public static final class Builder {
     private final SynodClient client;
     private final String name;
+    private final String prefix;
     private final List<Listener> listeners = new ArrayList<>();
     private byte[] value = {};
     private Duration ttl = SynodLock.DEFAULT_TTL;
 
-    private Builder(SynodClient client, String name) {
+    Builder(SynodClient client, String name, String prefix) {
       this.client = client;
       this.name = name;
+      this.prefix = prefix;
     }
 
     /** Sets the value to publish as leader, such as this process's address. Empty by default. */
@@ -85,7 +88,7 @@ public final class LeaderElection implements AutoCloseable {
      * second; {@link SynodLock#DEFAULT_TTL} by default.
      */
     public Builder ttl(Duration duration) {
-      ttl = duration;
+      ttl = Retries.checkTtl(duration);
       return this;
     }
 
@@ -103,6 +106,39 @@ public final class LeaderElection implements AutoCloseable {
       LeaderElection election = new LeaderElection(this);
       election.campaign();
       return election;
+    }
+
+    /**
+     * Reads the current leader's entry. Its {@link KeyValue#createRevision} is the fencing token.
+     */
+    public Pending<Optional<KeyValue>> leader() {
+      return Pending.of(
+          client
+              .range(RangeQuery.prefix(prefix).orderBy(SortTarget.CREATE_REVISION).limit(1))
+              .thenApply(read -> read.entries().stream().findFirst()));
+    }
+
+    /**
+     * Reports the current leader and later leader changes. A short-lived leader may be skipped,
+     * because changes that occur while the listener runs are merged into one call.
+     *
+     * @param listener receives the leader's entry, or empty if there is no leader. Calls are
+     *     sequential and run on callback threads, so the listener may block
+     * @return the underlying cache; close it to stop observing
+     */
+    public Pending<PrefixCache> observe(Consumer<Optional<KeyValue>> listener) {
+      AtomicReference<Optional<KeyValue>> last = new AtomicReference<>();
+      return PrefixCache.of(
+          client,
+          prefix,
+          (cache, changes) -> {
+            Optional<KeyValue> leader =
+                cache.entries().values().stream()
+                    .min(Comparator.comparingLong(KeyValue::createRevision));
+            if (!leader.equals(last.getAndSet(leader))) {
+              listener.accept(leader);
+            }
+          });
     }
   }
 
@@ -134,47 +170,10 @@ public final class LeaderElection implements AutoCloseable {
 
   private LeaderElection(Builder builder) {
     client = builder.client;
-    queue = LockQueue.exclusive(client, builder.name, builder.ttl);
+    queue = LockQueue.exclusive(client, builder.name, builder.prefix, builder.ttl);
     scheduler = InternalClient.scheduler(client);
     value = builder.value;
     listeners = List.copyOf(builder.listeners);
-  }
-
-  /** Starts configuring a candidate for the election with the given name. */
-  public static Builder builder(SynodClient client, String name) {
-    return new Builder(client, name);
-  }
-
-  /** Reads the current leader's entry. Its {@link KeyValue#createRevision} is the fencing token. */
-  public static Pending<Optional<KeyValue>> leader(SynodClient client, String name) {
-    return Pending.of(
-        client
-            .range(LockQueue.keys(name).limit(1))
-            .thenApply(read -> read.entries().stream().findFirst()));
-  }
-
-  /**
-   * Reports the current leader and later leader changes. A short-lived leader may be skipped,
-   * because changes that occur while the listener runs are merged into one call.
-   *
-   * @param listener receives the leader's entry, or empty if there is no leader. Calls are
-   *     sequential and run on callback threads, so the listener may block
-   * @return the underlying cache; close it to stop observing
-   */
-  public static Pending<PrefixCache> observe(
-      SynodClient client, String name, Consumer<Optional<KeyValue>> listener) {
-    AtomicReference<Optional<KeyValue>> last = new AtomicReference<>();
-    return PrefixCache.of(
-        client,
-        name + "/",
-        (cache, changes) -> {
-          Optional<KeyValue> leader =
-              cache.entries().values().stream()
-                  .min(Comparator.comparingLong(KeyValue::createRevision));
-          if (!leader.equals(last.getAndSet(leader))) {
-            listener.accept(leader);
-          }
-        });
   }
 
   /** Returns the name of the election. */
@@ -237,7 +236,7 @@ public final class LeaderElection implements AutoCloseable {
       Ownership current = term;
       if (current != null) {
         current.stepDown("the election was closed");
-        scheduler.later(queue.ttl(), () -> finishAfter(current.release()));
+        scheduler.later(queue.ttl(), () -> finishAfter(current.leave()));
       } else if (request != null) {
         finishAfter(request.withdraw());
       } else {
@@ -276,7 +275,7 @@ public final class LeaderElection implements AutoCloseable {
       finished.complete("closed");
       return;
     }
-    request = LockRequest.start(queue, value, true);
+    request = LockRequest.start(queue, value, LockRequest.FOREVER);
     request
         .granted()
         .whenCompleteAsync(
@@ -314,7 +313,7 @@ public final class LeaderElection implements AutoCloseable {
       term = won;
       won.keepUntilReleased();
       if (!won.isHeld()) {
-        won.release().whenComplete((released, failure) -> campaign());
+        won.leave().whenComplete((released, failure) -> campaign());
         return;
       }
       setNotifier(Thread.currentThread(), true);
@@ -356,7 +355,7 @@ public final class LeaderElection implements AutoCloseable {
       notifier.interrupt();
     }
     // A listener that never returns must not block the other candidates.
-    scheduler.later(queue.ttl(), ended::release);
+    scheduler.later(queue.ttl(), ended::leave);
   }
 
   private synchronized void setNotifier(@Nullable Thread thread, boolean mayBeInterrupted) {
@@ -380,6 +379,6 @@ public final class LeaderElection implements AutoCloseable {
     }
     setNotifier(null, false);
     Runnable next = pauses ? () -> Retries.later(client, this::campaign) : this::campaign;
-    ended.release().whenComplete((released, failure) -> next.run());
+    ended.leave().whenComplete((released, failure) -> next.run());
   }
 }

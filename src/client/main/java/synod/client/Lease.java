@@ -93,7 +93,11 @@ public final class Lease implements AutoCloseable {
    * is correct even just after the process was suspended.
    */
   public boolean isAlive() {
-    return !isReleased && !isLost && left() > 0;
+    if (left() <= 0) {
+      // The answer must be final: a late renewal could otherwise hide the loss that it reports.
+      watchEnd();
+    }
+    return !isReleased && !isLost;
   }
 
   /**

@@ -2,6 +2,7 @@ package synod.client;
 
 import static java.util.Objects.requireNonNull;
 
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.NavigableSet;
 import java.util.Optional;
@@ -10,8 +11,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
+import java.util.concurrent.Future;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -25,17 +26,26 @@ import synod.model.Reason;
  * One request in a {@link LockQueue}. A waiting request that loses its place in the queue, as in an
  * outage, joins the queue again.
  *
- * <p>The creator must either take the ownership from {@link #granted} or call {@link #withdraw}. A
- * future cannot enforce this rule, so applications never see this class. Thread-safe.
+ * <p>A waiting request watches only its predecessors. The creator must either take the ownership
+ * from {@link #granted} or call {@link #withdraw}. Thread-safe.
  */
 final class LockRequest {
   private static final Logger LOG = LoggerFactory.getLogger(LockRequest.class);
+
+  /** The timeout of a request that waits without a limit. */
+  static final long FOREVER = Long.MAX_VALUE;
+
+  /** The time that a request with a shorter timeout gets to find out whether the lock is free. */
+  private static final Duration FIRST_ATTEMPT = Duration.ofSeconds(2);
 
   private final SynodClient client;
   private final LockQueue queue;
   private final byte[] value;
   private final boolean waits;
   private final CompletableFuture<Optional<Ownership>> granted = new CompletableFuture<>();
+
+  /** Completes when the request has to wait for another holder or for the store. */
+  private final CompletableFuture<Void> blocked = new CompletableFuture<>();
 
   /** This request's latest key in the queue; null until the request has joined the queue. */
   private volatile @Nullable Ownership place;
@@ -50,31 +60,36 @@ final class LockRequest {
   }
 
   /**
-   * @param waits whether to wait for other holders and for an unavailable store
+   * @param nanos how long to wait for other holders and for an unavailable store; zero or less not
+   *     to wait, or {@link #FOREVER}
    */
-  static LockRequest start(LockQueue queue, byte[] value, boolean waits) {
-    LockRequest request = new LockRequest(queue, value, waits);
+  static LockRequest start(LockQueue queue, byte[] value, long nanos) {
+    LockRequest request = new LockRequest(queue, value, nanos > 0);
+    if (nanos > 0 && nanos != FOREVER) {
+      request.after(nanos, () -> request.blocked.thenRun(request::giveUp));
+      request.after(Math.max(nanos, FIRST_ATTEMPT.toNanos()), request::giveUp);
+    }
     request.attempt();
     return request;
   }
 
-  /**
-   * Makes a request and blocks. A call that returns no ownership has withdrawn the request.
-   *
-   * @param nanos the timeout; zero or less not to wait for other holders
-   */
-  static Optional<Ownership> await(LockQueue queue, byte[] value, long nanos)
-      throws InterruptedException {
-    checkInterrupt();
-    if (nanos <= 0) {
-      return awaitUninterruptibly(queue, value, false);
+  private void after(long nanos, Runnable task) {
+    Future<?> timer = InternalClient.scheduler(client).later(Duration.ofNanos(nanos), task);
+    granted.whenComplete((result, failure) -> timer.cancel(false));
+  }
+
+  private void giveUp() {
+    if (granted.complete(Optional.empty())) {
+      withdraw();
     }
-    LockRequest request = start(queue, value, true);
+  }
+
+  /** Makes a request and blocks. A call that returns no ownership has withdrawn the request. */
+  static Optional<Ownership> await(LockQueue queue, long nanos) throws InterruptedException {
+    checkInterrupt();
+    LockRequest request = start(queue, LockQueue.NO_VALUE, nanos);
     try {
-      return request.granted.get(nanos, TimeUnit.NANOSECONDS);
-    } catch (TimeoutException e) {
-      request.withdraw();
-      return Optional.empty();
+      return request.granted.get();
     } catch (InterruptedException e) {
       request.withdraw();
       throw e;
@@ -83,12 +98,35 @@ final class LockRequest {
     }
   }
 
-  static Optional<Ownership> awaitUninterruptibly(LockQueue queue, byte[] value, boolean waits) {
+  static Optional<Ownership> awaitUninterruptibly(LockQueue queue, long nanos) {
     try {
-      return start(queue, value, waits).granted.join();
+      return start(queue, LockQueue.NO_VALUE, nanos).granted.join();
     } catch (CompletionException e) {
       throw refusal(queue.name(), e);
     }
+  }
+
+  /** Makes a request without blocking. A result that fails or is cancelled withdraws it. */
+  static <T> Pending<T> submit(
+      LockQueue queue, long nanos, Function<Optional<Ownership>, T> converter) {
+    LockRequest request = start(queue, LockQueue.NO_VALUE, nanos);
+    Pending<T> result =
+        Pending.of(
+            request.granted.handleAsync(
+                (ownership, failure) -> {
+                  if (failure != null) {
+                    throw refusal(queue.name(), failure);
+                  }
+                  return converter.apply(ownership);
+                },
+                InternalClient.scheduler(queue.client()).callbacks()));
+    result.whenComplete(
+        (delivered, failure) -> {
+          if (failure != null) {
+            request.withdraw();
+          }
+        });
+    return result;
   }
 
   static void checkInterrupt() throws InterruptedException {
@@ -98,8 +136,8 @@ final class LockRequest {
   }
 
   /**
-   * Completes with the ownership, or with an empty result if the lock is taken and this request
-   * does not wait. Fails if retrying would not help.
+   * Completes with the ownership, or with an empty result if the lock is taken and the timeout has
+   * expired. Fails if retrying would not help.
    */
   CompletableFuture<Optional<Ownership>> granted() {
     return granted;
@@ -110,7 +148,7 @@ final class LockRequest {
     // A key that is created after this line is released by queued().
     granted.cancel(false);
     Ownership last = place;
-    return last == null ? CompletableFuture.completedStage(null) : last.release();
+    return last == null ? CompletableFuture.completedStage(null) : last.leave();
   }
 
   private void attempt() {
@@ -148,26 +186,13 @@ final class LockRequest {
                   failed(failure);
                 }
               } else if (!joined.steps().isEmpty()) {
-                Ownership own = new Ownership(client, lease, queue.key(lease), joined.revision());
+                Ownership own = new Ownership(queue, lease, joined.revision());
                 queued(own, joined.succeeded());
               } else {
                 InternalClient.giveBack(lease);
-                notJoined();
+                granted.complete(Optional.empty());
               }
             });
-  }
-
-  private void notJoined() {
-    if (queue.isUniform()) {
-      failed(
-          new RefusedException(
-              Reason.INVALID,
-              "it is in use, and not as a semaphore with "
-                  + queue.capacity()
-                  + " permits: use the same number in every process"));
-    } else {
-      granted.complete(Optional.empty());
-    }
   }
 
   private void queued(Ownership own, boolean isFirst) {
@@ -179,16 +204,16 @@ final class LockRequest {
         (reached, failure) -> {
           if (failure == null && !reached) {
             // The caller's next request must not find this key in the queue.
-            own.release().whenComplete((done, unreleased) -> granted.complete(Optional.empty()));
+            own.leave().whenComplete((done, unreleased) -> granted.complete(Optional.empty()));
           } else if (failure == null && own.isHeld() && granted.complete(Optional.of(own))) {
-            own.checkKeyLater();
+            own.watchKeyLater();
           } else {
-            own.release();
+            own.leave();
             failed(failure != null ? failure : unavailable("the lease was not renewed in time"));
           }
         });
     if (granted.isDone()) {
-      own.release();
+      own.leave();
     } else if (isFirst) {
       atFront.complete(true);
     } else {
@@ -209,10 +234,10 @@ final class LockRequest {
             (read, found) -> {
               if (!own.isOwnKey(read)) {
                 atFront.completeExceptionally(unavailable("the request's key was deleted"));
-              } else if (found.entries().size() < queue.capacity()) {
+              } else if (queue.admits(found.entries())) {
                 atFront.complete(true);
               } else if (waits) {
-                awaitDeletion(found, own, atFront);
+                awaitChange(found, own, atFront);
               } else {
                 atFront.complete(false);
               }
@@ -228,9 +253,9 @@ final class LockRequest {
             });
   }
 
-  private void awaitDeletion(
+  private void awaitChange(
       RangeResult previous, Ownership own, CompletableFuture<Boolean> atFront) {
-    CompletableFuture<Void> deleted = new CompletableFuture<>();
+    CompletableFuture<Void> changed = new CompletableFuture<>();
     NavigableSet<byte[]> keys = new TreeSet<>(Arrays::compareUnsigned);
     previous.entries().forEach(entry -> keys.add(entry.key()));
     KeyRange span = new KeyRange(keys.first(), Arrays.copyOf(keys.last(), keys.last().length + 1));
@@ -238,13 +263,14 @@ final class LockRequest {
         client.watchEach(
             WatchQuery.of(span).from(previous.revision() + 1),
             change -> {
-              if (change.isDelete() && keys.contains(change.key())) {
-                deleted.complete(null);
+              if (keys.contains(change.key())) {
+                changed.complete(null);
               }
             });
     watch.ended().whenComplete((end, failure) -> findPredecessors(own, atFront));
-    deleted.thenRun(watch::close);
+    changed.thenRun(watch::close);
     atFront.whenComplete((reached, failure) -> watch.close());
+    blocked.complete(null);
   }
 
   private void failed(Throwable failure) {
@@ -259,6 +285,7 @@ final class LockRequest {
         LOG.info(format, queue.name(), cause.getMessage());
       }
       hasFailed = true;
+      blocked.complete(null);
       Retries.later(client, this::attempt);
     }
   }

@@ -5,10 +5,15 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import synod.client.exception.LockLostException;
 import synod.concurrent.Causes;
+import synod.model.KeyRange;
+import synod.model.Transaction;
 
 /**
  * Represents this process's ownership of a {@link SynodLock}, or its leadership in an election.
@@ -19,28 +24,57 @@ import synod.concurrent.Causes;
  * reachable. However, a process that is paused, for example by a long garbage collection, cannot
  * detect the loss in time. Therefore, include the fencing {@link #token} in writes to other
  * systems, and have those systems reject any token lower than the highest they have seen.
+ *
+ * <p>A loss is reported by {@link #lost}, and again when the ownership is released or closed.
  */
 public final class Ownership implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Ownership.class);
 
+  /** An ownership that is released within this time needs no requests to watch its key. */
+  private static final Duration WATCH_DELAY = Duration.ofMillis(250);
+
+  private final LockQueue queue;
   private final SynodClient client;
   private final Lease lease;
   private final byte[] key;
   private final long token;
   private final CompletableFuture<String> lost = new CompletableFuture<>();
-  private final AtomicBoolean isReleased = new AtomicBoolean();
-  private final Pending<Void> released = new Pending<>();
+  private final AtomicBoolean isClosed = new AtomicBoolean();
   private volatile boolean isKept;
+  private volatile boolean isDowngraded;
 
   /** Completes with the reason when {@link #isHeld} becomes false. Not exposed to applications. */
   private final CompletableFuture<String> ended = new CompletableFuture<>();
 
-  Ownership(SynodClient client, Lease lease, byte[] key, long token) {
-    this.client = client;
+  /** Completes when the first attempt to delete the key has ended. Never fails. */
+  private final CompletableFuture<Void> left = new CompletableFuture<>();
+
+  /** The result of {@link #release}, which fails without waiting for the store after a loss. */
+  private final CompletableFuture<Void> released = new CompletableFuture<>();
+
+  // The following fields are guarded by this object's monitor.
+
+  private boolean isReleased;
+
+  /** Why the ownership was lost before its release; null if no loss is known. */
+  private @Nullable String loss;
+
+  Ownership(LockQueue queue, Lease lease, long token) {
+    this.queue = queue;
+    this.client = queue.client();
     this.lease = lease;
-    this.key = key;
+    this.key = queue.key(lease);
     this.token = token;
     InternalClient.setHolder(lease, this::lose);
+  }
+
+  LockQueue queue() {
+    return queue;
+  }
+
+  /** Returns whether this is the ownership of a reader, or of a writer that has downgraded. */
+  boolean isShared() {
+    return isDowngraded || queue.isShared();
   }
 
   CompletableFuture<String> ended() {
@@ -62,11 +96,37 @@ public final class Ownership implements AutoCloseable {
 
   /** Runs the application's callbacks. The result completes when the key may be deleted. */
   private CompletionStage<?> lose(String why) {
-    if (!isReleased.get()) {
-      ended.complete(why);
-      lost.complete(why);
+    String first = recordLoss(why);
+    if (first != null) {
+      ended.complete(first);
+      lost.complete(first);
     }
-    return isKept ? released : CompletableFuture.completedStage(null);
+    return isKept ? left : CompletableFuture.completedStage(null);
+  }
+
+  /** Returns the first reason for the loss, or null if the ownership was released in time. */
+  private synchronized @Nullable String recordLoss(String why) {
+    if (!isReleased && loss == null) {
+      loss = why;
+    }
+    return loss;
+  }
+
+  /** Returns the exception for an ownership that is no longer held. */
+  LockLostException lostException() {
+    return lostException(ended.getNow(whyLeaseEnded()));
+  }
+
+  private LockLostException lostException(String why) {
+    return new LockLostException("the ownership of " + queue.name() + " was lost: " + why);
+  }
+
+  private String whyLeaseEnded() {
+    return client.isClosed() ? "the client was closed" : "its lease was not renewed in time";
+  }
+
+  private String whyKeyIsGone() {
+    return "the key " + name() + " was deleted, or its lease was revoked";
   }
 
   /** Returns the key that represents this process in the queue. */
@@ -94,28 +154,30 @@ public final class Ownership implements AutoCloseable {
    * closed.
    */
   public Duration remaining() {
-    return isReleased.get() ? Duration.ZERO : lease.remaining();
+    return isReleased() ? Duration.ZERO : lease.remaining();
+  }
+
+  private synchronized boolean isReleased() {
+    return isReleased;
   }
 
   /**
-   * Completes with the reason when ownership is lost; never completes after {@link #release}. The
-   * loss is reported a quarter of the TTL before another process can take over, unless an operator
-   * has deleted the key or the client is closed. Closing the client makes {@link #isHeld} false and
-   * hands over after the callbacks have returned, so a callback can wait for the work to stop.
-   * Callbacks run on separate threads and may block. Each call returns a new stage, so poll {@link
-   * #isHeld} instead.
+   * Completes with the reason when ownership is lost, even if the loss is noticed only by {@link
+   * #release}. The loss is reported a quarter of the TTL before another process can take over,
+   * unless an operator has deleted the key or revoked its lease, which a watch reports, or the
+   * client is closed. Closing the client makes {@link #isHeld} false and hands over after the
+   * callbacks have returned, so a callback can wait for the work to stop. Callbacks run on separate
+   * threads and may block. Each call returns a new stage, so poll {@link #isHeld} instead.
    */
   public CompletionStage<String> lost() {
     // A caller that completed or waited on the shared future could suppress or run other callbacks.
     return lost.minimalCompletionStage();
   }
 
-  /**
-   * Schedules a check that the owner's key still exists, because the key can be deleted while its
-   * lease is alive.
-   */
-  void checkKeyLater() {
-    InternalClient.scheduler(client).later(lease.ttl().dividedBy(3), this::checkKey);
+  /** Starts watching the owner's key, because an operator can delete it or revoke its lease. */
+  void watchKeyLater() {
+    Future<?> timer = InternalClient.scheduler(client).later(WATCH_DELAY, this::checkKey);
+    ended.thenRun(() -> timer.cancel(false));
   }
 
   private void checkKey() {
@@ -124,13 +186,70 @@ public final class Ownership implements AutoCloseable {
           .get(key)
           .whenComplete(
               (read, failure) -> {
-                if (failure == null && !isOwnKey(read)) {
-                  lose("the key " + name() + " was deleted");
+                if (failure != null) {
+                  Retries.later(client, this::checkKey);
+                } else if (isOwnKey(read)) {
+                  watchKey(read.revision() + 1);
                 } else {
-                  checkKeyLater();
+                  lose(whyKeyIsGone());
                 }
               });
     }
+  }
+
+  private void watchKey(long from) {
+    Watch watch =
+        client.watchEach(
+            WatchQuery.of(KeyRange.of(key)).from(from),
+            change -> {
+              if (change.isDelete()) {
+                lose(whyKeyIsGone());
+              }
+            });
+    ended.thenRun(watch::close);
+    watch
+        .ended()
+        .whenComplete(
+            (end, failure) -> {
+              if (failure != null) {
+                Retries.later(client, this::checkKey);
+              }
+            });
+  }
+
+  /** Replaces the value of the owner's key. The result is false if that key no longer exists. */
+  CompletionStage<Boolean> publish(byte[] value) {
+    return client
+        .transaction()
+        .ifCreatedAt(name(), token)
+        .step(new Transaction.Put(key, value, lease.id(), false))
+        .commit()
+        .thenApply(TxnResult::succeeded);
+  }
+
+  /**
+   * Admits readers beside this writer, and keeps trying during an outage.
+   *
+   * @return the result of the first attempt
+   */
+  CompletionStage<Void> downgrade() {
+    isDowngraded = true;
+    if (!isHeld()) {
+      return CompletableFuture.failedStage(lostException());
+    }
+    return publish(LockQueue.DOWNGRADED)
+        .whenComplete(
+            (exists, failure) -> {
+              if (failure != null && Retries.isTransient(client, failure)) {
+                Retries.later(client, this::downgrade);
+              }
+            })
+        .thenAccept(
+            exists -> {
+              if (!exists) {
+                throw lostException(whyKeyIsGone());
+              }
+            });
   }
 
   /** Returns whether a read of {@link #key} found the key that this process created. */
@@ -141,54 +260,85 @@ public final class Ownership implements AutoCloseable {
   /**
    * Releases ownership. Once the result completes, the next waiter can take over. If the result
    * fails because no node responds, the client keeps trying in the background, and the next waiter
-   * takes over when the TTL expires at the latest. Further calls have no effect.
+   * takes over when the TTL expires at the latest. Further calls have the same result.
+   *
+   * @return fails with a {@link LockLostException} if the ownership had been lost
    */
   public Pending<Void> release() {
-    if (isReleased.compareAndSet(false, true)) {
-      ended.complete("it was released");
-      deleteKey()
-          .whenComplete(
-              (deleted, failure) -> {
-                if (failure == null) {
-                  released.complete(null);
-                } else {
-                  released.completeExceptionally(failure);
-                }
-              });
-    }
+    leave();
     return Pending.of(released);
   }
 
-  private CompletionStage<?> deleteKey() {
-    if (!lease.isAlive()) {
-      return Retries.revoke(client, lease);
+  /**
+   * Like {@link #release}, but the result waits for the store even after a loss, and never fails.
+   */
+  CompletionStage<Void> leave() {
+    // After a pause, this thread may run before the timer that reports the end of the lease.
+    boolean isAlive = lease.isAlive();
+    String why;
+    synchronized (this) {
+      if (isReleased) {
+        return left;
+      }
+      why = isAlive ? loss : recordLoss(whyLeaseEnded());
+      isReleased = true;
     }
-    return client
-        .delete(key)
-        .whenComplete(
-            (deleted, failure) -> {
-              if (failure == null) {
-                InternalClient.giveBack(lease);
-              } else {
-                Retries.revoke(client, lease);
-              }
-            });
+    ended.complete(why == null ? "it was released" : why);
+    if (why == null) {
+      client.delete(key).whenComplete(this::deleted);
+    } else {
+      Retries.revoke(client, lease).whenComplete((revoked, failure) -> left.complete(null));
+      reportLoss(why);
+    }
+    return left;
+  }
+
+  private void deleted(@Nullable WriteResult result, @Nullable Throwable failure) {
+    // A key that is gone although its lease cannot have expired was deleted by someone else.
+    boolean wasLost = result != null && !result.isApplied() && lease.isAlive();
+    if (result != null && result.isApplied()) {
+      InternalClient.giveBack(lease);
+    } else {
+      Retries.revoke(client, lease);
+    }
+    left.complete(null);
+    if (failure != null) {
+      released.completeExceptionally(failure);
+    } else if (wasLost) {
+      reportLoss(whyKeyIsGone());
+    } else {
+      released.complete(null);
+    }
+  }
+
+  private void reportLoss(String why) {
+    InternalClient.scheduler(client).callbacks().execute(() -> lost.complete(why));
+    released.completeExceptionally(lostException(why));
   }
 
   /**
    * {@link #release Releases} ownership and waits for the result, even if the thread is
-   * interrupted. A failure is logged.
+   * interrupted. A failure to reach the store is logged. Further calls have no effect.
+   *
+   * @throws LockLostException if the ownership had been lost
    */
   @Override
   public void close() {
+    if (!isClosed.getAndSet(true)) {
+      await(release(), "release");
+    }
+  }
+
+  /** Waits for a step that ends or weakens this ownership. Throws only if it had been lost. */
+  void await(CompletionStage<Void> step, String verb) {
     try {
-      release().join();
+      step.toCompletableFuture().join();
     } catch (CompletionException e) {
-      LOG.warn(
-          "Could not release {}; it will expire within {} s: {}",
-          name(),
-          lease.ttl().toSeconds(),
-          Causes.unwrap(e).getMessage());
+      Throwable cause = Causes.unwrap(e);
+      if (cause instanceof LockLostException) {
+        throw new LockLostException(String.valueOf(cause.getMessage()));
+      }
+      LOG.warn("Could not {} {} yet: {}", verb, name(), cause.getMessage());
     }
   }
 }

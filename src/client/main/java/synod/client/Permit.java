@@ -39,7 +39,10 @@ public final class Permit implements AutoCloseable {
     return ownership.release();
   }
 
-  /** Releases the permit unless it has been released, and waits as {@link Ownership#close} does. */
+  /**
+   * Releases the permit unless it has been released, and waits or reports a loss as {@link
+   * Ownership#close} does.
+   */
   @Override
   public void close() {
     isReleased.set(true);

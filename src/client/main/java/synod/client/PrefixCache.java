@@ -25,7 +25,7 @@ import synod.model.KeyValue;
  * known revision of the store. Reads are local and keep working while the cluster is unreachable.
  *
  * <pre>{@code
- * PrefixCache config = PrefixCache.of(client, "config/").await();
+ * PrefixCache config = client.cache("config/").await();
  * config.get("config/colour")
  * }</pre>
  *
@@ -70,13 +70,7 @@ public final class PrefixCache implements AutoCloseable {
     this.listener = listener;
   }
 
-  /** Creates a cache of all keys with a prefix. Completes when the keys are loaded. */
-  public static Pending<PrefixCache> of(SynodClient client, String prefix) {
-    return of(client, prefix, (cache, changes) -> {});
-  }
-
-  /** Like {@link #of(SynodClient, String)}. The listener's first call precedes the result. */
-  public static Pending<PrefixCache> of(SynodClient client, String prefix, Listener listener) {
+  static Pending<PrefixCache> of(SynodClient client, String prefix, Listener listener) {
     PrefixCache cache = new PrefixCache(client, prefix, listener);
     cache.ended.whenComplete((end, failure) -> cache.failAwaited());
     cache.load();

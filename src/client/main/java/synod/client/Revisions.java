@@ -23,8 +23,8 @@ final class Revisions {
   private static final Duration POLL_TIMEOUT = Duration.ofSeconds(3);
 
   /**
-   * Minimum time between polls. Each poll causes every watch to send a read, so the delay lets one
-   * read cover several revisions.
+   * Minimum time between polls. Each poll causes a read of the {@link ChangeFeed}, so the delay
+   * lets one read cover several revisions.
    */
   private static final Duration GATHER = Duration.ofMillis(10);
 
@@ -58,12 +58,18 @@ final class Revisions {
    */
   void await(long revision, long seen, KeyRange keys, Future<?> end, Runnable then) {
     boolean isThere;
+    boolean isNews;
     synchronized (this) {
+      isNews = seen > known;
       known = Math.max(known, seen);
       isThere = revision <= known;
       if (!isThere) {
         waiters.add(new Waiter(revision, new Query.Revisions(keys), end, then));
       }
+    }
+    if (isNews) {
+      // The next poll asks for a later revision, so it would not release these waiters.
+      release(false);
     }
     if (isThere) {
       then.run();
@@ -75,8 +81,11 @@ final class Revisions {
   private void askLater() {
     long rest;
     synchronized (this) {
-      waiters.removeIf(waiter -> !isAsking && waiter.end().isDone());
-      if (isAsking || waiters.isEmpty()) {
+      if (isAsking) {
+        return;
+      }
+      waiters.removeIf(waiter -> waiter.end().isDone());
+      if (waiters.isEmpty()) {
         return;
       }
       isAsking = true;

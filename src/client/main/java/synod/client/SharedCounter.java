@@ -1,12 +1,11 @@
 package synod.client;
 
-
 /** A counter shared between processes, stored as decimal text in one key. Thread-safe. */
 public final class SharedCounter {
   private final TypedKeys<Long> keys;
   private final String key;
 
-  public SharedCounter(SynodClient client, String key) {
+  SharedCounter(SynodClient client, String key) {
     this.keys = new TypedKeys<>(client, "", ValueCodec.ofText(Object::toString, Long::valueOf));
     this.key = key;
   }
@@ -17,7 +16,8 @@ public final class SharedCounter {
   }
 
   /**
-   * Atomically adds to the counter, which starts at 0.
+   * Atomically adds to the counter, which starts at 0. The concurrent additions of one client share
+   * their requests.
    *
    * @return the new value; fails with an {@link synod.client.exception.UnknownOutcomeException} if
    *     the addition may or may not have been applied

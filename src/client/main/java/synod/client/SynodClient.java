@@ -11,6 +11,7 @@ import synod.client.exception.LeaseEndedException;
 import synod.client.exception.RefusedException;
 import synod.client.exception.UnknownOutcomeException;
 import synod.client.internal.HttpWorker;
+import synod.client.internal.RecipeKind;
 import synod.client.thread.SystemScheduler;
 import synod.model.ClusterMember;
 import synod.model.HealthReport;
@@ -19,8 +20,8 @@ import synod.model.Transaction;
 
 /**
  * The Java client. It handles sessions, retries and failover. Create one instance per process. It
- * is thread-safe, and no method except {@link #close} blocks; use {@link Pending#await} to wait for
- * a result. {@link Pending} describes which threads run callbacks.
+ * is thread-safe, and no method of this interface except {@link #close} blocks; use {@link
+ * Pending#await} to wait for a result. {@link Pending} describes which threads run callbacks.
  *
  * <p>Every operation completes by its deadline: with the store's response, with a {@link
  * RefusedException} (definitely not applied) or, for writes only, with an {@link
@@ -29,6 +30,11 @@ import synod.model.Transaction;
  *
  * <p>Operations in flight at the same time are concurrent; to order two operations, wait for the
  * first one.
+ *
+ * <p>The recipes, such as {@link #lock}, use the operations of the client that creates them. Their
+ * keys start with {@code _synod/}, which applications must not use. A recipe's name is any text of
+ * 1 to 900 bytes in UTF-8, and recipes of different kinds or names are independent. An unusable
+ * name or TTL causes an {@link IllegalArgumentException}.
  *
  * <p>Tests may mock this interface, and decorators extend {@link ForwardingClient}. Do not
  * implement it directly, because later releases may add methods.
@@ -164,7 +170,7 @@ public interface SynodClient extends AutoCloseable {
   /** Like {@link #watch}, but passes the changes to the listener one at a time. */
   default Watch watchEach(WatchQuery query, Consumer<KeyChange> listener) {
     Objects.requireNonNull(listener, "listener");
-    return watch(query, (changes, revision) -> changes.forEach(listener));
+    return watch(query.withoutProgress(), (changes, revision) -> changes.forEach(listener));
   }
 
   /**
@@ -189,6 +195,129 @@ public interface SynodClient extends AutoCloseable {
    * or times out first, the lease is not kept alive.
    */
   Pending<Lease> keepLease(long id);
+
+  /** Returns the lock with this name and the {@link SynodLock#DEFAULT_TTL}. Sends no request. */
+  default SynodLock lock(String name) {
+    return lock(name, SynodLock.DEFAULT_TTL);
+  }
+
+  /**
+   * Returns the lock with this name. Sends no request.
+   *
+   * @param ttl how long waiters may be blocked after a holder dies; at least one second
+   */
+  default SynodLock lock(String name, Duration ttl) {
+    return new SynodLock(LockQueue.exclusive(this, name, RecipeKind.LOCK.prefix(name), ttl));
+  }
+
+  /** Like {@link #etcdLock(String, Duration)}, with the {@link SynodLock#DEFAULT_TTL}. */
+  default SynodLock etcdLock(String name) {
+    return etcdLock(name, SynodLock.DEFAULT_TTL);
+  }
+
+  /**
+   * Returns the lock that {@code etcdctl lock} and etcd's clients know by this name. It is
+   * independent of the {@link #lock} with this name. Every key that starts with {@code name + "/"}
+   * counts as a request for the lock, so no other key or name may start with that prefix.
+   */
+  default SynodLock etcdLock(String name, Duration ttl) {
+    return new SynodLock(LockQueue.exclusive(this, name, RecipeKind.LOCK.etcdPrefix(name), ttl));
+  }
+
+  /** Returns a read-write lock with the {@link SynodLock#DEFAULT_TTL}. Sends no request. */
+  default SynodReadWriteLock readWriteLock(String name) {
+    return readWriteLock(name, SynodLock.DEFAULT_TTL);
+  }
+
+  /** Returns the read-write lock whose write lock is the {@link #lock} with this name. */
+  default SynodReadWriteLock readWriteLock(String name, Duration ttl) {
+    return new SynodReadWriteLock(
+        LockQueue.exclusive(this, name, RecipeKind.LOCK.prefix(name), ttl));
+  }
+
+  /** Returns a semaphore with the {@link SynodLock#DEFAULT_TTL}. Sends no request. */
+  default SynodSemaphore semaphore(String name, int permits) {
+    return semaphore(name, permits, SynodLock.DEFAULT_TTL);
+  }
+
+  /**
+   * Returns the semaphore with this name. Sends no request.
+   *
+   * @param permits the maximum number of holders; at least 1
+   * @param ttl how long a permit stays taken after its holder dies; at least one second
+   */
+  default SynodSemaphore semaphore(String name, int permits, Duration ttl) {
+    return new SynodSemaphore(
+        LockQueue.counting(this, name, RecipeKind.SEMAPHORE.prefix(name), ttl, permits));
+  }
+
+  /** Starts configuring a candidate or an observer of the election with this name. */
+  default LeaderElection.Builder election(String name) {
+    return new LeaderElection.Builder(this, name, RecipeKind.ELECTION.prefix(name));
+  }
+
+  /**
+   * Like {@link #election}, for the election that {@code etcdctl elect} and etcd's clients know by
+   * this name. It uses keys as an {@link #etcdLock(String, Duration) etcdLock} does.
+   */
+  default LeaderElection.Builder etcdElection(String name) {
+    return new LeaderElection.Builder(this, name, RecipeKind.ELECTION.etcdPrefix(name));
+  }
+
+  /** Starts configuring a member or an observer of the group with this name. */
+  default GroupMembership.Builder group(String name) {
+    return new GroupMembership.Builder(this, name, RecipeKind.GROUP.prefix(name));
+  }
+
+  /** Returns the counter with this name. Sends no request. */
+  default SharedCounter counter(String name) {
+    return new SharedCounter(this, RecipeKind.COUNTER.key(name));
+  }
+
+  /** Registers an ephemeral key with the {@link SynodLock#DEFAULT_TTL}. */
+  default EphemeralKey ephemeralKey(String key, String value) {
+    return ephemeralKey(key, value, SynodLock.DEFAULT_TTL);
+  }
+
+  /**
+   * Registers an ephemeral key, replacing any existing value. Does not need the store to be
+   * available.
+   *
+   * @param ttl how long the key remains after this process dies; at least one second
+   */
+  default EphemeralKey ephemeralKey(String key, String value, Duration ttl) {
+    return EphemeralKey.register(this, key, value, ttl);
+  }
+
+  /** Creates a cache of all keys with a prefix. Completes when the keys are loaded. */
+  default Pending<PrefixCache> cache(String prefix) {
+    return cache(prefix, (cache, changes) -> {});
+  }
+
+  /** Like {@link #cache(String)}. The listener's first call precedes the result. */
+  default Pending<PrefixCache> cache(String prefix, PrefixCache.Listener listener) {
+    return PrefixCache.of(this, prefix, listener);
+  }
+
+  /** Returns a view of the keys with a prefix, whose values have one type. Sends no request. */
+  default <T> TypedKeys<T> typedKeys(String prefix, ValueCodec<T> codec) {
+    return new TypedKeys<>(this, prefix, codec);
+  }
+
+  /** Starts monitoring the connection to the store, without a listener. */
+  default ConnectionMonitor monitor() {
+    return monitor(state -> {});
+  }
+
+  /**
+   * Starts monitoring the connection to the store.
+   *
+   * @param listener receives each new state. Calls are sequential and run on callback threads, so
+   *     the listener may block
+   */
+  default ConnectionMonitor monitor(Consumer<ConnectionMonitor.State> listener) {
+    return ConnectionMonitor.start(this, listener);
+  }
 
   /**
    * Compacts the store's history up to and including a revision. No client can watch or read the

@@ -1,12 +1,11 @@
 package synod.client;
 
 import java.time.Duration;
-import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.Lock;
+import synod.client.LockHolds.Hold;
 import synod.client.exception.LockLostException;
 import synod.client.exception.RefusedException;
 
@@ -16,7 +15,7 @@ import synod.client.exception.RefusedException;
  * SynodReadWriteLock}, which its holders share.
  *
  * <pre>{@code
- * SynodLock lock = new SynodLock(client, "backup");
+ * SynodLock lock = client.lock("backup");
  * lock.lock();
  * try {
  *   backup.run(lock.token());
@@ -26,85 +25,98 @@ import synod.client.exception.RefusedException;
  * }</pre>
  *
  * <p>With the methods of {@link Lock}, the lock belongs to the calling thread, which may re-enter
- * it through the same {@code SynodLock} object. {@link #acquire} and {@link #tryAcquire} instead
- * return an {@link Ownership} that any thread may release; they are not reentrant, and instead of
- * waiting for a lock that the calling thread has locked, they throw an {@link
- * IllegalStateException}. In both cases the lock can be lost; {@link Ownership} describes when, and
- * how to guard against it.
+ * it. All {@code SynodLock} objects with the same client and name are the same lock. {@link
+ * #acquire} and {@link #tryAcquire} instead return an {@link Ownership} that any thread may
+ * release; they are not reentrant, and instead of waiting for a lock that the calling thread has
+ * locked, they throw an {@link IllegalStateException}. In both cases the lock can be lost; {@link
+ * Ownership} describes when, and how to guard against it.
  *
- * <p>All methods that acquire the lock block. A call that times out, is interrupted or throws
- * withdraws its request in the background, and releases the lock if it was granted at the same
- * moment. Waiting continues through outages of the store. A {@link RefusedException} is thrown if
- * the client is closed or the store rejects the request, for example for lack of permission. Calls
- * that do not wait also throw it if the store is unavailable.
+ * <p>Only {@link #acquireAsync} and {@link #tryAcquireAsync} wait without blocking a thread. A call
+ * that times out, is interrupted or throws withdraws its request in the background, and releases
+ * the lock if it was granted at the same moment. Waiting continues through outages of the store. A
+ * {@link RefusedException} is thrown if the client is closed or the store rejects the request, for
+ * example for lack of permission. Calls that do not wait also throw it if the store is unavailable.
  *
- * <p>The lock uses all keys that start with {@code name + "/"}, so one lock's name must not start
- * with another lock's name and a slash. Without contention, acquiring and releasing take one round
- * trip each, plus one to grant a lease if the client has no spare lease. Thread-safe.
+ * <p>Without contention, acquiring and releasing take one round trip each, plus one to grant a
+ * lease if the client has no spare lease. Thread-safe.
  */
 public final class SynodLock implements Lock {
   /** The default TTL: the longest time that waiters are blocked after a holder dies. */
   public static final Duration DEFAULT_TTL = Duration.ofSeconds(10);
 
   private final LockQueue queue;
-  private final boolean isReadLock;
+  private final LockHolds holds;
 
-  /** The threads that have locked this lock, or the other lock of the same read-write lock. */
-  private final Map<Thread, Hold> holds;
-
-  /** A thread's ownership, and how often the thread has locked it for reading and for writing. */
-  private record Hold(Ownership ownership, int reads, int writes) {}
-
-  /** Creates a lock with the {@link #DEFAULT_TTL}. */
-  public SynodLock(SynodClient client, String name) {
-    this(client, name, DEFAULT_TTL);
-  }
-
-  /**
-   * Creates a lock.
-   *
-   * @param ttl how long waiters may be blocked after a holder dies; at least one second. A holder
-   *     that cannot reach the store for three quarters of the TTL loses the lock
-   */
-  public SynodLock(SynodClient client, String name, Duration ttl) {
-    queue = LockQueue.exclusive(client, name, ttl);
-    isReadLock = false;
-    holds = new ConcurrentHashMap<>();
-  }
-
-  /** Creates the read lock that belongs to a write lock. */
-  SynodLock(SynodLock write) {
-    queue = LockQueue.shared(write.queue.client(), write.queue.name(), write.queue.ttl());
-    isReadLock = true;
-    holds = write.holds;
+  SynodLock(LockQueue queue) {
+    this.queue = queue;
+    holds = InternalClient.context(queue.client()).holds();
   }
 
   /** Waits for the lock, and returns an ownership that is not tied to the current thread. */
   public Ownership acquire() throws InterruptedException {
-    return await(Long.MAX_VALUE).orElseThrow();
+    return remember(await(LockRequest.FOREVER)).orElseThrow();
   }
 
   /** Like {@link #acquire}, but returns an empty result if the lock is not free. */
   public Optional<Ownership> tryAcquire() {
-    return LockRequest.awaitUninterruptibly(queue, LockQueue.NO_VALUE, false);
+    return remember(LockRequest.awaitUninterruptibly(queue, 0));
   }
 
   /**
    * Like {@link #acquire}, but returns an empty result when the timeout expires.
    *
-   * @param timeout how long to wait, including the round trips to the store; zero to acquire the
-   *     lock only if it is free
+   * @param timeout how long to wait; zero to acquire the lock only if it is free. A free lock is
+   *     acquired however short the timeout is, provided that the store responds within two seconds
    */
   public Optional<Ownership> tryAcquire(Duration timeout) throws InterruptedException {
-    return await(TimeUnit.NANOSECONDS.convert(timeout));
+    return remember(await(TimeUnit.NANOSECONDS.convert(timeout)));
+  }
+
+  /**
+   * Like {@link #acquire}, but does not block. Cancelling the result withdraws the request. If the
+   * result has already completed, the caller must {@link Ownership#release release} it instead.
+   */
+  public Pending<Ownership> acquireAsync() {
+    return LockRequest.submit(queue, LockRequest.FOREVER, Optional::orElseThrow);
+  }
+
+  /** Like {@link #acquireAsync}, with a timeout as in {@link #tryAcquire(Duration)}. */
+  public Pending<Optional<Ownership>> tryAcquireAsync(Duration timeout) {
+    return LockRequest.submit(queue, TimeUnit.NANOSECONDS.convert(timeout), acquired -> acquired);
+  }
+
+  private Optional<Ownership> remember(Optional<Ownership> acquired) {
+    acquired.ifPresent(ownership -> holds.addAcquired(queue, ownership));
+    return acquired;
   }
 
   private Optional<Ownership> await(long nanos) throws InterruptedException {
-    if (nanos > 0 && holds.containsKey(Thread.currentThread())) {
+    if (nanos > 0) {
+      checkMayWait();
+    }
+    return LockRequest.await(queue, nanos);
+  }
+
+  private void checkMayWait() {
+    if (holds.get(queue) != null) {
       throw new IllegalStateException(
           "this thread has locked " + queue.name() + " and would wait for itself: unlock it first");
     }
-    return LockRequest.await(queue, LockQueue.NO_VALUE, nanos);
+    if (holds.hasAcquiredOtherSide(queue)) {
+      throw queue.isShared()
+          ? new IllegalStateException(
+              "this thread has acquired the write lock "
+                  + queue.name()
+                  + " and would wait for itself: downgrade or release it first")
+          : cannotUpgrade();
+    }
+  }
+
+  private IllegalStateException cannotUpgrade() {
+    return new IllegalStateException(
+        "the read lock "
+            + queue.name()
+            + " cannot be upgraded, because two readers would wait for each other: release it first");
   }
 
   /**
@@ -116,7 +128,8 @@ public final class SynodLock implements Lock {
   @Override
   public void lock() {
     if (!reenter()) {
-      enter(LockRequest.awaitUninterruptibly(queue, LockQueue.NO_VALUE, true));
+      checkMayWait();
+      enter(LockRequest.awaitUninterruptibly(queue, LockRequest.FOREVER));
     }
   }
 
@@ -124,13 +137,13 @@ public final class SynodLock implements Lock {
   public void lockInterruptibly() throws InterruptedException {
     LockRequest.checkInterrupt();
     if (!reenter()) {
-      enter(Optional.of(acquire()));
+      enter(await(LockRequest.FOREVER));
     }
   }
 
   @Override
   public boolean tryLock() {
-    return reenter() || enter(tryAcquire());
+    return reenter() || enter(LockRequest.awaitUninterruptibly(queue, 0));
   }
 
   @Override
@@ -145,33 +158,31 @@ public final class SynodLock implements Lock {
   }
 
   private boolean reenter() {
-    Hold hold = holds.get(Thread.currentThread());
+    Hold hold = holds.get(queue);
     if (hold == null) {
       return false;
     }
     if (!hold.ownership().isHeld()) {
-      throw lost(hold);
+      throw hold.ownership().lostException();
     }
-    if (!isReadLock && hold.writes() == 0) {
-      throw new IllegalStateException(
-          "the read lock "
-              + queue.name()
-              + " cannot be upgraded, because two readers would wait for each other: unlock it first");
+    if (!queue.isShared() && hold.writes() == 0) {
+      throw cannotUpgrade();
     }
     count(hold, 1);
     return true;
   }
 
   private void count(Hold hold, int change) {
-    holds.put(
-        Thread.currentThread(),
-        isReadLock
+    holds.set(
+        queue,
+        queue.isShared()
             ? new Hold(hold.ownership(), hold.reads() + change, hold.writes())
             : new Hold(hold.ownership(), hold.reads(), hold.writes() + change));
   }
 
   /**
-   * Decrements the hold count. At zero, releases the lock as {@link Ownership#close} does.
+   * Decrements the hold count. At zero, releases the lock as {@link Ownership#close} does. A writer
+   * that has also locked the read lock keeps that lock, and admits other readers.
    *
    * @throws LockLostException if the hold count has reached zero and the lock was lost earlier. The
    *     thread may then lock again
@@ -180,27 +191,16 @@ public final class SynodLock implements Lock {
   @Override
   public void unlock() {
     Hold hold = hold();
-    if (hold.reads() + hold.writes() > 1) {
-      count(hold, -1);
-      return;
+    count(hold, -1);
+    if (hold.reads() + hold.writes() == 1) {
+      hold.ownership().await(hold.ownership().release(), "release");
+    } else if (!queue.isShared() && hold.writes() == 1) {
+      hold.ownership().await(hold.ownership().downgrade(), "downgrade");
     }
-    holds.remove(Thread.currentThread());
-    if (hold.ownership().isHeld()) {
-      hold.ownership().close();
-    } else {
-      LockLostException lost = lost(hold);
-      hold.ownership().release();
-      throw lost;
-    }
-  }
-
-  private LockLostException lost(Hold hold) {
-    String why = hold.ownership().ended().getNow("its lease was not renewed in time");
-    return new LockLostException("the lock " + queue.name() + " was lost: " + why);
   }
 
   private Hold hold() {
-    Hold hold = holds.get(Thread.currentThread());
+    Hold hold = holds.get(queue);
     if (hold == null || getHoldCount() == 0) {
       throw new IllegalMonitorStateException("this thread does not hold the lock " + queue.name());
     }
@@ -232,11 +232,11 @@ public final class SynodLock implements Lock {
 
   /** Returns how many times the current thread must call {@link #unlock}. */
   public int getHoldCount() {
-    Hold hold = holds.get(Thread.currentThread());
+    Hold hold = holds.get(queue);
     if (hold == null) {
       return 0;
     }
-    return isReadLock ? hold.reads() : hold.writes();
+    return queue.isShared() ? hold.reads() : hold.writes();
   }
 
   /** Always throws an {@link UnsupportedOperationException}. */

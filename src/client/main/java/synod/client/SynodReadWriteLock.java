@@ -1,6 +1,5 @@
 package synod.client;
 
-import java.time.Duration;
 import java.util.concurrent.locks.ReadWriteLock;
 
 /**
@@ -13,29 +12,38 @@ import java.util.concurrent.locks.ReadWriteLock;
  * tokens of all later holders. Concurrent readers have different tokens, so compare a reader's
  * token only with the highest token of a writer.
  *
- * <p>A thread that has locked the write lock may also lock the read lock. Other readers then wait
- * until the thread has unlocked both. A thread that has locked only the read lock cannot upgrade:
- * the write lock throws an {@link IllegalStateException}. These rules apply within one {@code
- * SynodReadWriteLock} object, and not to ownerships from {@link SynodLock#acquire}, which belong to
- * no thread. Thread-safe.
+ * <p>A writer can downgrade to a reader without letting another writer in: it locks the read lock
+ * and then unlocks the write lock, or passes its ownership to {@link #downgrade}. A reader cannot
+ * upgrade. A thread that has locked or acquired one lock gets an {@link IllegalStateException}
+ * instead of waiting for the other lock, until that ownership is released. {@link
+ * SynodLock#acquireAsync} has no such check. Thread-safe.
  */
 public final class SynodReadWriteLock implements ReadWriteLock {
+  private final LockQueue writers;
   private final SynodLock write;
   private final SynodLock read;
 
-  /** Creates a lock with the {@link SynodLock#DEFAULT_TTL}. */
-  public SynodReadWriteLock(SynodClient client, String name) {
-    this(client, name, SynodLock.DEFAULT_TTL);
+  SynodReadWriteLock(LockQueue writers) {
+    this.writers = writers;
+    write = new SynodLock(writers);
+    read = new SynodLock(writers.shared());
   }
 
   /**
-   * Creates a lock.
+   * Turns an acquired ownership of the write lock into an ownership of the read lock, with the same
+   * token. The caller must have stopped writing.
    *
-   * @param ttl how long waiters may be blocked after a holder dies; at least one second
+   * @return completes when other readers are admitted; fails with a {@link
+   *     synod.client.exception.LockLostException} if the ownership has ended. If it fails because
+   *     no node responds, the client keeps trying in the background
+   * @throws IllegalArgumentException if the ownership is not from this write lock
    */
-  public SynodReadWriteLock(SynodClient client, String name, Duration ttl) {
-    write = new SynodLock(client, name, ttl);
-    read = new SynodLock(write);
+  public Pending<Void> downgrade(Ownership writing) {
+    if (writing.queue().isShared() || !writing.queue().prefix().equals(writers.prefix())) {
+      throw new IllegalArgumentException(
+          writing.name() + " is not an ownership of the write lock " + writers.name());
+    }
+    return Pending.of(writing.downgrade());
   }
 
   @Override

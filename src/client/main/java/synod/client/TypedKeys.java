@@ -6,8 +6,9 @@ import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
-import synod.concurrent.Causes;
 import synod.model.KeyValue;
 
 /**
@@ -15,7 +16,7 @@ import synod.model.KeyValue;
  *
  * <pre>{@code
  * TypedKeys<Instant> runs =
- *     new TypedKeys<>(client, "runs/", ValueCodec.ofText(Instant::toString, Instant::parse));
+ *     client.typedKeys("runs/", ValueCodec.ofText(Instant::toString, Instant::parse));
  * runs.put("backup", Instant.now()).await();
  * }</pre>
  *
@@ -30,7 +31,7 @@ public final class TypedKeys<T> {
   private final String prefix;
   private final ValueCodec<T> codec;
 
-  public TypedKeys(SynodClient client, String prefix, ValueCodec<T> codec) {
+  TypedKeys(SynodClient client, String prefix, ValueCodec<T> codec) {
     this.client = Objects.requireNonNull(client, "client");
     this.prefix = Objects.requireNonNull(prefix, "prefix");
     this.codec = Objects.requireNonNull(codec, "codec");
@@ -63,40 +64,32 @@ public final class TypedKeys<T> {
 
   /**
    * Atomically replaces a value with one that is computed from it. The key is detached from its
-   * lease, if it has one.
+   * lease, if it has one. Concurrent updates of one key through one client are applied in order and
+   * written together, so watches may see only the last of their values.
    *
    * @param change receives the current value, or empty if the key does not exist. It is called
-   *     again whenever another writer was faster, so it must have no side effects
+   *     again whenever another writer was faster, so it must have no side effects, and must not
+   *     block
    * @return the new value; fails with an {@link synod.client.exception.UnknownOutcomeException} if
    *     the change may or may not have been applied
    */
   public Pending<T> update(String key, Function<Optional<T>, T> change) {
-    Pending<T> result = new Pending<>();
-    tryUpdate(bytes(key), change, result);
+    String fullKey = prefix + Objects.requireNonNull(key, "key");
+    AtomicReference<T> next = new AtomicReference<>();
+    CompletableFuture<Void> applied =
+        InternalClient.context(client)
+            .updates()
+            .update(
+                client,
+                fullKey,
+                current -> {
+                  T value = change.apply(current.map(bytes -> decode(fullKey, bytes)));
+                  next.set(value);
+                  return codec.encode(value);
+                });
+    Pending<T> result = Pending.of(applied.thenApply(done -> Objects.requireNonNull(next.get())));
+    result.whenComplete((value, failure) -> applied.cancel(false));
     return result;
-  }
-
-  private void tryUpdate(byte[] key, Function<Optional<T>, T> change, Pending<T> result) {
-    client
-        .get(key)
-        .thenCompose(
-            read -> {
-              T next = change.apply(read.entry().map(this::decode));
-              return client
-                  .compareAndSet(key, read.modRevision(), codec.encode(next))
-                  .thenApply(
-                      written -> written.isApplied() ? Optional.of(next) : Optional.<T>empty());
-            })
-        .whenComplete(
-            (applied, failure) -> {
-              if (failure != null) {
-                result.completeExceptionally(Causes.unwrap(failure));
-              } else if (applied.isPresent()) {
-                result.complete(applied.get());
-              } else if (!result.isDone()) {
-                tryUpdate(key, change, result);
-              }
-            });
   }
 
   private NavigableMap<String, T> decodeAll(RangeResult read) {
@@ -108,10 +101,13 @@ public final class TypedKeys<T> {
   }
 
   private T decode(KeyValue entry) {
+    return decode(entry.keyText(), entry.value());
+  }
+
+  private T decode(String key, byte[] value) {
     try {
-      return codec.decode(entry.value());
+      return codec.decode(value);
     } catch (RuntimeException e) {
-      String key = entry.keyText();
       throw new IllegalStateException("the value of " + key + " cannot be decoded: " + e, e);
     }
   }

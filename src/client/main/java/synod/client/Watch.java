@@ -38,7 +38,8 @@ public final class Watch implements AutoCloseable {
      * Handles the next changes.
      *
      * @param changes the changes; a revision is never split across calls. Empty if only other keys
-     *     have changed, and in the first call of a watch that has no start revision
+     *     have changed, and in the first call of a watch that has no start revision, unless the
+     *     query is {@link WatchQuery#withoutProgress}
      * @param revision all changes up to this revision have now been delivered
      */
     void changed(List<KeyChange> changes, long revision);
@@ -86,7 +87,7 @@ public final class Watch implements AutoCloseable {
     if (from > 0) {
       next = from;
       started.complete(null);
-      client.revisions().await(from, 0, query.keys(), ended, this::read);
+      follow(0);
       return;
     }
     client
@@ -106,7 +107,34 @@ public final class Watch implements AutoCloseable {
             });
   }
 
-  private void read() {
+  WatchQuery query() {
+    return query;
+  }
+
+  long next() {
+    return next;
+  }
+
+  boolean hasEnded() {
+    return ended.isDone();
+  }
+
+  /**
+   * Reads on from {@link #next}. A watch that is behind reads alone, so that it does not delay the
+   * watches that share the client's feed.
+   *
+   * @param seen the revision of the node that answered the last read
+   */
+  private void follow(long seen) {
+    if (next <= seen) {
+      read();
+    } else {
+      client.revisions().await(next, seen, query.keys(), ended, () -> client.feed().add(this));
+    }
+  }
+
+  /** Reads the next changes for this watch alone. */
+  void read() {
     if (ended.isDone()) {
       return;
     }
@@ -133,7 +161,8 @@ public final class Watch implements AutoCloseable {
             });
   }
 
-  private void take(Query.ChangesAnswer page) {
+  /** Handles the changes that follow the read position. */
+  void take(Query.ChangesAnswer page) {
     position = page.position();
     begun.addAll(page.changes());
     if (page.next() == next && position > 0) {
@@ -154,6 +183,11 @@ public final class Watch implements AutoCloseable {
    * @param seen the node's revision
    */
   private void deliver(List<KeyChange> changes, long then, long seen) {
+    if (changes.isEmpty() && !query.wantsProgress()) {
+      next = then;
+      follow(seen);
+      return;
+    }
     callbacks.execute(
         () -> {
           if (ended.isDone()) {
@@ -167,8 +201,7 @@ public final class Watch implements AutoCloseable {
             return;
           }
           next = then;
-          backpressure.execute(
-              () -> client.revisions().await(then, seen, query.keys(), ended, this::read));
+          backpressure.execute(() -> follow(seen));
         });
   }
 

@@ -17,8 +17,10 @@ import synod.model.KeyRange;
  *
  * @param startRevision the first revision to report; 0 to report only new changes
  * @param wantsPrevious whether each change includes its {@link KeyChange#previous} entry
+ * @param wantsProgress whether the listener is also called when only other keys have changed
  */
-public record WatchQuery(KeyRange keys, long startRevision, boolean wantsPrevious) {
+public record WatchQuery(
+    KeyRange keys, long startRevision, boolean wantsPrevious, boolean wantsProgress) {
   /**
    * Checks the arguments.
    *
@@ -55,16 +57,21 @@ public record WatchQuery(KeyRange keys, long startRevision, boolean wantsPreviou
 
   /** Follows the keys in a range, which may have binary bounds. */
   public static WatchQuery of(KeyRange keys) {
-    return new WatchQuery(keys, 0, false);
+    return new WatchQuery(keys, 0, false, true);
   }
 
   /** Starts at a revision in the past or the future, instead of reporting only new changes. */
   public WatchQuery from(long revision) {
-    return new WatchQuery(keys, revision, wantsPrevious);
+    return new WatchQuery(keys, revision, wantsPrevious, wantsProgress);
   }
 
   /** Adds the entry that each change replaced, which {@link KeyChange#previous} returns. */
   public WatchQuery withPrevious() {
-    return new WatchQuery(keys, startRevision, true);
+    return new WatchQuery(keys, startRevision, true, wantsProgress);
+  }
+
+  /** Calls the listener only if there are changes, so that an idle watch occupies no thread. */
+  public WatchQuery withoutProgress() {
+    return new WatchQuery(keys, startRevision, wantsPrevious, false);
   }
 }

@@ -31,6 +31,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
@@ -49,6 +50,7 @@ import synod.client.config.ClientSettings;
 import synod.endpoint.ClientEndpoint;
 import synod.etcd.admin.EtcdOptions;
 import synod.etcd.rpc.EtcdError;
+import synod.model.KeyChange;
 import synod.model.internal.Query;
 import synod.model.request.Operation;
 import synod.node.Synod;
@@ -290,6 +292,19 @@ class PermissionsTest {
     try (SynodClient ann = client("ann")) {
       assertThat(ann.members().await()).hasSize(1);
       Watch beyond = ann.watchEach(WatchQuery.between("app/", "b").from(1), change -> {});
+      assertThatThrownBy(beyond.ended().toCompletableFuture()::join).hasMessageContaining("roles");
+    }
+  }
+
+  @Test
+  void aRefusedWatchDoesNotAffectTheOtherWatchesOfItsClient() throws Exception {
+    try (SynodClient ann = client("ann")) {
+      long next = ann.get("app/fed").await().revision() + 1;
+      CompletableFuture<KeyChange> seen = new CompletableFuture<>();
+      ann.watchEach(WatchQuery.key("app/fed").from(next), seen::complete);
+      Watch beyond = ann.watchEach(WatchQuery.key("b").from(next), change -> {});
+      ann.put("app/fed", "1").await();
+      assertThat(seen.get(20, TimeUnit.SECONDS).text()).hasValue("1");
       assertThatThrownBy(beyond.ended().toCompletableFuture()::join).hasMessageContaining("roles");
     }
   }

@@ -28,10 +28,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import synod.client.Lease;
 import synod.client.Pending;
+import synod.client.PrefixCache;
 import synod.client.RangeQuery;
 import synod.client.ReadOptions;
+import synod.client.SharedCounter;
 import synod.client.SynodClient;
 import synod.client.TxnResult;
+import synod.client.TypedKeys;
+import synod.client.ValueCodec;
 import synod.client.Watch;
 import synod.client.WatchQuery;
 import synod.client.WriteOptions;
@@ -40,10 +44,6 @@ import synod.client.config.ClientSettings;
 import synod.client.exception.CompactedException;
 import synod.client.exception.LeaseEndedException;
 import synod.client.exception.RefusedException;
-import synod.client.PrefixCache;
-import synod.client.SharedCounter;
-import synod.client.TypedKeys;
-import synod.client.ValueCodec;
 import synod.model.KeyChange;
 import synod.model.KeyValue;
 import synod.model.Selection.SortTarget;
@@ -312,7 +312,7 @@ class ClientHttpTest {
   @Test
   void typedValuesAreStoredThroughTheirCodec() {
     TypedKeys<Duration> keys =
-        new TypedKeys<>(client, "typed/", ValueCodec.ofText(Duration::toString, Duration::parse));
+        client.typedKeys("typed/", ValueCodec.ofText(Duration::toString, Duration::parse));
     assertThat(keys.get("a").await()).isEmpty();
     keys.put("a", Duration.ofSeconds(1)).await();
     keys.update("a", value -> value.orElseThrow().multipliedBy(2)).await();
@@ -336,7 +336,7 @@ class ClientHttpTest {
     client.put("cache/a", "1").await();
     BlockingQueue<KeyChange> changes = new LinkedBlockingQueue<>();
     try (PrefixCache cache =
-        PrefixCache.of(client, "cache/", (now, reported) -> changes.addAll(reported)).await()) {
+        client.cache("cache/", (now, reported) -> changes.addAll(reported)).await()) {
       assertThat(cache.get("cache/a").orElseThrow().text()).isEqualTo("1");
       long put = client.put("cache/b", "2").await().revision();
       cache.reached(put).get(10, TimeUnit.SECONDS);
@@ -353,7 +353,7 @@ class ClientHttpTest {
 
   @Test
   void concurrentIncrementsAreEachCountedOnce() {
-    SharedCounter counter = new SharedCounter(client, "counter");
+    SharedCounter counter = client.counter("counter");
     List<Pending<Long>> sums = new ArrayList<>();
     for (int i = 0; i < 10; i++) {
       sums.add(counter.add(1));
@@ -419,7 +419,7 @@ class ClientHttpTest {
         SynodClient cutOff =
             SynodClient.connect(
                 ClientSettings.builder().node("n1", "127.0.0.1", cable.port()).build());
-        PrefixCache cache = PrefixCache.of(cutOff, "missed/").await()) {
+        PrefixCache cache = cutOff.cache("missed/").await()) {
       cable.unplug();
       client.delete("missed/a").await();
       long last = client.put("missed/c", "2").await().revision();

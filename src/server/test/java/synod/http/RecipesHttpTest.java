@@ -2,13 +2,21 @@ package synod.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static synod.client.internal.RecipeKind.ELECTION;
+import static synod.client.internal.RecipeKind.GROUP;
+import static synod.client.internal.RecipeKind.LOCK;
+import static synod.client.internal.RecipeKind.SEMAPHORE;
 
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -16,37 +24,44 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import synod.client.ConnectionMonitor;
+import synod.client.ConnectionMonitor.State;
+import synod.client.EphemeralKey;
 import synod.client.ForwardingClient;
+import synod.client.GroupMember;
+import synod.client.GroupMembership;
+import synod.client.GroupView;
 import synod.client.InternalClient;
+import synod.client.LeaderElection;
+import synod.client.Ownership;
 import synod.client.Pending;
+import synod.client.Permit;
+import synod.client.PrefixCache;
 import synod.client.RangeQuery;
 import synod.client.ReadOptions;
 import synod.client.SynodClient;
+import synod.client.SynodLock;
+import synod.client.SynodReadWriteLock;
+import synod.client.SynodSemaphore;
 import synod.client.WriteOptions;
 import synod.client.WriteResult;
 import synod.client.config.ClientSettings;
 import synod.client.exception.LockLostException;
 import synod.client.exception.RefusedException;
-import synod.client.ConnectionMonitor;
-import synod.client.ConnectionMonitor.State;
-import synod.client.EphemeralKey;
-import synod.client.GroupMember;
-import synod.client.GroupMembership;
-import synod.client.GroupView;
-import synod.client.LeaderElection;
-import synod.client.Ownership;
-import synod.client.Permit;
-import synod.client.PrefixCache;
-import synod.client.SynodLock;
-import synod.client.SynodReadWriteLock;
-import synod.client.SynodSemaphore;
+import synod.client.internal.HttpWorker;
+import synod.client.thread.Scheduler;
+import synod.client.thread.SystemScheduler;
 import synod.model.KeyValue;
+import synod.model.internal.Query;
 import synod.model.request.Operation;
+import synod.model.request.Outcome;
 
 /** Tests the recipes against a real node. Each test uses its own keys. */
 class RecipesHttpTest {
@@ -78,11 +93,20 @@ class RecipesHttpTest {
     return SynodClient.connect(ClientSettings.builder().node("n1", "127.0.0.1", port).build());
   }
 
-  private static void awaitQueue(String name, int length) {
-    ServerFixture.await(
-        () ->
-            client.count(RangeQuery.prefix(name + "/"), ReadOptions.LINEARIZABLE).await()
-                == length);
+  private static void awaitKeys(String prefix, int count) {
+    ServerFixture.await(() -> keys(prefix) == count);
+  }
+
+  private static long keys(String prefix) {
+    return client.count(RangeQuery.prefix(prefix)).await();
+  }
+
+  /** Starts counting the requests of a client, except for its long polls. */
+  private static AtomicInteger countRequests(SynodClient counted) {
+    AtomicInteger requests = new AtomicInteger();
+    InternalClient.operations(counted)
+        .observe((operation, outcome, nanos) -> requests.incrementAndGet());
+    return requests;
   }
 
   private static <T> T take(BlockingQueue<T> queue) throws InterruptedException {
@@ -101,14 +125,14 @@ class RecipesHttpTest {
 
   @Test
   void aLockIsGrantedInRequestOrderAndSkipsWaitersThatGaveUp() throws Exception {
-    SynodLock lock = new SynodLock(client, "order", LONG_TTL);
+    SynodLock lock = client.lock("order", LONG_TTL);
     Ownership first = lock.acquire();
     Future<Ownership> second = THREADS.submit(lock::acquire);
-    awaitQueue("order", 2);
+    awaitKeys(LOCK.prefix("order"), 2);
     Future<Ownership> interrupted = THREADS.submit(lock::acquire);
-    awaitQueue("order", 3);
+    awaitKeys(LOCK.prefix("order"), 3);
     Future<Ownership> third = THREADS.submit(lock::acquire);
-    awaitQueue("order", 4);
+    awaitKeys(LOCK.prefix("order"), 4);
     assertThat(lock.tryAcquire()).isEmpty();
     assertThat(lock.tryAcquire(Duration.ofMillis(20))).isEmpty();
     assertThat(second).isNotDone();
@@ -123,27 +147,29 @@ class RecipesHttpTest {
     assertThat(third).isNotDone();
     next.close();
     get(third).close();
-    awaitQueue("order", 0);
+    awaitKeys(LOCK.prefix("order"), 0);
   }
 
   @Test
   void aTimeoutAtAboutTheMomentOfTheGrantLeavesNoLockBehind() throws Exception {
-    long nanos = 1_000_000;
-    for (int i = 0; i < 60; i++) {
-      SynodLock lock = new SynodLock(client, "race/" + i, LONG_TTL);
-      if (lock.tryLock(nanos, TimeUnit.NANOSECONDS)) {
-        lock.unlock();
-        nanos -= nanos / 4;
-      } else {
-        nanos += nanos / 4;
+    for (int i = 0; i < 40; i++) {
+      SynodLock lock = client.lock("race/" + i, LONG_TTL);
+      Ownership first = lock.acquire();
+      Pending<Optional<Ownership>> second = lock.tryAcquireAsync(Duration.ofMillis(1 + i / 2));
+      first.close();
+      get(second).ifPresent(Ownership::close);
+      Pending<Ownership> cancelled = lock.acquireAsync();
+      LockSupport.parkNanos(i * 100_000L);
+      if (!cancelled.cancel(false)) {
+        get(cancelled).close();
       }
     }
-    awaitQueue("race", 0);
+    awaitKeys("_synod/locks/race", 0);
   }
 
   @Test
   void onlyTheHoldingThreadReentersAndUnlocks() throws Exception {
-    SynodLock lock = new SynodLock(client, "reentrant");
+    SynodLock lock = client.lock("reentrant");
     lock.lock();
     long token = lock.token();
     assertThat(lock.tryLock()).isTrue();
@@ -162,11 +188,9 @@ class RecipesHttpTest {
   @Test
   void anUncontendedLockTakesTwoRequests() throws Exception {
     try (SynodClient counted = connect(node.uri("/").getPort())) {
-      SynodLock lock = new SynodLock(counted, "quick", LONG_TTL);
+      SynodLock lock = counted.lock("quick", LONG_TTL);
       lock.acquire().close();
-      AtomicInteger requests = new AtomicInteger();
-      InternalClient.operations(counted)
-          .observe((operation, outcome, nanos) -> requests.incrementAndGet());
+      AtomicInteger requests = countRequests(counted);
       lock.acquire().close();
       assertThat(requests).hasValue(2);
     }
@@ -176,20 +200,21 @@ class RecipesHttpTest {
   void aPartitionedHolderNoticesItsLostLockBeforeTheNextHolderGetsIt() throws Exception {
     try (Cable cable = new Cable(node.uri("/").getPort());
         SynodClient cutOff = connect(cable.port())) {
-      Ownership first = new SynodLock(cutOff, "cut", Duration.ofSeconds(1)).acquire();
+      Ownership first = cutOff.lock("cut", Duration.ofSeconds(1)).acquire();
       cable.cut();
-      try (Ownership second = new SynodLock(client, "cut").acquire()) {
+      try (Ownership second = client.lock("cut").acquire()) {
         assertThat(first.isHeld()).isFalse();
         assertThat(second.token()).isGreaterThan(first.token());
       }
       assertThat(get(first.lost().toCompletableFuture())).isNotEmpty();
+      assertThatThrownBy(first::close).isInstanceOf(LockLostException.class);
       cable.unplug();
     }
   }
 
   @Test
   void aDeletedKeyMeansThatTheLockIsLost() throws Exception {
-    SynodLock lock = new SynodLock(client, "deleted", Duration.ofSeconds(3));
+    SynodLock lock = client.lock("deleted", LONG_TTL);
     lock.lock();
     client.delete(lock.ownership().key()).await();
     assertThat(get(lock.ownership().lost().toCompletableFuture())).contains("deleted");
@@ -202,18 +227,21 @@ class RecipesHttpTest {
 
   @Test
   void closingAClientEndsItsWaitersAndCandidates() throws Exception {
-    try (Ownership held = new SynodLock(client, "closing").acquire()) {
+    try (Ownership held = client.lock("closing").acquire();
+        LeaderElection leader = client.election("closing").start()) {
+      leader.awaitLeadership();
       SynodClient closing = connect(node.uri("/").getPort());
-      Future<Ownership> waiter =
-          THREADS.submit(new SynodLock(closing, "closing", LONG_TTL)::acquire);
-      LeaderElection candidate = LeaderElection.builder(closing, "closing").ttl(LONG_TTL).start();
-      awaitQueue("closing", 3);
+      Future<Ownership> waiter = THREADS.submit(closing.lock("closing", LONG_TTL)::acquire);
+      LeaderElection candidate = closing.election("closing").ttl(LONG_TTL).start();
+      awaitKeys(LOCK.prefix("closing"), 2);
+      awaitKeys(ELECTION.prefix("closing"), 2);
       closing.close();
       assertThatThrownBy(() -> get(waiter)).hasCauseInstanceOf(RefusedException.class);
       assertThatThrownBy(() -> candidate.awaitLeadership(Duration.ofSeconds(20)))
           .isInstanceOf(RefusedException.class);
       candidate.close();
-      awaitQueue("closing", 1);
+      awaitKeys(LOCK.prefix("closing"), 1);
+      awaitKeys(ELECTION.prefix("closing"), 1);
       assertThat(held.isHeld()).isTrue();
     }
   }
@@ -233,7 +261,7 @@ class RecipesHttpTest {
     }
 
     LeaderElection join(SynodClient via, String election, Duration ttl) {
-      return LeaderElection.builder(via, election).value(name).ttl(ttl).listener(this).start();
+      return via.election(election).value(name).ttl(ttl).listener(this).start();
     }
   }
 
@@ -242,17 +270,17 @@ class RecipesHttpTest {
     BlockingQueue<String> events = new LinkedBlockingQueue<>();
     BlockingQueue<String> seen = new LinkedBlockingQueue<>();
     try (PrefixCache observer =
-        LeaderElection.observe(
-                client, "handover", leader -> seen.add(leader.map(KeyValue::text).orElse("nobody")))
+        client
+            .election("handover")
+            .observe(leader -> seen.add(leader.map(KeyValue::text).orElse("nobody")))
             .await()) {
       assertThat(take(seen)).isEqualTo("nobody");
       LeaderElection ann = new Worker("ann", events).join(client, "handover", LONG_TTL);
       assertThat(take(events)).isEqualTo("ann elected");
       assertThat(take(seen)).isEqualTo("ann");
       LeaderElection bob = new Worker("bob", events).join(client, "handover", LONG_TTL);
-      awaitQueue("handover", 2);
-      assertThat(LeaderElection.leader(client, "handover").await().map(KeyValue::text))
-          .hasValue("ann");
+      awaitKeys(ELECTION.prefix("handover"), 2);
+      assertThat(client.election("handover").leader().await().map(KeyValue::text)).hasValue("ann");
 
       ann.resign();
       assertThat(ann.isLeader()).isFalse();
@@ -264,7 +292,7 @@ class RecipesHttpTest {
       assertThat(events.poll()).isEqualTo("bob revoked");
       assertThat(take(events)).isEqualTo("ann elected");
       ann.close();
-      assertThat(LeaderElection.leader(client, "handover").await()).isEmpty();
+      assertThat(client.election("handover").leader().await()).isEmpty();
       observer.reached(client.get("a").await().revision()).await();
       assertThat(observer.entries()).isEmpty();
     }
@@ -283,16 +311,15 @@ class RecipesHttpTest {
           started.join().close();
           closed.complete(null);
         };
-    started.complete(
-        LeaderElection.builder(client, "failing").ttl(LONG_TTL).listener(listener).start());
+    started.complete(client.election("failing").ttl(LONG_TTL).listener(listener).start());
     get(closed);
-    awaitQueue("failing", 0);
+    awaitKeys(ELECTION.prefix("failing"), 0);
     assertThat(terms).hasValue(2);
   }
 
   @Test
   void anAwaitedLeadershipHasTimeRemainingUntilItEnds() throws Exception {
-    LeaderElection election = LeaderElection.builder(client, "awaited").ttl(LONG_TTL).start();
+    LeaderElection election = client.election("awaited").ttl(LONG_TTL).start();
     Ownership leadership = election.awaitLeadership();
     assertThat(leadership.remaining()).isPositive().isLessThanOrEqualTo(LONG_TTL);
 
@@ -304,7 +331,8 @@ class RecipesHttpTest {
   void aListenerWhoseTurnComesAfterTheLeadershipIsNotCalled() throws Exception {
     BlockingQueue<String> events = new LinkedBlockingQueue<>();
     LeaderElection election =
-        LeaderElection.builder(client, "turns")
+        client
+            .election("turns")
             .listener(new Worker("first", events))
             .listener(new Worker("second", events))
             .start();
@@ -316,7 +344,7 @@ class RecipesHttpTest {
   @Test
   void anOverwrittenEphemeralKeyIsLeftAloneAfterItsLeaseIsLost() throws Exception {
     try (SynodClient own = connect(node.uri("/").getPort());
-        EphemeralKey key = EphemeralKey.register(own, "taken", "old", SHORT_TTL)) {
+        EphemeralKey key = own.ephemeralKey("taken", "old", SHORT_TTL)) {
       get(key.registered());
       long lease = client.get("taken").await().entry().orElseThrow().lease();
       client.put("taken", "new").await();
@@ -337,7 +365,7 @@ class RecipesHttpTest {
 
   @Test
   void waitingForARevisionFailsWhenTheCacheIsClosed() throws Exception {
-    PrefixCache cache = get(PrefixCache.of(client, "closed/"));
+    PrefixCache cache = get(client.cache("closed/"));
     CompletableFuture<Void> before = cache.reached(Long.MAX_VALUE);
 
     cache.close();
@@ -367,7 +395,7 @@ class RecipesHttpTest {
           loaded.complete(cache);
           proceed.join();
         };
-    PrefixCache.of(client, "late/", slow).completeExceptionally(new TimeoutException());
+    client.cache("late/", slow).completeExceptionally(new TimeoutException());
     proceed.complete(null);
     get(get(loaded).ended().toCompletableFuture());
 
@@ -375,7 +403,7 @@ class RecipesHttpTest {
         (cache, changes) -> {
           throw new NoClassDefFoundError();
         };
-    assertThatThrownBy(() -> get(PrefixCache.of(client, "broken/", broken)))
+    assertThatThrownBy(() -> get(client.cache("broken/", broken)))
         .hasCauseInstanceOf(NoClassDefFoundError.class);
   }
 
@@ -390,8 +418,8 @@ class RecipesHttpTest {
                     .node("n1", "127.0.0.1", cable.port())
                     .requestTimeout(SHORT_TTL)
                     .build());
-        ConnectionMonitor monitor = ConnectionMonitor.start(cutOff, states::add);
-        EphemeralKey key = EphemeralKey.register(cutOff, "members/ann", "here", SHORT_TTL);
+        ConnectionMonitor monitor = cutOff.monitor(states::add);
+        EphemeralKey key = cutOff.ephemeralKey("members/ann", "here", SHORT_TTL);
         LeaderElection election = new Worker("ann", events).join(cutOff, "outage", SHORT_TTL)) {
       assertThat(take(states)).isEqualTo(State.CONNECTED);
       assertThat(take(events)).isEqualTo("ann elected");
@@ -401,16 +429,16 @@ class RecipesHttpTest {
       assertThat(take(events)).isEqualTo("ann revoked");
       assertThat(take(states)).isEqualTo(State.DISCONNECTED);
       assertThat(monitor.problem()).isPresent();
-      awaitQueue("members", 0);
+      awaitKeys("members/", 0);
       assertThat(key.isRegistered()).isFalse();
 
       cable.plugIn();
       assertThat(take(events)).isEqualTo("ann elected");
       assertThat(election.isLeader()).isTrue();
       assertThat(take(states)).isEqualTo(State.CONNECTED);
-      awaitQueue("members", 1);
+      awaitKeys("members/", 1);
       client.delete("members/ann").await();
-      awaitQueue("members", 1);
+      awaitKeys("members/", 1);
     }
     assertThat(take(states)).isEqualTo(State.CLOSED);
     assertThat(client.get("members/ann").await().entry()).isEmpty();
@@ -418,13 +446,13 @@ class RecipesHttpTest {
 
   @Test
   void readersShareALockAndDoNotOvertakeAWaitingWriter() throws Exception {
-    SynodReadWriteLock lock = new SynodReadWriteLock(client, "shared", LONG_TTL);
+    SynodReadWriteLock lock = client.readWriteLock("shared", LONG_TTL);
     Ownership first = lock.readLock().acquire();
     Ownership second = lock.readLock().tryAcquire().orElseThrow();
-    Future<Ownership> writer = THREADS.submit(new SynodLock(client, "shared", LONG_TTL)::acquire);
-    awaitQueue("shared", 3);
+    Future<Ownership> writer = THREADS.submit(client.lock("shared", LONG_TTL)::acquire);
+    awaitKeys(LOCK.prefix("shared"), 3);
     Future<Ownership> late = THREADS.submit(lock.readLock()::acquire);
-    awaitQueue("shared", 4);
+    awaitKeys(LOCK.prefix("shared"), 4);
 
     second.close();
     assertThat(lock.readLock().tryAcquire()).isEmpty();
@@ -438,12 +466,13 @@ class RecipesHttpTest {
 
   @Test
   void aWriterMayReadButAReaderCannotUpgrade() throws Exception {
-    SynodReadWriteLock lock = new SynodReadWriteLock(client, "upgrade", LONG_TTL);
+    SynodReadWriteLock lock = client.readWriteLock("upgrade", LONG_TTL);
     lock.writeLock().lock();
     lock.readLock().lock();
     lock.writeLock().unlock();
 
     assertThat(onOtherThread(lock.writeLock()::tryLock)).isFalse();
+    lock.readLock().tryAcquire().orElseThrow().close();
     assertThatThrownBy(lock.writeLock()::lock).hasMessageContaining("cannot be upgraded");
     assertThatThrownBy(lock.writeLock()::acquire).hasMessageContaining("would wait for itself");
     assertThatThrownBy(lock.writeLock()::unlock).isInstanceOf(IllegalMonitorStateException.class);
@@ -453,17 +482,16 @@ class RecipesHttpTest {
 
   @Test
   void anyReleasedPermitGoesToTheFirstWaiter() throws Exception {
-    SynodSemaphore semaphore = new SynodSemaphore(client, "permits", 2, LONG_TTL);
+    SynodSemaphore semaphore = client.semaphore("permits", 2, LONG_TTL);
     Permit oldest = semaphore.acquire();
     Permit newest = semaphore.tryAcquire().orElseThrow();
     assertThat(semaphore.tryAcquire()).isEmpty();
-    assertThatThrownBy(new SynodSemaphore(client, "permits", 3)::acquire)
-        .isInstanceOf(RefusedException.class)
-        .hasMessageContaining("the same number");
+    // A process with a newer configuration has one more permit.
+    client.semaphore("permits", 3).tryAcquire().orElseThrow().close();
     Future<Permit> first = THREADS.submit(semaphore::acquire);
-    awaitQueue("permits", 3);
+    awaitKeys(SEMAPHORE.prefix("permits"), 3);
     Future<Permit> second = THREADS.submit(semaphore::acquire);
-    awaitQueue("permits", 4);
+    awaitKeys(SEMAPHORE.prefix("permits"), 4);
 
     oldest.close();
     assertThatThrownBy(oldest::release).hasMessageContaining("already released");
@@ -472,12 +500,11 @@ class RecipesHttpTest {
     third.close();
     get(second).close();
     newest.close();
-    new SynodSemaphore(client, "permits", 3).acquire().close();
   }
 
   @Test
   void aGroupShowsTheLatestMemberOfEachIdInJoiningOrder() throws Exception {
-    GroupMembership.Builder group = GroupMembership.builder(client, "crew").ttl(LONG_TTL);
+    GroupMembership.Builder group = client.group("crew").ttl(LONG_TTL);
     try (GroupMembership observer = group.observe();
         GroupMembership old = group.payload("old").join("a/b")) {
       assertThat(get(old.ready()).self()).map(GroupMember::id).hasValue("a/b");
@@ -493,15 +520,16 @@ class RecipesHttpTest {
             () -> observer.view().members().equals(restarted.view().self().stream().toList()));
       }
     }
-    awaitQueue("crew", 0);
+    awaitKeys(GROUP.prefix("crew"), 0);
   }
 
   @Test
   void neitherAStrayKeyNorAFailingListenerHidesAMember() throws Exception {
-    client.put("stray/", "").await();
+    client.put(GROUP.prefix("stray"), "").await();
     CompletableFuture<GroupMember> seen = new CompletableFuture<>();
     try (GroupMembership member =
-        GroupMembership.builder(client, "stray")
+        client
+            .group("stray")
             .listener(
                 view -> {
                   throw new IllegalStateException("this listener always fails");
@@ -513,9 +541,14 @@ class RecipesHttpTest {
   }
 
   @Test
-  void anEmptyNameAndAnEndlessTtlAreRejected() {
-    assertThatThrownBy(() -> new SynodLock(client, "")).hasMessageContaining("the name is empty");
-    assertThatThrownBy(() -> new SynodLock(client, "endless", Duration.ofSeconds(Long.MAX_VALUE)))
+  void unusableNamesAndAnEndlessTtlAreRejected() {
+    assertThatThrownBy(() -> client.lock("")).hasMessageContaining("the lock is empty");
+    assertThatThrownBy(() -> client.election("")).hasMessageContaining("the election is empty");
+    assertThatThrownBy(() -> client.group("g").join("")).hasMessageContaining("of g is empty");
+    assertThatThrownBy(() -> client.counter("x".repeat(901))).hasMessageContaining("901 bytes");
+    assertThatThrownBy(() -> client.semaphore("\ud800", 1)).hasMessageContaining("surrogate");
+    assertThatThrownBy(() -> client.etcdLock("_synod")).hasMessageContaining("reserved");
+    assertThatThrownBy(() -> client.lock("endless", Duration.ofSeconds(Long.MAX_VALUE)))
         .hasMessageContaining("at most 285 years");
   }
 
@@ -527,12 +560,12 @@ class RecipesHttpTest {
         name -> {
           // A revocation that did not wait for this callback would precede this write.
           closing.put("notice", name).await();
-          keysAfterNotice.add(client.count(RangeQuery.prefix(name + "/")).await());
+          keysAfterNotice.add(keys(name));
         };
-    Ownership lock = new SynodLock(closing, "closing/lock", LONG_TTL).acquire();
+    Ownership lock = closing.lock("noticed", LONG_TTL).acquire();
     // One caller that stops waiting must not suppress the other callbacks.
     lock.lost().toCompletableFuture().cancel(false);
-    lock.lost().thenRun(() -> notice.accept("closing/lock"));
+    lock.lost().thenRun(() -> notice.accept(LOCK.prefix("noticed")));
     CompletableFuture<Ownership> elected = new CompletableFuture<>();
     LeaderElection.Listener leader =
         new LeaderElection.Listener() {
@@ -543,34 +576,29 @@ class RecipesHttpTest {
 
           @Override
           public void revoked(String reason) {
-            notice.accept("closing/election");
+            notice.accept(ELECTION.prefix("noticed"));
           }
         };
-    LeaderElection.builder(closing, "closing/election").ttl(LONG_TTL).listener(leader).start();
+    closing.election("noticed").ttl(LONG_TTL).listener(leader).start();
     get(elected);
     Consumer<GroupView> member =
         view -> {
           if (closing.isClosed() && view.self().isEmpty() && !view.members().isEmpty()) {
-            notice.accept("closing/group");
+            notice.accept(GROUP.prefix("noticed"));
           }
         };
-    get(
-        GroupMembership.builder(closing, "closing/group")
-            .ttl(LONG_TTL)
-            .listener(member)
-            .join("ann")
-            .ready());
+    get(closing.group("noticed").ttl(LONG_TTL).listener(member).join("ann").ready());
 
     closing.close();
 
     assertThat(keysAfterNotice).containsExactly(1L, 1L, 1L);
-    awaitQueue("closing", 0);
+    assertThat(List.of(LOCK, ELECTION, GROUP)).allMatch(kind -> keys(kind.prefix("noticed")) == 0);
   }
 
   @Test
   void aClosingClientRenewsALockUntilItsHolderHasStopped() throws Exception {
     SynodClient closing = connect(node.uri("/").getPort());
-    Ownership lock = new SynodLock(closing, "stopping", SHORT_TTL).acquire();
+    Ownership lock = closing.lock("stopping", SHORT_TTL).acquire();
     Runnable awaitRenewal =
         () -> {
           long expiry = System.nanoTime() + SHORT_TTL.toNanos();
@@ -588,7 +616,185 @@ class RecipesHttpTest {
 
     get(stopped);
     assertThat(lock.isHeld()).isFalse();
-    assertThat(client.count(RangeQuery.prefix("stopping/")).await()).isZero();
+    assertThat(keys(LOCK.prefix("stopping"))).isZero();
+  }
+
+  @Test
+  void recipesOfDifferentKindsOrNamesAreIndependent() throws Exception {
+    client.put("orders/last", "two chairs").await();
+    for (String name : List.of("orders/cart", "orders%2Fcart", "orders/read", "orders")) {
+      assertThat(client.lock(name).tryAcquire()).as(name).isPresent();
+    }
+    assertThat(client.semaphore("orders", 1).tryAcquire()).isPresent();
+    assertThat(get(client.counter("orders").add(1))).isEqualTo(1);
+    try (GroupMembership group = client.group("orders").join("ann");
+        LeaderElection election = client.election("orders").start()) {
+      assertThat(get(group.ready()).members()).hasSize(1);
+      assertThat(election.awaitLeadership(Duration.ofSeconds(20))).isPresent();
+    }
+    // As in etcdctl, every key under the name is a request.
+    assertThat(client.etcdLock("orders").tryAcquire()).isEmpty();
+  }
+
+  @Test
+  void aFreeLockIsTakenWithTheShortestTimeout() throws Exception {
+    for (int i = 0; i < 10; i++) {
+      assertThat(client.lock("tiny").tryLock(1, TimeUnit.NANOSECONDS)).isTrue();
+      assertThat(onOtherThread(() -> client.lock("tiny").tryLock(1, TimeUnit.NANOSECONDS)))
+          .isFalse();
+      client.lock("tiny").unlock();
+      awaitKeys(LOCK.prefix("tiny"), 0);
+    }
+  }
+
+  @Test
+  void aLossIsReportedHoweverTheLockIsReleased() throws Exception {
+    Ownership closed = client.lock("unnoticed", LONG_TTL).acquire();
+    client.delete(closed.key()).await();
+    assertThatThrownBy(closed::close).isInstanceOf(LockLostException.class);
+    assertThat(get(closed.lost().toCompletableFuture())).contains("deleted");
+    closed.close();
+
+    Ownership released = client.lock("unnoticed", LONG_TTL).acquire();
+    client.delete(released.key()).await();
+    assertThatThrownBy(() -> get(released.release())).hasCauseInstanceOf(LockLostException.class);
+
+    Permit permit = client.semaphore("unnoticed", 1, LONG_TTL).acquire();
+    RangeQuery permits = RangeQuery.prefix(SEMAPHORE.prefix("unnoticed"));
+    client.keepLease(client.range(permits).await().entries().get(0).lease()).await().close();
+    assertThat(get(permit.lost().toCompletableFuture())).contains("revoked");
+    assertThatThrownBy(permit::close).isInstanceOf(LockLostException.class);
+  }
+
+  @Test
+  void aLossIsReportedAfterAPauseInWhichNoTimerHasFired() throws Exception {
+    AtomicLong paused = new AtomicLong();
+    Scheduler system = new SystemScheduler();
+    Scheduler pausing =
+        new Scheduler() {
+          @Override
+          public long nanoTime() {
+            return system.nanoTime() + paused.get();
+          }
+
+          @Override
+          public Future<?> later(Duration delay, Runnable task) {
+            return system.later(delay, task);
+          }
+
+          @Override
+          public Executor callbacks() {
+            return system.callbacks();
+          }
+        };
+    ClientSettings settings = ClientSettings.of("127.0.0.1:" + node.uri("/").getPort());
+    try (SynodClient own = InternalClient.create(new HttpWorker(settings), pausing)) {
+      Ownership closed = own.lock("paused/closed", LONG_TTL).acquire();
+      Ownership polled = own.lock("paused/polled", LONG_TTL).acquire();
+      paused.set(LONG_TTL.toNanos());
+
+      assertThatThrownBy(closed::close).isInstanceOf(LockLostException.class);
+      get(closed.lost().toCompletableFuture());
+      assertThat(polled.isHeld()).isFalse();
+      get(polled.lost().toCompletableFuture());
+    }
+  }
+
+  @Test
+  void aDowngradeAdmitsEarlierReadersButNoWriter() throws Exception {
+    SynodReadWriteLock lock = client.readWriteLock("downgrade", LONG_TTL);
+    Ownership first = lock.writeLock().acquire();
+    assertThatThrownBy(lock.readLock()::acquire).hasMessageContaining("downgrade or release");
+    Pending<Ownership> reader = lock.readLock().acquireAsync();
+    awaitKeys(LOCK.prefix("downgrade"), 2);
+    Pending<Ownership> writer = lock.writeLock().acquireAsync();
+    awaitKeys(LOCK.prefix("downgrade"), 3);
+    assertThat(reader).isNotDone();
+
+    get(lock.downgrade(first));
+    get(reader).close();
+    assertThatThrownBy(lock.writeLock()::acquire).hasMessageContaining("cannot be upgraded");
+    assertThatThrownBy(lock.writeLock()::lock).hasMessageContaining("cannot be upgraded");
+    assertThat(lock.readLock().tryAcquire()).isEmpty();
+    assertThat(writer).isNotDone();
+    first.close();
+    get(writer).close();
+    lock.writeLock().acquire().close();
+  }
+
+  @Test
+  void aHandoverCostsAFewRequestsHoweverManyWait() throws Exception {
+    int waiters = 60;
+    try (SynodClient counted = connect(node.uri("/").getPort())) {
+      Ownership first = client.lock("busy", LONG_TTL).acquire();
+      List<CompletableFuture<Void>> served = new ArrayList<>();
+      for (int i = 0; i < waiters; i++) {
+        served.add(
+            counted
+                .lock("busy", LONG_TTL)
+                .acquireAsync()
+                .thenCompose(Ownership::release)
+                .toCompletableFuture());
+      }
+      awaitKeys(LOCK.prefix("busy"), waiters + 1);
+      AtomicInteger requests = countRequests(counted);
+      first.close();
+      for (CompletableFuture<Void> waiter : served) {
+        get(waiter);
+      }
+      assertThat(requests).hasValueLessThan(12 * waiters);
+    }
+  }
+
+  @Test
+  void watchesStopSharingAReadThatReturnsLargeUnwatchedValues() throws Exception {
+    try (SynodClient own = connect(node.uri("/").getPort());
+        PrefixCache low = get(own.cache("feed/a/"));
+        PrefixCache high = get(own.cache("feed/z/"))) {
+      AtomicInteger unwanted = new AtomicInteger();
+      InternalClient.operations(own)
+          .observe(
+              (operation, outcome, nanos) -> {
+                if (outcome instanceof Outcome.Answered answered
+                    && answered.answer() instanceof Query.ChangesAnswer page) {
+                  unwanted.addAndGet(page.changes().size());
+                }
+              });
+      for (int i = 0; i < 10; i++) {
+        long revision = client.put("feed/m", "x".repeat(100_000)).await().revision();
+        get(low.reached(revision));
+        get(high.reached(revision));
+      }
+      assertThat(unwanted).hasValueLessThan(3);
+    }
+  }
+
+  @Test
+  void concurrentAdditionsShareTheirRequestsButFailAlone() throws Exception {
+    try (SynodClient counted = connect(node.uri("/").getPort())) {
+      get(counted.counter("many").add(1));
+      AtomicInteger requests = countRequests(counted);
+      Pending<Long> overflow = counted.counter("many").add(Long.MAX_VALUE);
+      List<Pending<Long>> sums = new ArrayList<>();
+      for (int i = 0; i < 1_000; i++) {
+        sums.add(counted.counter("many").add(1));
+      }
+      assertThat(sums).extracting(Pending::await).contains(2L, 1_001L).doesNotHaveDuplicates();
+      assertThatThrownBy(() -> get(overflow)).hasCauseInstanceOf(ArithmeticException.class);
+      assertThat(requests).hasValueLessThanOrEqualTo(2 * 1_001);
+    }
+  }
+
+  @Test
+  void aMemberChangesItsPayloadAndKeepsItsToken() throws Exception {
+    try (GroupMembership observer = client.group("draining").observe();
+        GroupMembership member = client.group("draining").payload("serving").join("ann")) {
+      long token = get(member.ready()).self().orElseThrow().token();
+      member.setPayload("stopping");
+      member.setPayload("stopped");
+      List<GroupMember> expected = List.of(new GroupMember("ann", "stopped", token));
+      ServerFixture.await(() -> observer.view().members().equals(expected));
+    }
   }
 
   @Test
@@ -603,7 +809,7 @@ class RecipesHttpTest {
           }
         };
 
-    new SynodLock(counting, "decorated").acquire().close();
+    counting.lock("decorated").acquire().close();
 
     assertThat(deletes).hasValue(1);
   }

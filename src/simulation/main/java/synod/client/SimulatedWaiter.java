@@ -3,6 +3,7 @@ package synod.client;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
+import synod.client.internal.RecipeKind;
 
 /**
  * Exposes the request that the locks and the semaphore block on, because the single thread of a
@@ -22,16 +23,22 @@ public final class SimulatedWaiter {
   private final LockRequest request;
 
   /**
-   * @param waits whether to wait for other holders and for an unavailable store
+   * @param nanos how long to wait for other holders and for an unavailable store
    */
-  public SimulatedWaiter(SynodClient client, String name, Mode mode, Duration ttl, boolean waits) {
+  public SimulatedWaiter(SynodClient client, String name, Mode mode, Duration ttl, long nanos) {
+    String prefix = prefix(name, mode);
     LockQueue queue =
         switch (mode) {
-          case EXCLUSIVE -> LockQueue.exclusive(client, name, ttl);
-          case READ -> LockQueue.shared(client, name, ttl);
-          case PERMIT -> LockQueue.counting(client, name, ttl, PERMITS);
+          case EXCLUSIVE -> LockQueue.exclusive(client, name, prefix, ttl);
+          case READ -> LockQueue.exclusive(client, name, prefix, ttl).shared();
+          case PERMIT -> LockQueue.counting(client, name, prefix, ttl, PERMITS);
         };
-    request = LockRequest.start(queue, new byte[0], waits);
+    request = LockRequest.start(queue, LockQueue.NO_VALUE, nanos);
+  }
+
+  /** Returns the prefix of the keys of a lock or a semaphore. */
+  public static String prefix(String name, Mode mode) {
+    return (mode == Mode.PERMIT ? RecipeKind.SEMAPHORE : RecipeKind.LOCK).prefix(name);
   }
 
   public CompletionStage<Optional<Ownership>> granted() {

@@ -14,6 +14,7 @@ import java.util.function.Predicate;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import synod.client.SimulatedWaiter.Mode;
+import synod.client.internal.RecipeKind;
 import synod.sim.client.ClientProcess;
 import synod.sim.client.RecipeUser;
 import synod.sim.mutant.Mutant;
@@ -144,8 +145,10 @@ class RecipeSimulationTest {
 
   /** Returns the first liveness rule that does not hold now, or null. */
   private static String unmetRule(RecipeRules rules, List<RecipeUser> users) {
-    if (!rules.stored(RecipeUser.LOCK + "/", rules.revision()).isEmpty()
-        || !rules.stored(RecipeUser.SEMAPHORE + "/", rules.revision()).isEmpty()) {
+    if (!rules.stored(RecipeKind.LOCK.prefix(RecipeUser.LOCK), rules.revision()).isEmpty()
+        || !rules
+            .stored(RecipeKind.SEMAPHORE.prefix(RecipeUser.SEMAPHORE), rules.revision())
+            .isEmpty()) {
       return RecipeRules.NOTHING_ABANDONED;
     }
     if (users.stream().noneMatch(RecipeUser::isLeader)) {

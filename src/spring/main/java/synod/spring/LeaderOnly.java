@@ -20,8 +20,8 @@ import java.lang.annotation.Target;
  * schedule has not returned. Direct calls of the method are not restricted.
  *
  * <p>The method may have one parameter: a {@code long} for the fencing token, or an {@link
- * synod.client.Ownership}. It must return {@code void} and must not be {@code @Async},
- * because its work must end when it returns. Otherwise, the application fails to start.
+ * synod.client.Ownership}. It must return {@code void} and must not be {@code @Async}, because its
+ * work must end when it returns. Otherwise, the application fails to start.
  */
 @Documented
 @Retention(RetentionPolicy.RUNTIME)

@@ -84,7 +84,7 @@ public final class SynodLockRegistry implements LockRegistry {
   }
 
   private <E extends Exception> boolean acquire(String name, Attempt<E> attempt) throws E {
-    InUse first = new InUse(new SynodLock(client, KeyNames.key(prefix, name), ttl), 1);
+    InUse first = new InUse(client.etcdLock(KeyNames.key(prefix, name), ttl), 1);
     InUse entry = inUse.merge(name, first, (old, unused) -> new InUse(old.lock, old.uses + 1));
     boolean acquired = false;
     try {

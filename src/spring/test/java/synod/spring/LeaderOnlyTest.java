@@ -27,9 +27,9 @@ import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.scheduling.annotation.ScheduledAnnotationBeanPostProcessor;
 import org.springframework.scheduling.concurrent.SimpleAsyncTaskScheduler;
 import org.springframework.scheduling.concurrent.ThreadPoolTaskScheduler;
-import synod.client.SynodClient;
 import synod.client.LeaderElection;
 import synod.client.Ownership;
+import synod.client.SynodClient;
 import synod.embedded.SynodReplica;
 import synod.spring.autoconfigure.SynodAutoConfiguration;
 
@@ -285,7 +285,7 @@ class LeaderOnlyTest {
   }
 
   private LeaderElection rival() {
-    return LeaderElection.builder(store, "spring/elections/" + name).start();
+    return store.etcdElection("spring/elections/" + name).start();
   }
 
   private void assertHandoverWaits(Duration observed) throws InterruptedException {

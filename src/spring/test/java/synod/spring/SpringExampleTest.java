@@ -16,9 +16,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import synod.client.SynodClient;
 import synod.client.Ownership;
-import synod.client.SynodLock;
+import synod.client.SynodClient;
 import synod.spring.ExampleInstances.Term;
 import synod.testkit.ForeignBuild;
 
@@ -130,7 +129,7 @@ class SpringExampleTest {
         pods.start(pod, 3);
       }
       pods.awaitReady(0, 1, 2);
-      try (Ownership lock = new SynodLock(client, "migration").acquire()) {
+      try (Ownership lock = client.lock("migration").acquire()) {
         pods.roll(3, 3);
         pods.start(3, 5);
         pods.start(4, 5);
@@ -141,7 +140,7 @@ class SpringExampleTest {
         pods.stop(1);
 
         assertThat(lock.isHeld()).as("the lock is still held").isTrue();
-        assertThat(new SynodLock(client, "migration").tryLock()).isFalse();
+        assertThat(client.lock("migration").tryLock()).isFalse();
         assertThat(client.get(lock.key()).await().entry().orElseThrow().createRevision())
             .isEqualTo(lock.token());
         assertThat(ExampleInstances.runs(pods.log())).isNotEmpty().isSorted();

@@ -17,6 +17,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import synod.client.ForwardingClient;
 import synod.client.SynodClient;
 import synod.embedded.SynodReplica;
 
@@ -28,7 +29,11 @@ class SynodLockRegistryTest {
   private static SynodClient client;
 
   private final SynodLockRegistry here = new SynodLockRegistry(client, "locks/", TTL);
-  private final SynodLockRegistry there = new SynodLockRegistry(client, "locks/", TTL);
+
+  /** A thread re-enters the locks of one client, so the other instance needs its own. */
+  private final SynodLockRegistry there =
+      new SynodLockRegistry(new ForwardingClient(client) {}, "locks/", TTL);
+
   private final ExecutorService threads = Executors.newCachedThreadPool();
 
   @BeforeAll

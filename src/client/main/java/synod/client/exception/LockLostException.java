@@ -1,8 +1,9 @@
 package synod.client.exception;
 
 /**
- * Thrown when a thread unlocks or re-enters a lock that it has lost, for example because the store
- * was unreachable. Another process may have held the lock during the end of the critical section.
+ * Reports that a lock, a permit or a leadership was lost before it was released or re-entered, for
+ * example because the store was unreachable. Another process may have held it during the end of the
+ * critical section.
  */
 public final class LockLostException extends SynodException {
   private static final long serialVersionUID = 1L;

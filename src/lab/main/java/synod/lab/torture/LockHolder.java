@@ -5,11 +5,12 @@ import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
-import synod.client.SynodClient;
-import synod.client.config.ClientSettings;
-import synod.client.exception.RefusedException;
 import synod.client.Ownership;
+import synod.client.SynodClient;
 import synod.client.SynodLock;
+import synod.client.config.ClientSettings;
+import synod.client.exception.LockLostException;
+import synod.client.exception.RefusedException;
 
 /**
  * A client that repeatedly competes with other clients for one lock and holds the lock briefly. It
@@ -30,7 +31,7 @@ record LockHolder(
   @Override
   public void run() {
     try (SynodClient client = SynodClient.connect(settings)) {
-      SynodLock lock = new SynodLock(client, "lock", TTL);
+      SynodLock lock = client.lock("lock", TTL);
       while (working.getAsBoolean()) {
         try {
           lock.tryAcquire(TIMEOUT).ifPresent(this::keep);
@@ -65,6 +66,8 @@ record LockHolder(
         isHeld = owned.isHeld();
       }
       tally.held(new LockTally.Term(name, owned.token(), from, until), !isHeld);
+    } catch (LockLostException e) {
+      // The faults are meant to cause losses. The tally has the time in which the lock was held.
     }
   }
 }

@@ -9,19 +9,20 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import synod.client.InternalClient;
-import synod.client.SynodClient;
-import synod.client.exception.RefusedException;
-import synod.client.exception.UnknownOutcomeException;
 import synod.client.EphemeralKey;
 import synod.client.GroupMembership;
 import synod.client.GroupView;
+import synod.client.InternalClient;
 import synod.client.LeaderElection;
 import synod.client.Ownership;
 import synod.client.PrefixCache;
-import synod.client.SharedCounter;
 import synod.client.SimulatedWaiter;
 import synod.client.SimulatedWaiter.Mode;
+import synod.client.SynodClient;
+import synod.client.exception.LockLostException;
+import synod.client.exception.RefusedException;
+import synod.client.exception.UnknownOutcomeException;
+import synod.client.internal.RecipeKind;
 import synod.model.KeyValue;
 import synod.sim.Simulation;
 import synod.sim.mutant.RecipeMistake;
@@ -30,8 +31,8 @@ import synod.sim.rule.RecipeRules;
 /**
  * A simulated application that uses all production recipes at once, and reports their results to
  * {@link RecipeRules}. It repeatedly requests a permit and either side of a read-write lock, and
- * often gives up. It joins an election and a group and registers an ephemeral key only once, so
- * these three must recover from faults by themselves.
+ * often gives up or downgrades. It joins an election and a group and registers an ephemeral key
+ * only once, so these three must recover from faults by themselves.
  */
 public final class RecipeUser {
   public static final String LOCK = "lock";
@@ -48,7 +49,8 @@ public final class RecipeUser {
   private final SynodClient client;
   private final Duration ttl;
   private final Set<String> pending =
-      new TreeSet<>(Set.of(LOCK, SEMAPHORE, "counter", CACHED, ELECTION));
+      new TreeSet<>(
+          Set.of(LOCK, SEMAPHORE, "counter", CACHED, RecipeKind.ELECTION.prefix(ELECTION)));
   private LeaderElection election;
   private EphemeralKey registration;
   private GroupMembership group;
@@ -66,22 +68,17 @@ public final class RecipeUser {
   public void start() {
     acquire(LOCK);
     acquire(SEMAPHORE);
-    group =
-        GroupMembership.builder(client, GROUP)
-            .ttl(ttl)
-            .listener(view -> notified = view)
-            .join(process.toString());
+    group = client.group(GROUP).ttl(ttl).listener(view -> notified = view).join(process.toString());
     rules.joined(process, group, () -> notified);
-    election = LeaderElection.builder(client, ELECTION).ttl(ttl).listener(new Leader()).start();
-    registration = EphemeralKey.register(client, "apps/" + process, "", ttl);
+    election = client.election(ELECTION).ttl(ttl).listener(new Leader()).start();
+    registration = client.ephemeralKey("apps/" + process, "", ttl);
     count();
     retry(
-        () ->
-            PrefixCache.of(client, CACHED, (cache, changes) -> rules.shows(process, CACHED, cache)),
+        () -> client.cache(CACHED, (cache, changes) -> rules.shows(process, CACHED, cache)),
         cache -> follow(CACHED, cache));
     retry(
-        () -> LeaderElection.observe(client, ELECTION, leader -> leader.ifPresent(this::observed)),
-        cache -> follow(ELECTION, cache));
+        () -> client.election(ELECTION).observe(leader -> leader.ifPresent(this::observed)),
+        cache -> follow(RecipeKind.ELECTION.prefix(ELECTION), cache));
     within(8_000, () -> client.compact(rules.revision()));
   }
 
@@ -89,8 +86,9 @@ public final class RecipeUser {
   private void acquire(String name) {
     Mode side = sim.random().nextBoolean() ? Mode.READ : Mode.EXCLUSIVE;
     Mode mode = name.equals(LOCK) ? side : Mode.PERMIT;
-    int kind = sim.random().nextInt(4);
-    SimulatedWaiter waiter = new SimulatedWaiter(client, name, mode, ttl, kind != 0);
+    int kind = sim.random().nextInt(5);
+    long timeout = kind == 4 ? sim.random().nextLong(1, 1_000_000_000) : Long.MAX_VALUE;
+    SimulatedWaiter waiter = new SimulatedWaiter(client, name, mode, ttl, kind == 0 ? 0 : timeout);
     AtomicBoolean hasReturned = new AtomicBoolean();
     if (kind == 1 || kind == 2) {
       within(
@@ -129,12 +127,21 @@ public final class RecipeUser {
   private void hold(String name, Mode mode, Optional<Ownership> acquired) {
     // A pause may have cost the thread its lock before the thread woke up.
     if (acquired.isEmpty() || !acquired.get().isHeld()) {
-      acquired.ifPresent(Ownership::release);
+      acquired.ifPresent(this::release);
       within(200, () -> acquire(name));
       return;
     }
     Ownership held = acquired.get();
-    granted(name, mode, held);
+    granted(SimulatedWaiter.prefix(name, mode), mode, held);
+    if (mode == Mode.EXCLUSIVE && sim.random().nextBoolean()) {
+      within(
+          50,
+          () -> {
+            sim.trace().say("%s downgrades %s", process, name);
+            rules.downgraded(held);
+            client.readWriteLock(name).downgrade(held);
+          });
+    }
     boolean isLast = sim.isHealed();
     boolean isLong = !isLast && sim.random().nextInt(4) == 0;
     within(
@@ -142,13 +149,26 @@ public final class RecipeUser {
         () -> {
           sim.trace().say("%s releases %s", process, name);
           rules.released(held);
-          held.release();
+          release(held);
           if (isLast) {
             pending.remove(name);
           } else {
             within(200, () -> acquire(name));
           }
         });
+  }
+
+  private void release(Ownership held) {
+    boolean wasHeld = held.isHeld();
+    held.release()
+        .whenComplete(
+            (done, failure) ->
+                rules.require(
+                    wasHeld != (failure instanceof LockLostException),
+                    "a release reports a loss, and only a loss",
+                    "%s got %s",
+                    process,
+                    failure));
   }
 
   private void granted(String name, Mode mode, Ownership held) {
@@ -165,7 +185,7 @@ public final class RecipeUser {
     public void elected(Ownership leadership) {
       rules.require(term == null, "listener calls alternate", "%s was elected twice", process);
       term = leadership;
-      granted(ELECTION, Mode.EXCLUSIVE, leadership);
+      granted(RecipeKind.ELECTION.prefix(ELECTION), Mode.EXCLUSIVE, leadership);
       if (!sim.isHealed() && sim.random().nextBoolean()) {
         within(2_000, election::resign);
       }
@@ -225,7 +245,8 @@ public final class RecipeUser {
 
   private CompletionStage<Long> add() {
     rules.adding();
-    return new SharedCounter(client, "counter")
+    return client
+        .counter("counter")
         .add(1)
         .whenComplete(
             (sum, failure) -> {
@@ -273,6 +294,6 @@ public final class RecipeUser {
 
   @Override
   public String toString() {
-    return process + " waits for " + pending;
+    return process + " waits for " + pending + " and sees " + group.view();
   }
 }

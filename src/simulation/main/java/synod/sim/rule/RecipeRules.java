@@ -119,7 +119,11 @@ public final class RecipeRules implements Watcher {
     return replica.revision();
   }
 
-  /** Records that a process has acquired a lock or a permit, or won the election. */
+  /**
+   * Records that a process has acquired a lock or a permit, or won the election.
+   *
+   * @param name the prefix of the recipe's keys
+   */
   public void granted(String name, Mode mode, ClientProcess process, Ownership held) {
     int capacity = mode == Mode.PERMIT ? SimulatedWaiter.PERMITS : 1;
     List<Holder> others = holders.stream().filter(other -> other.name().equals(name)).toList();
@@ -138,9 +142,9 @@ public final class RecipeRules implements Watcher {
         process,
         rivals);
     long ahead =
-        stored(name + "/", revision()).values().stream()
+        stored(name, revision()).values().stream()
             .filter(key -> key.createRevision() < held.token())
-            .filter(key -> mode != Mode.READ || !key.keyText().contains("/read/"))
+            .filter(key -> mode != Mode.READ || !isReader(key))
             .count();
     require(ahead < capacity, FAIR, "%s overtook %d requests for %s", process, ahead, name);
     long lastToken =
@@ -157,6 +161,19 @@ public final class RecipeRules implements Watcher {
     holders.add(new Holder(name, mode, process, held));
     grants++;
     held.lost().thenRun(() -> losses++);
+  }
+
+  private static boolean isReader(KeyValue key) {
+    return key.keyText().contains("/read/") || key.text().equals("read");
+  }
+
+  /** Records that a writer has stopped writing, and continues as a reader. */
+  public void downgraded(Ownership held) {
+    holders.replaceAll(
+        holder ->
+            holder.held().equals(held)
+                ? new Holder(holder.name(), Mode.READ, holder.process(), held)
+                : holder);
   }
 
   private static boolean isUnaware(Holder holder) {

@@ -10,9 +10,9 @@ import org.springframework.integration.leader.Context;
 import org.springframework.integration.leader.event.OnGrantedEvent;
 import org.springframework.integration.leader.event.OnRevokedEvent;
 import org.springframework.integration.support.locks.LockRegistry;
-import synod.client.SynodClient;
 import synod.client.LeaderElection;
 import synod.client.Ownership;
+import synod.client.SynodClient;
 import synod.spring.SynodLeadership;
 import synod.spring.SynodLockRegistry;
 

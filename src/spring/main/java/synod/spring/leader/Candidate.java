@@ -6,9 +6,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.springframework.context.SmartLifecycle;
-import synod.client.SynodClient;
 import synod.client.LeaderElection;
 import synod.client.Ownership;
+import synod.client.SynodClient;
 import synod.spring.SynodLeadership;
 import synod.spring.key.KeyNames;
 
@@ -109,8 +109,7 @@ public final class Candidate implements SynodLeadership, SmartLifecycle {
       // A test may have replaced the client with a mock, which cannot take part in an election.
       return;
     }
-    LeaderElection.Builder builder =
-        LeaderElection.builder(client, KeyNames.key(prefix, name)).ttl(ttl);
+    LeaderElection.Builder builder = client.etcdElection(KeyNames.key(prefix, name)).ttl(ttl);
     listeners.forEach(listener -> builder.listener(new DrainingOnFailure(listener)));
     synchronized (this) {
       if (election == null) {
