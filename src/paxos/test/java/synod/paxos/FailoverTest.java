@@ -169,6 +169,21 @@ class FailoverTest {
   }
 
   @Test
+  void stallsOfAllNodesAtMostTripleTheTimeOfTheNextFailover() {
+    withLeader(
+        2,
+        first -> {
+          for (int stall : new int[] {700, 1_300, 2_500, 3_000, 3_000, 3_000}) {
+            cluster.now += millis(stall);
+            cluster.run(1_000 + cluster.random.nextInt(100));
+          }
+          Node leader = cluster.leader();
+          leader.vanish();
+          assertThat(cluster.replace(leader)).isLessThan(3 * 820);
+        });
+  }
+
+  @Test
   void starvedNodesKeepTheirLeader() {
     withLeader(
         2,

@@ -14,6 +14,10 @@ import synod.paxos.PaxosSettings;
  * <p>The configured timeouts are lower bounds. They grow after long round trips, process pauses and
  * false alarms, and shrink again with each heartbeat. The leader announces its own timeout in every
  * heartbeat, because only the leader measures round trips.
+ *
+ * <p>A stall shows up as a pause, a long round trip or a false alarm. A longer timeout would delay
+ * the next failover beyond what clients' leases survive, so isolated observations extend the
+ * timeouts only up to {@link #STALL_FACTOR}. Only persistent slowness extends them further.
  */
 final class ProposerTimeouts {
   /** The number of round trips for which a node may be silent before it is suspected. */
@@ -24,6 +28,9 @@ final class ProposerTimeouts {
    * heartbeats.
    */
   private static final int DECAY = 256;
+
+  /** The largest factor by which isolated stalls extend the timeouts. */
+  private static final int STALL_FACTOR = 3;
 
   final TimeoutBackoff backoff = new TimeoutBackoff();
 
@@ -38,6 +45,11 @@ final class ProposerTimeouts {
 
   /** The latest expired timeout; null once it has proved to be a false alarm. */
   private @Nullable Alarm alarm;
+
+  private long lastRoundTrip;
+
+  /** Whether no heartbeat was sent or received since the latest false alarm. */
+  private boolean isLeaderlessSinceAlarm;
 
   private record Alarm(Set<String> silent, Predicate<Message> isLate, long until) {}
 
@@ -124,12 +136,14 @@ final class ProposerTimeouts {
 
   /** Records the time that a quorum needed to acknowledge a heartbeat. */
   void roundTrip(long nanos) {
-    extend(ROUND_TRIPS * nanos);
+    // A slow network delays every round trip, whereas a stall delays only one.
+    extend(ROUND_TRIPS * nanos, Math.max(afterStalls(), 2 * ROUND_TRIPS * lastRoundTrip));
+    lastRoundTrip = nanos;
   }
 
   /** Records a pause of this process, because an overloaded machine is likely to pause again. */
   void paused(long nanos) {
-    extend(2 * nanos);
+    extend(2 * nanos, afterStalls());
   }
 
   /**
@@ -138,6 +152,7 @@ final class ProposerTimeouts {
    * @param announced the timeout that the heartbeat carries; 0 if this proposer sent it
    */
   void heartbeat(long announced) {
+    isLeaderlessSinceAlarm = false;
     adaptive = Math.min(Math.max(adaptive - adaptive / DECAY, announced), longest());
   }
 
@@ -159,7 +174,8 @@ final class ProposerTimeouts {
         && alarm.silent().contains(from)
         && alarm.isLate().test(message)) {
       alarm = null;
-      extend(2 * silence());
+      extend(2 * silence(), isLeaderlessSinceAlarm ? longest() : afterStalls());
+      isLeaderlessSinceAlarm = true;
     }
   }
 
@@ -174,8 +190,13 @@ final class ProposerTimeouts {
   }
 
   /** A single observation at most doubles the timeouts, so that an outlier has little effect. */
-  private void extend(long needed) {
-    adaptive = Math.max(adaptive, Math.min(needed, Math.min(2 * silence(), longest())));
+  private void extend(long needed, long limit) {
+    long allowed = Math.min(2 * silence(), Math.min(limit, longest()));
+    adaptive = Math.max(adaptive, Math.min(needed, allowed));
+  }
+
+  private long afterStalls() {
+    return STALL_FACTOR * settings.electionTimeoutMin().toNanos();
   }
 
   private long longest() {
