@@ -13,6 +13,7 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import javax.lang.model.element.Element;
+import javax.lang.model.element.ElementKind;
 import javax.lang.model.element.Modifier;
 import javax.lang.model.element.TypeElement;
 import javax.lang.model.type.TypeMirror;
@@ -116,6 +117,23 @@ class SupportedApiTest {
           .as("types in the signatures of %s", type)
           .isSubsetOf(supported);
     }
+  }
+
+  /** A record's components cannot change without breaking its constructor and its patterns. */
+  @Test
+  void resultsCanGainFields() {
+    assertThat(types)
+        .filteredOn(type -> type.getSimpleName().toString().endsWith("Result"))
+        .isNotEmpty()
+        .allMatch(type -> type.getKind() == ElementKind.CLASS);
+  }
+
+  @Test
+  void theContextOfAClientIsOpaque() {
+    assertThat(types)
+        .filteredOn(type -> type.getSimpleName().contentEquals("ClientContext"))
+        .singleElement()
+        .satisfies(type -> assertThat(members(type)).isEmpty());
   }
 
   @Test

@@ -23,6 +23,7 @@ public final class ClientContext {
 
   private final Worker worker;
   private final Scheduler scheduler;
+  private final LeaseRenewer renewer;
   private final Operations operations;
   private final Revisions revisions;
   private final ChangeFeed feed = new ChangeFeed(this);
@@ -35,6 +36,7 @@ public final class ClientContext {
     this.worker = worker;
     this.scheduler = scheduler;
     this.operations = new Operations(worker);
+    this.renewer = new LeaseRenewer(operations, scheduler);
     this.revisions = new Revisions(this);
     worker
         .stopped()
@@ -47,6 +49,10 @@ public final class ClientContext {
 
   Operations operations() {
     return operations;
+  }
+
+  LeaseRenewer renewer() {
+    return renewer;
   }
 
   Scheduler scheduler() {

@@ -13,23 +13,19 @@ import synod.client.exception.UnknownOutcomeException;
 import synod.client.internal.Refusals;
 import synod.client.thread.Scheduler;
 import synod.model.internal.Command;
+import synod.model.internal.LeaseBudget;
 import synod.model.internal.Result;
-import synod.model.request.Operation;
-import synod.model.request.Outcome;
 
 /**
  * A lease that this client keeps alive until the lease is revoked or the client is closed. The
  * lease's keys are then deleted. Use leases for ephemeral data. Thread-safe.
  *
- * <p>If renewals fail, the client uses its local clock to declare the lease {@link #lost} a quarter
- * of the TTL before the store may delete the keys. This margin leaves time to stop work that
- * depends on the lease.
+ * <p>The lease survives an outage of half its TTL. If renewals fail for longer, the client uses its
+ * local clock to declare the lease {@link #lost} a quarter of the TTL before the store may delete
+ * the keys. This margin leaves time to stop work that depends on the lease.
  */
 public final class Lease implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Lease.class);
-
-  /** Delay before a failed renewal is retried. */
-  private static final Duration PAUSE = Duration.ofMillis(100);
 
   private final ClientContext client;
   private final Scheduler scheduler;
@@ -70,7 +66,7 @@ public final class Lease implements AutoCloseable {
     this.ttl = ttl;
     this.renewedAt = grantedAt;
     client.leases().add(this);
-    renewLater();
+    client.renewer().schedule(List.of(this), Duration.ZERO);
     watchEnd();
   }
 
@@ -110,8 +106,8 @@ public final class Lease implements AutoCloseable {
   }
 
   /** Nanoseconds until the lease is considered lost, unless it is renewed. */
-  private long left() {
-    return renewedAt + ttl.toNanos() / 4 * 3 - scheduler.nanoTime();
+  long left() {
+    return LeaseBudget.lostAfter(ttl).minus(age()).toNanos();
   }
 
   /**
@@ -124,43 +120,30 @@ public final class Lease implements AutoCloseable {
     return lost.minimalCompletionStage();
   }
 
-  private void renewLater() {
-    long due = renewedAt + ttl.toNanos() / 3;
-    scheduler.later(Duration.ofNanos(Math.max(0, due - scheduler.nanoTime())), this::renew);
+  /** Returns the time since the last successful renewal was sent. */
+  Duration age() {
+    return Duration.ofNanos(scheduler.nanoTime() - renewedAt);
   }
 
-  private void renew() {
+  /**
+   * Returns whether the lease still needs renewals. Revokes it if it has been spare for too long.
+   */
+  boolean prepareRenewal() {
     if (isReleased || (isLost && !isHandingOver)) {
-      return;
+      return false;
     }
     Long spare = spareSince;
     if (spare != null
         && scheduler.nanoTime() - spare > LeaseKeeper.IDLE.toNanos()
         && client.leases().removeSpare(this)) {
       revoke();
-      return;
+      return false;
     }
-    long now = scheduler.nanoTime();
-    client
-        .operations()
-        .execute(
-            new Operation.Write(new Command.RenewLeases(List.of(id))),
-            Duration.ofNanos(Math.max(PAUSE.toNanos(), left())),
-            outcome -> {
-              if (outcome instanceof Outcome.Written written
-                  && written.result() instanceof Result.LeasesRenewed renewed) {
-                if (renewed.ttlsMillis().get(0) == 0) {
-                  lose("the lease " + name() + " has ended");
-                } else {
-                  renewedAt = now;
-                  renewLater();
-                }
-              } else if (client.operations().isStopped()) {
-                lose("the client is closed and no longer renews the lease " + name());
-              } else {
-                scheduler.later(PAUSE, this::renew);
-              }
-            });
+    return true;
+  }
+
+  void renewed(long sentAt) {
+    renewedAt = sentAt;
   }
 
   /** Marks the lease as lost when its time runs out, even if no node responds. */

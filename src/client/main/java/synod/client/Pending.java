@@ -10,6 +10,8 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import synod.client.exception.CompactedException;
 import synod.client.exception.LeaseEndedException;
@@ -21,6 +23,10 @@ import synod.concurrent.Causes;
 /**
  * The future result of an operation. Block on it with {@link #await}, or chain callbacks with the
  * methods of {@link CompletionStage}.
+ *
+ * <p>Only the operation completes its result. A caller can give up with {@link #cancel} or {@link
+ * #orTimeout}, but the methods that set a result throw an {@link UnsupportedOperationException}.
+ * Dependent stages are ordinary futures.
  *
  * <p><b>Threads.</b> Callbacks run on the client's callback threads, or on a thread that registers
  * them or waits for this result. They never run on an I/O thread or on a thread of an embedded
@@ -41,18 +47,13 @@ public final class Pending<T> extends CompletableFuture<T> {
   /** Whether a blocked thread will run {@link #completion}, which saves a thread switch. */
   private final AtomicBoolean hasWaiter = new AtomicBoolean();
 
-  /** Creates an incomplete result that the caller completes. */
-  public Pending() {
-    arrived = null;
-  }
-
-  private Pending(CompletableFuture<Void> arrived) {
+  private Pending(@Nullable CompletableFuture<Void> arrived) {
     this.arrived = arrived;
   }
 
   /** Returns a result that completes like the given stage, but with the unwrapped exception. */
   public static <T> Pending<T> of(CompletionStage<T> stage) {
-    Pending<T> pending = new Pending<>();
+    Pending<T> pending = new Pending<>(null);
     stage.whenComplete(pending::completeWith);
     return pending;
   }
@@ -64,9 +65,7 @@ public final class Pending<T> extends CompletableFuture<T> {
 
   /** Returns a result that is already complete, as a mock of the client needs it. */
   public static <T> Pending<T> completed(T result) {
-    Pending<T> pending = new Pending<>();
-    pending.complete(result);
-    return pending;
+    return of(completedFuture(result));
   }
 
   /** Like {@link #of}, but the thread that completes {@code response} runs no callbacks. */
@@ -88,10 +87,68 @@ public final class Pending<T> extends CompletableFuture<T> {
 
   private void completeWith(T result, @Nullable Throwable failure) {
     if (failure == null) {
-      complete(result);
+      super.complete(result);
     } else {
-      completeExceptionally(Causes.unwrap(failure));
+      super.completeExceptionally(Causes.unwrap(failure));
     }
+  }
+
+  /** Converts the result. The function must neither block nor call application code. */
+  <U> Pending<U> map(Function<T, U> converter) {
+    return of(thenApply(converter));
+  }
+
+  @Override
+  public CompletableFuture<T> orTimeout(long timeout, TimeUnit unit) {
+    CompletableFuture<Void> timer = new CompletableFuture<Void>().orTimeout(timeout, unit);
+    timer.whenComplete(
+        (done, failure) -> {
+          if (failure != null) {
+            super.completeExceptionally(failure);
+          }
+        });
+    whenComplete((result, failure) -> timer.complete(null));
+    return this;
+  }
+
+  @Override
+  public boolean complete(T value) {
+    throw readOnly();
+  }
+
+  @Override
+  public boolean completeExceptionally(Throwable failure) {
+    throw readOnly();
+  }
+
+  @Override
+  public CompletableFuture<T> completeAsync(Supplier<? extends T> supplier, Executor executor) {
+    throw readOnly();
+  }
+
+  @Override
+  public CompletableFuture<T> completeAsync(Supplier<? extends T> supplier) {
+    throw readOnly();
+  }
+
+  @Override
+  public CompletableFuture<T> completeOnTimeout(T value, long timeout, TimeUnit unit) {
+    throw readOnly();
+  }
+
+  @Override
+  public void obtrudeValue(T value) {
+    throw readOnly();
+  }
+
+  @Override
+  public void obtrudeException(Throwable failure) {
+    throw readOnly();
+  }
+
+  private static UnsupportedOperationException readOnly() {
+    return new UnsupportedOperationException(
+        "only the operation completes its result: cancel it, or complete a copy()");
   }
 
   /**
@@ -195,11 +252,23 @@ public final class Pending<T> extends CompletableFuture<T> {
   /** Ensures that dependent stages have the same {@link #defaultExecutor}. */
   @Override
   public <U> CompletableFuture<U> newIncompleteFuture() {
-    return new Pending<>();
+    return new Dependent<>();
   }
 
   @Override
   public Executor defaultExecutor() {
     return SystemScheduler.CALLBACKS;
+  }
+
+  private static final class Dependent<T> extends CompletableFuture<T> {
+    @Override
+    public <U> CompletableFuture<U> newIncompleteFuture() {
+      return new Dependent<>();
+    }
+
+    @Override
+    public Executor defaultExecutor() {
+      return SystemScheduler.CALLBACKS;
+    }
   }
 }

@@ -52,8 +52,8 @@ public final class PrefixCache implements AutoCloseable {
   private final SynodClient client;
   private final String prefix;
   private final Listener listener;
-  private final Pending<PrefixCache> ready = new Pending<>();
-  private final CompletableFuture<Void> ended = new Pending<>();
+  private final CompletableFuture<PrefixCache> ready = new CompletableFuture<>();
+  private final CompletableFuture<Void> ended = new CompletableFuture<>();
 
   // The following fields are guarded by this object's monitor.
 
@@ -62,7 +62,7 @@ public final class PrefixCache implements AutoCloseable {
   private long revision;
   private @Nullable Watch watch;
 
-  private record Awaited(long revision, Pending<Void> reached) {}
+  private record Awaited(long revision, CompletableFuture<Void> reached) {}
 
   private PrefixCache(SynodClient client, String prefix, Listener listener) {
     this.client = client;
@@ -74,7 +74,14 @@ public final class PrefixCache implements AutoCloseable {
     PrefixCache cache = new PrefixCache(client, prefix, listener);
     cache.ended.whenComplete((end, failure) -> cache.failAwaited());
     cache.load();
-    return cache.ready;
+    Pending<PrefixCache> result = Pending.of(cache.ready);
+    result.whenComplete(
+        (loaded, failure) -> {
+          if (failure != null && !cache.ready.isCompletedExceptionally()) {
+            cache.close();
+          }
+        });
+    return result;
   }
 
   /** The key's value and metadata; empty if it doesn't exist. */
@@ -97,7 +104,7 @@ public final class PrefixCache implements AutoCloseable {
    * {@link IllegalStateException} if the cache {@linkplain #ended stops updating} before then.
    */
   public Pending<Void> reached(long value) {
-    Pending<Void> reached = new Pending<>();
+    CompletableFuture<Void> reached = new CompletableFuture<>();
     synchronized (this) {
       if (revision >= value) {
         reached.complete(null);
@@ -108,7 +115,7 @@ public final class PrefixCache implements AutoCloseable {
     if (ended.isDone()) {
       failAwaited();
     }
-    return reached;
+    return Pending.of(reached);
   }
 
   private void failAwaited() {
@@ -128,7 +135,7 @@ public final class PrefixCache implements AutoCloseable {
    * closed, otherwise exceptionally with the cause.
    */
   public CompletionStage<Void> ended() {
-    return ended;
+    return Pending.of(ended);
   }
 
   /** Loads all keys, initially and whenever the watch misses changes because of compaction. */
@@ -163,9 +170,6 @@ public final class PrefixCache implements AutoCloseable {
     }
     watch(read.revision() + 1);
     ready.complete(this);
-    if (ready.isCompletedExceptionally()) {
-      close();
-    }
   }
 
   private synchronized void watch(long from) {

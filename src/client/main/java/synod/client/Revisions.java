@@ -5,8 +5,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Future;
 import java.util.function.Predicate;
+import synod.client.internal.Refusals;
 import synod.model.KeyRange;
-import synod.model.Reason;
 import synod.model.internal.Query;
 import synod.model.request.Operation;
 import synod.model.request.Outcome;
@@ -154,7 +154,7 @@ final class Revisions {
         known = Math.max(known, answered.answer().revision());
       }
       release(false);
-    } else if (outcome instanceof Outcome.Refused refused && refused.reason() == Reason.INVALID) {
+    } else if (outcome instanceof Outcome.Refused refused && Refusals.isPermanent(refused)) {
       // Wake the waiting watch. Its own read will then fail with the same error as this poll.
       synchronized (this) {
         waiters.remove(first);

@@ -185,7 +185,8 @@ public interface SynodClient extends AutoCloseable {
    * arrives, the lease is revoked.
    *
    * @param ttl at least one second. If this process dies, the lease's keys remain for up to this
-   *     long. If the TTL is too short, a process pause or network outage loses the lease
+   *     long. The lease survives an outage of half this time. A TTL that cannot survive a failover
+   *     of the cluster is refused
    */
   Pending<Lease> grantLease(Duration ttl);
 
@@ -337,6 +338,20 @@ public interface SynodClient extends AutoCloseable {
    * no node can answer.
    */
   Pending<HealthReport> health();
+
+  /**
+   * Returns a view of this client that adds a prefix to every key, and removes it from the keys in
+   * results. The view cannot reach other keys, and its recipes are independent of the recipes in
+   * other namespaces. Revisions, leases and compaction remain those of the whole store. The view
+   * shares this client's connections, and closing either closes both.
+   *
+   * @param prefix should end with a separator such as {@code /}, because the namespace {@code app}
+   *     contains the keys of the namespace {@code app2}
+   * @throws IllegalArgumentException if the prefix is empty
+   */
+  default SynodClient namespace(String prefix) {
+    return new NamespacedClient(this, prefix);
+  }
 
   /**
    * Returns the handle that recipes and metrics need. A decorator returns its delegate's handle.

@@ -1,6 +1,7 @@
 package synod.client;
 
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import synod.model.KeyValue;
 
@@ -48,24 +49,68 @@ public final class TxnResult {
     return "TxnResult[succeeded=" + succeeded + ", revision=" + revision + ", steps=" + steps + "]";
   }
 
-  /**
-   * The result of one step.
-   *
-   * @param entries the entries that the step read or, if requested, the previous values of the keys
-   *     that it changed
-   * @param deleted the number of keys that the step deleted
-   * @param isComplete false only if the node that applied the transaction failed to send the
-   *     entries, and they were compacted before the client could read them elsewhere; the
-   *     transaction was still applied
-   */
-  public record StepResult(List<KeyValue> entries, int deleted, boolean isComplete) {
-    public StepResult {
-      entries = List.copyOf(entries);
+  /** The result of one step. Immutable. */
+  public static final class StepResult {
+    private final List<KeyValue> entries;
+    private final int deleted;
+    private final boolean isComplete;
+
+    /** Creates a result for a mock of the client. */
+    public StepResult(List<KeyValue> entries, int deleted, boolean isComplete) {
+      this.entries = List.copyOf(entries);
+      this.deleted = deleted;
+      this.isComplete = isComplete;
+    }
+
+    /**
+     * Returns the entries that the step read or, if requested, the previous values of the keys that
+     * it changed.
+     */
+    public List<KeyValue> entries() {
+      return entries;
+    }
+
+    /** Returns the number of keys that the step deleted. */
+    public int deleted() {
+      return deleted;
+    }
+
+    /**
+     * Returns false only if the node that applied the transaction failed to send the entries, and
+     * they were compacted before the client could read them elsewhere. The transaction was still
+     * applied.
+     */
+    public boolean isComplete() {
+      return isComplete;
     }
 
     /** Returns the first entry; convenient for a step that reads a single key. */
     public Optional<KeyValue> entry() {
       return entries.stream().findFirst();
+    }
+
+    @Override
+    public boolean equals(Object other) {
+      return other instanceof StepResult that
+          && entries.equals(that.entries)
+          && deleted == that.deleted
+          && isComplete == that.isComplete;
+    }
+
+    @Override
+    public int hashCode() {
+      return Objects.hash(entries, deleted, isComplete);
+    }
+
+    @Override
+    public String toString() {
+      return "StepResult[entries="
+          + entries
+          + ", deleted="
+          + deleted
+          + ", isComplete="
+          + isComplete
+          + "]";
     }
   }
 }

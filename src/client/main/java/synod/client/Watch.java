@@ -12,8 +12,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import synod.client.exception.CompactedException;
 import synod.client.exception.RefusedException;
+import synod.client.internal.Refusals;
 import synod.model.KeyChange;
-import synod.model.Reason;
 import synod.model.internal.KvLimits;
 import synod.model.internal.Query;
 import synod.model.request.Operation;
@@ -50,7 +50,7 @@ public final class Watch implements AutoCloseable {
   private final WatchQuery query;
   private final Listener listener;
   private final Executor backpressure;
-  private final CompletableFuture<Void> ended = new Pending<>();
+  private final CompletableFuture<Void> ended = new CompletableFuture<>();
   private final CompletableFuture<Void> started = new CompletableFuture<>();
 
   // Reads and deliveries never run concurrently; each step happens-before the next step.
@@ -209,7 +209,7 @@ public final class Watch implements AutoCloseable {
   private void retry(Outcome outcome, Runnable again) {
     if (client.isClosed()) {
       callbacks.execute(this::close);
-    } else if (outcome instanceof Outcome.Refused refused && refused.reason() == Reason.INVALID) {
+    } else if (outcome instanceof Outcome.Refused refused && Refusals.isPermanent(refused)) {
       end(new RefusedException(refused.reason(), refused.detail()));
     } else if (!ended.isDone()) {
       client.scheduler().later(PAUSE, again);
@@ -236,7 +236,7 @@ public final class Watch implements AutoCloseable {
    * listener's exception.
    */
   public CompletionStage<Void> ended() {
-    return ended;
+    return Pending.of(ended);
   }
 
   /** Ends the watch. A listener call in progress is not interrupted. */

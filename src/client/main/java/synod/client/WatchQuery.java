@@ -37,6 +37,10 @@ public record WatchQuery(
     }
   }
 
+  WatchQuery withKeys(KeyRange other) {
+    return new WatchQuery(other, startRevision, wantsPrevious, wantsProgress);
+  }
+
   /** Follows one key, which need not exist. */
   public static WatchQuery key(String key) {
     return of(KeyRange.of(key.getBytes(UTF_8)));

@@ -2,6 +2,7 @@ package synod.client;
 
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 import synod.client.internal.Refusals;
 import synod.model.KeyValue;
 import synod.model.internal.Result;
@@ -76,6 +77,10 @@ public final class WriteResult {
   /** Returns the result of deleting a key that did not exist. */
   public static WriteResult notFound() {
     return new WriteResult(Status.NOT_FOUND, 0, 0, Optional.empty(), 0);
+  }
+
+  WriteResult withEntries(UnaryOperator<KeyValue> change) {
+    return new WriteResult(status, revision, version, previous.map(change), slot);
   }
 
   /** Returns what the write did. */

@@ -11,6 +11,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
@@ -18,6 +19,7 @@ import synod.client.exception.RefusedException;
 import synod.client.exception.UnknownOutcomeException;
 import synod.client.thread.Scheduler;
 import synod.concurrent.Worker;
+import synod.model.Reason;
 import synod.model.internal.Command;
 import synod.model.internal.Query;
 import synod.model.internal.Result;
@@ -39,6 +41,8 @@ class CleanupTest {
     private final Queue<Runnable> tasks = new ArrayDeque<>();
     private final CompletableFuture<Void> stopped = new CompletableFuture<>();
     final Queue<Runnable> timers = new ArrayDeque<>();
+
+    long nanos;
 
     void reply(Outcome outcome) {
       sent.remove().whenDone().accept(outcome);
@@ -68,7 +72,7 @@ class CleanupTest {
 
     @Override
     public long nanoTime() {
-      return 0;
+      return nanos;
     }
 
     @Override
@@ -98,7 +102,8 @@ class CleanupTest {
 
   @Test
   void anExistingLeaseIsNeitherRenewedNorRevokedAfterATimeout() {
-    client.keepLease(7).completeExceptionally(new TimeoutException());
+    assertThatThrownBy(client.keepLease(7).orTimeout(0, TimeUnit.SECONDS)::join)
+        .hasCauseInstanceOf(TimeoutException.class);
     store.reply(new Outcome.Written(new Result.LeasesRenewed(List.of(TTL.toMillis())), 1));
     assertThat(client.context().leases().size()).isZero();
     assertThat(store.sent).isEmpty();
@@ -136,6 +141,24 @@ class CleanupTest {
 
     store.close();
     assertThat(store.timers).isEmpty();
+  }
+
+  @Test
+  void aForbiddenLeaseDoesNotPreventTheRenewalOfOtherLeases() {
+    for (long id : List.of(7L, 8L)) {
+      client.grantLease(TTL);
+      store.reply(new Outcome.Written(new Result.LeaseGranted(id, TTL.toMillis()), 1));
+    }
+    store.nanos = TTL.toNanos() / 8;
+    store.timers.remove().run();
+    assertThat(store.sent).extracting(Sent::operation).containsExactly(renewal(7L, 8L));
+
+    store.reply(new Outcome.Refused(Reason.PERMISSION_DENIED, "for a test"));
+    assertThat(store.sent).extracting(Sent::operation).containsExactly(renewal(7L), renewal(8L));
+  }
+
+  private static Operation renewal(Long... ids) {
+    return new Operation.Write(new Command.RenewLeases(List.of(ids)));
   }
 
   @Test

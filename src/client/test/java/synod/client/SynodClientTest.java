@@ -199,7 +199,9 @@ class SynodClientTest {
         .isInstanceOf(CompletionException.class)
         .hasCauseInstanceOf(RefusedException.class);
     assertThatThrownBy(client.get("a").toCompletableFuture()::join)
-        .hasCauseInstanceOf(RefusedException.class);
+        .cause()
+        .isInstanceOfSatisfying(
+            RefusedException.class, e -> assertThat(e.reason()).isEqualTo(Reason.CLOSED));
   }
 
   @Test
@@ -249,6 +251,18 @@ class SynodClientTest {
     } finally {
       proceed.complete(null);
     }
+  }
+
+  @Test
+  void aCallerCanGiveUpAResultButNotCompleteIt() {
+    Pending<String> pending = Pending.of(new CompletableFuture<>());
+    assertThatThrownBy(() -> pending.toCompletableFuture().complete("forged"))
+        .isInstanceOf(UnsupportedOperationException.class);
+    assertThatThrownBy(() -> pending.completeExceptionally(new IllegalStateException()))
+        .isInstanceOf(UnsupportedOperationException.class);
+    assertThat(pending.copy().complete("own")).isTrue();
+    assertThat(pending).isNotDone();
+    assertThat(pending.cancel(false)).isTrue();
   }
 
   @Test

@@ -9,5 +9,11 @@ public enum Reason {
   /** The request would grow the store, and a node has exceeded its disk quota. */
   QUOTA_EXCEEDED,
   /** No node is reachable, there is no leader, or no quorum answers. Retry after a pause. */
-  UNAVAILABLE
+  UNAVAILABLE,
+  /** The login failed, or the token is missing or not valid. Correct the client's credentials. */
+  UNAUTHENTICATED,
+  /** The user's roles or the token do not allow the request. */
+  PERMISSION_DENIED,
+  /** The client was closed, or its embedded replica has stopped. Use a new client. */
+  CLOSED
 }

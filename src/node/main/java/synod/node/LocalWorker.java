@@ -2,6 +2,7 @@ package synod.node;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
@@ -41,6 +42,11 @@ public final class LocalWorker implements Worker {
   public void submit(Operation operation, @Nullable Duration timeout, Consumer<Outcome> whenDone) {
     NodeServices services = replica.services();
     Requests requests = services.requests();
+    Optional<Outcome> tooShort = requests.refusalOfTtl(operation);
+    if (tooShort.isPresent()) {
+      whenDone.accept(tooShort.get());
+      return;
+    }
     Duration limit = timeout == null ? services.config().timing().requestTimeout() : timeout;
     CompletionStage<Outcome> outcome;
     if (operation instanceof Operation.Write write

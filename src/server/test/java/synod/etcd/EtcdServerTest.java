@@ -83,6 +83,7 @@ import synod.etcd.messages.TxnResponse;
 import synod.etcd.messages.WatchCreateRequest;
 import synod.etcd.messages.WatchRequest;
 import synod.etcd.messages.WatchResponse;
+import synod.model.Reason;
 import synod.node.Synod;
 import synod.node.config.ConfigFiles;
 import synod.node.config.Ports;
@@ -769,7 +770,8 @@ class EtcdServerTest {
       ask("auth/enable", "{}");
       assertThat(bob.put("user", "1").await().isApplied()).isTrue();
       assertThatThrownBy(() -> stranger.get("user").await())
-          .isInstanceOf(RefusedException.class)
+          .isInstanceOfSatisfying(
+              RefusedException.class, e -> assertThat(e.reason()).isEqualTo(Reason.UNAUTHENTICATED))
           .hasMessageContaining(
               "refuses user bob: there is no such user, or the password is wrong");
 

@@ -47,10 +47,12 @@ import synod.client.SynodClient;
 import synod.client.Watch;
 import synod.client.WatchQuery;
 import synod.client.config.ClientSettings;
+import synod.client.exception.RefusedException;
 import synod.endpoint.ClientEndpoint;
 import synod.etcd.admin.EtcdOptions;
 import synod.etcd.rpc.EtcdError;
 import synod.model.KeyChange;
+import synod.model.Reason;
 import synod.model.internal.Query;
 import synod.model.request.Operation;
 import synod.node.Synod;
@@ -283,7 +285,11 @@ class PermissionsTest {
   void theJavaClientOfAUserCannotCompact() {
     try (SynodClient ann = client("ann")) {
       long revision = ann.put("app/compacted", "1").await().revision();
-      assertThatThrownBy(() -> ann.compact(revision).await()).hasMessageContaining("roles");
+      assertThatThrownBy(() -> ann.compact(revision).await())
+          .isInstanceOfSatisfying(
+              RefusedException.class,
+              e -> assertThat(e.reason()).isEqualTo(Reason.PERMISSION_DENIED))
+          .hasMessageContaining("roles");
     }
   }
 

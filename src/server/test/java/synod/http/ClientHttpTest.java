@@ -106,6 +106,57 @@ class ClientHttpTest {
   }
 
   @Test
+  void aNamespaceSeesAndChangesOnlyItsOwnKeys() {
+    SynodClient shop = client.namespace("tenant/").namespace("shop/");
+    client.put("tenant/shop0", "outside").await();
+    client.put("tenant/shop/", "outside").await();
+    long first = shop.put("a", "1").await().revision();
+
+    assertThat(client.get("tenant/shop/a").await().text()).hasValue("1");
+    assertThat(shop.get("a").await().entry().map(ClientHttpTest::text)).hasValue("a=1");
+    assertThat(
+            shop.put("a", "2", WriteOptions.DEFAULT.withPrevious())
+                .await()
+                .previous()
+                .map(ClientHttpTest::text))
+        .hasValue("a=1");
+    assertThat(shop.range(RangeQuery.prefix("")).await().entries())
+        .extracting(ClientHttpTest::text)
+        .containsExactly("a=2");
+    assertThat(shop.count(RangeQuery.between("a", "b")).await()).isEqualTo(1);
+    assertThatThrownBy(() -> shop.get("").await()).isInstanceOf(RefusedException.class);
+
+    TxnResult wiped =
+        shop.transaction().ifValue("a", "2").get("a").deletePrefix("").commit().await();
+    assertThat(wiped.steps().get(0).entry().map(ClientHttpTest::text)).hasValue("a=2");
+    assertThat(client.count(RangeQuery.prefix("tenant/")).await()).isEqualTo(2);
+
+    CompletableFuture<KeyChange> changed = new CompletableFuture<>();
+    Watch watch =
+        shop.watchEach(WatchQuery.prefix("").from(first + 1).withPrevious(), changed::complete);
+    assertThat(changed.join().keyText()).isEqualTo("a");
+    assertThat(changed.join().previous().map(ClientHttpTest::text)).hasValue("a=1");
+    watch.close();
+  }
+
+  @Test
+  void aTtlThatCannotSurviveAFailoverIsRefused(@TempDir Path own) throws Exception {
+    OneNode slow =
+        new OneNode(own, "synod.timing { election-timeout-min = 2 s, election-timeout-max = 3 s }");
+    try (SynodClient remote = slow.connectClient();
+        SynodClient local = slow.localClient()) {
+      for (SynodClient each : List.of(remote, local)) {
+        assertThatThrownBy(() -> each.grantLease(Duration.ofSeconds(2)).await())
+            .isInstanceOf(RefusedException.class)
+            .hasMessageContaining("use a TTL above 6000 ms");
+        each.grantLease(Duration.ofSeconds(7)).await().close();
+      }
+    } finally {
+      slow.close();
+    }
+  }
+
+  @Test
   void aRangeLargerThanAnAnswerArrivesWhole() {
     String value = "x".repeat(300_000);
     for (int i = 0; i < 8; i++) {

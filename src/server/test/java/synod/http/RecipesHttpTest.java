@@ -22,7 +22,6 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
@@ -395,7 +394,7 @@ class RecipesHttpTest {
           loaded.complete(cache);
           proceed.join();
         };
-    client.cache("late/", slow).completeExceptionally(new TimeoutException());
+    client.cache("late/", slow).orTimeout(0, TimeUnit.SECONDS).exceptionally(late -> null).join();
     proceed.complete(null);
     get(get(loaded).ended().toCompletableFuture());
 

@@ -82,7 +82,8 @@ public final class Gateway {
 
   /**
    * @param incarnation a random positive value, new for each incarnation of this role
-   * @param maxRequests the maximum number of unanswered requests; further requests are refused
+   * @param maxRequests the maximum number of unanswered requests; further requests are refused,
+   *     except that lease renewals are refused only at twice this number
    */
   public Gateway(
       String node, long incarnation, int maxRequests, PaxosSettings settings, Output output) {
@@ -149,7 +150,11 @@ public final class Gateway {
                   + String.join(", ", overQuota)
                   + " is used up: nothing is added to the store until there is room again"));
     }
-    if (inFlight() >= maxRequests) {
+    // Renewals have a reserve, because a lease must not be lost to the load of other requests.
+    boolean isRenewal =
+        request.operation() instanceof Operation.Write write
+            && write.command().bare() instanceof Command.RenewLeases;
+    if (inFlight() >= (isRenewal ? 2L * maxRequests : maxRequests)) {
       return Optional.of(
           new Outcome.Refused(
               Reason.OVERLOADED, maxRequests + " requests are in flight at this node"));

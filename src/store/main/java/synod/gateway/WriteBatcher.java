@@ -47,6 +47,9 @@ final class WriteBatcher {
   /** Queued writes that need the gateway's session. */
   private final Deque<Write> unstamped = new ArrayDeque<>();
 
+  /** Queued lease renewals that need the gateway's session. They overtake all other writes. */
+  private final Deque<Write> renewals = new ArrayDeque<>();
+
   /** Submitted writes, by tag. */
   private final Map<Long, Write> sent = new HashMap<>();
 
@@ -99,8 +102,7 @@ final class WriteBatcher {
             this,
             new Outcome.Refused(
                 Reason.UNAVAILABLE, "no leader took the request in time; it was not applied"));
-        stamped.remove(this);
-        unstamped.remove(this);
+        queueOf(this).remove(this);
       } else {
         context.reply(this, new Outcome.Unknown("the write may or may not be applied"));
         forget(this);
@@ -132,11 +134,23 @@ final class WriteBatcher {
       Consumer<Outcome> caller, long deadline, Command command, Request.@Nullable Stamp stamp) {
     Write write = new Write(caller, deadline, command, stamp);
     context.add(write);
-    (write.inOwnSession ? unstamped : stamped).add(write);
+    queueOf(write).add(write);
+  }
+
+  private Deque<Write> queueOf(Write write) {
+    if (!write.inOwnSession) {
+      return stamped;
+    }
+    return write.command.bare() instanceof Command.RenewLeases ? renewals : unstamped;
+  }
+
+  /** Whether a queued write needs the gateway's session. */
+  private boolean needsSession() {
+    return !renewals.isEmpty() || !unstamped.isEmpty();
   }
 
   int queued() {
-    return stamped.size() + unstamped.size();
+    return stamped.size() + unstamped.size() + renewals.size();
   }
 
   boolean isOwnSession(SessionId id) {
@@ -147,14 +161,14 @@ final class WriteBatcher {
 
   boolean wantsFlush() {
     boolean canWrite =
-        !stamped.isEmpty() || (!unstamped.isEmpty() && (session != null ? hasRoom() : !opening));
+        !stamped.isEmpty() || (needsSession() && (session != null ? hasRoom() : !opening));
     return canWrite && submissions.size() < MAX_SUBMISSIONS;
   }
 
   void flush(long now) {
-    if (!unstamped.isEmpty() && session == null && !opening) {
+    if (needsSession() && session == null && !opening) {
       opening = true;
-      stamped.add(internal(new Command.OpenSession(SESSION_TTL_MILLIS)));
+      stamped.addFirst(internal(new Command.OpenSession(SESSION_TTL_MILLIS)));
     }
     while (submissions.size() < MAX_SUBMISSIONS) {
       List<Write> batch = nextBatch(now);
@@ -187,11 +201,14 @@ final class WriteBatcher {
    * null if there is none.
    */
   private @Nullable Write nextWrite(long now) {
-    Write write = stamped.poll();
-    if (write != null || unstamped.isEmpty() || session == null || !hasRoom()) {
-      return write;
+    Deque<Write> own = renewals.isEmpty() ? unstamped : renewals;
+    if (own.isEmpty()
+        || session == null
+        || !hasRoom()
+        || (renewals.isEmpty() && !stamped.isEmpty())) {
+      return stamped.poll();
     }
-    write = unstamped.remove();
+    Write write = own.remove();
     outstanding.add(++lastSequence);
     write.stamp = new Request.Stamp(session, lastSequence, outstanding.first() - 1);
     sessionUsedAt = now;
@@ -264,9 +281,9 @@ final class WriteBatcher {
       sessionUsedAt = now;
     } else if (write.caller == INTERNAL && result instanceof Result.TooManySessions) {
       opening = false;
-      while (!unstamped.isEmpty()) {
+      while (needsSession()) {
         context.reply(
-            unstamped.remove(),
+            (renewals.isEmpty() ? unstamped : renewals).remove(),
             new Outcome.Refused(Reason.OVERLOADED, "the limit on open sessions is reached"));
       }
     } else {

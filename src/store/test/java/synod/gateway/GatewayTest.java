@@ -252,6 +252,21 @@ class GatewayTest {
   }
 
   @Test
+  void aRenewalIsAdmittedByAFullGatewayAndOvertakesItsQueue() {
+    serving();
+    for (int i = 1; i <= 1_000; i++) {
+      put("v", 1_000);
+      request(write(putOf("v")), new Request.Stamp(CLIENTS, i, i - 1), 1_000);
+    }
+    Command renewal = new Command.RenewLeases(List.of(7L));
+    long handle = request(write(renewal), null, 1_000);
+    gateway.flush(now);
+
+    assertThat(output.outcomes(handle)).isEmpty();
+    assertThat(output.commands().get(0).command()).isEqualTo(renewal);
+  }
+
+  @Test
   void noMoreRequestsAreTakenThanTheGatewayHasRoomFor() {
     serving();
     List<Long> handles = new ArrayList<>();

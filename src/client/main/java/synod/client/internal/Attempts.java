@@ -40,7 +40,9 @@ final class Attempts {
     long longest = 0;
     for (Call call : next) {
       long limit = attemptLimit(call).toNanos();
-      Call.Attempt attempt = start(call, node, batch, now, limit);
+      // A renewal cannot afford a longer wait before it also tries the next node.
+      Call.Attempt attempt =
+          start(call, node, batch, now, call.isRenewal() ? timeout.toNanos() : limit);
       call.sent(attempt);
       // Limit the server-side timeout, so that the node stops working on this attempt soon after
       // the client retries the call on another node.

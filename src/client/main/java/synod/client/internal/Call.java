@@ -91,9 +91,23 @@ final class Call {
     return now - deadline >= 0 && unresolved.stream().noneMatch(each -> each.isReceiving(now));
   }
 
+  /**
+   * Whether an operation renews leases. A renewal bypasses the client's queues and limits. It needs
+   * no session, because applying it twice does no harm.
+   */
+  static boolean isRenewal(Operation operation) {
+    return operation instanceof Operation.Write write
+        && write.command() instanceof Command.RenewLeases;
+  }
+
+  boolean isRenewal() {
+    return isRenewal(operation);
+  }
+
   /** Whether this is a write that needs a sequence number in a session before it can be sent. */
   boolean needsSession() {
     return session == null
+        && !isRenewal()
         && operation instanceof Operation.Write write
         && !(write.command() instanceof Command.OpenSession);
   }

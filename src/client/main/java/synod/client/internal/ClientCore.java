@@ -128,8 +128,8 @@ public final class ClientCore {
     if (wrong.isPresent()) {
       whenDone.accept(invalid(wrong.get()));
     } else if (closing) {
-      whenDone.accept(new Outcome.Refused(Reason.UNAVAILABLE, "the client is closed"));
-    } else if (outstanding >= settings.outstandingMax()) {
+      whenDone.accept(new Outcome.Refused(Reason.CLOSED, "the client is closed"));
+    } else if (outstanding >= settings.outstandingMax() && !Call.isRenewal(operation)) {
       String detail = outstanding + " operations are outstanding, which is the client's limit";
       whenDone.accept(new Outcome.Refused(Reason.OVERLOADED, detail));
     } else {
@@ -167,7 +167,7 @@ public final class ClientCore {
       return;
     }
     closing = true;
-    giveUp("the client was closed");
+    giveUp(Reason.CLOSED, "the client was closed");
     if (!sessions.close(clock.getAsLong() + CLOSING.toNanos(), outcome -> whenDone.run())) {
       whenDone.run();
     }
@@ -175,8 +175,12 @@ public final class ClientCore {
 
   /** Aborts all unfinished operations, and includes the given reason in their outcomes. */
   public void giveUp(String why) {
+    giveUp(Reason.UNAVAILABLE, why);
+  }
+
+  private void giveUp(Reason reason, String why) {
     for (Call call : List.copyOf(calls)) {
-      finish(call, call.givenUp(Reason.UNAVAILABLE, why));
+      finish(call, call.givenUp(reason, why));
     }
     outbox.purge();
   }
@@ -236,8 +240,8 @@ public final class ClientCore {
    * Like {@link #finished(Batch, boolean, String)}, for a batch that every node would refuse until
    * the client's settings are corrected.
    */
-  public void rejected(Batch batch, String why) {
-    finished(batch, invalid(why));
+  public void rejected(Batch batch, Reason reason, String why) {
+    finished(batch, new Outcome.Refused(reason, why));
   }
 
   private void finished(Batch batch, Outcome outcome) {
@@ -266,7 +270,7 @@ public final class ClientCore {
       finish(call, outcome);
     } else if (outcome instanceof Outcome.Refused refused) {
       boolean waited = call.refused(attempt);
-      if (refused.reason() == Reason.INVALID || refused.reason() == Reason.QUOTA_EXCEEDED) {
+      if (Refusals.isPermanent(refused)) {
         // Do not retry, because any other node would refuse the call for the same reason.
         finish(call, call.givenUp(refused.reason(), refused.detail()));
       } else {
@@ -339,6 +343,9 @@ public final class ClientCore {
     long now = clock.getAsLong();
     if (outbox.hasWritesWaiting()) {
       sessions.forNewWrites(now).ifPresent(outbox::enter);
+    }
+    for (List<Call> due = outbox.takeRenewals(); !due.isEmpty(); due = outbox.takeRenewals()) {
+      attempts.send(due, targets.current(), now);
     }
     int room = room();
     while (outbox.maySend()) {

@@ -38,6 +38,7 @@ import javax.net.ssl.SSLParameters;
 import org.jspecify.annotations.Nullable;
 import synod.client.config.ClientSettings;
 import synod.client.config.ClientSettings.Node;
+import synod.model.Reason;
 
 /**
  * A connection to a node's HTTP server, which carries one batch at a time. Confined to the client's
@@ -298,12 +299,22 @@ final class NodeConnection extends SimpleChannelInboundHandler<HttpObject> {
       asked.finished(answered, false, "its response lacks a reply");
     } else if (isLoggingIn && status < SERVER_ERROR) {
       String user = login.get().user().name();
-      asked.rejected(answered, "node " + node.name() + " refuses user " + user + ": " + problem());
+      asked.rejected(
+          answered, reason(), "node " + node.name() + " refuses user " + user + ": " + problem());
     } else if (REJECTIONS.contains(status)) {
-      asked.rejected(answered, "node " + node.name() + " answered " + status + ": " + problem());
+      asked.rejected(
+          answered, reason(), "node " + node.name() + " answered " + status + ": " + problem());
     } else {
       asked.finished(answered, true, "it answered " + status + ": " + problem());
     }
+  }
+
+  private Reason reason() {
+    return switch (status) {
+      case UNAUTHORIZED -> Reason.UNAUTHENTICATED;
+      case FORBIDDEN -> Reason.PERMISSION_DENIED;
+      default -> Reason.INVALID;
+    };
   }
 
   private String problem() {

@@ -27,8 +27,7 @@ public final class Operations {
   /** Replaces any longer timeout, which would overflow a deadline in nanoseconds. */
   private static final Duration ENDLESS = Duration.ofDays(100 * 365);
 
-  private static final Outcome CLOSED =
-      new Outcome.Refused(Reason.UNAVAILABLE, "the client is closed");
+  private static final Outcome CLOSED = new Outcome.Refused(Reason.CLOSED, "the client is closed");
   private static final Outcome ABANDONED = new Outcome.Unknown("the client is closed");
 
   /** Receives the outcome and duration of each operation. Must not block. */

@@ -29,6 +29,7 @@ final class Outbox {
   private final int batchesMax;
   private final Deque<Call> ready = new ArrayDeque<>();
   private final Deque<Call> writes = new ArrayDeque<>();
+  private final Deque<Call> renewals = new ArrayDeque<>();
   private int inFlight;
   private int unfinished;
 
@@ -37,11 +38,15 @@ final class Outbox {
   }
 
   void add(Call call) {
-    (call.needsSession() ? writes : ready).add(call);
+    if (call.isRenewal()) {
+      renewals.add(call);
+    } else {
+      (call.needsSession() ? writes : ready).add(call);
+    }
   }
 
   boolean isEmpty() {
-    return ready.isEmpty() && writes.isEmpty();
+    return ready.isEmpty() && writes.isEmpty() && renewals.isEmpty();
   }
 
   boolean hasWritesWaiting() {
@@ -74,23 +79,32 @@ final class Outbox {
    * @param most the maximum number of calls
    */
   List<Call> take(int most) {
+    return take(ready, most);
+  }
+
+  /** The lease renewals of the next message, which is sent regardless of {@link #maySend}. */
+  List<Call> takeRenewals() {
+    return take(renewals, Integer.MAX_VALUE);
+  }
+
+  private static List<Call> take(Deque<Call> queue, int most) {
     List<Call> batch = new ArrayList<>();
     int bytes = 0;
-    for (Call next = peek(); next != null && batch.size() < most; next = peek()) {
+    for (Call next = peek(queue); next != null && batch.size() < most; next = peek(queue)) {
       if (!batch.isEmpty() && bytes + next.size() > BATCH_BYTES) {
         break;
       }
       bytes += next.size();
-      batch.add(ready.remove());
+      batch.add(queue.remove());
     }
     return batch;
   }
 
-  private Call peek() {
-    while (!ready.isEmpty() && ready.peek().isDone()) {
-      ready.remove();
+  private static Call peek(Deque<Call> queue) {
+    while (!queue.isEmpty() && queue.peek().isDone()) {
+      queue.remove();
     }
-    return ready.peek();
+    return queue.peek();
   }
 
   Batch begin() {

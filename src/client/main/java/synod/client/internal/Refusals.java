@@ -4,6 +4,7 @@ import synod.client.exception.LeaseEndedException;
 import synod.client.exception.RefusedException;
 import synod.model.Reason;
 import synod.model.internal.Result;
+import synod.model.request.Outcome;
 
 /**
  * Converts the error results of writes to exceptions. A write with an error result has changed
@@ -51,6 +52,14 @@ public final class Refusals {
       return invalid("the store is only at revision " + future.revision());
     }
     return new IllegalStateException("unexpected result: " + result);
+  }
+
+  /** Returns whether every node would refuse the same request again. */
+  public static boolean isPermanent(Outcome.Refused refusal) {
+    return switch (refusal.reason()) {
+      case INVALID, QUOTA_EXCEEDED, UNAUTHENTICATED, PERMISSION_DENIED -> true;
+      case OVERLOADED, UNAVAILABLE, CLOSED -> false;
+    };
   }
 
   private static RefusedException invalid(String detail) {

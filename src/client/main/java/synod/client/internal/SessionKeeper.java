@@ -69,8 +69,7 @@ final class SessionKeeper {
         String why = "the store has no room for another session: " + written.result();
         refused.accept(new Outcome.Refused(Reason.OVERLOADED, why));
       }
-    } else if (outcome instanceof Outcome.Refused refusal
-        && (refusal.reason() == Reason.INVALID || refusal.reason() == Reason.QUOTA_EXCEEDED)) {
+    } else if (outcome instanceof Outcome.Refused refusal && Refusals.isPermanent(refusal)) {
       refused.accept(refusal);
     }
     // Any other outcome means that no node responded in time. The next flush tries to open a

@@ -76,6 +76,22 @@ class ClientCoreTest {
   }
 
   @Test
+  void aRenewalWaitsNeitherForASessionNorForTheClientsLimits() {
+    cluster.client(builder -> builder.outstandingMax(2).inFlightMax(1).batchesInFlightMax(1), "n1");
+    execute(get("a"));
+    cluster.receive("n1");
+    execute(put("b"));
+    cluster.expectNothing("n1");
+
+    Operation renewal = new Operation.Write(new Command.RenewLeases(List.of(7L)));
+    execute(renewal);
+
+    Request sent = cluster.receive("n1").only();
+    assertThat(sent.operation()).isEqualTo(renewal);
+    assertThat(sent.session()).isNull();
+  }
+
+  @Test
   void aReadNeedsNoSession() {
     cluster.client("n1");
     execute(get("a"));

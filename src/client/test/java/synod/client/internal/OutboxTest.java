@@ -40,7 +40,8 @@ class OutboxTest {
     outbox.enter(new ClientSession(new SessionId(1, 0), 0));
 
     List<Request> batch =
-        outbox.take(Integer.MAX_VALUE).stream().map(call -> call.request(1, 1)).toList();
+        (Call.isRenewal(operation) ? outbox.takeRenewals() : outbox.take(Integer.MAX_VALUE))
+            .stream().map(call -> call.request(1, 1)).toList();
 
     byte[] encoded = ClientCodec.encodeRequests(batch);
     assertThat(encoded.length).isLessThanOrEqualTo(Outbox.BATCH_BYTES);

@@ -15,6 +15,7 @@ import synod.model.Reason;
 import synod.model.internal.AccessControl;
 import synod.model.internal.Command;
 import synod.model.internal.KvLimits;
+import synod.model.internal.LeaseBudget;
 import synod.model.internal.Principal;
 import synod.model.internal.Query;
 import synod.model.internal.Result;
@@ -125,6 +126,21 @@ public final class Requests {
     return membership.kind().isIsolated() || membership instanceof MemberState.Removed
         ? membership.problem()
         : null;
+  }
+
+  /**
+   * Returns the refusal of a Java client's lease whose TTL is too short for this cluster's
+   * failover. Other clients' leases are not checked: the store extends them after a failover,
+   * whereas the Java client gives a lease up by its own clock.
+   */
+  public Optional<Outcome> refusalOfTtl(Operation operation) {
+    if (!(operation instanceof Operation.Write write)) {
+      return Optional.empty();
+    }
+    NodeConfig.Timing timing = config.timing();
+    return LeaseBudget.check(
+            write.command(), timing.electionTimeoutMin(), timing.electionTimeoutMax())
+        .map(problem -> new Outcome.Refused(Reason.INVALID, problem));
   }
 
   /**

@@ -51,7 +51,8 @@ public final class Outcomes {
         case INVALID -> EtcdError.of(EtcdError.Code.INVALID_ARGUMENT, refused.detail());
         case OVERLOADED -> EtcdError.TOO_MANY_REQUESTS;
         case QUOTA_EXCEEDED -> EtcdError.NO_SPACE;
-        case UNAVAILABLE -> EtcdError.NO_LEADER;
+        case UNAVAILABLE, CLOSED -> EtcdError.NO_LEADER;
+        case UNAUTHENTICATED, PERMISSION_DENIED -> EtcdError.PERMISSION_DENIED;
       };
     }
     // Clients treat a timeout as meaning that the write may or may not have been applied.

@@ -72,7 +72,7 @@ final class EventMetrics {
             "synod_requests_refused",
             "Requests that the gateway refused without executing them",
             "reason",
-            List.of(Reason.values()),
+            List.of(Reason.INVALID, Reason.OVERLOADED, Reason.QUOTA_EXCEEDED, Reason.UNAVAILABLE),
             reason -> reason.name().toLowerCase(Locale.ROOT));
     repairs =
         counters(

@@ -19,7 +19,9 @@ public final class Problems {
             case INVALID -> Problem.Type.INVALID_REQUEST;
             case OVERLOADED -> Problem.Type.OVERLOADED;
             case QUOTA_EXCEEDED -> Problem.Type.QUOTA_EXCEEDED;
-            case UNAVAILABLE -> Problem.Type.UNAVAILABLE;
+            case UNAVAILABLE, CLOSED -> Problem.Type.UNAVAILABLE;
+            case UNAUTHENTICATED -> Problem.Type.UNAUTHORIZED;
+            case PERMISSION_DENIED -> Problem.Type.FORBIDDEN;
           },
           refused.detail());
     }

@@ -141,11 +141,9 @@ public final class BatchHandler {
     List<CompletableFuture<?>> soon = new ArrayList<>();
     BatchTransactions transactions = new BatchTransactions(shared.reader(), request.client());
     for (Request each : requests) {
-      if (each.operation() instanceof Operation.Write write
-          && (write.command() instanceof Command.Internal
-              || write.command() instanceof Command.Authorized)) {
-        String why = "only the cluster's nodes may send this command";
-        replies.add(new Reply(each.id(), new Outcome.Refused(Reason.INVALID, why)));
+      Optional<Outcome> refusal = refusal(each.operation());
+      if (refusal.isPresent()) {
+        replies.add(new Reply(each.id(), refusal.get()));
         continue;
       }
       if (isForLater(each.operation())) {
@@ -189,6 +187,17 @@ public final class BatchHandler {
                       HttpResponse.UNKNOWN,
                       new Rest(request, replies, transactions, later));
             });
+  }
+
+  /** Returns the refusal of an operation that a Java client must not send. */
+  private Optional<Outcome> refusal(Operation operation) {
+    if (operation instanceof Operation.Write write
+        && (write.command() instanceof Command.Internal
+            || write.command() instanceof Command.Authorized)) {
+      String why = "only the cluster's nodes may send this command";
+      return Optional.of(new Outcome.Refused(Reason.INVALID, why));
+    }
+    return shared.requests().refusalOfTtl(operation);
   }
 
   /** Executes a request, unless it reads a large value. */
@@ -287,12 +296,14 @@ public final class BatchHandler {
     Throwable cause = Causes.unwrap(failure);
     if (cause instanceof NotPermittedException refusal) {
       authorization.refused(request, refusal.getMessage());
+      if (refusal.verdict() == AccessControl.Verdict.DENIED) {
+        return new Outcome.Refused(Reason.PERMISSION_DENIED, refusal.getMessage());
+      }
       // Users or roles changed while the read was waiting. A retryable error makes the client log
       // in again and keep its watches open.
-      boolean mayRetry =
-          refusal.verdict() != AccessControl.Verdict.DENIED && query(each.operation()) != null;
+      boolean mayRetry = query(each.operation()) != null;
       return new Outcome.Refused(
-          mayRetry ? Reason.UNAVAILABLE : Reason.INVALID, refusal.getMessage());
+          mayRetry ? Reason.UNAVAILABLE : Reason.UNAUTHENTICATED, refusal.getMessage());
     }
     if (cause instanceof ViewLostException lost) {
       return new Outcome.Refused(Reason.UNAVAILABLE, lost.getMessage());

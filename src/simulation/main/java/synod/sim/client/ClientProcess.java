@@ -59,6 +59,15 @@ public final class ClientProcess implements Worker, ClientCore.Shell, Scheduler 
   private long deafUntil;
 
   public ClientProcess(Simulation sim, String name, RecipeMistake mistake) {
+    this(sim, name, mistake, true);
+  }
+
+  /** Returns a process that suffers only the faults that a test injects. */
+  public static ClientProcess withoutFaults(Simulation sim, String name) {
+    return new ClientProcess(sim, name, RecipeMistake.NONE, false);
+  }
+
+  private ClientProcess(Simulation sim, String name, RecipeMistake mistake, boolean hasFaults) {
     this.sim = sim;
     this.random = sim.random();
     this.name = name;
@@ -74,7 +83,15 @@ public final class ClientProcess implements Worker, ClientCore.Shell, Scheduler 
     core =
         new ClientCore(
             settings.build(), first, this::nanoTime, new AtomicLong(), this, NOPLogger.NOP_LOGGER);
-    planFault();
+    if (hasFaults) {
+      planFault();
+    }
+  }
+
+  /** Drops all messages from and to this process for a time in nanoseconds. */
+  public void disconnect(long lasting) {
+    muteUntil = sim.queue().now() + lasting;
+    deafUntil = muteUntil;
   }
 
   RecipeMistake mistake() {
@@ -98,10 +115,7 @@ public final class ClientProcess implements Worker, ClientCore.Shell, Scheduler 
         pausedUntil = end;
         clockOffset -= mistake == RecipeMistake.PAUSES_NOT_COUNTED ? lasting : 0;
       }
-      case PARTITION -> {
-        muteUntil = end;
-        deafUntil = end;
-      }
+      case PARTITION -> disconnect(lasting);
       case LOST_ANSWERS -> deafUntil = end;
       case CLOCK_JUMP -> clockOffset += lasting;
     }

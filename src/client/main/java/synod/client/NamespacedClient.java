@@ -1,0 +1,207 @@
+package synod.client;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.Flow;
+import synod.model.KeyChange;
+import synod.model.KeyRange;
+import synod.model.KeyValue;
+import synod.model.Selection;
+import synod.model.Transaction;
+import synod.model.Transaction.Comparison;
+import synod.model.Transaction.Step;
+
+/** Adds a prefix to the keys of all requests, and removes it from all results. Thread-safe. */
+final class NamespacedClient extends ForwardingClient {
+  private final byte[] prefix;
+
+  NamespacedClient(SynodClient delegate, String prefix) {
+    super(delegate);
+    if (prefix.isEmpty()) {
+      throw new IllegalArgumentException(
+          "the namespace is empty: use a prefix such as \"orders/\"");
+    }
+    this.prefix = prefix.getBytes(UTF_8);
+  }
+
+  @Override
+  public Pending<WriteResult> put(byte[] key, byte[] value, WriteOptions options) {
+    return super.put(stored(key), value, options).map(result -> result.withEntries(this::shown));
+  }
+
+  @Override
+  public Pending<WriteResult> delete(byte[] key, WriteOptions options) {
+    return super.delete(stored(key), options).map(result -> result.withEntries(this::shown));
+  }
+
+  @Override
+  public Pending<GetResult> get(byte[] key, ReadOptions options) {
+    return super.get(stored(key), options)
+        .map(read -> new GetResult(read.entry().map(this::shown), read.revision()));
+  }
+
+  @Override
+  public Pending<RangeResult> range(RangeQuery range, ReadOptions options) {
+    return super.range(new RangeQuery(stored(range.selection())), options)
+        .map(read -> new RangeResult(shown(read.entries()), read.more(), read.revision()));
+  }
+
+  @Override
+  public Pending<Long> count(RangeQuery range, ReadOptions options) {
+    return super.count(new RangeQuery(stored(range.selection())), options);
+  }
+
+  @Override
+  public Pending<TxnResult> transact(Transaction transaction) {
+    return super.transact(stored(transaction)).map(this::shown);
+  }
+
+  @Override
+  public Pending<TxnResult> transact(Transaction transaction, Duration timeout) {
+    return super.transact(stored(transaction), timeout).map(this::shown);
+  }
+
+  @Override
+  public Watch watch(WatchQuery query, Watch.Listener listener) {
+    Objects.requireNonNull(listener, "listener");
+    return super.watch(
+        query.withKeys(stored(query.keys())),
+        (changes, revision) ->
+            listener.changed(changes.stream().map(this::shown).toList(), revision));
+  }
+
+  @Override
+  public Flow.Publisher<KeyChange> changes(WatchQuery query) {
+    Flow.Publisher<KeyChange> changes = super.changes(query.withKeys(stored(query.keys())));
+    return subscriber ->
+        changes.subscribe(new Shown(Objects.requireNonNull(subscriber, "subscriber")));
+  }
+
+  /** An empty key stays empty, so that it is refused as it is without a namespace. */
+  private byte[] stored(byte[] key) {
+    if (key.length == 0) {
+      return key;
+    }
+    byte[] whole = Arrays.copyOf(prefix, prefix.length + key.length);
+    System.arraycopy(key, 0, whole, prefix.length, key.length);
+    return whole;
+  }
+
+  private KeyRange stored(KeyRange range) {
+    if (range.isOneKey()) {
+      return KeyRange.of(stored(range.key()));
+    }
+    return new KeyRange(
+        stored(range.key().length == 0 ? KeyRange.ALL.key() : range.key()),
+        range.isOpen() ? KeyRange.withPrefix(prefix).end() : stored(range.end()));
+  }
+
+  private Selection stored(Selection keys) {
+    return new Selection(
+        stored(keys.range()),
+        keys.limit(),
+        keys.sortTarget(),
+        keys.descending(),
+        keys.modified(),
+        keys.created(),
+        keys.content());
+  }
+
+  private Transaction stored(Transaction transaction) {
+    return new Transaction(
+        transaction.comparisons().stream().map(this::stored).toList(),
+        transaction.success().stream().map(this::stored).toList(),
+        transaction.failure().stream().map(this::stored).toList());
+  }
+
+  private Comparison stored(Comparison each) {
+    return new Comparison(
+        stored(each.range()), each.target(), each.relation(), each.number(), each.value());
+  }
+
+  private Step stored(Step step) {
+    if (step instanceof Transaction.Put put) {
+      return new Transaction.Put(
+          stored(put.key()), put.value(), put.keepsValue(), put.lease(), put.wantPrevious());
+    } else if (step instanceof Transaction.Delete delete) {
+      return new Transaction.Delete(stored(delete.range()), delete.wantPrevious());
+    } else if (step instanceof Transaction.Read read) {
+      return new Transaction.Read(stored(read.selection()), read.revision());
+    }
+    return new Transaction.NestedTransaction(
+        stored(((Transaction.NestedTransaction) step).transaction()));
+  }
+
+  private byte[] shown(byte[] key) {
+    return Arrays.copyOfRange(key, prefix.length, key.length);
+  }
+
+  private KeyValue shown(KeyValue entry) {
+    return new KeyValue(
+        shown(entry.key()),
+        entry.value(),
+        entry.createRevision(),
+        entry.modRevision(),
+        entry.version(),
+        entry.lease());
+  }
+
+  private List<KeyValue> shown(List<KeyValue> entries) {
+    return entries.stream().map(this::shown).toList();
+  }
+
+  private TxnResult shown(TxnResult result) {
+    List<TxnResult.StepResult> steps =
+        result.steps().stream()
+            .map(
+                step ->
+                    new TxnResult.StepResult(
+                        shown(step.entries()), step.deleted(), step.isComplete()))
+            .toList();
+    return new TxnResult(result.succeeded(), result.revision(), steps, result.slot);
+  }
+
+  private KeyChange shown(KeyChange change) {
+    return new KeyChange(
+        change.revision(),
+        shown(change.key()),
+        change.value(),
+        change.createRevision(),
+        change.version(),
+        change.lease(),
+        change.previous().map(this::shown));
+  }
+
+  /** Removes the prefix from the changes that a subscriber receives. */
+  private final class Shown implements Flow.Subscriber<KeyChange> {
+    private final Flow.Subscriber<? super KeyChange> subscriber;
+
+    Shown(Flow.Subscriber<? super KeyChange> subscriber) {
+      this.subscriber = subscriber;
+    }
+
+    @Override
+    public void onSubscribe(Flow.Subscription subscription) {
+      subscriber.onSubscribe(subscription);
+    }
+
+    @Override
+    public void onNext(KeyChange change) {
+      subscriber.onNext(shown(change));
+    }
+
+    @Override
+    public void onError(Throwable failure) {
+      subscriber.onError(failure);
+    }
+
+    @Override
+    public void onComplete() {
+      subscriber.onComplete();
+    }
+  }
+}
