@@ -48,6 +48,7 @@ class EmbeddingTest {
         <modules>
           <module>client</module>
           <module>embedded</module>
+          <module>kotlin</module>
           <module>service</module>
           <module>simulation</module>
           <module>worker</module>
@@ -63,7 +64,7 @@ class EmbeddingTest {
   @BeforeAll
   static void build() throws Exception {
     ForeignBuild build = ForeignBuild.in(DIRECTORY);
-    for (String example : List.of("client", "embedded", "service", "simulation", "worker")) {
+    for (String example : List.of("client", "embedded", "kotlin", "service", "simulation", "worker")) {
       build.copy(Path.of("examples", example));
     }
     Files.writeString(DIRECTORY.resolve("pom.xml"), ALL);
@@ -155,6 +156,28 @@ class EmbeddingTest {
             .contains("visit number " + visit);
       }
     }
+  }
+
+  /** A timeout can cancel the coroutine only if {@code await} suspends instead of blocking. */
+  @Test
+  void aKotlinCoroutineSuspendsOnAResult() throws Exception {
+    try (RemoteGateway store = RemoteGateway.store();
+        RemoteGateway silent = RemoteGateway.silent()) {
+      assertThat(greeting(store, 60_000)).contains("hello");
+      assertThat(greeting(silent, 100)).contains("cancelled");
+    }
+  }
+
+  private static String greeting(RemoteGateway node, int timeoutMillis) throws Exception {
+    return run(
+        DIRECTORY.resolve("kotlin"),
+        java(),
+        SHORT_LIVED,
+        "-cp",
+        "target/classes:target/lib/*",
+        "example.GreetingKt",
+        "127.0.0.1:" + node.port(),
+        Integer.toString(timeoutMillis));
   }
 
   @Test
