@@ -64,7 +64,8 @@ class EmbeddingTest {
   @BeforeAll
   static void build() throws Exception {
     ForeignBuild build = ForeignBuild.in(DIRECTORY);
-    for (String example : List.of("client", "embedded", "kotlin", "service", "simulation", "worker")) {
+    for (String example :
+        List.of("client", "embedded", "kotlin", "service", "simulation", "worker")) {
       build.copy(Path.of("examples", example));
     }
     Files.writeString(DIRECTORY.resolve("pom.xml"), ALL);
@@ -121,7 +122,7 @@ class EmbeddingTest {
                         .lines()
                         .anyMatch(("report by akka://" + instance)::equals));
         assertThat(reports.get()).as("the worker reports").isTrue();
-        assertThat(store.range(RangeQuery.prefix("akka/lease/")).await().entries())
+        assertThat(store.range(RangeQuery.prefix("akka/lease/")).block().entries())
             .extracting(KeyValue::text)
             .containsExactly(instance);
       } finally {

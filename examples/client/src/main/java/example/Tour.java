@@ -43,8 +43,8 @@ public final class Tour {
    */
   public static void main(String[] addresses) throws InterruptedException {
     try (SynodClient client = SynodClient.connect(addresses)) {
-      client.put("greeting", "hello").await();
-      Optional<String> greeting = client.get("greeting").await().text();
+      client.put("greeting", "hello").block();
+      Optional<String> greeting = client.get("greeting").block().text();
       System.out.println(greeting.orElse("none"));
 
       change(client);
@@ -59,7 +59,7 @@ public final class Tour {
       typed(client);
       cache(client);
       health(client);
-      long ticket = client.counter("tickets").add(1).await();
+      long ticket = client.counter("tickets").add(1).block();
       System.out.println("ticket " + ticket);
       System.out.println(later(client).toCompletableFuture().join());
     }
@@ -67,7 +67,7 @@ public final class Tour {
 
   private static void change(SynodClient client) {
     try {
-      WriteResult result = client.putIfAbsent("owner", "ann").await();
+      WriteResult result = client.putIfAbsent("owner", "ann").block();
       if (!result.isApplied()) {
         System.out.println("somebody was quicker, at revision " + result.revision());
       }
@@ -79,18 +79,18 @@ public final class Tour {
   }
 
   private static void past(SynodClient client) {
-    long before = client.get("fruit/apple").await().revision();
-    client.put("fruit/apple", "green").await();
-    client.put("fruit/pear", "ripe").await();
-    for (KeyValue fruit : client.range(RangeQuery.prefix("fruit/").limit(10)).await().entries()) {
+    long before = client.get("fruit/apple").block().revision();
+    client.put("fruit/apple", "green").block();
+    client.put("fruit/pear", "ripe").block();
+    for (KeyValue fruit : client.range(RangeQuery.prefix("fruit/").limit(10)).block().entries()) {
       System.out.println(fruit.text());
     }
     ReadOptions then = ReadOptions.LINEARIZABLE.at(before);
-    System.out.println(client.range(RangeQuery.prefix("fruit/"), then).await().entries().size());
+    System.out.println(client.range(RangeQuery.prefix("fruit/"), then).block().entries().size());
   }
 
   private static void sell(SynodClient client) {
-    client.put("stock", "four").await();
+    client.put("stock", "four").block();
     TxnResult sold =
         client
             .transaction()
@@ -101,7 +101,7 @@ public final class Tour {
             .orElse()
             .get("stock")
             .commit()
-            .await();
+            .block();
     System.out.println(sold.succeeded() ? "sold" : "there are " + sold.steps().get(0).entry());
   }
 
@@ -109,8 +109,8 @@ public final class Tour {
     CompletableFuture<KeyChange> opened = new CompletableFuture<>();
     WatchQuery doors = WatchQuery.prefix("door/").withPrevious();
     try (Watch watch = client.watchEach(doors, opened::complete)) {
-      watch.started().await();
-      client.put("door/front", "open").await();
+      watch.started().block();
+      client.put("door/front", "open").block();
       System.out.println("the door changed at revision " + opened.join().revision());
     }
   }
@@ -166,7 +166,7 @@ public final class Tour {
             .payload("10.0.0.7:8080")
             .listener(view -> System.out.println("shard 5 is mine: " + owns(view, 5)))
             .join("worker-7")) {
-      System.out.println(group.ready().await().members());
+      System.out.println(group.ready().block().members());
     }
   }
 
@@ -178,7 +178,7 @@ public final class Tour {
   private static void register(SynodClient client) {
     EphemeralKey registration = client.ephemeralKey("workers/7", "10.0.0.7");
     ConnectionMonitor monitor = client.monitor(System.out::println);
-    registration.registered().await();
+    registration.registered().block();
     registration.close();
     monitor.close();
   }
@@ -186,8 +186,8 @@ public final class Tour {
   private static void typed(SynodClient client) {
     TypedKeys<Instant> runs =
         client.typedKeys("runs/", ValueCodec.ofText(Instant::toString, Instant::parse));
-    runs.put("backup", Instant.now()).await();
-    Optional<Instant> last = runs.get("backup").await();
+    runs.put("backup", Instant.now()).block();
+    Optional<Instant> last = runs.get("backup").block();
     System.out.println("last backup: " + last.orElseThrow());
   }
 
@@ -196,16 +196,16 @@ public final class Tour {
         client
             .cache(
                 "config/", (cache, changes) -> System.out.println("config at " + cache.revision()))
-            .await()) {
-      long written = client.put("config/colour", "blue").await().revision();
-      config.reached(written).await();
+            .block()) {
+      long written = client.put("config/colour", "blue").block().revision();
+      config.reached(written).block();
       System.out.println(config.get("config/colour").map(KeyValue::text).orElse("none"));
     }
   }
 
   private static void health(SynodClient client) {
-    client.members().await().forEach(member -> System.out.println(member.name()));
-    HealthReport health = client.health().await();
+    client.members().block().forEach(member -> System.out.println(member.name()));
+    HealthReport health = client.health().block();
     System.out.println(health.verdict() + ", tolerates " + health.failuresTolerated());
     health.findings().forEach(found -> System.out.println(found.problem() + " " + found.action()));
   }
@@ -214,7 +214,7 @@ public final class Tour {
     return client
         .get("greeting")
         .thenCompose(read -> client.put("copy", read.text().orElseThrow()))
-        .thenApply(written -> client.get("copy").await().text().orElseThrow());
+        .thenApply(written -> client.get("copy").block().text().orElseThrow());
   }
 
   static ClientSettings secured(Path ca, String token) {

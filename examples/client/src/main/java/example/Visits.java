@@ -19,10 +19,10 @@ public final class Visits {
 
   private static int count(SynodClient store) {
     while (true) {
-      GetResult before = store.get("visits").await();
+      GetResult before = store.get("visits").block();
       int visits = before.text().map(Integer::parseInt).orElse(0) + 1;
       long revision = before.modRevision();
-      if (store.compareAndSet("visits", revision, Integer.toString(visits)).await().isApplied()) {
+      if (store.compareAndSet("visits", revision, Integer.toString(visits)).block().isApplied()) {
         return visits;
       }
       // Another process updated the counter first: retry with its value.

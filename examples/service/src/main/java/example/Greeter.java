@@ -18,7 +18,7 @@ public final class Greeter implements AutoCloseable {
 
   /** Loads the configuration and then listens on the port; 0 picks a free port. */
   public Greeter(SynodClient store, int port) throws IOException {
-    config = store.cache("greeter/", (cache, changes) -> announce(cache)).await();
+    config = store.cache("greeter/", (cache, changes) -> announce(cache)).block();
     server = HttpServer.create(new InetSocketAddress("127.0.0.1", port), 0);
     server.createContext("/", this::greet);
     server.start();

@@ -19,14 +19,14 @@ class GreeterTest {
   @Test
   void theServiceFollowsItsConfigurationWhenTheLeaderDies() throws Exception {
     SynodClient store = synod.client();
-    store.put("greeter/greeting", "Ahoy").await();
+    store.put("greeter/greeting", "Ahoy").block();
     try (Greeter greeter = new Greeter(store, 0)) {
       SynodNode leader = synod.leader();
       leader.cutOff(); // so that it can't hand over
       leader.stop();
       assertEquals("Ahoy", ask(greeter));
 
-      store.put("greeter/greeting", "Servus").await();
+      store.put("greeter/greeting", "Servus").block();
       awaitGreeting(greeter, "Servus");
     }
   }

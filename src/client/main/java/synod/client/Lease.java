@@ -242,7 +242,7 @@ public final class Lease implements AutoCloseable {
   @Override
   public void close() {
     try {
-      revoke().await();
+      revoke().block();
     } catch (RefusedException | UnknownOutcomeException e) {
       LOG.info("Could not revoke a lease; it will expire: {}", e.getMessage());
     }

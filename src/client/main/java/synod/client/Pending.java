@@ -21,7 +21,7 @@ import synod.client.thread.SystemScheduler;
 import synod.concurrent.Causes;
 
 /**
- * The future result of an operation. Block on it with {@link #await}, or chain callbacks with the
+ * The future result of an operation. Block on it with {@link #block}, or chain callbacks with the
  * methods of {@link CompletionStage}.
  *
  * <p>Only the operation completes its result. A caller can give up with {@link #cancel} or {@link
@@ -159,7 +159,7 @@ public final class Pending<T> extends CompletableFuture<T> {
    *     is interrupted. An interrupt also {@link #cancel cancels} this result, and the thread's
    *     interrupt status stays set
    */
-  public T await() {
+  public T block() {
     try {
       return get();
     } catch (InterruptedException e) {

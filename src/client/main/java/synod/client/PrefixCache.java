@@ -25,7 +25,7 @@ import synod.model.KeyValue;
  * known revision of the store. Reads are local and keep working while the cluster is unreachable.
  *
  * <pre>{@code
- * PrefixCache config = client.cache("config/").await();
+ * PrefixCache config = client.cache("config/").block();
  * config.get("config/colour")
  * }</pre>
  *

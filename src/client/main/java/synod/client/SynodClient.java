@@ -21,7 +21,7 @@ import synod.model.Transaction;
 /**
  * The Java client. It handles sessions, retries and failover. Create one instance per process. It
  * is thread-safe, and no method of this interface except {@link #close} blocks; use {@link
- * Pending#await} to wait for a result. {@link Pending} describes which threads run callbacks.
+ * Pending#block} to wait for a result. {@link Pending} describes which threads run callbacks.
  *
  * <p>Every operation completes by its deadline: with the store's response, with a {@link
  * RefusedException} (definitely not applied) or, for writes only, with an {@link

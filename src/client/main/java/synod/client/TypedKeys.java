@@ -17,7 +17,7 @@ import synod.model.KeyValue;
  * <pre>{@code
  * TypedKeys<Instant> runs =
  *     client.typedKeys("runs/", ValueCodec.ofText(Instant::toString, Instant::parse));
- * runs.put("backup", Instant.now()).await();
+ * runs.put("backup", Instant.now()).block();
  * }</pre>
  *
  * <p>All keys in arguments and results are relative to the prefix. Reads are linearizable. If a

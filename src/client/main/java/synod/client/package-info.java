@@ -5,8 +5,8 @@
  *
  * <pre>{@code
  * try (SynodClient client = SynodClient.connect("127.0.0.1:8081")) {
- *   client.put("greeting", "hello").await();
- *   System.out.println(client.get("greeting").await().text().orElseThrow());
+ *   client.put("greeting", "hello").block();
+ *   System.out.println(client.get("greeting").block().text().orElseThrow());
  * }
  * }</pre>
  */

@@ -90,7 +90,7 @@ class CleanupTest {
   @Test
   void aLeaseThatIsGrantedAfterAnInterruptIsRevoked() {
     Thread.currentThread().interrupt();
-    assertThatThrownBy(client.grantLease(TTL)::await)
+    assertThatThrownBy(client.grantLease(TTL)::block)
         .hasCauseInstanceOf(InterruptedException.class);
     assertThat(Thread.interrupted()).isTrue();
     store.reply(new Outcome.Written(new Result.LeaseGranted(7, TTL.toMillis()), 1));
@@ -168,8 +168,8 @@ class CleanupTest {
     Pending<WriteResult> late = client.put("b", "2");
     store.runTasks();
 
-    assertThatThrownBy(sent::await).isInstanceOf(UnknownOutcomeException.class);
-    assertThatThrownBy(late::await).isInstanceOf(RefusedException.class);
+    assertThatThrownBy(sent::block).isInstanceOf(UnknownOutcomeException.class);
+    assertThatThrownBy(late::block).isInstanceOf(RefusedException.class);
     assertThat(store.sent).hasSize(1);
   }
 

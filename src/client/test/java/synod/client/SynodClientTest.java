@@ -245,7 +245,7 @@ class SynodClientTest {
         client.get("a").thenRun(blocking);
       }
       assertThat(blocked.await(20, TimeUnit.SECONDS)).isTrue();
-      assertThat(get(client.put("a", "1").thenApply(put -> client.get("a").await())).text())
+      assertThat(get(client.put("a", "1").thenApply(put -> client.get("a").block())).text())
           .hasValue("1");
       assertThat(threads).isNotEmpty().allMatch(name -> name.startsWith("synod-callbacks-"));
     } finally {

@@ -58,30 +58,30 @@ class ReleasedDataTest {
 
   /** Writes revisions 2 to 7. */
   private static void write(SynodClient client) {
-    client.put("changed", "first").await();
-    client.put("changed", "second").await();
-    client.put("large", LARGE).await();
-    client.put("deleted", "gone").await();
-    client.delete("deleted").await();
-    Lease lease = client.grantLease(Duration.ofHours(1)).await();
-    client.put("leased", "held", WriteOptions.DEFAULT.withLease(lease)).await();
+    client.put("changed", "first").block();
+    client.put("changed", "second").block();
+    client.put("large", LARGE).block();
+    client.put("deleted", "gone").block();
+    client.delete("deleted").block();
+    Lease lease = client.grantLease(Duration.ofHours(1)).block();
+    client.put("leased", "held", WriteOptions.DEFAULT.withLease(lease)).block();
     lease.stopRenewing();
   }
 
   private static void check(SynodClient client) {
-    KeyValue changed = client.get("changed").await().entry().orElseThrow();
+    KeyValue changed = client.get("changed").block().entry().orElseThrow();
     assertThat(List.of(changed.createRevision(), changed.modRevision(), changed.version()))
         .containsExactly(2L, 3L, 2L);
     assertThat(changed.text()).isEqualTo("second");
-    assertThat(client.get("changed", ReadOptions.LINEARIZABLE.at(2)).await().text())
+    assertThat(client.get("changed", ReadOptions.LINEARIZABLE.at(2)).block().text())
         .contains("first");
-    assertThat(client.get("large").await().text()).contains(LARGE);
-    assertThat(client.get("deleted").await().entry()).isEmpty();
+    assertThat(client.get("large").block().text()).contains(LARGE);
+    assertThat(client.get("deleted").block().entry()).isEmpty();
 
-    long lease = client.get("leased").await().entry().orElseThrow().lease();
-    client.keepLease(lease).await().revoke().await();
-    assertThat(client.get("leased").await().entry()).isEmpty();
-    assertThat(client.get("leased").await().revision()).isEqualTo(8);
+    long lease = client.get("leased").block().entry().orElseThrow().lease();
+    client.keepLease(lease).block().revoke().block();
+    assertThat(client.get("leased").block().entry()).isEmpty();
+    assertThat(client.get("leased").block().revision()).isEqualTo(8);
   }
 
   private static void run(Path data, Consumer<SynodClient> requests) throws InterruptedException {

@@ -29,9 +29,9 @@ class SynodReplicaTest {
           SynodClient client = replica.client()) {
         assertThat(replica.awaitReady(TIMEOUT)).isTrue();
         assertThat(replica.status().leader()).contains("n1");
-        assertThat(client.range(RangeQuery.prefix("start/")).await().entries()).hasSize(start - 1);
+        assertThat(client.range(RangeQuery.prefix("start/")).block().entries()).hasSize(start - 1);
         WriteOptions endless = WriteOptions.DEFAULT.withTimeout(ChronoUnit.FOREVER.getDuration());
-        client.put("start/" + start, "done", endless).await();
+        client.put("start/" + start, "done", endless).block();
         assertThatThrownBy(builder()::start).isInstanceOf(ReplicaStartException.class);
       }
       assertThat(replica.whenStopped()).isCompleted();

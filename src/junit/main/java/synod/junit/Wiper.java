@@ -39,7 +39,7 @@ final class Wiper {
 
   static boolean deleteUnleasedKeys(SynodClient store) {
     List<KeyRange> keys =
-        store.range(RangeQuery.of(KeyRange.ALL).keysOnly()).await().entries().stream()
+        store.range(RangeQuery.of(KeyRange.ALL).keysOnly()).block().entries().stream()
             .filter(entry -> entry.lease() == 0)
             .map(entry -> KeyRange.of(entry.key()))
             .toList();

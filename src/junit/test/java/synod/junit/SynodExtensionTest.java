@@ -227,14 +227,14 @@ class SynodExtensionTest {
     List<SynodNode> others = synod.nodes().stream().filter(node -> node != last).toList();
     try (SynodClient embedded = last.replica().client()) {
       others.get(0).stop();
-      assertThat(synod.client().health().await().findings())
+      assertThat(synod.client().health().block().findings())
           .map(HealthReport.Finding::member)
           .contains(Optional.of(others.get(0).name()));
 
       others.get(1).stop();
       for (SynodClient client : List.of(synod.client(), embedded)) {
-        assertThat(client.health().await().verdict()).isEqualTo(HealthReport.Verdict.UNAVAILABLE);
-        assertThat(client.members().await()).hasSize(3).allMatch(ClusterMember::isVoter);
+        assertThat(client.health().block().verdict()).isEqualTo(HealthReport.Verdict.UNAVAILABLE);
+        assertThat(client.members().block()).hasSize(3).allMatch(ClusterMember::isVoter);
       }
     }
   }

@@ -766,10 +766,10 @@ class EtcdServerTest {
     }
     try (SynodClient bob = client("secret");
         SynodClient stranger = client("guessed")) {
-      assertThat(bob.get("user").await()).as("before users are enabled").isNotNull();
+      assertThat(bob.get("user").block()).as("before users are enabled").isNotNull();
       ask("auth/enable", "{}");
-      assertThat(bob.put("user", "1").await().isApplied()).isTrue();
-      assertThatThrownBy(() -> stranger.get("user").await())
+      assertThat(bob.put("user", "1").block().isApplied()).isTrue();
+      assertThatThrownBy(() -> stranger.get("user").block())
           .isInstanceOfSatisfying(
               RefusedException.class, e -> assertThat(e.reason()).isEqualTo(Reason.UNAUTHENTICATED))
           .hasMessageContaining(
@@ -778,9 +778,9 @@ class EtcdServerTest {
       // After authentication is disabled, tokens are signed with a new key.
       ask("auth/disable", "{}", token("root"));
       ask("auth/enable", "{}");
-      assertThat(bob.put("user", "2").await().isApplied()).isTrue();
+      assertThat(bob.put("user", "2").block().isApplied()).isTrue();
       ask("auth/user/changepw", "{\"name\":\"bob\",\"password\":\"new\"}", token("root"));
-      assertThatThrownBy(() -> bob.get("user").await()).hasMessageContaining("password is wrong");
+      assertThatThrownBy(() -> bob.get("user").block()).hasMessageContaining("password is wrong");
     } finally {
       ask("auth/disable", "{}", token("root"));
       ask("auth/user/delete", "{\"name\":\"root\"}");

@@ -269,7 +269,7 @@ class PermissionsTest {
     assertThat(error("lease/keepalive", "{'ID':8}", ann)).isEqualTo(DENIED);
     assertThat(error("lease/leases", "{}", ann)).isEqualTo(DENIED);
     try (SynodClient client = client("ann")) {
-      assertThatThrownBy(() -> client.keepLease(8).await()).hasMessageContaining("roles");
+      assertThatThrownBy(() -> client.keepLease(8).block()).hasMessageContaining("roles");
       Query list = new Query.ListLeases(0, 10);
       assertThatThrownBy(
               () ->
@@ -284,8 +284,8 @@ class PermissionsTest {
   @Test
   void theJavaClientOfAUserCannotCompact() {
     try (SynodClient ann = client("ann")) {
-      long revision = ann.put("app/compacted", "1").await().revision();
-      assertThatThrownBy(() -> ann.compact(revision).await())
+      long revision = ann.put("app/compacted", "1").block().revision();
+      assertThatThrownBy(() -> ann.compact(revision).block())
           .isInstanceOfSatisfying(
               RefusedException.class,
               e -> assertThat(e.reason()).isEqualTo(Reason.PERMISSION_DENIED))
@@ -296,7 +296,7 @@ class PermissionsTest {
   @Test
   void aUserListsTheMembersButWatchesOnlyReadableKeys() {
     try (SynodClient ann = client("ann")) {
-      assertThat(ann.members().await()).hasSize(1);
+      assertThat(ann.members().block()).hasSize(1);
       Watch beyond = ann.watchEach(WatchQuery.between("app/", "b").from(1), change -> {});
       assertThatThrownBy(beyond.ended().toCompletableFuture()::join).hasMessageContaining("roles");
     }
@@ -305,11 +305,11 @@ class PermissionsTest {
   @Test
   void aRefusedWatchDoesNotAffectTheOtherWatchesOfItsClient() throws Exception {
     try (SynodClient ann = client("ann")) {
-      long next = ann.get("app/fed").await().revision() + 1;
+      long next = ann.get("app/fed").block().revision() + 1;
       CompletableFuture<KeyChange> seen = new CompletableFuture<>();
       ann.watchEach(WatchQuery.key("app/fed").from(next), seen::complete);
       Watch beyond = ann.watchEach(WatchQuery.key("b").from(next), change -> {});
-      ann.put("app/fed", "1").await();
+      ann.put("app/fed", "1").block();
       assertThat(seen.get(20, TimeUnit.SECONDS).text()).hasValue("1");
       assertThatThrownBy(beyond.ended().toCompletableFuture()::join).hasMessageContaining("roles");
     }
@@ -382,7 +382,7 @@ class PermissionsTest {
       Iterator<String> anonymous = open("/v3/watch", "");
       assertThat(anonymous.next()).contains("\"created\":true");
       BlockingQueue<String> seen = new LinkedBlockingQueue<>();
-      long from = ann.put("app/before", "1").await().revision();
+      long from = ann.put("app/before", "1").block().revision();
       ann.watch(
           WatchQuery.prefix("app/").from(from),
           (changes, revision) -> changes.forEach(each -> seen.add(new String(each.key(), UTF_8))));

@@ -72,11 +72,11 @@ class ClientHttpTest {
 
   @Test
   void rangesAreReadInAnyOrderAndAtPastRevisions() {
-    long first = client.put("fruit/apple", "1").await().revision();
-    client.put("fruit/pear", "2").await();
-    client.put("fruit/apple", "3").await();
+    long first = client.put("fruit/apple", "1").block().revision();
+    client.put("fruit/pear", "2").block();
+    client.put("fruit/apple", "3").block();
 
-    assertThat(client.range(RangeQuery.prefix("fruit/")).await().entries())
+    assertThat(client.range(RangeQuery.prefix("fruit/")).block().entries())
         .extracting(ClientHttpTest::text)
         .containsExactly("fruit/apple=3", "fruit/pear=2");
     assertThat(
@@ -86,21 +86,21 @@ class ClientHttpTest {
                         .orderBy(SortTarget.MOD_REVISION)
                         .descending()
                         .limit(1))
-                .await())
+                .block())
         .satisfies(read -> assertThat(read.more()).isTrue())
         .satisfies(read -> assertThat(text(read.entries().get(0))).isEqualTo("fruit/apple=3"));
-    assertThat(client.range(RangeQuery.between("fruit/b", "fruit/q").keysOnly()).await().entries())
+    assertThat(client.range(RangeQuery.between("fruit/b", "fruit/q").keysOnly()).block().entries())
         .extracting(ClientHttpTest::text)
         .containsExactly("fruit/pear=");
     ReadOptions past = ReadOptions.LINEARIZABLE.at(first);
-    assertThat(client.range(RangeQuery.prefix("fruit/"), past).await().entries())
+    assertThat(client.range(RangeQuery.prefix("fruit/"), past).block().entries())
         .extracting(ClientHttpTest::text)
         .containsExactly("fruit/apple=1");
-    assertThat(text(client.get("fruit/apple", past).await().entry().orElseThrow()))
+    assertThat(text(client.get("fruit/apple", past).block().entry().orElseThrow()))
         .isEqualTo("fruit/apple=1");
-    assertThat(client.count(RangeQuery.prefix("fruit/"), ReadOptions.LINEARIZABLE).await())
+    assertThat(client.count(RangeQuery.prefix("fruit/"), ReadOptions.LINEARIZABLE).block())
         .isEqualTo(2);
-    assertThatThrownBy(() -> client.get("a", ReadOptions.LINEARIZABLE.at(1L << 40)).await())
+    assertThatThrownBy(() -> client.get("a", ReadOptions.LINEARIZABLE.at(1L << 40)).block())
         .isInstanceOf(RefusedException.class)
         .hasMessageContaining("in the future");
   }
@@ -108,28 +108,28 @@ class ClientHttpTest {
   @Test
   void aNamespaceSeesAndChangesOnlyItsOwnKeys() {
     SynodClient shop = client.namespace("tenant/").namespace("shop/");
-    client.put("tenant/shop0", "outside").await();
-    client.put("tenant/shop/", "outside").await();
-    long first = shop.put("a", "1").await().revision();
+    client.put("tenant/shop0", "outside").block();
+    client.put("tenant/shop/", "outside").block();
+    long first = shop.put("a", "1").block().revision();
 
-    assertThat(client.get("tenant/shop/a").await().text()).hasValue("1");
-    assertThat(shop.get("a").await().entry().map(ClientHttpTest::text)).hasValue("a=1");
+    assertThat(client.get("tenant/shop/a").block().text()).hasValue("1");
+    assertThat(shop.get("a").block().entry().map(ClientHttpTest::text)).hasValue("a=1");
     assertThat(
             shop.put("a", "2", WriteOptions.DEFAULT.withPrevious())
-                .await()
+                .block()
                 .previous()
                 .map(ClientHttpTest::text))
         .hasValue("a=1");
-    assertThat(shop.range(RangeQuery.prefix("")).await().entries())
+    assertThat(shop.range(RangeQuery.prefix("")).block().entries())
         .extracting(ClientHttpTest::text)
         .containsExactly("a=2");
-    assertThat(shop.count(RangeQuery.between("a", "b")).await()).isEqualTo(1);
-    assertThatThrownBy(() -> shop.get("").await()).isInstanceOf(RefusedException.class);
+    assertThat(shop.count(RangeQuery.between("a", "b")).block()).isEqualTo(1);
+    assertThatThrownBy(() -> shop.get("").block()).isInstanceOf(RefusedException.class);
 
     TxnResult wiped =
-        shop.transaction().ifValue("a", "2").get("a").deletePrefix("").commit().await();
+        shop.transaction().ifValue("a", "2").get("a").deletePrefix("").commit().block();
     assertThat(wiped.steps().get(0).entry().map(ClientHttpTest::text)).hasValue("a=2");
-    assertThat(client.count(RangeQuery.prefix("tenant/")).await()).isEqualTo(2);
+    assertThat(client.count(RangeQuery.prefix("tenant/")).block()).isEqualTo(2);
 
     CompletableFuture<KeyChange> changed = new CompletableFuture<>();
     Watch watch =
@@ -146,10 +146,10 @@ class ClientHttpTest {
     try (SynodClient remote = slow.connectClient();
         SynodClient local = slow.localClient()) {
       for (SynodClient each : List.of(remote, local)) {
-        assertThatThrownBy(() -> each.grantLease(Duration.ofSeconds(2)).await())
+        assertThatThrownBy(() -> each.grantLease(Duration.ofSeconds(2)).block())
             .isInstanceOf(RefusedException.class)
             .hasMessageContaining("use a TTL above 6000 ms");
-        each.grantLease(Duration.ofSeconds(7)).await().close();
+        each.grantLease(Duration.ofSeconds(7)).block().close();
       }
     } finally {
       slow.close();
@@ -160,24 +160,24 @@ class ClientHttpTest {
   void aRangeLargerThanAnAnswerArrivesWhole() {
     String value = "x".repeat(300_000);
     for (int i = 0; i < 8; i++) {
-      client.put("large/" + i, value).await();
+      client.put("large/" + i, value).block();
     }
-    assertThat(client.range(RangeQuery.prefix("large/")).await().entries()).hasSize(8);
-    TxnResult one = client.transaction().get("large/0").commit().await();
+    assertThat(client.range(RangeQuery.prefix("large/")).block().entries()).hasSize(8);
+    TxnResult one = client.transaction().get("large/0").commit().block();
     assertThat(one.steps().get(0).entry().orElseThrow().value()).hasSize(value.length());
-    assertThat(client.range(RangeQuery.prefix("large/").descending().limit(5)).await().entries())
+    assertThat(client.range(RangeQuery.prefix("large/").descending().limit(5)).block().entries())
         .extracting(entry -> new String(entry.key(), UTF_8))
         .containsExactly("large/7", "large/6", "large/5", "large/4", "large/3");
   }
 
   @Test
   void aTransactionRunsExactlyOneOfItsBranches() {
-    client.put("txn/stock", "four").await();
-    TxnResult sold = sell().await();
+    client.put("txn/stock", "four").block();
+    TxnResult sold = sell().block();
     assertThat(sold.succeeded()).isTrue();
     assertThat(sold.steps().get(2).deleted()).isEqualTo(0);
 
-    TxnResult again = sell().await();
+    TxnResult again = sell().block();
     assertThat(again.succeeded()).isFalse();
     assertThat(text(again.steps().get(0).entry().orElseThrow())).isEqualTo("txn/stock=three");
   }
@@ -197,28 +197,28 @@ class ClientHttpTest {
 
   @Test
   void aLeaseLivesUntilItIsRevokedAndThenItsKeysAreDeleted() throws Exception {
-    Lease lease = client.grantLease(Duration.ofSeconds(30)).await();
+    Lease lease = client.grantLease(Duration.ofSeconds(30)).block();
     WriteOptions leased = WriteOptions.DEFAULT.withLease(lease);
-    assertThat(client.put("lease/a", "1", leased.ifAbsent()).await())
+    assertThat(client.put("lease/a", "1", leased.ifAbsent()).block())
         .satisfies(put -> assertThat(put.version()).isEqualTo(1));
-    assertThat(client.put("lease/a", "2", leased.ifAbsent()).await())
+    assertThat(client.put("lease/a", "2", leased.ifAbsent()).block())
         .returns(WriteResult.Status.CONDITION_FAILED, WriteResult::status);
-    assertThat(client.put("lease/a", "2", leased.withPrevious()).await())
+    assertThat(client.put("lease/a", "2", leased.withPrevious()).block())
         .satisfies(put -> assertThat(text(put.previous().orElseThrow())).isEqualTo("lease/a=1"));
     assertThat(lease.isAlive()).isTrue();
 
-    lease.revoke().await();
+    lease.revoke().block();
     assertThat(lease.isAlive()).isFalse();
-    assertThat(client.get("lease/a").await().entry()).isEmpty();
-    assertThatThrownBy(() -> client.put("lease/a", "3", leased).await())
+    assertThat(client.get("lease/a").block().entry()).isEmpty();
+    assertThatThrownBy(() -> client.put("lease/a", "3", leased).block())
         .isInstanceOf(LeaseEndedException.class);
   }
 
   @Test
   void aLeaseThatSomebodyElseRevokesIsLost() throws Exception {
-    Lease lease = client.grantLease(Duration.ofSeconds(3)).await();
+    Lease lease = client.grantLease(Duration.ofSeconds(3)).block();
     try (SynodClient other = node.connectClient()) {
-      other.keepLease(lease.id()).await().revoke().await();
+      other.keepLease(lease.id()).block().revoke().block();
     }
     assertThat(lease.lost().toCompletableFuture().get(10, TimeUnit.SECONDS)).contains("has ended");
   }
@@ -227,22 +227,22 @@ class ClientHttpTest {
 
   @Test
   void aWatchReportsEachChangeOnceAndEndsWhenItsChangesAreCompacted() throws Exception {
-    long first = client.put("watch/a", "1").await().revision();
-    client.put("elsewhere", "1").await();
-    client.put("watch/a", "2").await();
+    long first = client.put("watch/a", "1").block().revision();
+    client.put("elsewhere", "1").block();
+    client.put("watch/a", "2").block();
     BlockingQueue<Notification> reported = new LinkedBlockingQueue<>();
     try (Watch watch =
         client.watch(
             WatchQuery.prefix("watch/").from(first),
             (changes, revision) -> {
               // A listener may block on a request to the store.
-              client.get("watch/a").await();
+              client.get("watch/a").block();
               reported.add(new Notification(changes, revision));
             })) {
       assertThat(reported.poll(10, TimeUnit.SECONDS).changes())
           .extracting(change -> new String(change.value(), UTF_8))
           .containsExactly("1", "2");
-      long last = client.delete("watch/a").await().revision();
+      long last = client.delete("watch/a").block().revision();
       Notification next = reported.poll(10, TimeUnit.SECONDS);
       while (next.changes().isEmpty()) {
         next = reported.poll(10, TimeUnit.SECONDS);
@@ -250,7 +250,7 @@ class ClientHttpTest {
       assertThat(next.changes()).singleElement().matches(KeyChange::isDelete);
       assertThat(next.revision()).isGreaterThanOrEqualTo(last);
       assertThat(watch.ended().toCompletableFuture()).isNotDone();
-      client.compact(last).await();
+      client.compact(last).block();
       assertThat(watch.ended().toCompletableFuture()).isNotDone();
     }
 
@@ -261,14 +261,14 @@ class ClientHttpTest {
 
   @Test
   void aRevisionOfSeveralPagesIsDeliveredInOneCall() throws Exception {
-    Lease lease = client.grantLease(Duration.ofMinutes(1)).await();
+    Lease lease = client.grantLease(Duration.ofMinutes(1)).block();
     List<Pending<WriteResult>> puts = new ArrayList<>();
     for (int i = 0; i < 2_500; i++) {
       puts.add(client.put("pages/" + i, "", WriteOptions.DEFAULT.withLease(lease)));
     }
-    puts.forEach(Pending::await);
-    long from = client.put("pages/first", "").await().revision();
-    lease.revoke().await();
+    puts.forEach(Pending::block);
+    long from = client.put("pages/first", "").block().revision();
+    lease.revoke().block();
     BlockingQueue<Notification> reported = new LinkedBlockingQueue<>();
 
     try (Watch watch =
@@ -290,7 +290,7 @@ class ClientHttpTest {
     CompletableFuture<String> thread = new CompletableFuture<>();
     CompletableFuture<Void> proceed = new CompletableFuture<>();
     try (SynodClient embedded = node.localClient()) {
-      long next = client.get("a").await().revision() + 1;
+      long next = client.get("a").block().revision() + 1;
       embedded
           .get("a", ReadOptions.staleFrom(next))
           .thenRun(
@@ -298,10 +298,10 @@ class ClientHttpTest {
                 thread.complete(Thread.currentThread().getName());
                 proceed.join();
               });
-      client.put("a", "1").await();
+      client.put("a", "1").block();
       assertThat(thread.get(10, TimeUnit.SECONDS)).startsWith("synod-callbacks-");
-      assertThat(client.put("a", "2").await().isApplied()).isTrue();
-      assertThat(embedded.get("a").await().text()).hasValue("2");
+      assertThat(client.put("a", "2").block().isApplied()).isTrue();
+      assertThat(embedded.get("a").block().text()).hasValue("2");
     } finally {
       proceed.complete(null);
     }
@@ -335,14 +335,14 @@ class ClientHttpTest {
 
   @Test
   void aPublisherDeliversOnlyWhatWasRequestedAndReportsItsEnd() throws Exception {
-    long first = client.put("flow/a", "1").await().revision();
-    client.put("flow/a", "2").await();
+    long first = client.put("flow/a", "1").block().revision();
+    client.put("flow/a", "2").block();
     Signals signals = new Signals();
     try (SynodClient closing = node.localClient()) {
       closing.changes(WatchQuery.prefix("flow/").from(first)).subscribe(signals);
       signals.subscription.request(1);
       assertThat(take(signals.received)).isEqualTo("1");
-      client.delete("flow/a").await();
+      client.delete("flow/a").block();
       assertThat(signals.received).isEmpty();
       signals.subscription.request(Long.MAX_VALUE);
       signals.subscription.request(Long.MAX_VALUE);
@@ -355,7 +355,7 @@ class ClientHttpTest {
     signals.subscription.request(0);
     assertThat(take(signals.received)).isEqualTo("IllegalArgumentException");
 
-    client.compact(first).await();
+    client.compact(first).block();
     client.changes(WatchQuery.prefix("flow/").from(first)).subscribe(signals);
     assertThat(take(signals.received)).isEqualTo("CompactedException");
   }
@@ -364,16 +364,16 @@ class ClientHttpTest {
   void typedValuesAreStoredThroughTheirCodec() {
     TypedKeys<Duration> keys =
         client.typedKeys("typed/", ValueCodec.ofText(Duration::toString, Duration::parse));
-    assertThat(keys.get("a").await()).isEmpty();
-    keys.put("a", Duration.ofSeconds(1)).await();
-    keys.update("a", value -> value.orElseThrow().multipliedBy(2)).await();
-    assertThat(client.get("typed/a").await().text()).hasValue("PT2S");
-    assertThat(keys.getAll().await()).isEqualTo(Map.of("a", Duration.ofSeconds(2)));
+    assertThat(keys.get("a").block()).isEmpty();
+    keys.put("a", Duration.ofSeconds(1)).block();
+    keys.update("a", value -> value.orElseThrow().multipliedBy(2)).block();
+    assertThat(client.get("typed/a").block().text()).hasValue("PT2S");
+    assertThat(keys.getAll().block()).isEqualTo(Map.of("a", Duration.ofSeconds(2)));
 
-    client.put("typed/b", "soon").await();
-    assertThatThrownBy(() -> keys.getAll().await()).hasMessageContaining("typed/b");
-    keys.delete("b").await();
-    assertThat(keys.get("b").await()).isEmpty();
+    client.put("typed/b", "soon").block();
+    assertThatThrownBy(() -> keys.getAll().block()).hasMessageContaining("typed/b");
+    keys.delete("b").block();
+    assertThat(keys.get("b").block()).isEmpty();
   }
 
   private static <T> T take(BlockingQueue<T> queue) throws InterruptedException {
@@ -384,15 +384,15 @@ class ClientHttpTest {
 
   @Test
   void aCacheShowsOneRevisionAfterTheOther() throws Exception {
-    client.put("cache/a", "1").await();
+    client.put("cache/a", "1").block();
     BlockingQueue<KeyChange> changes = new LinkedBlockingQueue<>();
     try (PrefixCache cache =
-        client.cache("cache/", (now, reported) -> changes.addAll(reported)).await()) {
+        client.cache("cache/", (now, reported) -> changes.addAll(reported)).block()) {
       assertThat(cache.get("cache/a").orElseThrow().text()).isEqualTo("1");
-      long put = client.put("cache/b", "2").await().revision();
+      long put = client.put("cache/b", "2").block().revision();
       cache.reached(put).get(10, TimeUnit.SECONDS);
       assertThat(cache.entries().keySet()).containsExactly("cache/a", "cache/b");
-      long deleted = client.delete("cache/a").await().revision();
+      long deleted = client.delete("cache/a").block().revision();
       cache.reached(deleted).get(10, TimeUnit.SECONDS);
       assertThat(cache.get("cache/a")).isEmpty();
       assertThat(cache.revision()).isGreaterThanOrEqualTo(deleted);
@@ -409,24 +409,24 @@ class ClientHttpTest {
     for (int i = 0; i < 10; i++) {
       sums.add(counter.add(1));
     }
-    assertThat(sums).extracting(Pending::await).contains(10L).doesNotHaveDuplicates();
+    assertThat(sums).extracting(Pending::block).contains(10L).doesNotHaveDuplicates();
   }
 
   @Test
   void aWatchFollowsAKeyOrARangeWithPreviousValuesOnRequest() throws Exception {
     String large = "x".repeat(1_000_000);
-    client.compact(client.put("span/b", large).await().revision()).await();
+    client.compact(client.put("span/b", large).block().revision()).block();
     BlockingQueue<KeyChange> ofKey = new LinkedBlockingQueue<>();
     BlockingQueue<KeyChange> ofRange = new LinkedBlockingQueue<>();
     try (Watch key = client.watchEach(WatchQuery.key("span/b").withPrevious(), ofKey::add);
         Watch range = client.watchEach(WatchQuery.between("span/b", "span/c"), ofRange::add)) {
-      key.started().await();
-      range.started().await();
+      key.started().block();
+      range.started().block();
       for (String name : List.of("a", "c", "bb", "b")) {
-        client.put("span/" + name, name + large).await();
+        client.put("span/" + name, name + large).block();
       }
-      client.delete("span/b").await();
-      client.put("span/b", "again").await();
+      client.delete("span/b").block();
+      client.put("span/b", "again").block();
 
       assertThat(take(ofKey).previous()).map(KeyValue::text).hasValue(large);
       assertThat(take(ofKey).previous()).map(KeyValue::text).hasValue("b" + large);
@@ -448,15 +448,15 @@ class ClientHttpTest {
                     .node("n1", "127.0.0.1", dies.port())
                     .node("n2", "127.0.0.1", lives.port())
                     .build())) {
-      long first = client.put("survivor/a", "1").await().revision();
+      long first = client.put("survivor/a", "1").block().revision();
       BlockingQueue<KeyChange> reported = new LinkedBlockingQueue<>();
       watching.watch(
           WatchQuery.prefix("survivor/").from(first),
           (changes, revision) -> reported.addAll(changes));
       assertThat(take(reported).value()).asString().isEqualTo("1");
       dies.unplug();
-      client.put("survivor/a", "2").await();
-      client.put("survivor/a", "3").await();
+      client.put("survivor/a", "2").block();
+      client.put("survivor/a", "3").block();
       assertThat(take(reported).value()).asString().isEqualTo("2");
       assertThat(take(reported).value()).asString().isEqualTo("3");
     }
@@ -464,17 +464,17 @@ class ClientHttpTest {
 
   @Test
   void aCacheThatMissedCompactedChangesReadsItsKeysAgain() throws Exception {
-    client.put("missed/a", "1").await();
-    client.put("missed/b", "1").await();
+    client.put("missed/a", "1").block();
+    client.put("missed/b", "1").block();
     try (Cable cable = new Cable(node.uri("/").getPort());
         SynodClient cutOff =
             SynodClient.connect(
                 ClientSettings.builder().node("n1", "127.0.0.1", cable.port()).build());
-        PrefixCache cache = cutOff.cache("missed/").await()) {
+        PrefixCache cache = cutOff.cache("missed/").block()) {
       cable.unplug();
-      client.delete("missed/a").await();
-      long last = client.put("missed/c", "2").await().revision();
-      client.compact(last).await();
+      client.delete("missed/a").block();
+      long last = client.put("missed/c", "2").block().revision();
+      client.compact(last).block();
       assertThat(cache.entries().keySet()).containsExactly("missed/a", "missed/b");
       cable.plugIn();
       cache.reached(last).get(20, TimeUnit.SECONDS);

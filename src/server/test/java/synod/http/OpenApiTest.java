@@ -101,7 +101,7 @@ class OpenApiTest {
   @Test
   void responsesMatchTheirSchemas() throws IOException {
     try (SynodClient client = node.connectClient()) {
-      String lease = "?lease=" + client.grantLease(Duration.ofHours(1)).await().name();
+      String lease = "?lease=" + client.grantLease(Duration.ofHours(1)).block().name();
       check("PUT /v1/kv/*", lease, "first");
       check("PUT /v1/kv/*", lease + "&prev=true", "second");
       check("GET /v1/kv", "", "");

@@ -97,7 +97,7 @@ class RecipesHttpTest {
   }
 
   private static long keys(String prefix) {
-    return client.count(RangeQuery.prefix(prefix)).await();
+    return client.count(RangeQuery.prefix(prefix)).block();
   }
 
   /** Starts counting the requests of a client, except for its long polls. */
@@ -215,7 +215,7 @@ class RecipesHttpTest {
   void aDeletedKeyMeansThatTheLockIsLost() throws Exception {
     SynodLock lock = client.lock("deleted", LONG_TTL);
     lock.lock();
-    client.delete(lock.ownership().key()).await();
+    client.delete(lock.ownership().key()).block();
     assertThat(get(lock.ownership().lost().toCompletableFuture())).contains("deleted");
     assertThat(lock.isHeldByCurrentThread()).isFalse();
     assertThatThrownBy(lock::lock).isInstanceOf(LockLostException.class);
@@ -272,14 +272,14 @@ class RecipesHttpTest {
         client
             .election("handover")
             .observe(leader -> seen.add(leader.map(KeyValue::text).orElse("nobody")))
-            .await()) {
+            .block()) {
       assertThat(take(seen)).isEqualTo("nobody");
       LeaderElection ann = new Worker("ann", events).join(client, "handover", LONG_TTL);
       assertThat(take(events)).isEqualTo("ann elected");
       assertThat(take(seen)).isEqualTo("ann");
       LeaderElection bob = new Worker("bob", events).join(client, "handover", LONG_TTL);
       awaitKeys(ELECTION.prefix("handover"), 2);
-      assertThat(client.election("handover").leader().await().map(KeyValue::text)).hasValue("ann");
+      assertThat(client.election("handover").leader().block().map(KeyValue::text)).hasValue("ann");
 
       ann.resign();
       assertThat(ann.isLeader()).isFalse();
@@ -291,8 +291,8 @@ class RecipesHttpTest {
       assertThat(events.poll()).isEqualTo("bob revoked");
       assertThat(take(events)).isEqualTo("ann elected");
       ann.close();
-      assertThat(client.election("handover").leader().await()).isEmpty();
-      observer.reached(client.get("a").await().revision()).await();
+      assertThat(client.election("handover").leader().block()).isEmpty();
+      observer.reached(client.get("a").block().revision()).block();
       assertThat(observer.entries()).isEmpty();
     }
   }
@@ -345,9 +345,9 @@ class RecipesHttpTest {
     try (SynodClient own = connect(node.uri("/").getPort());
         EphemeralKey key = own.ephemeralKey("taken", "old", SHORT_TTL)) {
       get(key.registered());
-      long lease = client.get("taken").await().entry().orElseThrow().lease();
-      client.put("taken", "new").await();
-      client.keepLease(lease).await().close();
+      long lease = client.get("taken").block().entry().orElseThrow().lease();
+      client.put("taken", "new").block();
+      client.keepLease(lease).block().close();
       ServerFixture.await(() -> InternalClient.lostLeases(own) > 0);
       CompletableFuture<Void> checked = new CompletableFuture<>();
       InternalClient.operations(own)
@@ -358,7 +358,7 @@ class RecipesHttpTest {
                 }
               });
       get(checked);
-      assertThat(client.get("taken").await().text()).hasValue("new");
+      assertThat(client.get("taken").block().text()).hasValue("new");
     }
   }
 
@@ -436,11 +436,11 @@ class RecipesHttpTest {
       assertThat(election.isLeader()).isTrue();
       assertThat(take(states)).isEqualTo(State.CONNECTED);
       awaitKeys("members/", 1);
-      client.delete("members/ann").await();
+      client.delete("members/ann").block();
       awaitKeys("members/", 1);
     }
     assertThat(take(states)).isEqualTo(State.CLOSED);
-    assertThat(client.get("members/ann").await().entry()).isEmpty();
+    assertThat(client.get("members/ann").block().entry()).isEmpty();
   }
 
   @Test
@@ -524,7 +524,7 @@ class RecipesHttpTest {
 
   @Test
   void neitherAStrayKeyNorAFailingListenerHidesAMember() throws Exception {
-    client.put(GROUP.prefix("stray"), "").await();
+    client.put(GROUP.prefix("stray"), "").block();
     CompletableFuture<GroupMember> seen = new CompletableFuture<>();
     try (GroupMembership member =
         client
@@ -558,7 +558,7 @@ class RecipesHttpTest {
     Consumer<String> notice =
         name -> {
           // A revocation that did not wait for this callback would precede this write.
-          closing.put("notice", name).await();
+          closing.put("notice", name).block();
           keysAfterNotice.add(keys(name));
         };
     Ownership lock = closing.lock("noticed", LONG_TTL).acquire();
@@ -620,7 +620,7 @@ class RecipesHttpTest {
 
   @Test
   void recipesOfDifferentKindsOrNamesAreIndependent() throws Exception {
-    client.put("orders/last", "two chairs").await();
+    client.put("orders/last", "two chairs").block();
     for (String name : List.of("orders/cart", "orders%2Fcart", "orders/read", "orders")) {
       assertThat(client.lock(name).tryAcquire()).as(name).isPresent();
     }
@@ -649,18 +649,18 @@ class RecipesHttpTest {
   @Test
   void aLossIsReportedHoweverTheLockIsReleased() throws Exception {
     Ownership closed = client.lock("unnoticed", LONG_TTL).acquire();
-    client.delete(closed.key()).await();
+    client.delete(closed.key()).block();
     assertThatThrownBy(closed::close).isInstanceOf(LockLostException.class);
     assertThat(get(closed.lost().toCompletableFuture())).contains("deleted");
     closed.close();
 
     Ownership released = client.lock("unnoticed", LONG_TTL).acquire();
-    client.delete(released.key()).await();
+    client.delete(released.key()).block();
     assertThatThrownBy(() -> get(released.release())).hasCauseInstanceOf(LockLostException.class);
 
     Permit permit = client.semaphore("unnoticed", 1, LONG_TTL).acquire();
     RangeQuery permits = RangeQuery.prefix(SEMAPHORE.prefix("unnoticed"));
-    client.keepLease(client.range(permits).await().entries().get(0).lease()).await().close();
+    client.keepLease(client.range(permits).block().entries().get(0).lease()).block().close();
     assertThat(get(permit.lost().toCompletableFuture())).contains("revoked");
     assertThatThrownBy(permit::close).isInstanceOf(LockLostException.class);
   }
@@ -760,7 +760,7 @@ class RecipesHttpTest {
                 }
               });
       for (int i = 0; i < 10; i++) {
-        long revision = client.put("feed/m", "x".repeat(100_000)).await().revision();
+        long revision = client.put("feed/m", "x".repeat(100_000)).block().revision();
         get(low.reached(revision));
         get(high.reached(revision));
       }
@@ -778,7 +778,7 @@ class RecipesHttpTest {
       for (int i = 0; i < 1_000; i++) {
         sums.add(counted.counter("many").add(1));
       }
-      assertThat(sums).extracting(Pending::await).contains(2L, 1_001L).doesNotHaveDuplicates();
+      assertThat(sums).extracting(Pending::block).contains(2L, 1_001L).doesNotHaveDuplicates();
       assertThatThrownBy(() -> get(overflow)).hasCauseInstanceOf(ArithmeticException.class);
       assertThat(requests).hasValueLessThanOrEqualTo(2 * 1_001);
     }

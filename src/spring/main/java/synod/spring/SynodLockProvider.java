@@ -41,7 +41,7 @@ public final class SynodLockProvider implements ExtensibleLockProvider {
   @Override
   public Optional<SimpleLock> lock(LockConfiguration configuration) {
     String key = KeyNames.key(prefix, configuration.getName());
-    Optional<KeyValue> existing = client.get(key).await().entry();
+    Optional<KeyValue> existing = client.get(key).block().entry();
     if (existing.isPresent() && isFuture(Instant.parse(existing.get().text()))) {
       return Optional.empty();
     }
@@ -51,7 +51,7 @@ public final class SynodLockProvider implements ExtensibleLockProvider {
   /** Takes the lock if its key still has the given revision, which is 0 for an absent key. */
   private Optional<SimpleLock> replace(String key, long revision, LockConfiguration configuration) {
     String expiry = configuration.getLockAtMostUntil().toString();
-    WriteResult taken = client.compareAndSet(key, revision, expiry).await();
+    WriteResult taken = client.compareAndSet(key, revision, expiry).block();
     return taken.isApplied()
         ? Optional.of(new Held(key, taken.revision(), configuration))
         : Optional.empty();
@@ -76,9 +76,9 @@ public final class SynodLockProvider implements ExtensibleLockProvider {
     protected void doUnlock() {
       Instant earliest = lockConfiguration.getLockAtLeastUntil();
       if (isFuture(earliest)) {
-        client.compareAndSet(key, revision, earliest.toString()).await();
+        client.compareAndSet(key, revision, earliest.toString()).block();
       } else {
-        client.delete(key.getBytes(UTF_8), WriteOptions.DEFAULT.ifRevision(revision)).await();
+        client.delete(key.getBytes(UTF_8), WriteOptions.DEFAULT.ifRevision(revision)).block();
       }
     }
 

@@ -114,7 +114,7 @@ class LeaderOnlyTest {
               context -> {
                 ticks.acquire(10);
                 assertThat(token).isNotDone();
-                rival.closeAsync().await();
+                rival.closeAsync().block();
                 assertThat(token.get())
                     .isEqualTo(
                         context.getBean(SynodLeadership.class).current().orElseThrow().token());
@@ -222,7 +222,7 @@ class LeaderOnlyTest {
         .withBean(SimpleAsyncTaskScheduler.class)
         .run(
             context -> {
-              store.delete(job.started.get().key()).await();
+              store.delete(job.started.get().key()).block();
               job.interrupted.await();
               assertThat(job.runs).hasValue(1);
               job.mayReturn.complete(null);

@@ -141,7 +141,7 @@ class SpringExampleTest {
 
         assertThat(lock.isHeld()).as("the lock is still held").isTrue();
         assertThat(client.lock("migration").tryLock()).isFalse();
-        assertThat(client.get(lock.key()).await().entry().orElseThrow().createRevision())
+        assertThat(client.get(lock.key()).block().entry().orElseThrow().createRevision())
             .isEqualTo(lock.token());
         assertThat(ExampleInstances.runs(pods.log())).isNotEmpty().isSorted();
       }

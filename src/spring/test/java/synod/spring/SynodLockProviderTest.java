@@ -57,7 +57,7 @@ class SynodLockProviderTest extends AbstractExtensibleLockProviderIntegrationTes
   private Optional<Instant> unexpired(String name) {
     return client
         .get(prefix + name)
-        .await()
+        .block()
         .text()
         .map(Instant::parse)
         .filter(Instant.now()::isBefore);

@@ -114,11 +114,11 @@ class OneNodeStoreTest {
   @Test
   void aKeyThatIsPutWithALeaseEndsWithIt() {
     try (SynodClient client = SynodClient.connect(ClientSettings.of("127.0.0.1:" + ports.http()))) {
-      Lease lease = client.grantLease(Duration.ofMinutes(1)).await();
+      Lease lease = client.grantLease(Duration.ofMinutes(1)).block();
       assertThat(run("put", "leased", "x", "--lease", lease.name()).exitCode()).isZero();
       assertThat(count("leased")).isEqualTo(1);
 
-      lease.revoke().await();
+      lease.revoke().block();
       assertThat(count("leased")).isZero();
     }
   }

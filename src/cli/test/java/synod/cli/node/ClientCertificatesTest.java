@@ -104,11 +104,11 @@ class ClientCertificatesTest {
     builder.tls(lab.ca(), lab.certificate("ann"), lab.key("ann"));
     try (SynodClient client =
         SynodClient.connect(builder.requestTimeout(Duration.ofSeconds(30)).build())) {
-      assertThat(client.put("java", "v").await().isApplied()).isTrue();
+      assertThat(client.put("java", "v").block().isApplied()).isTrue();
     }
     builder.tls(lab.ca()).requestTimeout(Duration.ofSeconds(1));
     try (SynodClient client = SynodClient.connect(builder.build())) {
-      assertThatThrownBy(() -> client.get("java").await()).message().doesNotContain("not trusted");
+      assertThatThrownBy(() -> client.get("java").block()).message().doesNotContain("not trusted");
     }
     assertThatThrownBy(() -> builder.tls(lab.ca(), lab.certificate("ann"), lab.ca()))
         .hasMessageContainingAll(lab.ca().toString(), "openssl pkcs8");

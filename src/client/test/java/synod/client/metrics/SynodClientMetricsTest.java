@@ -29,11 +29,11 @@ class SynodClientMetricsTest {
       SynodClient client = SynodClient.connect(ClientSettings.of("127.0.0.1:" + gateway.port()));
       try (client) {
         new SynodClientMetrics(client, Tags.of("client", "orders")).bindTo(registry);
-        client.put("a", "1").await();
-        client.put("a", "2").await();
-        client.get("a").await();
+        client.put("a", "1").block();
+        client.put("a", "2").block();
+        client.get("a").block();
       }
-      assertThatThrownBy(() -> client.get("a").await()).isInstanceOf(RefusedException.class);
+      assertThatThrownBy(() -> client.get("a").block()).isInstanceOf(RefusedException.class);
 
       assertThat(count("put", "completed")).isEqualTo(2);
       assertThat(count("put", "refused")).isZero();

@@ -135,13 +135,13 @@ class MetricsTest {
     double keys = metric("etcd_debugging_mvcc_keys_total");
     double commits = metric("etcd_disk_backend_commit_duration_seconds_count");
     try (SynodClient client = node.connectClient()) {
-      Lease lease = client.grantLease(Duration.ofHours(1)).await();
+      Lease lease = client.grantLease(Duration.ofHours(1)).block();
       node.send("PUT", "/v1/kv/leased?lease=" + lease.name(), "1");
       node.send("PUT", "/v1/kv/leased?lease=" + lease.name(), "2");
       assertThat(metric("etcd_debugging_mvcc_keys_total")).isEqualTo(keys + 1);
       assertThat(metric("synod_leases")).isEqualTo(1);
 
-      lease.revoke().await();
+      lease.revoke().block();
     }
 
     assertThat(metric("etcd_debugging_mvcc_keys_total")).isEqualTo(keys);

@@ -31,7 +31,7 @@ class LeaseHttpTest {
   }
 
   private static Lease grant() {
-    return client.grantLease(Duration.ofMinutes(1)).await();
+    return client.grantLease(Duration.ofMinutes(1)).block();
   }
 
   @Test
@@ -42,7 +42,7 @@ class LeaseHttpTest {
     assertThat(server.get("/v1/kv?prefix=leased/").json().at("/entries/0/lease").asText())
         .isEqualTo(lease.name());
 
-    lease.revoke().await();
+    lease.revoke().block();
 
     assertThat(server.get("/v1/kv?prefix=leased/").json().path("entries")).isEmpty();
   }

@@ -132,7 +132,7 @@ class ListHttpTest {
         for (int i = 0; i < RequestLimits.DEFAULT_OPERATIONS; i++) {
           puts.put("many/" + group + "/" + i, VALUE);
         }
-        puts.commit().await();
+        puts.commit().block();
       }
     }
     assertThat(server.get("/v1/kv?prefix=many/&count=true").json().path("count").asInt())

@@ -46,7 +46,7 @@ class RevisionsHttpTest {
     assertThat(page.path("revision").asLong()).isEqualTo(second);
 
     assertThat(server.get("/v1/kv/past/a?revision=1000000").status()).isEqualTo(409);
-    client.compact(second).await();
+    client.compact(second).block();
     assertThat(server.get("/v1/kv/past/a?revision=" + first).status()).isEqualTo(410);
     assertThat(server.get("/v1/kv?revision=" + first).status()).isEqualTo(410);
     assertThat(server.get("/v1/kv/past/a?revision=" + second).text()).isEqualTo("two");

@@ -54,7 +54,7 @@ class TransactionRepliesTest {
       String value = "v".repeat(valueBytes);
       long revision = 0;
       for (int i = 0; i < KEYS; i++) {
-        revision = client.transaction().put("k/" + i, value).commit().await().revision();
+        revision = client.transaction().put("k/" + i, value).commit().block().revision();
       }
 
       RangeQuery all = RangeQuery.prefix("k/");
@@ -72,7 +72,7 @@ class TransactionRepliesTest {
       }
 
       for (Pending<TxnResult> reply : replies) {
-        List<TxnResult.StepResult> steps = reply.await().steps();
+        List<TxnResult.StepResult> steps = reply.block().steps();
         assertThat(steps).allMatch(TxnResult.StepResult::isComplete);
         assertThat(steps)
             .extracting(step -> step.entries().size())

@@ -139,13 +139,13 @@ class WatchHttpTest {
 
   @Test
   void onlyTheLastEventOfALargeRevisionHasAnId() throws Exception {
-    Lease lease = client.grantLease(Duration.ofMinutes(1)).await();
+    Lease lease = client.grantLease(Duration.ofMinutes(1)).block();
     for (int i = 0; i < 500; i++) {
       send("PUT", "/v1/kv/large/" + i + "x".repeat(4_000) + "?lease=" + lease.name(), "v");
     }
     try (BufferedReader events = watch("/v1/watch?prefix=large/")) {
       long revision = Long.parseLong(next(events).id()) + 1;
-      lease.revoke().await();
+      lease.revoke().block();
 
       for (int i = 1; i <= 500; i++) {
         Event event = next(events);
@@ -178,7 +178,7 @@ class WatchHttpTest {
   void compactedChangesAreReportedAndNotSkipped() throws Exception {
     long first = put("old", "1");
     long second = put("old", "2");
-    assertThat(client.compact(first).await()).isEqualTo(first);
+    assertThat(client.compact(first).block()).isEqualTo(first);
 
     HttpResponse<String> refused = send("GET", "/v1/watch?prefix=old&from=" + first, "");
     assertThat(refused.statusCode()).isEqualTo(410);
@@ -200,7 +200,7 @@ class WatchHttpTest {
       for (int i = 0; i < 24; i++) {
         last = put("late/a", "x".repeat(1_000_000));
       }
-      client.compact(last).await();
+      client.compact(last).block();
 
       Event event = next(events);
       while (!event.type().equals("compacted") && !event.id().equals(Long.toString(last))) {
@@ -215,7 +215,7 @@ class WatchHttpTest {
   void badInputIsNamed() {
     assertThat(detail("GET", "/v1/watch?from=0")).contains("from");
     assertThat(detail("GET", "/v1/watch?form=1")).contains("unknown query parameter form");
-    assertThatThrownBy(() -> client.compact(1_000_000_000).await())
+    assertThatThrownBy(() -> client.compact(1_000_000_000).block())
         .hasMessageContaining("the store is only at revision");
   }
 

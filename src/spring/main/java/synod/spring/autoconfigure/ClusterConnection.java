@@ -24,7 +24,7 @@ final class ClusterConnection {
     try {
       if (!properties.startupTimeout().isZero()) {
         // This read needs no quorum, because it checks only the settings.
-        client.get(key, ReadOptions.STALE.withTimeout(properties.startupTimeout())).await();
+        client.get(key, ReadOptions.STALE.withTimeout(properties.startupTimeout())).block();
       }
       return client;
     } catch (RefusedException e) {

@@ -53,7 +53,7 @@ final class StoreHealth {
     }
     try {
       ReadOptions options = ReadOptions.LINEARIZABLE.withTimeout(TIMEOUT);
-      details.put("revision", client.get(key, options).await().revision());
+      details.put("revision", client.get(key, options).block().revision());
       return new Report("UP", details);
     } catch (RefusedException e) {
       details.put(ERROR, String.valueOf(e.getMessage()));

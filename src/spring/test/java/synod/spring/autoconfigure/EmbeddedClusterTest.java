@@ -72,11 +72,11 @@ class EmbeddedClusterTest {
     all.forEach(this::awaitUp);
 
     assertThat(bean("w", SynodReplica.class).status().isWitness()).isTrue();
-    assertThatThrownBy(client("w").get("a")::await).hasMessageContaining("is a witness");
+    assertThatThrownBy(client("w").get("a")::block).hasMessageContaining("is a witness");
     instances.remove("n1").close();
 
     await(() -> bean("n2", SynodLeadership.class).current().isPresent());
-    client("n2").put("a", "b").await();
+    client("n2").put("a", "b").block();
     assertThat(bean("w", SynodLeadership.class).current()).isEmpty();
   }
 
@@ -95,13 +95,13 @@ class EmbeddedClusterTest {
     List<String> added = List.of("n4", "n5");
     added.forEach(name -> start(name, NAMES.subList(0, 5)));
     added.forEach(this::awaitUp);
-    assertThat(client("n1").members().await()).hasSize(5).allMatch(ClusterMember::isVoter);
+    assertThat(client("n1").members().block()).hasSize(5).allMatch(ClusterMember::isVoter);
 
     keepTheFirstThreeMembers();
     added.forEach(name -> instances.remove(name).close());
     instances.remove("n3").close();
-    client("n1").put("a", "b").await();
-    assertThat(client("n1").members().await()).extracting(ClusterMember::name).isEqualTo(three);
+    client("n1").put("a", "b").block();
+    assertThat(client("n1").members().block()).extracting(ClusterMember::name).isEqualTo(three);
   }
 
   private void keepTheFirstThreeMembers() throws Exception {
@@ -133,7 +133,7 @@ class EmbeddedClusterTest {
     for (int i = 0; i < 20; i++) {
       byte[] value = new byte[100_000];
       random.nextBytes(value);
-      client("n3").put(new byte[] {'k', (byte) i}, value).await();
+      client("n3").put(new byte[] {'k', (byte) i}, value).block();
     }
     await(() -> largestFile(directory.resolve("n3/state")).length() > 900_000);
     // After a restart, the values are only on the disk.
@@ -148,14 +148,14 @@ class EmbeddedClusterTest {
                 WatchQuery.prefix("watched/").from(1),
                 change -> seen.add(new String(change.key(), StandardCharsets.UTF_8)));
     try (watch) {
-      client("n1").put("watched/before", "").await();
+      client("n1").put("watched/before", "").block();
       assertThat(seen.take()).isEqualTo("watched/before");
 
       damage(largestFile(directory.resolve("n3/state")));
-      assertThatThrownBy(client("n3").range(RangeQuery.prefix("k"))::await)
+      assertThatThrownBy(client("n3").range(RangeQuery.prefix("k"))::block)
           .isInstanceOf(RefusedException.class);
       await(() -> !replica.status().isReady());
-      client("n1").put("watched/during", "").await();
+      client("n1").put("watched/during", "").block();
       await(
           () -> {
             assertThat(replica.status().failure())
@@ -164,11 +164,11 @@ class EmbeddedClusterTest {
             return isUp("n3");
           });
 
-      client("n3").put("watched/after", "").await();
+      client("n3").put("watched/after", "").block();
       assertThat(List.of(seen.take(), seen.take()))
           .containsExactly("watched/during", "watched/after");
     }
-    assertThat(client("n3").range(RangeQuery.prefix("k")).await().entries()).hasSize(20);
+    assertThat(client("n3").range(RangeQuery.prefix("k")).block().entries()).hasSize(20);
     assertThat(replica.whenStopped()).isNotDone();
   }
 

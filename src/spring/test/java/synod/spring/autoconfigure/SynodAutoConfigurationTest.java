@@ -90,8 +90,8 @@ class SynodAutoConfigurationTest {
           assertThat(context).hasSingleBean(LockProvider.class).hasSingleBean(LockRegistry.class);
           assertThat(context).doesNotHaveBean(SynodLeadership.class);
           SynodClient client = context.getBean(SynodClient.class);
-          client.put("a", "b").await();
-          long revision = client.get("a").await().revision();
+          client.put("a", "b").block();
+          long revision = client.get("a").block().revision();
 
           Health health = context.getBean(HealthIndicator.class).health();
 
@@ -132,7 +132,7 @@ class SynodAutoConfigurationTest {
     application
         .withPropertyValues(
             "synod.replica.members.n1=a:1:2", "synod.replica.data-directory=" + data)
-        .run(context -> context.getBean(SynodClient.class).put("a", "b").await());
+        .run(context -> context.getBean(SynodClient.class).put("a", "b").block());
 
     assertThat(data).isEmptyDirectory();
   }
@@ -160,7 +160,7 @@ class SynodAutoConfigurationTest {
         .withUserConfiguration(Decorated.class, Events.class)
         .run(
             context -> {
-              context.getBean(SynodClient.class).put("a", "b").await();
+              context.getBean(SynodClient.class).put("a", "b").block();
               assertThat(context.getBean(Decorated.class).keys).contains("a");
               assertThat(context.getBean(Events.class).next()).isInstanceOf(OnGrantedEvent.class);
             });
@@ -394,7 +394,7 @@ class SynodAutoConfigurationTest {
               client.run(
                   context ->
                       assertThat(
-                              context.getBean(SynodClient.class).put("a", "b").await().isApplied())
+                              context.getBean(SynodClient.class).put("a", "b").block().isApplied())
                           .isTrue());
             });
   }

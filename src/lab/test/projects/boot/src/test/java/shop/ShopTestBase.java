@@ -28,7 +28,7 @@ abstract class ShopTestBase {
 
   @Test
   void theApplicationReachesAnEmptyStore() {
-    assertThat(store.range(RangeQuery.prefix("order")).await().entries()).isEmpty();
-    store.put("order", "two chairs").await();
+    assertThat(store.range(RangeQuery.prefix("order")).block().entries()).isEmpty();
+    store.put("order", "two chairs").block();
   }
 }

@@ -15,7 +15,7 @@ public final class Main {
                 .start();
         SynodClient store = replica.client()) {
       replica.awaitReady(Duration.ofMinutes(1));
-      store.put("order", "two chairs").await();
+      store.put("order", "two chairs").block();
       System.out.println("the order is stored by " + Main.class.getModule());
     }
   }

@@ -13,6 +13,6 @@ class ModuleTest {
   @Test
   void aClusterRunsOnTheModulePath() {
     assertTrue(SynodReplica.class.getModule().isNamed());
-    synod.client().put("order", "two chairs").await();
+    synod.client().put("order", "two chairs").block();
   }
 }
