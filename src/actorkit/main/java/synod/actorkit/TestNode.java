@@ -27,7 +27,7 @@ import synod.model.internal.FormatVersion;
 import synod.model.request.Outcome;
 import synod.node.config.NodeConfig;
 import synod.node.message.AcceptorMessage;
-import synod.node.message.CborSerializable;
+import synod.node.message.ActorMessage;
 import synod.node.message.GatewayMessage;
 import synod.node.message.LearnerMessage;
 import synod.node.message.MembersMessage;
@@ -186,10 +186,10 @@ final class TestNode {
     }
 
     @Override
-    public void send(String to, String actor, CborSerializable message) {}
+    public void send(String to, String actor, ActorMessage message) {}
 
     @Override
-    public void register(String actor, ActorRef<CborSerializable> ref) {}
+    public void register(String actor, ActorRef<ActorMessage> ref) {}
 
     @Override
     public void connectTo(MembershipView view) {}

@@ -15,8 +15,6 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 import synod.node.config.ConfigFiles;
 import synod.node.config.FreePorts;
-import synod.node.message.CborSerializable;
-import synod.node.message.RelayMessage;
 
 /**
  * Messages sent to an actor before it has started are lost, which happens whenever a node restarts.
@@ -30,12 +28,11 @@ class LateActorTest {
     ActorTestKit there = ActorTestKit.create("synod", config(ports.get(1)));
     try {
       String path = there.system().address() + "/system/late";
-      ActorRef<CborSerializable> late = ActorRefResolver.get(here.system()).resolveActorRef(path);
+      ActorRef<Long> late = ActorRefResolver.get(here.system()).resolveActorRef(path);
       AtomicLong heard = new AtomicLong();
       AtomicLong sent = new AtomicLong();
-      ActorRef<CborSerializable> early =
-          there.system().systemActorOf(counting(heard), "early", Props.empty());
-      ActorRef<CborSerializable> known =
+      ActorRef<Long> early = there.system().systemActorOf(counting(heard), "early", Props.empty());
+      ActorRef<Long> known =
           ActorRefResolver.get(here.system())
               .resolveActorRef(there.system().address() + early.path().toStringWithoutAddress());
       // The connection is up, but the receiving actor doesn't exist yet.
@@ -68,13 +65,11 @@ class LateActorTest {
     }
   }
 
-  private static void send(ActorRef<CborSerializable> to, AtomicLong sent) {
-    to.tell(
-        new RelayMessage.FromNode(
-            "n1", RelayMessage.Kind.WATCH, sent.incrementAndGet(), new byte[0]));
+  private static void send(ActorRef<Long> to, AtomicLong sent) {
+    to.tell(sent.incrementAndGet());
   }
 
-  private static Behavior<CborSerializable> counting(AtomicLong heard) {
+  private static Behavior<Long> counting(AtomicLong heard) {
     return Behaviors.receiveMessage(
         message -> {
           heard.incrementAndGet();

@@ -3,7 +3,7 @@ package synod.node;
 import akka.actor.typed.ActorRef;
 import synod.membership.MembershipView;
 import synod.membership.PeerReport;
-import synod.node.message.CborSerializable;
+import synod.node.message.ActorMessage;
 import synod.node.message.MembersMessage;
 import synod.node.peer.PeerTransport;
 import synod.paxos.Message;
@@ -24,8 +24,8 @@ public class NoTransport implements PeerTransport {
   public void send(String to, Role role, Message message) {}
 
   @Override
-  public void send(String to, String actor, CborSerializable message) {}
+  public void send(String to, String actor, ActorMessage message) {}
 
   @Override
-  public void register(String actor, ActorRef<CborSerializable> ref) {}
+  public void register(String actor, ActorRef<ActorMessage> ref) {}
 }

@@ -48,7 +48,6 @@ class UnheardNodeTest {
     Synod leader = start("n1");
     Synod other = start("n2");
     assertThat(other.awaitReady()).isTrue();
-    await(() -> ready(others).statusCode() == 200);
 
     other.disturb((to, transmission) -> {});
     try {
@@ -61,6 +60,9 @@ class UnheardNodeTest {
                 && other.services().status().view().ready();
           });
       await(() -> ready(leaders).statusCode() == 200);
+
+      other.disturb((to, transmission) -> transmission.run());
+      await(() -> ready(others).statusCode() == 200);
     } finally {
       for (Synod node : List.of(other, leader)) {
         node.stop();

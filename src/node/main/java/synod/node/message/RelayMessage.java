@@ -41,7 +41,7 @@ public sealed interface RelayMessage {
    *     {@link LiveView#askedForProgress}; 0 otherwise
    */
   record FromNode(String from, Kind kind, long id, byte[] bytes)
-      implements RelayMessage, CborSerializable {
+      implements RelayMessage, ActorMessage {
     @Override
     public boolean yieldsToPaxos() {
       return kind == Kind.REPORT;

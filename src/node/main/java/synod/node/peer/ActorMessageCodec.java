@@ -2,7 +2,7 @@ package synod.node.peer;
 
 import synod.bytes.ByteReader;
 import synod.bytes.ByteWriter;
-import synod.node.message.CborSerializable;
+import synod.node.message.ActorMessage;
 import synod.node.message.RelayMessage;
 import synod.node.peer.channel.PeerChannels;
 
@@ -22,7 +22,7 @@ public final class ActorMessageCodec {
    *
    * @throws IllegalArgumentException if the channel has no encoding for the message's type
    */
-  public static PeerChannels.ActorMessage encode(String actor, CborSerializable message) {
+  public static PeerChannels.ActorMessage encode(String actor, ActorMessage message) {
     if (!(message instanceof RelayMessage.FromNode relayed)) {
       throw new IllegalArgumentException("the peer channel cannot carry a " + message.getClass());
     }
@@ -36,7 +36,7 @@ public final class ActorMessageCodec {
    *
    * @throws synod.bytes.CodecException if the type is unknown or the content is malformed
    */
-  public static CborSerializable decode(PeerChannels.ActorMessage message) {
+  public static ActorMessage decode(PeerChannels.ActorMessage message) {
     ByteReader reader = new ByteReader(message.content());
     if (!message.type().equals(RELAY)) {
       throw reader.malformed("the type of the message is unknown");

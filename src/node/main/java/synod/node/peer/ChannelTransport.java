@@ -17,7 +17,7 @@ import synod.membership.MembershipView;
 import synod.membership.PeerReport;
 import synod.node.config.StartException;
 import synod.node.health.NodeEvent;
-import synod.node.message.CborSerializable;
+import synod.node.message.ActorMessage;
 import synod.node.message.MembersMessage;
 import synod.node.message.RoleMessage;
 import synod.node.peer.channel.NodeLoop;
@@ -50,7 +50,7 @@ public final class ChannelTransport implements PeerTransport, PeerChannels.Local
   private final PeerChannels channels;
   private final ReportChannels reports;
   private final Reports received = new Reports();
-  private final Map<String, ActorRef<CborSerializable>> actors = new ConcurrentHashMap<>();
+  private final Map<String, ActorRef<ActorMessage>> actors = new ConcurrentHashMap<>();
 
   /** The senders whose refusal has been logged. */
   private final Set<String> refusals = ConcurrentHashMap.newKeySet();
@@ -141,7 +141,7 @@ public final class ChannelTransport implements PeerTransport, PeerChannels.Local
   }
 
   @Override
-  public void send(String to, String actor, CborSerializable message) {
+  public void send(String to, String actor, ActorMessage message) {
     PeerChannels.ActorMessage encoded = ActorMessageCodec.encode(actor, message);
     if (message.yieldsToPaxos()) {
       channels.sendUnlessCongested(to, encoded);
@@ -151,7 +151,7 @@ public final class ChannelTransport implements PeerTransport, PeerChannels.Local
   }
 
   @Override
-  public void register(String actor, ActorRef<CborSerializable> ref) {
+  public void register(String actor, ActorRef<ActorMessage> ref) {
     actors.put(actor, ref);
   }
 
@@ -175,7 +175,7 @@ public final class ChannelTransport implements PeerTransport, PeerChannels.Local
 
   @Override
   public void receive(String from, long process, PeerChannels.ActorMessage message) {
-    ActorRef<CborSerializable> actor = actors.get(message.actor());
+    ActorRef<ActorMessage> actor = actors.get(message.actor());
     if (actor == null || !membership.view().isVerified(from, process)) {
       return;
     }

@@ -3,7 +3,7 @@ package synod.node.peer;
 import akka.actor.typed.ActorRef;
 import synod.membership.MembershipView;
 import synod.membership.PeerReport;
-import synod.node.message.CborSerializable;
+import synod.node.message.ActorMessage;
 import synod.node.message.MembersMessage;
 import synod.paxos.Message;
 import synod.paxos.Role;
@@ -31,8 +31,8 @@ public interface PeerTransport {
   void send(String to, Role role, Message message);
 
   /** Sends a message to the actor that is {@linkplain #register registered} under this name. */
-  void send(String to, String actor, CborSerializable message);
+  void send(String to, String actor, ActorMessage message);
 
   /** Makes a local actor reachable from other nodes. */
-  void register(String actor, ActorRef<CborSerializable> ref);
+  void register(String actor, ActorRef<ActorMessage> ref);
 }

@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.function.Function;
 import synod.concurrent.LatencyHistogram;
 import synod.membership.Members;
+import synod.node.health.AkkaStatus;
 import synod.node.health.NodeStatus;
 import synod.node.peer.channel.PeerTraffic;
 import synod.server.members.EtcdMembers;
@@ -110,23 +111,20 @@ final class TrafficMetrics {
   }
 
   static void addRoutes(Scrape scrape, NodeStatus status) {
+    Map<String, AkkaStatus.Route> routes = status.routes();
     Map<Labels, Long> routed = new HashMap<>();
-    status
-        .routes()
-        .forEach((peer, route) -> routed.put(Labels.of("peer", peer), route.usesAkka() ? 1L : 0L));
+    Map<Labels, Long> sent = new HashMap<>();
+    for (Map.Entry<String, PeerTraffic> each : status.load().peers().entrySet()) {
+      Labels peer = Labels.of("peer", each.getKey());
+      AkkaStatus.Route route = routes.get(each.getKey());
+      routed.put(peer, route != null && route.usesAkka() ? 1L : 0L);
+      sent.put(peer.add("route", "akka"), each.getValue().akkaMessages());
+      sent.put(peer.add("route", "channel"), each.getValue().channelMessages());
+    }
     scrape.gauge(
         "synod_peer_uses_akka",
         "1 if small Paxos messages reach the peer through Akka, and 0 if they take the peer channel",
         routed);
-    Map<Labels, Long> sent = new HashMap<>();
-    status
-        .load()
-        .peers()
-        .forEach(
-            (peer, traffic) -> {
-              sent.put(Labels.of("peer", peer, "route", "akka"), traffic.akkaMessages());
-              sent.put(Labels.of("peer", peer, "route", "channel"), traffic.channelMessages());
-            });
     scrape.counter(
         "synod_peer_messages",
         "Paxos messages sent to each peer, by route (akka or channel)",

@@ -7,15 +7,12 @@ import java.io.IOException;
 import java.util.Arrays;
 import java.util.List;
 import synod.node.config.ConfigFiles;
-import synod.node.message.CborSerializable;
-import synod.node.message.RelayMessage;
 import synod.testkit.FuzzTarget;
 
 /** The fuzz target for the CBOR messages between nodes. */
 public final class AkkaFuzzTargets implements AutoCloseable {
   /** The message types. The first byte of an input selects one of them. */
-  private static final List<Class<? extends CborSerializable>> MESSAGES =
-      List.of(RelayMessage.FromNode.class);
+  private static final List<String> MESSAGES = List.of("Roles", "GetRoles");
 
   /** Jackson allocates a byte string of up to 250,000 bytes before it reads it. */
   private static final int CBOR_FIXED_BYTES = 1 << 20;
@@ -49,10 +46,18 @@ public final class AkkaFuzzTargets implements AutoCloseable {
     if (input.length == 0) {
       return;
     }
-    Class<?> type = MESSAGES.get((input[0] & 0xff) % MESSAGES.size());
+    Class<?> type = type(MESSAGES.get((input[0] & 0xff) % MESSAGES.size()));
     byte[] cbor = Arrays.copyOfRange(input, 1, input.length);
     if (SerializationExtension.get(system()).deserialize(cbor, type).isFailure()) {
       throw new IOException("dropped");
+    }
+  }
+
+  private static Class<?> type(String name) {
+    try {
+      return Class.forName("synod.node.peer.RoleDirectory$" + name);
+    } catch (ClassNotFoundException e) {
+      throw new AssertionError(e);
     }
   }
 

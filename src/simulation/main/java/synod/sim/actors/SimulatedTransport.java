@@ -5,7 +5,7 @@ import synod.membership.Address;
 import synod.membership.MembershipView;
 import synod.membership.PeerReport;
 import synod.node.VirtualNode;
-import synod.node.message.CborSerializable;
+import synod.node.message.ActorMessage;
 import synod.node.message.MembersMessage;
 import synod.node.peer.PeerTransport;
 import synod.paxos.Effect;
@@ -67,12 +67,12 @@ final class SimulatedTransport implements PeerTransport, ReportLinks.Listener {
   }
 
   @Override
-  public void send(String to, String actor, CborSerializable message) {
+  public void send(String to, String actor, ActorMessage message) {
     throw new UnsupportedOperationException("only the roles of a simulated node send messages");
   }
 
   @Override
-  public void register(String actor, ActorRef<CborSerializable> ref) {
+  public void register(String actor, ActorRef<ActorMessage> ref) {
     throw new UnsupportedOperationException("only the roles of a simulated node receive messages");
   }
 }
