@@ -16,8 +16,13 @@ import java.lang.annotation.Target;
  * </pre>
  *
  * <p>Each run has the guarantees of {@link SynodLeadership#runIfLeader}, on platform and virtual
- * threads. A run is skipped if this instance is not the leader, or if the previous run of the same
- * schedule has not returned. Direct calls of the method are not restricted.
+ * threads. Direct calls of the method are not restricted.
+ *
+ * <p>The job's progress is in the store, so its schedule continues across restarts and changes of
+ * the leader. Firings that pass without a leader, or during the previous run, are merged into one
+ * run, which starts as soon as possible. A run that is interrupted, or whose end cannot be
+ * recorded, is repeated by the next leader, so the method should be idempotent. A run that throws
+ * an exception is not repeated. An initial delay applies only to the job's very first run.
  *
  * <p>The method may have one parameter: a {@code long} for the fencing token, or an {@link
  * synod.client.Ownership}. It must return {@code void} and must not be {@code @Async}, because its
@@ -26,4 +31,11 @@ import java.lang.annotation.Target;
 @Documented
 @Retention(RetentionPolicy.RUNTIME)
 @Target({ElementType.METHOD, ElementType.ANNOTATION_TYPE})
-public @interface LeaderOnly {}
+public @interface LeaderOnly {
+  /**
+   * The name under which the job's progress is stored. It must be unique in the application. The
+   * default consists of the names of the bean's class and of the method, so renaming either starts
+   * a new job. A method of an anonymous or local class needs an explicit name.
+   */
+  String value() default "";
+}

@@ -1,6 +1,7 @@
 package synod.spring;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.nio.file.Path;
 import java.time.Duration;
@@ -100,7 +101,7 @@ class LeaderOnlyTest {
             ticks.release();
           }
 
-          @LeaderOnly
+          @LeaderOnly("job")
           @Scheduled(fixedRate = 20)
           void onTheLeader(long fencingToken) {
             token.complete(fencingToken);
@@ -122,6 +123,79 @@ class LeaderOnlyTest {
     }
   }
 
+  static class Hourly {
+    final Semaphore runs = new Semaphore(0);
+
+    @LeaderOnly("rate")
+    @Scheduled(fixedRateString = "${period:1h}")
+    void atARate() {
+      runs.release();
+    }
+
+    @LeaderOnly("delay")
+    @Scheduled(fixedDelay = 1, timeUnit = TimeUnit.HOURS)
+    void withADelay() {
+      runs.release();
+    }
+
+    @LeaderOnly("cron")
+    @Scheduled(cron = "@yearly")
+    void byCron() {
+      runs.release();
+    }
+
+    @LeaderOnly
+    @Scheduled(fixedRate = 3_600_000)
+    @Scheduled(fixedRate = 7_200_000)
+    @Scheduled(cron = Scheduled.CRON_DISABLED)
+    void twice() {
+      runs.release();
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(classes = {SimpleAsyncTaskScheduler.class, ThreadPoolTaskScheduler.class})
+  void jobsThatWereDueBeforeTheElectionRunAfterIt(Class<?> scheduler) throws Exception {
+    store.put("spring/jobs/" + name + "/cron", "ran 2020-01-01T00:00:00Z").block();
+    Hourly jobs = new Hourly();
+    try (LeaderElection rival = rival()) {
+      rival.awaitLeadership();
+      application
+          .withBean(scheduler)
+          .withBean(Hourly.class, () -> jobs)
+          .run(
+              context -> {
+                rival.closeAsync().block();
+                jobs.runs.acquire(5);
+              });
+    }
+    assertThat(jobs.runs.availablePermits()).isZero();
+    assertThat(progress("rate")).startsWith("ran ");
+    assertThat(progress("delay")).startsWith("ran ");
+    assertThat(progress("cron")).doesNotContain("2020-");
+  }
+
+  private String progress(String jobName) {
+    return store.get("spring/jobs/" + name + "/" + jobName).block().text().orElseThrow();
+  }
+
+  @Test
+  void aJobWithoutAStableIdentityFailsTheStart() {
+    class Local {
+      @LeaderOnly
+      @Scheduled(fixedRate = 20)
+      void run() {}
+    }
+    assertFails(application, new Local(), "has no stable name");
+    assertFails(application.withBean(Hourly.class), new Hourly(), "shares the job name");
+    application
+        .withBean("jobs", Hourly.class, Hourly::new, bean -> bean.setScope("prototype"))
+        .run(
+            context ->
+                assertThatThrownBy(() -> context.getBean("jobs"))
+                    .hasMessageContaining("prototype bean"));
+  }
+
   @ParameterizedTest
   @ValueSource(classes = {SimpleAsyncTaskScheduler.class, ThreadPoolTaskScheduler.class})
   void aShutdownHandsOverOnlyAfterTheMethodHasReturned(Class<?> scheduler) {
@@ -135,6 +209,9 @@ class LeaderOnlyTest {
               job.interrupted.await();
               assertHandoverWaits(TTL.plusSeconds(1));
               closed.get();
+              assertThat(progress(Job.class.getName().replace("$", "%24") + ".run"))
+                  .as("the interrupted run is still due")
+                  .startsWith("registered ");
             });
   }
 
@@ -266,6 +343,12 @@ class LeaderOnlyTest {
         return new CompletableFuture<>();
       }
     }
+    class Once {
+      @LeaderOnly
+      @Scheduled(initialDelay = 20)
+      void run() {}
+    }
+    assertFails(application, new Once(), "has no period");
     assertFails(application, new Unscheduled(), "is not scheduled");
     assertFails(application, new WrongParameter(), "unsupported parameters");
     assertFails(application, new Asynchronous(), "after it has returned");

@@ -7,10 +7,10 @@ import java.time.Duration;
 import synod.embedded.SynodReplica;
 
 /** Starts the store for tests that need no application context. */
-final class OneNode {
+public final class OneNode {
   private OneNode() {}
 
-  static SynodReplica start(Path directory) throws InterruptedException {
+  public static SynodReplica start(Path directory) throws InterruptedException {
     SynodReplica replica =
         SynodReplica.builder("n1")
             .dataDirectory(directory)

@@ -225,7 +225,7 @@ class SpringExampleTest {
     instances.awaitRunAfter(paused.token());
     int runs = ExampleInstances.runs(instances.text()).size();
     instances.signal(paused.leader(), "CONT");
-    // The scheduler now makes up for the missed runs, which must find that leadership has ended.
+    // The job is now overdue on the resumed instance, which must find that leadership has ended.
     instances.awaitRuns(4);
     return runs;
   }

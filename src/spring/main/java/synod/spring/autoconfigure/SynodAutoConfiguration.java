@@ -16,6 +16,7 @@ import synod.client.SynodClient;
 import synod.spring.SynodLeadership;
 import synod.spring.diagnostics.StartupException;
 import synod.spring.leader.Candidate;
+import synod.spring.leader.JobStore;
 import synod.spring.leader.LeaderOnlySupport;
 
 /**
@@ -57,6 +58,11 @@ public class SynodAutoConfiguration {
   @Bean
   static LeaderOnlySupport synodLeaderOnlySupport() {
     return new LeaderOnlySupport();
+  }
+
+  @Bean
+  JobStore synodJobStore(SynodClient client, SynodProperties properties) {
+    return new JobStore(client, properties.keyPrefix() + "jobs/");
   }
 
   /**

@@ -90,6 +90,15 @@ public final class Candidate implements SynodLeadership, SmartLifecycle {
     return term().map(term -> term.run(task)).orElse(false);
   }
 
+  /** Returns whether a loss or a shutdown has interrupted the tasks of the latest term. */
+  boolean hasInterruptedTasks() {
+    return latest().map(Term::hasInterrupted).orElse(false);
+  }
+
+  private synchronized Optional<Term> latest() {
+    return Optional.ofNullable(latest);
+  }
+
   @Override
   @SuppressWarnings("FutureReturnValueIgnored") // Neither draining nor resigning can fail.
   public void resign() {

@@ -6,6 +6,7 @@ import java.lang.reflect.Method;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import org.springframework.aop.framework.AopInfrastructureBean;
 import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.config.BeanDefinition;
@@ -14,13 +15,14 @@ import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.beans.factory.support.BeanDefinitionRegistry;
 import org.springframework.beans.factory.support.RootBeanDefinition;
+import org.springframework.core.MethodIntrospector;
 import org.springframework.core.annotation.AnnotationUtils;
 import org.springframework.scheduling.annotation.Async;
 import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.scheduling.annotation.ScheduledAnnotationBeanPostProcessor;
 import org.springframework.scheduling.annotation.Schedules;
 import org.springframework.scheduling.annotation.SchedulingConfiguration;
-import org.springframework.util.ReflectionUtils;
+import org.springframework.util.ReflectionUtils.MethodFilter;
 import synod.client.Ownership;
 import synod.spring.LeaderOnly;
 import synod.spring.SynodLeadership;
@@ -39,19 +41,28 @@ public final class LeaderOnlySupport implements BeanFactoryPostProcessor {
     if (count(beans, SynodLeadership.class) > 0) {
       replaceSpringsProcessor(beans);
     }
-    Set<Class<?>> checked = ConcurrentHashMap.newKeySet();
+    Set<Class<?>> withoutJobs = ConcurrentHashMap.newKeySet();
+    JobNames names = new JobNames();
     beans.addBeanPostProcessor(
         new BeanPostProcessor() {
           @Override
           public Object postProcessAfterInitialization(Object bean, String name) {
             Class<?> type = AopProxyUtils.ultimateTargetClass(bean);
-            if (!checked.contains(type)
-                && AnnotationUtils.isCandidateClass(type, LeaderOnly.class)) {
-              ReflectionUtils.doWithMethods(
-                  type,
-                  method -> check(beans, type, method),
-                  method -> hasAnnotation(method, LeaderOnly.class));
-              checked.add(type);
+            // Spring schedules the target of a scoped proxy, and not the proxy.
+            if (bean instanceof AopInfrastructureBean
+                || withoutJobs.contains(type)
+                || !AnnotationUtils.isCandidateClass(type, LeaderOnly.class)) {
+              return bean;
+            }
+            Set<Method> methods =
+                MethodIntrospector.selectMethods(
+                    type, (MethodFilter) method -> hasAnnotation(method, LeaderOnly.class));
+            if (methods.isEmpty()) {
+              withoutJobs.add(type);
+            }
+            for (Method method : methods) {
+              check(beans, type, method);
+              names.reserve(beans, name, bean, method);
             }
             return bean;
           }
@@ -82,6 +93,11 @@ public final class LeaderOnlySupport implements BeanFactoryPostProcessor {
         "is not scheduled",
         "Add @Scheduled, or call SynodLeadership.runIfLeader instead.");
     require(
+        JobNames.schedules(method).stream().allMatch(LeaderOnlySupport::repeats),
+        method,
+        "has no period",
+        "Set cron, fixedRate or fixedDelay, or do the work in a LeaderElection.Listener bean.");
+    require(
         PARAMETERS.contains(List.of(method.getParameterTypes())),
         method,
         "has unsupported parameters",
@@ -106,11 +122,17 @@ public final class LeaderOnlySupport implements BeanFactoryPostProcessor {
         "Use @EnableScheduling, or call SynodLeadership.runIfLeader instead.");
   }
 
+  private static boolean repeats(Scheduled schedule) {
+    return schedule.fixedRate() >= 0
+        || schedule.fixedDelay() >= 0
+        || !(schedule.cron() + schedule.fixedRateString() + schedule.fixedDelayString()).isEmpty();
+  }
+
   private static int count(ListableBeanFactory beans, Class<?> type) {
     return beans.getBeanNamesForType(type, true, false).length;
   }
 
-  private static void require(boolean holds, Method method, String problem, String action) {
+  static void require(boolean holds, Method method, String problem, String action) {
     if (!holds) {
       String name = method.getDeclaringClass().getName() + "." + method.getName();
       throw new StartupException("The @LeaderOnly method " + name + " " + problem + ".", action);

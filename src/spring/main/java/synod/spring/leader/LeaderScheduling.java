@@ -1,22 +1,25 @@
 package synod.spring.leader;
 
 import java.lang.reflect.Method;
+import java.time.Clock;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.springframework.aop.support.AopUtils;
-import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.SmartLifecycle;
 import org.springframework.context.event.ApplicationContextEvent;
 import org.springframework.context.event.ContextClosedEvent;
 import org.springframework.core.annotation.AnnotatedElementUtils;
+import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.scheduling.annotation.ScheduledAnnotationBeanPostProcessor;
 import org.springframework.scheduling.concurrent.ExecutorConfigurationSupport;
-import org.springframework.scheduling.config.ScheduledTaskRegistrar;
+import org.springframework.scheduling.config.TriggerTask;
 import org.springframework.scheduling.support.ScheduledMethodRunnable;
+import org.springframework.util.function.SingletonSupplier;
 import synod.spring.LeaderOnly;
 import synod.spring.SynodLeadership;
 
@@ -32,8 +35,9 @@ final class LeaderScheduling extends ScheduledAnnotationBeanPostProcessor
   /** The phase of Spring's schedulers, so that the timeout applies only once. */
   static final int PHASE = ExecutorConfigurationSupport.DEFAULT_PHASE;
 
-  private final ScheduledTaskRegistrar registrar;
-  private final ObjectProvider<SynodLeadership> leadership;
+  private final JobRegistrar registrar;
+  private final Supplier<SynodLeadership> leadership;
+  private final Supplier<JobStore> store;
   private final Set<CompletableFuture<Void>> runs = ConcurrentHashMap.newKeySet();
   private final ApplicationContext context;
   private volatile boolean isRunning;
@@ -41,26 +45,59 @@ final class LeaderScheduling extends ScheduledAnnotationBeanPostProcessor
 
   @Autowired
   LeaderScheduling(ApplicationContext context) {
-    this(context, new ScheduledTaskRegistrar());
+    this(context, new JobRegistrar());
   }
 
-  private LeaderScheduling(ApplicationContext context, ScheduledTaskRegistrar registrar) {
+  private LeaderScheduling(ApplicationContext context, JobRegistrar registrar) {
     super(registrar);
     this.registrar = registrar;
     this.context = context;
-    this.leadership = context.getBeanProvider(SynodLeadership.class);
+    this.leadership = SingletonSupplier.of(() -> context.getBean(SynodLeadership.class));
+    this.store = SingletonSupplier.of(() -> context.getBean(JobStore.class));
+  }
+
+  @Override
+  protected void processScheduled(Scheduled scheduled, Method method, Object bean) {
+    if (!AnnotatedElementUtils.hasAnnotation(method, LeaderOnly.class)) {
+      super.processScheduled(scheduled, method, bean);
+      return;
+    }
+    hasLeaderOnlyMethods = true;
+    registrar.replace(
+        () -> super.processScheduled(scheduled, method, bean),
+        schedule -> {
+          LeaderOnlySupport.require(
+              !(schedule instanceof Schedule.FixedRate && schedule.period().isZero()),
+              method,
+              "has a fixed rate of zero",
+              "Use a positive rate.");
+          Method invocable = AopUtils.selectInvocableMethod(method, bean.getClass());
+          Job job =
+              new Job(
+                  JobNames.of(bean, method, scheduled),
+                  schedule,
+                  new JobMethod(bean, invocable, registrar),
+                  leadership,
+                  store,
+                  Clock.systemUTC());
+          return new TriggerTask(tracked(bean, method, scheduled.scheduler(), job), job);
+        });
   }
 
   @Override
   protected Runnable createRunnable(Object target, Method method, @Nullable String qualifier) {
-    Method invocable = AopUtils.selectInvocableMethod(method, target.getClass());
-    Runnable task =
-        AnnotatedElementUtils.hasAnnotation(method, LeaderOnly.class)
-            ? new LeaderOnlyTask(target, invocable, leadership::getObject, registrar)
-            : super.createRunnable(target, method, qualifier);
-    if (task instanceof LeaderOnlyTask) {
-      hasLeaderOnlyMethods = true;
+    if (AnnotatedElementUtils.hasAnnotation(method, LeaderOnly.class)) {
+      // The registrar replaces this task. It must never call the method without the election.
+      return () -> {
+        throw new IllegalStateException("@LeaderOnly does not support the schedule of " + method);
+      };
     }
+    return tracked(target, method, qualifier, super.createRunnable(target, method, qualifier));
+  }
+
+  private Runnable tracked(
+      Object target, Method method, @Nullable String qualifier, Runnable task) {
+    Method invocable = AopUtils.selectInvocableMethod(method, target.getClass());
     // Spring and other libraries read the scheduler's name and the method from this type.
     return new ScheduledMethodRunnable(
         target, invocable, qualifier, registrar::getObservationRegistry) {
@@ -97,7 +134,7 @@ final class LeaderScheduling extends ScheduledAnnotationBeanPostProcessor
     if (event instanceof ContextClosedEvent
         && event.getApplicationContext().equals(context)
         && hasLeaderOnlyMethods
-        && leadership.getObject() instanceof Candidate candidate) {
+        && leadership.get() instanceof Candidate candidate) {
       currentRuns().thenRun(candidate::leave);
     }
   }

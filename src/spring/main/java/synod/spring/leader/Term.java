@@ -38,6 +38,10 @@ final class Term {
     return ownership;
   }
 
+  synchronized boolean hasInterrupted() {
+    return hasInterrupted;
+  }
+
   /** Runs the task on the calling thread. Returns false instead if the term is ending. */
   boolean run(Consumer<? super Ownership> task) {
     synchronized (this) {
