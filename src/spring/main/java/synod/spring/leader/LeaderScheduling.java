@@ -2,13 +2,13 @@ package synod.spring.leader;
 
 import java.lang.reflect.Method;
 import java.time.Clock;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.springframework.aop.support.AopUtils;
-import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.SmartLifecycle;
 import org.springframework.context.event.ApplicationContextEvent;
@@ -39,21 +39,30 @@ final class LeaderScheduling extends ScheduledAnnotationBeanPostProcessor
   private final Supplier<SynodLeadership> leadership;
   private final Supplier<JobStore> store;
   private final Set<CompletableFuture<Void>> runs = ConcurrentHashMap.newKeySet();
-  private final ApplicationContext context;
+  private volatile @Nullable ApplicationContext context;
   private volatile boolean isRunning;
   private volatile boolean hasLeaderOnlyMethods;
 
-  @Autowired
-  LeaderScheduling(ApplicationContext context) {
-    this(context, new JobRegistrar());
+  /** Takes no arguments, because an ahead-of-time build creates this bean without autowiring. */
+  LeaderScheduling() {
+    this(new JobRegistrar());
   }
 
-  private LeaderScheduling(ApplicationContext context, JobRegistrar registrar) {
+  private LeaderScheduling(JobRegistrar registrar) {
     super(registrar);
     this.registrar = registrar;
+    this.leadership = lookUpOnce(SynodLeadership.class);
+    this.store = lookUpOnce(JobStore.class);
+  }
+
+  private <T> Supplier<T> lookUpOnce(Class<T> type) {
+    return SingletonSupplier.of(() -> Objects.requireNonNull(context).getBean(type));
+  }
+
+  @Override
+  public void setApplicationContext(ApplicationContext context) {
+    super.setApplicationContext(context);
     this.context = context;
-    this.leadership = SingletonSupplier.of(() -> context.getBean(SynodLeadership.class));
-    this.store = SingletonSupplier.of(() -> context.getBean(JobStore.class));
   }
 
   @Override
