@@ -48,7 +48,7 @@ public final class SynodLockRegistry implements LockRegistry {
   }
 
   /**
-   * Returns the lock with the given name.
+   * Returns the lock with the given name. The results for one name are equal.
    *
    * @throws IllegalArgumentException if the name is not a string
    */
@@ -153,6 +153,22 @@ public final class SynodLockRegistry implements LockRegistry {
     @Override
     public Condition newCondition() {
       throw new UnsupportedOperationException("distributed locks have no conditions");
+    }
+
+    private SynodLockRegistry registry() {
+      return SynodLockRegistry.this;
+    }
+
+    @Override
+    public boolean equals(Object other) {
+      return other instanceof Handle that
+          && registry().equals(that.registry())
+          && name.equals(that.name);
+    }
+
+    @Override
+    public int hashCode() {
+      return name.hashCode();
     }
   }
 }

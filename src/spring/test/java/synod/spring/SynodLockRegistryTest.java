@@ -55,6 +55,15 @@ class SynodLockRegistryTest {
   }
 
   @Test
+  void theLocksOfOneNameAreEqual() {
+    assertThat(here.obtain("order"))
+        .isEqualTo(here.obtain("order"))
+        .hasSameHashCodeAs(here.obtain("order"))
+        .isNotEqualTo(here.obtain("invoice"))
+        .isNotEqualTo(there.obtain("order"));
+  }
+
+  @Test
   void aLockIsReentrantAcrossCallsOfObtain() throws Exception {
     here.obtain("order").lock();
     here.obtain("order").lockInterruptibly();
