@@ -9,14 +9,14 @@ import java.util.concurrent.locks.Lock;
 import org.springframework.integration.support.locks.LockRegistry;
 import synod.client.SynodClient;
 import synod.client.SynodLock;
-import synod.spring.key.KeyNames;
 
 /**
  * A Spring Integration {@link LockRegistry} backed by Synod. Its locks behave like {@link
  * SynodLock}: they are fair and reentrant, and they are renewed while they are held. The registry
  * keeps state only for locks that a thread holds or waits for, so any number of names may be used.
  *
- * <p>Thread-safe.
+ * <p>If a lock was lost, its last {@code unlock} releases it and then throws {@link
+ * synod.client.exception.LockLostException}. Thread-safe.
  */
 public final class SynodLockRegistry implements LockRegistry {
   private final SynodClient client;
@@ -38,7 +38,7 @@ public final class SynodLockRegistry implements LockRegistry {
   /**
    * Creates a registry. Registries with the same prefix share their locks.
    *
-   * @param prefix the prefix of the locks' keys
+   * @param prefix is put before each name to form the name for {@link SynodClient#lock}
    * @param ttl how long a lock outlasts a crashed or paused holder; at least one second
    */
   public SynodLockRegistry(SynodClient client, String prefix, Duration ttl) {
@@ -84,7 +84,7 @@ public final class SynodLockRegistry implements LockRegistry {
   }
 
   private <E extends Exception> boolean acquire(String name, Attempt<E> attempt) throws E {
-    InUse first = new InUse(client.etcdLock(KeyNames.key(prefix, name), ttl), 1);
+    InUse first = new InUse(client.lock(prefix + name, ttl), 1);
     InUse entry = inUse.merge(name, first, (old, unused) -> new InUse(old.lock, old.uses + 1));
     boolean acquired = false;
     try {

@@ -368,7 +368,7 @@ class LeaderOnlyTest {
   }
 
   private LeaderElection rival() {
-    return store.etcdElection("spring/elections/" + name).start();
+    return store.election("spring/" + name).start();
   }
 
   private void assertHandoverWaits(Duration observed) throws InterruptedException {

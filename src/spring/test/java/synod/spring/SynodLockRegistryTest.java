@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import synod.client.ForwardingClient;
 import synod.client.SynodClient;
+import synod.client.exception.LockLostException;
 import synod.embedded.SynodReplica;
 
 /** Two registries represent two instances of an application. */
@@ -84,6 +85,26 @@ class SynodLockRegistryTest {
 
     there.obtain("order").unlock();
     here.obtain("order/7").unlock();
+  }
+
+  @Test
+  void theApplicationsKeysDoNotBlockALock() {
+    client.put("locks/report/last", "7").block();
+
+    assertThat(here.obtain("report").tryLock()).isTrue();
+
+    here.obtain("report").unlock();
+  }
+
+  @Test
+  void unlockingALostLockReportsTheLossAndLeavesTheLockUsable() {
+    here.obtain("lost").lock();
+    client.transaction().deletePrefix("_synod/locks/locks%2Flost/").commit().block();
+
+    assertThatThrownBy(here.obtain("lost")::unlock).isInstanceOf(LockLostException.class);
+
+    assertThat(here.obtain("lost").tryLock()).isTrue();
+    here.obtain("lost").unlock();
   }
 
   @Test

@@ -23,8 +23,7 @@ class IntegrationConfiguration {
   @Bean
   @ConditionalOnMissingBean(LockRegistry.class)
   SynodLockRegistry synodLockRegistry(SynodClient client, SynodProperties properties) {
-    return new SynodLockRegistry(
-        client, properties.keyPrefix() + "locks/", properties.locks().ttl());
+    return new SynodLockRegistry(client, properties.keyPrefix(), properties.locks().ttl());
   }
 
   @Bean

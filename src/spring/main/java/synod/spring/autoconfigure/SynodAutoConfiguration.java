@@ -78,7 +78,7 @@ public class SynodAutoConfiguration {
       ObjectProvider<LeaderElection.Listener> listeners) {
     return new Candidate(
         client,
-        properties.keyPrefix() + "elections/",
+        properties.keyPrefix(),
         Objects.requireNonNull(properties.election().name()),
         properties.election().ttl(),
         !properties.replica().isWitness(),

@@ -12,8 +12,8 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * The {@code synod.*} properties. The parameter comments become the descriptions that IDEs show, so
  * they are plain text. Unknown properties are refused, so that a misspelled name is noticed.
  *
- * @param keyPrefix Prefix of the keys of locks and elections. Applications that share a cluster but
- *     not their locks need different prefixes.
+ * @param keyPrefix Prefix of the starter's keys, and of the names of its locks and its election.
+ *     Applications that share a cluster but not their locks need different prefixes.
  * @param developmentNode Whether to run a private single node if no cluster is configured. By
  *     default, it runs only in tests and with Spring's development tools.
  */

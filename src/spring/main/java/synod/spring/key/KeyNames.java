@@ -3,14 +3,11 @@ package synod.spring.key;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 
-/** Maps the names of locks and elections to keys. */
+/** Maps the names of jobs and of ShedLock's locks to keys. */
 public final class KeyNames {
   private KeyNames() {}
 
-  /**
-   * Escapes the name, because a lock named {@code a} would otherwise also wait for a lock named
-   * {@code a/b}.
-   */
+  /** Escapes the name to one path segment, so that different names never have the same key. */
   public static String key(String prefix, String name) {
     return prefix + URLEncoder.encode(name, StandardCharsets.UTF_8);
   }

@@ -10,7 +10,6 @@ import synod.client.LeaderElection;
 import synod.client.Ownership;
 import synod.client.SynodClient;
 import synod.spring.SynodLeadership;
-import synod.spring.key.KeyNames;
 
 /**
  * Takes part in the election while the application context runs. Every voluntary handover first
@@ -38,7 +37,7 @@ public final class Candidate implements SynodLeadership, SmartLifecycle {
   private boolean isStopping;
 
   /**
-   * @param prefix the prefix of the election's keys
+   * @param prefix is put before the name to form the name for {@link SynodClient#election}
    * @param stands false for an instance that cannot reach the store, and so never becomes the
    *     leader
    * @param listeners notified when this instance gains or loses leadership; read at each start
@@ -118,7 +117,7 @@ public final class Candidate implements SynodLeadership, SmartLifecycle {
       // A test may have replaced the client with a mock, which cannot take part in an election.
       return;
     }
-    LeaderElection.Builder builder = client.etcdElection(KeyNames.key(prefix, name)).ttl(ttl);
+    LeaderElection.Builder builder = client.election(prefix + name).ttl(ttl);
     listeners.forEach(listener -> builder.listener(new DrainingOnFailure(listener)));
     synchronized (this) {
       if (election == null) {
