@@ -31,7 +31,7 @@ final class Job implements Runnable, Trigger {
   private static final Duration MAX_PAUSE = Duration.ofMillis(500);
 
   private final String name;
-  private final Schedule schedule;
+  private final JobSchedule schedule;
   private final Consumer<Ownership> method;
   private final Supplier<SynodLeadership> leadership;
   private final Supplier<JobStore> store;
@@ -55,7 +55,7 @@ final class Job implements Runnable, Trigger {
 
   Job(
       String name,
-      Schedule schedule,
+      JobSchedule schedule,
       Consumer<Ownership> method,
       Supplier<SynodLeadership> leadership,
       Supplier<JobStore> store,

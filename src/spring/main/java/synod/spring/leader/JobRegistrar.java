@@ -16,10 +16,10 @@ import org.springframework.scheduling.config.TriggerTask;
  */
 final class JobRegistrar extends ScheduledTaskRegistrar {
   @SuppressWarnings("ThreadLocalUsage") // Each application context has its own registrar.
-  private final ThreadLocal<Function<Schedule, TriggerTask>> replacement = new ThreadLocal<>();
+  private final ThreadLocal<Function<JobSchedule, TriggerTask>> replacement = new ThreadLocal<>();
 
   /** Runs a registration on the calling thread, and replaces the task that it schedules, if any. */
-  void replace(Runnable registration, Function<Schedule, TriggerTask> job) {
+  void replace(Runnable registration, Function<JobSchedule, TriggerTask> job) {
     replacement.set(job);
     try {
       registration.run();
@@ -30,26 +30,26 @@ final class JobRegistrar extends ScheduledTaskRegistrar {
 
   @Override
   public @Nullable ScheduledTask scheduleCronTask(CronTask task) {
-    return schedule(new Schedule.Cron(task.getTrigger()), () -> super.scheduleCronTask(task));
+    return schedule(new JobSchedule.Cron(task.getTrigger()), () -> super.scheduleCronTask(task));
   }
 
   @Override
   public @Nullable ScheduledTask scheduleFixedRateTask(FixedRateTask task) {
     return schedule(
-        new Schedule.FixedRate(task.getInitialDelayDuration(), task.getIntervalDuration()),
+        new JobSchedule.FixedRate(task.getInitialDelayDuration(), task.getIntervalDuration()),
         () -> super.scheduleFixedRateTask(task));
   }
 
   @Override
   public @Nullable ScheduledTask scheduleFixedDelayTask(FixedDelayTask task) {
     return schedule(
-        new Schedule.FixedDelay(task.getInitialDelayDuration(), task.getIntervalDuration()),
+        new JobSchedule.FixedDelay(task.getInitialDelayDuration(), task.getIntervalDuration()),
         () -> super.scheduleFixedDelayTask(task));
   }
 
   private @Nullable ScheduledTask schedule(
-      Schedule schedule, Supplier<@Nullable ScheduledTask> unchanged) {
-    Function<Schedule, TriggerTask> job = replacement.get();
+      JobSchedule schedule, Supplier<@Nullable ScheduledTask> unchanged) {
+    Function<JobSchedule, TriggerTask> job = replacement.get();
     // Looking up a scheduler can create further beans, whose tasks must not be replaced.
     replacement.remove();
     return job == null ? unchanged.get() : scheduleTriggerTask(job.apply(schedule));

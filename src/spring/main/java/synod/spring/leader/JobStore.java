@@ -24,11 +24,11 @@ public final class JobStore {
    * A job's progress. It does not contain the next firing, so that a changed schedule applies at
    * once.
    *
-   * @param time what the last run has {@link Schedule#covered covered}, or when a job that has not
-   *     run was registered
+   * @param time what the last run has {@link JobSchedule#covered covered}, or when a job that has
+   *     not run was registered
    */
   record Progress(boolean hasRun, Instant time) {
-    Instant due(Schedule schedule) {
+    Instant due(JobSchedule schedule) {
       return hasRun ? schedule.next(time) : schedule.first(time);
     }
   }

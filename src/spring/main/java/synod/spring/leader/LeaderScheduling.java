@@ -76,7 +76,7 @@ final class LeaderScheduling extends ScheduledAnnotationBeanPostProcessor
         () -> super.processScheduled(scheduled, method, bean),
         schedule -> {
           LeaderOnlySupport.require(
-              !(schedule instanceof Schedule.FixedRate && schedule.period().isZero()),
+              !(schedule instanceof JobSchedule.FixedRate && schedule.period().isZero()),
               method,
               "has a fixed rate of zero",
               "Use a positive rate.");

@@ -39,7 +39,7 @@ import synod.spring.leader.JobStore.Progress;
 class JobTest {
   private static final Instant MIDNIGHT = Instant.parse("2030-01-01T00:00:00Z");
   private static final Duration HOUR = Duration.ofHours(1);
-  private static final Schedule HOURLY = new Schedule.FixedRate(Duration.ZERO, HOUR);
+  private static final JobSchedule HOURLY = new JobSchedule.FixedRate(Duration.ZERO, HOUR);
 
   private static SynodReplica replica;
   private static SynodClient client;
@@ -126,7 +126,7 @@ class JobTest {
 
   @Test
   void aFixedDelayCountsFromTheEndOfThePreviousLeadersRun() throws Exception {
-    Schedule schedule = new Schedule.FixedDelay(Duration.ZERO, HOUR);
+    JobSchedule schedule = new JobSchedule.FixedDelay(Duration.ZERO, HOUR);
     work = () -> now = now.plus(Duration.ofMinutes(10));
     callAt(restart(schedule), 0);
     callAt(restart(schedule), 69, 70);
@@ -136,7 +136,7 @@ class JobTest {
 
   @Test
   void aCronJobMakesUpForAFiringDuringAFailoverOnce() throws Exception {
-    Schedule schedule = new Schedule.Cron(new CronTrigger("@hourly", ZoneOffset.UTC));
+    JobSchedule schedule = new JobSchedule.Cron(new CronTrigger("@hourly", ZoneOffset.UTC));
     callAt(restart(schedule), 59);
     now = MIDNIGHT.plus(Duration.ofMinutes(61));
     callAt(restart(schedule), 61, 62, 119, 120);
@@ -147,7 +147,7 @@ class JobTest {
 
   @Test
   void aRestartDoesNotProlongTheInitialDelay() throws Exception {
-    Schedule schedule = new Schedule.FixedRate(HOUR, HOUR);
+    JobSchedule schedule = new JobSchedule.FixedRate(HOUR, HOUR);
     callAt(restart(schedule), 0, 50);
     callAt(restart(schedule), 59, 60);
 
@@ -157,7 +157,7 @@ class JobTest {
   @Test
   void aChangedPeriodCountsFromTheLastRun() throws Exception {
     callAt(restart(HOURLY), 0);
-    callAt(restart(new Schedule.FixedRate(Duration.ZERO, Duration.ofMinutes(10))), 9, 10);
+    callAt(restart(new JobSchedule.FixedRate(Duration.ZERO, Duration.ofMinutes(10))), 9, 10);
 
     assertThat(runs).containsExactly(0L, 10L);
   }
@@ -234,12 +234,12 @@ class JobTest {
   }
 
   /** Returns the job of a new instance that has just been elected. */
-  private Job restart(Schedule schedule) throws InterruptedException {
+  private Job restart(JobSchedule schedule) throws InterruptedException {
     leadership.elect();
     return job(schedule);
   }
 
-  private Job job(Schedule schedule) {
+  private Job job(JobSchedule schedule) {
     Consumer<Ownership> method =
         term -> {
           runs.add(Duration.between(MIDNIGHT, now).toMinutes());

@@ -7,7 +7,7 @@ import org.springframework.scheduling.Trigger;
 import org.springframework.scheduling.support.SimpleTriggerContext;
 
 /** Computes when a job is due. Has no state and no clock, so every leader gets the same result. */
-sealed interface Schedule {
+sealed interface JobSchedule {
   /** Returns the first firing of a job that was registered at the given time. */
   Instant first(Instant registered);
 
@@ -21,7 +21,7 @@ sealed interface Schedule {
   Duration period();
 
   /** Fires at whole multiples of a positive period after the first firing. */
-  record FixedRate(Duration initialDelay, Duration period) implements Schedule {
+  record FixedRate(Duration initialDelay, Duration period) implements JobSchedule {
     @Override
     public Instant first(Instant registered) {
       return registered.plus(initialDelay);
@@ -39,7 +39,7 @@ sealed interface Schedule {
   }
 
   /** Fires one period after the end of the previous run. */
-  record FixedDelay(Duration initialDelay, Duration period) implements Schedule {
+  record FixedDelay(Duration initialDelay, Duration period) implements JobSchedule {
     @Override
     public Instant first(Instant registered) {
       return registered.plus(initialDelay);
@@ -57,7 +57,7 @@ sealed interface Schedule {
   }
 
   /** Fires at the times of a cron expression. */
-  record Cron(Trigger trigger) implements Schedule {
+  record Cron(Trigger trigger) implements JobSchedule {
     @Override
     public Instant first(Instant registered) {
       return next(registered);
