@@ -18,11 +18,14 @@ import synod.model.internal.Query;
 import synod.model.request.Operation;
 import synod.model.request.Outcome;
 import synod.model.request.Request;
+import synod.paxos.Effect;
 import synod.paxos.PaxosSettings;
 import synod.paxos.Quorums;
+import synod.paxos.Role;
 import synod.paxos.VotingRight;
 import synod.sim.mutant.Mutant;
 import synod.sim.node.Computer;
+import synod.sim.node.MembershipLife;
 import synod.sim.node.SimDisk;
 import synod.sim.node.SimNode;
 import synod.store.Replica;
@@ -216,14 +219,40 @@ final class Script {
     return new Operation.Write(Replica.put(key, "yes"));
   }
 
+  static Operation get(String key) {
+    return new Operation.LinearizableRead(new Query.Get(Replica.bytes(key)));
+  }
+
+  /**
+   * Submits an epoch with the same members to a node's proposer, without the checks of the
+   * membership core.
+   */
+  void endEpoch(SimNode node, Members old) {
+    Members next =
+        new Members(
+            old.cluster(),
+            old.origin(),
+            old.epoch() + 1,
+            0,
+            old.listedSince(),
+            old.nodes(),
+            old.former(),
+            old.quorums(),
+            old.votes(),
+            old.addedAs(),
+            old.losses());
+    node.send(
+        new Effect.Send(
+            node.name(), Role.PROPOSER, MembershipLife.submission(next, 1, sim.queue().now())));
+  }
+
   void write(SimNode gateway, String key) {
     await(gateway + " writes " + key, attempts(gateway, put(key)));
   }
 
   /** Checks that a linearizable read finds a key, or does not find it. */
   void read(SimNode gateway, String key, boolean exists) {
-    Attempts read =
-        attempts(gateway, new Operation.LinearizableRead(new Query.Get(Replica.bytes(key))));
+    Attempts read = attempts(gateway, get(key));
     await(gateway + " reads " + key, read);
     Query.KeyAnswer answer = (Query.KeyAnswer) ((Outcome.Answered) read.outcome).answer();
     require(key + (exists ? " exists" : " does not exist"), (answer.found() != null) == exists);

@@ -6,12 +6,8 @@ import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.RepetitionInfo;
-import synod.membership.Members;
-import synod.paxos.Effect;
-import synod.paxos.Message;
 import synod.paxos.Role;
 import synod.sim.mutant.Mutant;
-import synod.sim.node.MembershipLife;
 import synod.sim.node.SimDisk;
 import synod.sim.node.SimNode;
 import synod.store.WitnessState;
@@ -133,24 +129,7 @@ class WitnessStoriesTest {
    * lags, but the witness may also stop just after the core has decided.
    */
   private void changeMembers() {
-    Members members = a.membership().view().members();
-    Members next =
-        new Members(
-            members.cluster(),
-            "",
-            1,
-            0,
-            0,
-            members.nodes(),
-            List.of(),
-            members.quorums(),
-            members.votes(),
-            members.addedAs(),
-            members.losses());
-    Message submit = MembershipLife.submission(next, 1, 1);
-    for (String proposer : List.of("a", "b")) {
-      a.send(new Effect.Send(proposer, Role.PROPOSER, submit));
-    }
+    script.endEpoch(b.isLeading() && !a.isLeading() ? b : a, a.membership().view().members());
     script.await("a enters the next epoch", () -> a.epoch() == 1);
   }
 

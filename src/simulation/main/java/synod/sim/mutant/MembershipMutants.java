@@ -205,7 +205,7 @@ final class MembershipMutants {
   /** The state on a disk without a vote allows the acceptors to trim their logs. */
   static final class ReportsForALostDisk implements Mutant {
     @Override
-    public boolean reportsForALostDisk() {
+    public boolean reportsWithoutAVote() {
       return true;
     }
   }

@@ -26,7 +26,11 @@ public record Mistake(int row, String name, int budget, Story story, Supplier<Mu
           new Mistake(
               2, "a quorum of those who are reachable", 100, Mutants.QuorumOfReachable::new),
           new Mistake(3, "a forgotten round", 300, Mutants.ForgetsItsRound::new),
-          new Mistake(4, "the value of the lowest ballot", 400, Mutants.TakesTheLowestBallot::new),
+          new Mistake(
+              4,
+              "the value of the lowest ballot",
+              Story.A_LATER_VALUE_WINS,
+              Mutants.TakesTheLowestBallot::new),
           new Mistake(
               5, "an accept that doesn't raise the promise", 50, Mutants.AcceptDoesNotPromise::new),
           new Mistake(6, "promises counted twice", 50, Mutants.CountsPromisesTwice::new),
@@ -35,7 +39,11 @@ public record Mistake(int row, String name, int budget, Story story, Supplier<Mu
               7, "an acceptor that forgot and votes", 100, Mutants.VotesAfterForgetting::new),
           new Mistake(
               8, "a part of a promise for the whole", 150, Mutants.TakesAPartForTheWhole::new),
-          new Mistake(8, "what was trimmed filled", 300, SnapshotMutants.FillsWhatWasTrimmed::new),
+          new Mistake(
+              8,
+              "what was trimmed filled",
+              Story.A_CANDIDATE_NEEDS_TRIMMED_SLOTS,
+              SnapshotMutants.FillsWhatWasTrimmed::new),
           new Mistake(9, "a retry applied again", 50, StateMutants.AppliesRetries::new),
           new Mistake(
               10, "a snapshot without sessions", 300, SnapshotMutants.LeavesSessionsOut::new),
@@ -46,7 +54,7 @@ public record Mistake(int row, String name, int budget, Story story, Supplier<Mu
           new Mistake(
               13,
               "learners without acceptors counted",
-              300,
+              Story.A_REPLICA_DOES_NOT_COUNT_FOR_TRIMMING,
               SnapshotMutants.CountsLearnersAlone::new),
           new Mistake(
               14, "a snapshot without its slot", 300, SnapshotMutants.InstallsWithoutTheSlot::new),
@@ -76,12 +84,28 @@ public record Mistake(int row, String name, int budget, Story story, Supplier<Mu
           new Mistake(36, "an epoch before its sync", 300, EpochMutants.EntersBeforeTheDisk::new),
           new Mistake(
               38, "reports of a later epoch counted", 300, EpochMutants.CountsLaterReports::new),
-          new Mistake(39, "members of another moment", 1_000, EpochMutants.MixesMoments::new),
-          new Mistake(40, "a change of another epoch", 300, EpochMutants.ChangesAnyEpoch::new),
-          new Mistake(43, "only leaders notify", 300, EpochMutants.OnlyLeadersNotify::new),
+          new Mistake(
+              39,
+              "members of another moment",
+              Story.A_HANDOVER_MEETS_THE_END_OF_AN_EPOCH,
+              EpochMutants.MixesMoments::new),
+          new Mistake(
+              40,
+              "a change of another epoch",
+              Story.A_CHANGE_ARRIVES_TWICE,
+              EpochMutants.ChangesAnyEpoch::new),
+          new Mistake(
+              43,
+              "only leaders notify",
+              Story.A_LEARNER_CATCHES_UP_WITHOUT_A_LEADER,
+              EpochMutants.OnlyLeadersNotify::new),
           new Mistake(44, "log time by a wall clock", 300, StateMutants.FollowsAWallClock::new),
           new Mistake(44, "a stall counted as log time", 300, StateMutants.CountsStalls::new),
-          new Mistake(45, "a candidate far behind", 1_000, ElectionMutants.CampaignsFarBehind::new),
+          new Mistake(
+              45,
+              "a candidate far behind",
+              Story.A_LAGGARD_IS_THE_ONLY_CANDIDATE,
+              ElectionMutants.CampaignsFarBehind::new),
           new Mistake(
               52,
               "a notice that waits for the next accept",
@@ -111,14 +135,14 @@ public record Mistake(int row, String name, int budget, Story story, Supplier<Mu
           new Mistake(
               75,
               "a barrier that began before the read",
-              3_000,
+              Story.A_READ_FOLLOWS_A_SLOW_READ,
               Mutants.SharesAnEarlierBarrier::new),
           new Mistake(
               89, "a witness counted for trimming", 150, WitnessMutants.CountsForTrimming::new),
           new Mistake(
               90,
               "a witness in an epoch without the entries",
-              300,
+              Story.A_WITNESS_MISSES_A_CHANGE,
               WitnessMutants.EntersWithoutTheEntries::new),
           new Mistake(
               76,
@@ -143,7 +167,10 @@ public record Mistake(int row, String name, int budget, Story story, Supplier<Mu
               Story.A_REPLACED_DISK_RETURNS,
               MembershipMutants.AReplacedDiskVotes::new),
           new Mistake(
-              84, "a report for a lost disk", 150, MembershipMutants.ReportsForALostDisk::new),
+              84,
+              "a report for a lost disk",
+              Story.A_TEMPORARY_DISK_DOES_NOT_COUNT_FOR_TRIMMING,
+              MembershipMutants.ReportsForALostDisk::new),
           new Mistake(
               54,
               "a restarted process that trusts its disk",

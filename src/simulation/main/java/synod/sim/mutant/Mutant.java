@@ -129,8 +129,8 @@ public interface Mutant {
     return true;
   }
 
-  /** Whether an acceptor's node reports its durable state although another disk has the vote. */
-  default boolean reportsForALostDisk() {
+  /** Whether a node reports its durable state although its disk has no vote. */
+  default boolean reportsWithoutAVote() {
     return false;
   }
 

@@ -78,6 +78,11 @@ final class SnapshotMutants {
   /** Learners on nodes without an acceptor are counted when deciding how far to trim the log. */
   static final class CountsLearnersAlone implements Mutant {
     @Override
+    public boolean reportsWithoutAVote() {
+      return true;
+    }
+
+    @Override
     public void deliver(
         SimNode node, Role role, String from, Message message, BiConsumer<String, Message> core) {
       List<String> acceptors = node.sim().swarm().acceptors();

@@ -295,7 +295,7 @@ public final class SimNode extends Computer {
     boolean maySend =
         view.maySend(send.node(), message)
             || (message instanceof Message.Durable
-                && sim.mutant().reportsForALostDisk()
+                && sim.mutant().reportsWithoutAVote()
                 && view.knows(send.node()));
     if (!maySend && message instanceof Message.Durable) {
       return;

@@ -18,7 +18,7 @@ import synod.sim.node.SimNode;
  */
 public final class LaggardsCatchUpFirst implements Watcher {
   private final long timeoutNanos;
-  private final Map<String, Replica> replicas = new HashMap<>();
+  private final Map<SimNode, Replica> replicas = new HashMap<>();
 
   /** The replica's progress, as reported to one incarnation of a proposer. */
   private static final class Replica {
@@ -73,11 +73,11 @@ public final class LaggardsCatchUpFirst implements Watcher {
   }
 
   private Replica replica(SimNode node) {
-    Replica replica = replicas.get(node.name());
+    Replica replica = replicas.get(node);
     if (replica == null || replica.life != node.proposerIncarnation()) {
       replica = new Replica();
       replica.life = node.proposerIncarnation();
-      replicas.put(node.name(), replica);
+      replicas.put(node, replica);
     }
     return replica;
   }

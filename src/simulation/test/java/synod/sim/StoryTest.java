@@ -5,7 +5,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 import synod.sim.mutant.Mutant;
 
 /** Runs each {@link Story} with several seeds. */
-class MembershipStoriesTest {
+class StoryTest {
   private static final int SEEDS = 2;
 
   @ParameterizedTest
