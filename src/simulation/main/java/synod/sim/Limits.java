@@ -28,6 +28,9 @@ import synod.sim.rule.Epochs;
  * writes. The replies with which it could do that are therefore lost after the deadline.
  */
 public final class Limits {
+  /** Number of silences without progress after which a restarted acceptor drops its companions. */
+  private static final int STALLED_AFTER = 4;
+
   private final Schedule sim;
   private final Epochs epochs;
   private final Set<Members> submitted = new LinkedHashSet<>();
@@ -36,6 +39,7 @@ public final class Limits {
   private long led;
 
   private boolean areLifted;
+  private long delay;
 
   Limits(Schedule sim) {
     this.sim = sim;
@@ -84,7 +88,19 @@ public final class Limits {
           .filter(name -> !sim.node(name).disk().mayHaveForgotten(from.epoch()))
           .forEach(unheard::remove);
     }
-    return !quorums.isPhase1(unheard) && !quorums.isPhase2(unheard);
+    boolean isSafe = !quorums.isPhase1(unheard) && !quorums.isPhase2(unheard);
+    if (!isSafe && sim.isHealed()) {
+      delay = STALLED_AFTER * from.membership().silence();
+    }
+    return isSafe;
+  }
+
+  /**
+   * How long replies that were lost after the end of the faults may hold up the recovery, in
+   * nanoseconds. Restarted acceptors wait that long for an acceptor that reports but does not vote.
+   */
+  long delay() {
+    return delay;
   }
 
   /** Whether clients use a node. They notice if it has another cluster's ID. */
@@ -122,6 +138,7 @@ public final class Limits {
   private static boolean isIntact(Computer node, Members members) {
     SimDisk disk = node.disk();
     return node.isIn(members)
+        && disk.membership().isFormed()
         && members.admits(node.name(), disk.id())
         && disk.damage() == SimDisk.Damage.NONE
         && !disk.mayHaveForgotten(members.epoch());

@@ -148,7 +148,7 @@ public abstract class Schedule {
     long deadline =
         allAwakeAt() + TIMEOUTS_TO_FINISH * swarm.settings().electionTimeoutMax().toNanos();
     while (!isFinished()) {
-      if (queue.now() > deadline) {
+      if (queue.now() > deadline + limits().delay()) {
         throw new SimulationFailure("what is pending comes to its end", "%s", pending());
       }
       step();

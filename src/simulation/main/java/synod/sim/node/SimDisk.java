@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.OptionalLong;
 import synod.membership.Members;
 import synod.membership.NodeRecord;
+import synod.paxos.Ballot;
 import synod.paxos.DurableRecord;
 import synod.paxos.acceptor.AcceptorLog;
 import synod.paxos.acceptor.MemoryAcceptorLog;
@@ -57,6 +58,7 @@ public final class SimDisk implements NodeStorage {
   private int ids;
 
   private int mounts;
+  private Ballot promisedAtMount = Ballot.NONE;
   private long forgotUpTo = -1;
   private Damage damage = Damage.NONE;
 
@@ -233,6 +235,11 @@ public final class SimDisk implements NodeStorage {
     return mounts;
   }
 
+  /** The promise that this disk held when it was last mounted. */
+  public Ballot promisedAtMount() {
+    return promisedAtMount;
+  }
+
   /** Whether the data belongs to another cluster than the simulated one. */
   public boolean isForeign() {
     return membership.clusterId().equals(FOREIGN);
@@ -293,6 +300,7 @@ public final class SimDisk implements NodeStorage {
     forgotUpTo = image.forgotUpTo();
     damage = image.damage();
     log = image.log();
+    promisedAtMount = log.promised();
     learnerLog = openLearnerLog();
     state.become(image.state());
     opened = null;

@@ -21,15 +21,22 @@ public final class DiskNeverGoesBack implements Watcher {
   private final Map<String, Seen> disks = new HashMap<>();
 
   private static final class Seen {
-    Ballot promised = Ballot.NONE;
+    Ballot promised;
     long round;
     long trimmedBelow;
     final Map<Long, Ballot> accepted = new HashMap<>();
+
+    Seen(Ballot promised) {
+      this.promised = promised;
+    }
   }
 
   @Override
   public void written(Computer node, List<DurableRecord> records) {
-    Seen seen = disks.computeIfAbsent(node.host() + " " + node.disk().mounts(), any -> new Seen());
+    Seen seen =
+        disks.computeIfAbsent(
+            node.host() + " " + node.disk().mounts(),
+            any -> new Seen(node.disk().promisedAtMount()));
     for (DurableRecord record : records) {
       if (record instanceof DurableRecord.Promised promised) {
         require(promised.ballot().isAbove(seen.promised), node, seen.promised, record);
