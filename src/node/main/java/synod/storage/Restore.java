@@ -5,6 +5,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
@@ -45,6 +46,9 @@ public final class Restore {
    */
   private static final String ORIGIN = "ORIGIN";
 
+  /** Precedes the ID of the backup's cluster at the end of an origin. */
+  private static final String SOURCE = " from cluster ";
+
   /** How the revisions of a restored store continue. */
   public enum Revisions {
     /** They continue above any that the old cluster can have used: see {@link Renumbering}. */
@@ -66,6 +70,15 @@ public final class Restore {
   }
 
   private Restore() {}
+
+  /**
+   * Returns the ID of the cluster that wrote the backup with the given {@linkplain
+   * NodeRecord#origin origin}. It is empty if nothing was restored, or if etcd wrote the backup.
+   */
+  public static Optional<String> sourceCluster(String origin) {
+    int start = origin.indexOf(SOURCE);
+    return start < 0 ? Optional.empty() : Optional.of(origin.substring(start + SOURCE.length()));
+  }
 
   /**
    * @throws StorageRefusedException if a restore into the directory was interrupted
@@ -215,7 +228,8 @@ public final class Restore {
           // Nodes form a cluster only if their origins are equal, and so are their states.
           identification.write(
               backup.summary().fingerprint()
-                  + (revisions == Revisions.KEEP ? " with its revisions" : ""));
+                  + (revisions == Revisions.KEEP ? " with its revisions" : "")
+                  + backup.cluster().map(id -> SOURCE + id).orElse(""));
         });
   }
 

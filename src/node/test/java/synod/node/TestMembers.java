@@ -32,7 +32,8 @@ public final class TestMembers {
     return formed(before, founding(RoleActorTest.config(), cluster));
   }
 
-  private static NodeRecord formed(NodeRecord before, Members members) {
+  /** Returns a record after its node has formed the given cluster. */
+  public static NodeRecord formed(NodeRecord before, Members members) {
     return new NodeRecord(
         NodeRecord.Stage.FORMED,
         before.disk(),

@@ -14,6 +14,7 @@ import synod.node.health.NodeStatus;
 import synod.node.state.NodeFacts;
 import synod.node.state.NodeState;
 import synod.paxos.Role;
+import synod.storage.Restore;
 import synod.storage.backup.BackupDirectory;
 import synod.storage.backup.BackupWriter;
 import synod.store.ReadView;
@@ -85,7 +86,8 @@ public final class ScheduledBackups {
     if (cluster == null || !isDue(now)) {
       return;
     }
-    BackupDirectory directory = new BackupDirectory(settings.directory(), cluster);
+    Optional<String> source = Restore.sourceCluster(status.members().origin());
+    BackupDirectory directory = new BackupDirectory(settings.directory(), cluster, source);
     try {
       if (attempted.isEmpty()) {
         directory.newest(now).ifPresent(status::backupSucceeded);

@@ -10,7 +10,8 @@ import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.time.format.DateTimeParseException;
-import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Locale;
 import java.util.NavigableSet;
 import java.util.Optional;
@@ -22,8 +23,9 @@ import synod.storage.file.DurableFiles;
  * time and its cluster, as in {@code 20260131T030000Z-CLUSTER.db}.
  *
  * <p>Invariants: a file gets such a name only after it has been verified and is durable. A backup
- * is deleted only after a newer one has its name. Other files are never deleted, so an empty
- * cluster that forms after the loss of all disks cannot displace its predecessor's backups.
+ * is deleted only after a newer one has its name, and only if it belongs to this cluster or to the
+ * cluster from which this one was restored. Other files are never deleted, so an empty cluster that
+ * forms after the loss of all disks cannot displace its predecessor's backups.
  *
  * <p>Not thread-safe; all methods block on disk I/O.
  */
@@ -34,16 +36,24 @@ public final class BackupDirectory {
   private static final int PART_BYTES = 256 << 10;
 
   private final Path directory;
-  private final String suffix;
+  private final String cluster;
+  private final Optional<String> source;
 
-  public BackupDirectory(Path directory, String clusterId) {
+  /**
+   * @param source the ID of the cluster from whose backup this cluster was restored
+   */
+  public BackupDirectory(Path directory, String cluster, Optional<String> source) {
     this.directory = directory;
-    suffix = "-" + clusterId + ".db";
+    this.cluster = cluster;
+    this.source = source;
   }
 
-  /** Returns the time of the newest backup, ignoring any that are dated after {@code now}. */
+  /**
+   * Returns the time of this cluster's newest backup, ignoring any that are dated after {@code
+   * now}.
+   */
   public Optional<Instant> newest(Instant now) throws IOException {
-    return Optional.ofNullable(times().floor(now));
+    return Optional.ofNullable(times(cluster).floor(now));
   }
 
   /**
@@ -75,16 +85,32 @@ public final class BackupDirectory {
     try {
       write(writer, part);
       BackupFile.verify(part);
-      DurableFiles.commit(part, file(time));
+      DurableFiles.commit(part, file(cluster, time));
     } finally {
       Files.deleteIfExists(part);
     }
-    NavigableSet<Instant> others = times();
-    others.remove(time.truncatedTo(ChronoUnit.SECONDS));
-    for (Instant old : others.descendingSet().stream().skip(keep - 1L).toList()) {
-      DurableFiles.delete(file(old));
+    Path added = file(cluster, time);
+    List<Path> others = newestFirst(cluster, time);
+    others.remove(added);
+    if (source.isPresent()) {
+      others.addAll(newestFirst(source.get(), time));
     }
-    return file(time);
+    for (Path old : others.stream().skip(keep - 1L).toList()) {
+      DurableFiles.delete(old);
+    }
+    return added;
+  }
+
+  /**
+   * Lists a cluster's backups. Those dated after {@code now} come last, because they were made
+   * before the clock was set back.
+   */
+  private List<Path> newestFirst(String owner, Instant now) throws IOException {
+    NavigableSet<Instant> times = times(owner);
+    List<Path> files = new ArrayList<>();
+    times.headSet(now, true).descendingSet().forEach(time -> files.add(file(owner, time)));
+    times.tailSet(now, false).descendingSet().forEach(time -> files.add(file(owner, time)));
+    return files;
   }
 
   private void requireRoom(long fileBytes, long reserveBytes) throws IOException {
@@ -117,26 +143,33 @@ public final class BackupDirectory {
     }
   }
 
-  private Path file(Instant time) {
-    return directory.resolve(TIME.format(time) + suffix);
+  private static String suffix(String owner) {
+    return "-" + owner + ".db";
   }
 
-  private NavigableSet<Instant> times() throws IOException {
+  private Path file(String owner, Instant time) {
+    return directory.resolve(TIME.format(time) + suffix(owner));
+  }
+
+  private NavigableSet<Instant> times(String owner) throws IOException {
+    String suffix = suffix(owner);
     NavigableSet<Instant> times = new TreeSet<>();
     if (Files.isDirectory(directory)) {
-      try (DirectoryStream<Path> files = Files.newDirectoryStream(directory, "*" + suffix)) {
+      try (DirectoryStream<Path> files = Files.newDirectoryStream(directory)) {
         for (Path file : files) {
-          timeOf(String.valueOf(file.getFileName())).ifPresent(times::add);
+          String name = String.valueOf(file.getFileName());
+          if (name.endsWith(suffix)) {
+            parse(name.substring(0, name.length() - suffix.length())).ifPresent(times::add);
+          }
         }
       }
     }
     return times;
   }
 
-  private Optional<Instant> timeOf(String name) {
+  private static Optional<Instant> parse(String time) {
     try {
-      return Optional.of(
-          TIME.parse(name.substring(0, name.length() - suffix.length()), Instant::from));
+      return Optional.of(TIME.parse(time, Instant::from));
     } catch (DateTimeParseException e) {
       return Optional.empty(); // an operator has renamed the file in order to keep it
     }

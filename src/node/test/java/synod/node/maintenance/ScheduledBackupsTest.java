@@ -11,11 +11,13 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import synod.membership.MemberState;
+import synod.membership.Members;
 import synod.membership.NodeRecord;
 import synod.model.internal.FormatVersion;
 import synod.node.TestMembers;
@@ -27,9 +29,11 @@ import synod.node.state.NodeFacts;
 import synod.node.state.NodeState;
 import synod.paxos.Role;
 import synod.paxos.VotingRight;
+import synod.storage.Restore;
 import synod.storage.backup.BackupDirectory;
 import synod.storage.backup.BackupFile;
 import synod.storage.backup.BackupWriter;
+import synod.storage.file.Identity;
 import synod.store.KvStateMachine;
 import synod.store.ReadView;
 import synod.store.backend.MemoryStore;
@@ -64,13 +68,19 @@ class ScheduledBackupsTest {
 
   /** Simulates a new process that is a member of the given cluster. */
   private void start(String cluster) {
+    start(cluster, "");
+  }
+
+  private void start(String cluster, String origin) {
+    Map<String, Members.Vote> votes = Map.of("n1", new Members.Vote(TestMembers.DISK, 1));
+    Members members = Members.founding(cluster, origin, config.nodes(), config.quorums(), votes);
     state = NodeState.initial(config);
     status = new NodeStatus(state);
     new KvStateMachine(new MemoryStore(), FormatVersion.LATEST, state.views());
     TestMembers.publish(
         state,
         new MemberState.Voting(VotingRight.FULL),
-        TestMembers.formed(NodeRecord.empty(TestMembers.DISK), cluster));
+        TestMembers.formed(NodeRecord.empty(TestMembers.DISK), members));
     state
         .facts()
         .update(view -> view.withRole(Role.LEARNER, role -> role.in(NodeFacts.RoleState.UP)));
@@ -138,6 +148,31 @@ class ScheduledBackupsTest {
   }
 
   @Test
+  void backupsThatAreDatedInTheFutureAreReplacedFirst() throws IOException {
+    runAt(600, 660, 0, 60);
+
+    assertThat(files()).containsExactly("20260131T000000Z-a.db", "20260131T010000Z-a.db");
+  }
+
+  @Test
+  void aRestoredClusterReplacesOnlyTheBackupsOfItsSource() throws IOException {
+    runAt(0, 60);
+    Files.createFile(own().resolve("20260130T000000Z-other.db"));
+    BackupFile backup = BackupFile.verify(own().resolve("20260131T010000Z-a.db"));
+    Restore.into(config, backup, Restore.Revisions.RAISE);
+    start("b", Identity.read(config.dataDirectory()).membership().origin());
+
+    runAt(61);
+    assertThat(files())
+        .containsExactly(
+            "20260130T000000Z-other.db", "20260131T010000Z-a.db", "20260131T010100Z-b.db");
+    runAt(121);
+    assertThat(files())
+        .containsExactly(
+            "20260130T000000Z-other.db", "20260131T010100Z-b.db", "20260131T020100Z-b.db");
+  }
+
+  @Test
   void anOutdatedReplicaIsNotBackedUp() {
     hear(false, 0);
     runAt(0);
@@ -177,7 +212,7 @@ class ScheduledBackupsTest {
     runAt(0);
     try (ReadView view = state.views().pin()) {
       BackupWriter writer = new BackupWriter(view, "", 1 << 20);
-      BackupDirectory full = new BackupDirectory(own(), "a");
+      BackupDirectory full = new BackupDirectory(own(), "a", Optional.empty());
       assertThatThrownBy(() -> full.add(writer, Instant.now(), 1, directory, Long.MAX_VALUE))
           .hasMessageContaining("free some space");
     }
