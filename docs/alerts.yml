@@ -79,7 +79,8 @@ groups:
           runbook_url: docs/operations.md#synodacceptorsilent
 
       - alert: SynodReplicaBehind
-        expr: scalar(max(etcd_server_proposals_committed_total)) - etcd_server_proposals_applied_total > 1000
+        # etcd exposes the same metrics, so the joins select the Synod nodes of one job.
+        expr: max by (job) (etcd_server_proposals_committed_total and on (job, instance) synod_live) - on (job) group_right () (etcd_server_proposals_applied_total and on (job, instance) synod_role_up{role="learner"}) > 1000
         for: 1m
         labels: { severity: warning }
         annotations:

@@ -54,6 +54,15 @@ public final class NodeStatus {
     return state.space().diskUse();
   }
 
+  /**
+   * The size in bytes to which the data can grow.
+   *
+   * @param quotaBytes the configured quota; 0 if only the disk limits the data
+   */
+  public long effectiveQuota(long quotaBytes) {
+    return quotaBytes > 0 ? quotaBytes : replica().dataBytes() + diskUse().freeBytes();
+  }
+
   /** See {@link SpaceFacts#overQuota()}. */
   public SortedSet<String> overQuota() {
     return state.space().overQuota();

@@ -80,7 +80,8 @@ public final class MaintenanceService {
             .setStorageVersion(clusterVersion(services.config()))
             .setDbSize(bytes)
             .setDbSizeInUse(bytes)
-            .setDbSizeQuota(services.config().limits().quotaBytes())
+            .setDbSizeQuota(
+                services.status().effectiveQuota(services.config().limits().quotaBytes()))
             .setLeader(
                 view.leadership().isHeard()
                     ? EtcdMembers.id(services.members().get(), view.leader().proposer())

@@ -193,6 +193,15 @@ final class StatusMetrics {
   }
 
   private void cluster() {
+    // A member that was added by its address learns its ID from its cluster.
+    List<Long> ids =
+        view.clusterId() == null
+            ? List.of()
+            : List.of(EtcdMembers.id(status.members(), view.node()));
+    scrape.gauge(
+        "etcd_server_id",
+        "1 for this node's member ID, in hexadecimal; absent while this node has no cluster",
+        by("server_id", ids, Long::toHexString, id -> 1));
     Optional<ClusterHealth> health = status.health();
     scrape.gauge(
         "synod_health",
@@ -261,7 +270,6 @@ final class StatusMetrics {
   private void space() {
     long bytes = status.replica().dataBytes();
     long free = status.diskUse().freeBytes();
-    long quota = config.limits().quotaBytes();
     scrape.gauge(
         "etcd_mvcc_db_total_size_in_bytes",
         "Size of the keys, values and history, as counted against the quota",
@@ -273,7 +281,7 @@ final class StatusMetrics {
     scrape.gauge(
         "etcd_server_quota_backend_bytes",
         "The quota or, without a quota, the size of the data plus the free disk space",
-        quota > 0 ? quota : bytes + free);
+        status.effectiveQuota(config.limits().quotaBytes()));
     Map<String, Long> used = status.diskUse().usedBytes();
     scrape.gauge(
         "synod_disk_used_bytes",

@@ -2,6 +2,7 @@ package synod.http.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
@@ -148,6 +149,16 @@ class MetricsTest {
     assertThat(metric("synod_leases")).isZero();
     assertThat(metric("etcd_disk_backend_commit_duration_seconds_count"))
         .isGreaterThanOrEqualTo(commits + 3);
+  }
+
+  @Test
+  void theStatusAgreesWithTheMetrics() {
+    ServerFixture.await(() -> metric("synod_disk_free_bytes") > 0);
+    JsonNode status = OneNode.json(node.send("POST", "/v3/maintenance/status", "{}"));
+    String id = Long.toHexString(status.at("/header/member_id").asLong());
+
+    assertThat(status.path("dbSizeQuota").asLong()).isGreaterThan(status.path("dbSize").asLong());
+    assertThat(metric("etcd_server_id{server_id=\"" + id + "\"}")).isEqualTo(1);
   }
 
   @Test

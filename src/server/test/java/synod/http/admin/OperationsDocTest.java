@@ -86,6 +86,16 @@ class OperationsDocTest {
         .allSatisfy(name -> assertThat(reference.types).containsKey(family(name)));
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"alerts.yml", "grafana-dashboard.json"})
+  void aggregatesExcludeTheEtcdServersOfTheSamePrometheus(String file) throws IOException {
+    Pattern aggregate =
+        Pattern.compile("(?:max|min|sum|avg)(?: by \\(.*?\\) )?\\((?:rate\\()?etcd_[^\"\n]*");
+    assertThat(found(aggregate, Files.readString(Path.of("docs", file))))
+        .isNotEmpty()
+        .allSatisfy(query -> assertThat(query).contains(" and on (job, instance) synod_"));
+  }
+
   @Test
   void everyRuleHasItsSectionAndNoOther() throws IOException {
     assertThat(found(SECTION, Files.readString(OPERATIONS)))
