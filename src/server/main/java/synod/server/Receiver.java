@@ -31,6 +31,14 @@ public interface Receiver<T> {
     return System.nanoTime();
   }
 
+  /**
+   * The time without {@linkplain #progressAt progress} after which the response is aborted. It is
+   * aborted sooner if other responses need its view's place or its memory.
+   */
+  default Duration maxPause() {
+    return Duration.ofSeconds(30);
+  }
+
   /** The time after which the response is aborted, even if the client is still reading. */
   default Duration maxAge() {
     return Duration.ofMinutes(10);

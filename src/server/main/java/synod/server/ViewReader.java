@@ -55,10 +55,8 @@ public final class ViewReader {
    */
   private static final Duration EVICTABLE_AFTER = Duration.ofSeconds(1);
 
-  /**
-   * Time without progress after which a response is aborted. Also the maximum wait to pin a view.
-   */
-  private static final Duration STALLED_AFTER = Duration.ofSeconds(30);
+  /** Maximum time for which a response waits to pin a view. */
+  private static final Duration MAX_WAIT = Duration.ofSeconds(30);
 
   private static final Duration TICK = Duration.ofMillis(200);
 
@@ -379,7 +377,7 @@ public final class ViewReader {
       if (pinned.hasPlaceFor(waiter.client())) {
         waiting.remove(waiter);
         waiter.place().complete(null);
-      } else if (isOlder(waiter.since(), STALLED_AFTER)) {
+      } else if (isOlder(waiter.since(), MAX_WAIT)) {
         waiting.remove(waiter);
         waiter.place().completeExceptionally(new ViewLostException("too many large responses"));
       }
@@ -394,7 +392,7 @@ public final class ViewReader {
   }
 
   private void tick() {
-    Duration timeout = waiting.isEmpty() ? STALLED_AFTER : EVICTABLE_AFTER;
+    boolean isContended = !waiting.isEmpty();
     try (ReadView latest = views.pin()) {
       pinned.limitHeap(latest);
     }
@@ -403,6 +401,7 @@ public final class ViewReader {
       if (transfer.state == WaitingFor.READER || transfer.state == WaitingFor.ENDED) {
         continue;
       }
+      Duration timeout = isContended ? EVICTABLE_AFTER : transfer.receiver.maxPause();
       if (transfer.receiver.isOver()) {
         end(transfer, null);
       } else if (transfer.isTooOld

@@ -30,6 +30,12 @@ public final class Backups {
    */
   private static final Duration MAX_AGE = Duration.ofHours(6);
 
+  /**
+   * Maximum time for which a client may read nothing, for example while its upload is retried. A
+   * stalled client counts against {@link #MAX_CONCURRENT} for this long.
+   */
+  private static final Duration MAX_PAUSE = Duration.ofMinutes(5);
+
   private final SharedResources resources;
   private int running;
 
@@ -127,6 +133,11 @@ public final class Backups {
     @Override
     public long progressAt() {
       return receiver.progressAt();
+    }
+
+    @Override
+    public Duration maxPause() {
+      return MAX_PAUSE;
     }
 
     @Override
