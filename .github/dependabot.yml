@@ -1,0 +1,16 @@
+version: 2
+updates:
+  - package-ecosystem: maven
+    directory: /
+    schedule:
+      interval: weekly
+    groups:
+      minor-and-patch:
+        update-types: [minor, patch]
+    ignore:
+      # Akka is pinned by its licence: see docs/dependencies.md.
+      - dependency-name: "com.typesafe.akka:*"
+  - package-ecosystem: github-actions
+    directory: /
+    schedule:
+      interval: weekly
