@@ -90,7 +90,7 @@ public final class Limits {
     }
     boolean isSafe = !quorums.isPhase1(unheard) && !quorums.isPhase2(unheard);
     if (!isSafe && sim.isHealed()) {
-      delay = STALLED_AFTER * from.membership().silence();
+      delay = STALLED_AFTER * from.silence();
     }
     return isSafe;
   }

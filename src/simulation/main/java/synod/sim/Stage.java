@@ -17,6 +17,7 @@ import synod.paxos.Effect;
 import synod.paxos.Message;
 import synod.paxos.PaxosSettings;
 import synod.paxos.Quorums;
+import synod.paxos.Role;
 import synod.paxos.ValueInspector;
 import synod.paxos.VotingRight;
 import synod.paxos.acceptor.Acceptor;
@@ -201,7 +202,9 @@ final class Stage {
   }
 
   private void answer(String proposer, String acceptor, Message question, Effect effect) {
-    if (!(effect instanceof Effect.Send send) || !send.node().equals(proposer)) {
+    if (!(effect instanceof Effect.Send send)
+        || !send.node().equals(proposer)
+        || send.role() == Role.LEARNER) {
       return;
     }
     if (Message.Provisional.unwrap(send.message()) instanceof Message.Accepted vote) {
