@@ -89,7 +89,7 @@ class WatchCommandTest {
   @Test
   void changesArePrintedAsLinesUntilTheCountIsReached() {
     history(from -> page(10, 0, put(from), KeyChange.deletion(8, utf8("k\n")), put(9)));
-    assertThat(run("watch", "k/", "--from", "7", "--count", "2")).isZero();
+    assertThat(run("watch", "k", "--from", "7", "--count", "2")).isZero();
     assertThat(printed()).isEqualTo("7\tput\tk\tv\n8\tdelete\tk\\n\n");
   }
 

@@ -7,14 +7,17 @@ import java.io.StringWriter;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import synod.cli.Main;
+import synod.membership.Member;
 import synod.membership.Members;
 import synod.membership.NodeRecord;
 import synod.paxos.Quorums;
+import synod.paxos.Role;
 import synod.storage.DataDirectory;
 import synod.storage.file.Identity;
 
@@ -26,7 +29,8 @@ class UnfenceCommandTest {
     return Members.founding(
         id,
         "",
-        List.of(),
+        List.of(
+            new Member("n1", "host", 1, 2, new Member.EtcdPort(3, true), Set.of(Role.values()))),
         new Quorums(List.of("n1"), 1, 1),
         Map.of("n1", new Members.Vote("disk", 1)));
   }

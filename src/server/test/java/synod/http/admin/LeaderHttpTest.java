@@ -39,11 +39,13 @@ class LeaderHttpTest {
 
   @Test
   void aFailedMoveIsAnsweredWithTheReason() {
+    // No node reports in this fixture.
     Answer late = move(Result.NOT_IN_TIME, "?node=n1&timeout=700ms");
     assertThat(late.status()).isEqualTo(504);
     assertThat(late.problem()).isEqualTo("outcome-unknown");
     assertThat(late.detail())
-        .isEqualTo("n1 did not take over within 700 ms; the last known leader is n2");
+        .isEqualTo(
+            "n1 did not take over within 700 ms, it can't be reached; the last known leader is n2");
 
     Answer leaderless = move(Result.NO_LEADER, "?node=n1");
     assertThat(leaderless.status()).isEqualTo(503);
