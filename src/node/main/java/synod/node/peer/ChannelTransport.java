@@ -55,7 +55,7 @@ public final class ChannelTransport implements PeerTransport, PeerChannels.Local
   /** The senders whose refusal has been logged. */
   private final Set<String> refusals = ConcurrentHashMap.newKeySet();
 
-  // What the channels were last told. Only the membership actor changes it after the start.
+  // The latest input of the channels. Only the membership actor changes it after the start.
   private Map<String, PeerChannels.Peer> peers = Map.of();
   private List<Address> contacts = List.of();
 

@@ -291,7 +291,7 @@ public final class ClusterService {
 
   private synod.etcd.messages.Member member(Members members, Member node) {
     List<String> urls = clientUrls(node);
-    // An empty name tells clients that the member has not started, and so has no client URLs yet.
+    // An empty name means that the member has not started, and so has no client URLs yet.
     // A witness has no replica from which it could read the published URLs.
     boolean hasStarted =
         !members.isUnnamed(node.name())

@@ -104,7 +104,7 @@ public interface Mutant {
     return stored;
   }
 
-  /** Transforms what a membership core is told about its own node. */
+  /** Transforms the input of a membership core about its own node. */
   default LocalState local(LocalState local) {
     return local;
   }
