@@ -1,10 +1,13 @@
 package synod.etcd;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
+import com.google.protobuf.TextFormat;
 import io.grpc.CallOptions;
 import io.grpc.ManagedChannel;
 import io.grpc.MethodDescriptor;
@@ -18,6 +21,7 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Base64;
 import java.util.Iterator;
 import java.util.List;
@@ -27,6 +31,8 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import synod.endpoint.ClientEndpoint;
 import synod.etcd.messages.CompactionRequest;
 import synod.etcd.messages.CompactionResponse;
@@ -95,22 +101,113 @@ class LargeAnswersTest {
     assertThat(limited.getCount()).isEqualTo(KEYS);
   }
 
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          ''                                                | 600 | true
+          limit: 1                                          | 1   | false
+          limit: 27                                         | 27  | false
+          limit: 599                                        | 599 | true
+          limit: 600                                        | 600 | true
+          limit: 601 serializable: true                     | 600 | true
+          keys_only: true                                   | 600 | true
+          count_only: true                                  | 0   | false
+          range_end: ""                                     | 0   | false
+          key: "shared/0007" range_end: ""                  | 1   | false
+          range_end: "a"                                    | 0   | false
+          sort_order: DESCEND limit: 90                     | 90  | true
+          sort_order: DESCEND sort_target: MOD limit: 150   | 150 | true
+          sort_target: VALUE limit: 90                      | 90  | true
+          min_mod_revision: 4 max_create_revision: 5        | 200 | true
+          """)
+  void theMessagesOfARangeStreamMergeIntoTheRange(String options, int keys, boolean isDivided)
+      throws TextFormat.ParseException {
+    RangeRequest.Builder request = all("shared/");
+    TextFormat.merge(options, request);
+
+    List<RangeResponse> messages = messages(request);
+
+    assertThat(messages.size() > 1).isEqualTo(isDivided);
+    assertThat(assertMergesIntoTheRange(messages, request).getKvsCount()).isEqualTo(keys);
+  }
+
   @Test
-  void theMessagesOfARangeStreamMergeIntoTheRange() {
-    RangeResponse.Builder merged = RangeResponse.newBuilder();
-    int messages = 0;
-    for (Iterator<RangeStreamResponse> stream = stream("shared/"); stream.hasNext(); messages++) {
-      assertThat(merged.hasHeader()).as("a header before the last message").isFalse();
-      merged.mergeFrom(stream.next().getRangeResponse());
+  void aRangeStreamReadsOldRevisionsAndFailsWhereARangeFails() {
+    long first = fill("old/", 'a', 0);
+    TxnRequest.Builder change = TxnRequest.newBuilder();
+    change.addSuccessBuilder().getRequestPutBuilder().setKey(key("old/", 0));
+    change.addSuccessBuilder().getRequestPutBuilder().setKey(key("old/", KEYS));
+    change
+        .addSuccessBuilder()
+        .getRequestDeleteRangeBuilder()
+        .setKey(key("old/", 100))
+        .setRangeEnd(key("old/", 200));
+    long changed = transact(change).getHeader().getRevision();
+    compact(first);
+
+    RangeRequest.Builder old = all("old/").setRevision(first);
+    RangeResponse merged = assertMergesIntoTheRange(messages(old), old);
+    assertAllHave('a', merged.getKvsList());
+    assertThat(merged.getHeader().getRevision()).isEqualTo(changed);
+    assertThat(assertMergesIntoTheRange(messages(old.setLimit(150)), old).getCount())
+        .isEqualTo(KEYS);
+
+    for (RangeRequest.Builder refused :
+        List.of(
+            all("old/").setRevision(first - 1),
+            all("old/").setRevision(changed + 1),
+            all("old/").clearKey())) {
+      Throwable ofRange = catchThrowable(() -> range(refused));
+      assertThat(ofRange).hasMessageContaining("etcdserver: ");
+      assertThatThrownBy(() -> messages(refused)).hasMessage(ofRange.getMessage());
     }
-    assertThat(messages).isGreaterThan(1);
-    assertThat(merged.build().equals(range(all("shared/")))).isTrue();
+  }
+
+  @Test
+  void aRangeStreamAtAnOldRevisionOutlivesTheCompactionOfThatRevision() {
+    RangeRequest.Builder old = all("compacted/").setRevision(fill("compacted/", 'a', 0));
+    long overwritten = fill("compacted/", 'b', 0);
+    RangeResponse expected = range(old);
+    Iterator<RangeStreamResponse> stream = stream(old);
+    RangeResponse.Builder merged = stream.next().getRangeResponse().toBuilder();
+
+    call(
+        "KV/Compact",
+        CompactionRequest.newBuilder().setRevision(overwritten).setPhysical(true).build(),
+        CompactionResponse.getDefaultInstance());
+
+    assertThatThrownBy(() -> range(old)).hasMessageContaining("has been compacted");
+    stream.forEachRemaining(message -> merged.mergeFrom(message.getRangeResponse()));
+    assertAllHave('a', merged.getKvsList());
+    assertThat(merged.build().equals(expected)).isTrue();
+  }
+
+  private static List<RangeResponse> messages(RangeRequest.Builder request) {
+    List<RangeResponse> messages = new ArrayList<>();
+    stream(request).forEachRemaining(message -> messages.add(message.getRangeResponse()));
+    return messages;
+  }
+
+  private static RangeResponse assertMergesIntoTheRange(
+      List<RangeResponse> messages, RangeRequest.Builder request) {
+    RangeResponse.Builder merged = RangeResponse.newBuilder();
+    for (RangeResponse message : messages) {
+      assertThat(merged.clone().clearKvs().build())
+          .as("the fields other than keys before the last message")
+          .isEqualTo(RangeResponse.getDefaultInstance());
+      merged.mergeFrom(message);
+    }
+    // A failure of isEqualTo would print megabytes.
+    assertThat(merged.build().equals(range(request))).isTrue();
+    return merged.build();
   }
 
   @Test
   void aWatchFromAListsRevisionMissesNothing() {
     fill("watched/", 'a', 0);
-    Iterator<RangeStreamResponse> stream = stream("watched/");
+    Iterator<RangeStreamResponse> stream = stream(all("watched/"));
     RangeResponse.Builder list = stream.next().getRangeResponse().toBuilder();
     TxnRequest.Builder change = TxnRequest.newBuilder();
     change.addSuccessBuilder().getRequestPutBuilder().setKey(key("watched/", KEYS - 1));
@@ -133,7 +230,7 @@ class LargeAnswersTest {
   @Test
   void aSlowListKeepsItsRevisionAndItsDataBesideWritesAndACompaction() {
     long revision = fill("slow/", 'a', 0);
-    Iterator<RangeStreamResponse> stream = stream("slow/");
+    Iterator<RangeStreamResponse> stream = stream(all("slow/"));
     RangeResponse.Builder merged = stream.next().getRangeResponse().toBuilder();
 
     long overwritten = fill("slow/", 'b', 0);
@@ -256,9 +353,8 @@ class LargeAnswersTest {
     call("KV/Compact", request, CompactionResponse.getDefaultInstance());
   }
 
-  private static Iterator<RangeStreamResponse> stream(String prefix) {
-    return responses(
-        "KV/RangeStream", all(prefix).build(), RangeStreamResponse.getDefaultInstance());
+  private static Iterator<RangeStreamResponse> stream(RangeRequest.Builder request) {
+    return responses("KV/RangeStream", request.build(), RangeStreamResponse.getDefaultInstance());
   }
 
   private static <A extends Message> A call(String name, Message request, A example) {

@@ -34,7 +34,7 @@ import synod.storage.backup.BackupFile;
     })
 public final class RestoreCommand implements Runnable {
   static final String FILE =
-      "A file created by synod backup or etcdctl snapshot save (etcd 3.4 to 3.6).";
+      "A file created by synod backup or etcdctl snapshot save (etcd 3.4 or later).";
 
   @Spec private CommandSpec spec;
 

@@ -33,6 +33,7 @@ final class BackupContents {
   /** The builder that receives the records; null if the backup is only being verified. */
   private final @Nullable StateBuilder state;
 
+  private String storageVersion = "";
   private long revision = 1;
   private long compacted;
   private long changes;
@@ -49,6 +50,7 @@ final class BackupContents {
     this.database = database;
     this.state = state;
     require(database.scan(EtcdSchema.META, this::readMeta), "it has no bucket meta");
+    SchemaCheck.require(database, storageVersion);
     require(scan(EtcdSchema.KEYS, this::readChange), "it has no bucket key");
     scan(EtcdSchema.LEASES, this::readLease);
     // etcd preserves Synod's bucket but does not update it, so the bucket is stale once etcd has
@@ -81,12 +83,7 @@ final class BackupContents {
     switch (new String(key, UTF_8)) {
       case EtcdSchema.FINISHED_COMPACTION, EtcdSchema.SCHEDULED_COMPACTION ->
           compacted = Math.max(compacted, EtcdSchema.revision(value) - 1);
-      case EtcdSchema.STORAGE_VERSION -> {
-        if (!new String(value, UTF_8).matches("3\\.[0-6]\\.\\d+")) {
-          throw new SnapshotException(
-              "it is from an etcd newer than 3.6; downgrade etcd and take a new snapshot");
-        }
-      }
+      case EtcdSchema.STORAGE_VERSION -> storageVersion = new String(value, UTF_8);
       default -> {
         // The other records describe etcd's Raft log.
       }

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import synod.model.internal.RequestLimits;
 import synod.storage.snapshot.SnapshotException;
 
@@ -101,6 +102,11 @@ final class BoltReader {
             })
         .page(root, 0);
     return records.hasBegun;
+  }
+
+  /** Visits the names of all buckets. */
+  void buckets(Consumer<String> visitor) {
+    new Scan((key, isBucket, at, bytes) -> visitor.accept(new String(key, UTF_8))).page(root, 0);
   }
 
   /** One traversal of a tree. */

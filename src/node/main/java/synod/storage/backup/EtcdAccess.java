@@ -8,6 +8,7 @@ import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -39,6 +40,8 @@ final class EtcdAccess {
 
   private static final String ENABLED = "authEnabled";
   private static final String REVISION = "authRevision";
+  static final Set<String> SETTING_NAMES = Set.of(ENABLED, REVISION);
+
   private static final int READ = 0;
   private static final int WRITE = 1;
   private static final int READ_WRITE = 2;

@@ -12,7 +12,7 @@ import synod.storage.backup.BoltWriter.Entry;
 import synod.store.mvcc.KeyVersion;
 
 /**
- * The buckets of etcd 3.4 to 3.6, and the records of keys and leases. Numbers outside of protobuf
+ * The buckets of etcd 3.4 to 3.7, and the records of keys and leases. Numbers outside of protobuf
  * messages are big-endian. {@link EtcdAccess} describes the users and roles.
  *
  * <pre>

@@ -71,6 +71,15 @@ final class Protobuf {
     return found;
   }
 
+  /** Returns the highest number of any field in the message; 0 if the message is empty. */
+  long highestField() {
+    long highest = 0;
+    for (position = 0; position < message.length; ) {
+      highest = Math.max(highest, advance() >>> 3);
+    }
+    return highest;
+  }
+
   private byte[] content() {
     return Arrays.copyOfRange(message, position - (int) value, position);
   }
@@ -78,20 +87,26 @@ final class Protobuf {
   /** Moves to the end of the next occurrence of a field, and returns false if there is none. */
   private boolean advanceTo(int field, int expectedType) {
     while (position < message.length) {
-      long tag = varint();
-      int type = (int) (tag & 7);
-      require(type <= BYTES || type == FIXED_32, MALFORMED);
-      value = type == FIXED_64 ? Long.BYTES : type == FIXED_32 ? Integer.BYTES : varint();
-      if (type != VARINT) {
-        require(value >= 0 && value <= message.length - position, MALFORMED);
-        position += (int) value;
-      }
+      long tag = advance();
       if (tag >>> 3 == field) {
-        require(type == expectedType, MALFORMED);
+        require((tag & 7) == expectedType, MALFORMED);
         return true;
       }
     }
     return false;
+  }
+
+  /** Moves to the end of the next field, and returns its tag. */
+  private long advance() {
+    long tag = varint();
+    int type = (int) (tag & 7);
+    require(type <= BYTES || type == FIXED_32, MALFORMED);
+    value = type == FIXED_64 ? Long.BYTES : type == FIXED_32 ? Integer.BYTES : varint();
+    if (type != VARINT) {
+      require(value >= 0 && value <= message.length - position, MALFORMED);
+      position += (int) value;
+    }
+    return tag;
   }
 
   private long varint() {
