@@ -17,6 +17,7 @@ import synod.cli.admin.LogLevelCommand;
 import synod.cli.admin.MoveLeaderCommand;
 import synod.cli.admin.SessionsCommand;
 import synod.cli.admin.StatusCommand;
+import synod.cli.admin.UsageCommand;
 import synod.cli.io.Streams;
 import synod.cli.kv.CasCommand;
 import synod.cli.kv.DeleteCommand;
@@ -45,6 +46,7 @@ final class StoreCommands {
           BackupCommand.class,
           HealthCommand.class,
           StatusCommand.class,
+          UsageCommand.class,
           ChaosCommand.class,
           MemberCommand.class);
 

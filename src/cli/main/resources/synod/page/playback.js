@@ -14,7 +14,7 @@ function play(entries) {
 }
 
 // A recording has events, but not the store's keys.
-document.querySelectorAll('[href="#/keys"], [href="#/locks"]').forEach((link) => link.remove());
+document.querySelectorAll('[href="#/keys"], [href="#/locks"], [href="#/usage"]').forEach((link) => link.remove());
 setText(byId('connection'), 'playback');
 setAttribute(byId('connection'), 'data-state', 'recorded');
 try {

@@ -184,6 +184,20 @@ class LivePageTest {
   }
 
   @Test
+  void theUsageOfAFolderIsShownAndOpened() throws Exception {
+    put("n1", "used%2Fa%2F1", "x".repeat(5_000));
+    put("n1", "used%2Fa%2F1", "x");
+    put("n1", "used%2Fb", "x");
+    open("n1");
+    show("Usage");
+    browser.await("usage", "used.216 B14.9 KiB", TIMEOUT);
+    browser.driver().findElement(By.xpath("//*[@id='usage']//button[.='used/']")).click();
+    browser.await("usage", "used.a.19 B14.9 KiB100%used.b17 B00 B0%Total216 B", TIMEOUT);
+    browser.id("usage-up").click();
+    browser.await("usage-note", "All keys at revision", TIMEOUT);
+  }
+
+  @Test
   void leasesAreShownWithTheirKeysWhileThereAreSome() throws Exception {
     open("n1");
     show("Locks");
@@ -584,7 +598,7 @@ class LivePageTest {
       for (int width : new int[] {1280, 390}) {
         browser.colours(scheme);
         browser.size(width, 900);
-        for (String view : List.of("Cluster", "Paxos", "Members", "Keys", "Locks")) {
+        for (String view : List.of("Cluster", "Paxos", "Members", "Keys", "Locks", "Usage")) {
           show(view);
           String place = view + ", " + scheme + " at " + width;
           Object violations = browser.driver().executeAsyncScript(axe() + RUN_AXE);

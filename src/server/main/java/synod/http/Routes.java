@@ -40,6 +40,7 @@ import synod.http.kv.ListHandler;
 import synod.http.kv.LoginHandler;
 import synod.http.kv.Reads;
 import synod.http.kv.SessionHandler;
+import synod.http.kv.UsageHandler;
 import synod.http.kv.WatchHandler;
 import synod.http.kv.Writes;
 import synod.http.live.ClusterView;
@@ -154,6 +155,8 @@ final class Routes {
     at("/v1/kv")
         .onRead(READ_KEYS, list::get, ListHandler.PARAMETERS)
         .on("DELETE", WRITE_KEYS, list::delete, Set.of("prefix", "from", "to", "timeout"));
+    UsageHandler usage = new UsageHandler(reads, options);
+    at("/v1/usage").onRead(READ_KEYS, usage::handle, UsageHandler.PARAMETERS);
     BatchHandler batch = new BatchHandler(shared, reads, writes, bodies, authorization);
     at("/v1/batch").on("POST", READ_KEYS, batch::handle, NO_PARAMETERS);
     WatchHandler watch = new WatchHandler(shared, watches);

@@ -55,7 +55,9 @@ export class Api {
   }
 }
 
-export const keyPath = (bytes) => `/v1/kv/${Array.from(bytes, percent).join('')}`;
+export const encoded = (bytes) => Array.from(bytes, percent).join('');
+
+export const keyPath = (bytes) => `/v1/kv/${encoded(bytes)}`;
 
 /** Percent-encodes every byte except letters, digits, _ and -. Slashes and dots are encoded too. */
 function percent(byte) {

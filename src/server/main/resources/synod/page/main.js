@@ -9,6 +9,7 @@ import { Leases } from './leases.js';
 import { Model } from './model.js';
 import { Recorder } from './recorder.js';
 import { Stream } from './stream.js';
+import { Usage } from './usage.js';
 
 /** Time after which all events of a followed slot have arrived, or are lost. */
 const SETTLED_MILLIS = 1500;
@@ -20,6 +21,7 @@ const model = new Model();
 const controls = new Controls(api, model);
 const keys = new Keys(api, model);
 const leases = new Leases(api);
+const usage = new Usage(api);
 const board = new Board(controls);
 const recorder = new Recorder();
 const stream = new Stream(api, take, showConnection);
@@ -128,6 +130,7 @@ board.start(() => {
   drawConnection();
   keys.refresh();
   leases.refresh();
+  usage.refresh();
 });
 document.addEventListener('visibilitychange', () => stream.visibilityChanged());
 stream.run();

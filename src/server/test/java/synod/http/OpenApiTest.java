@@ -105,6 +105,7 @@ class OpenApiTest {
       check("PUT /v1/kv/*", lease, "first");
       check("PUT /v1/kv/*", lease + "&prev=true", "second");
       check("GET /v1/kv", "", "");
+      check("GET /v1/usage", "", "");
     }
     check("GET /v1/kv", "?count=true", "");
     check("DELETE /v1/kv", "?prefix=", "");

@@ -1,5 +1,6 @@
 package synod.http;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
@@ -14,8 +15,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import synod.http.admin.Metrics;
 import synod.http.io.Authorization;
+import synod.model.KeyRange;
 import synod.model.Reason;
 import synod.model.internal.AccessControl;
+import synod.model.internal.AccessControl.Grant;
+import synod.model.internal.AccessControl.Role;
 import synod.model.internal.AccessControl.User;
 import synod.model.internal.Command;
 import synod.model.internal.Principal;
@@ -109,6 +113,20 @@ class UsersHttpTest {
       }
     }
     assertThat(status("GET /v1/status", tokenOf("root"))).isEqualTo(200);
+  }
+
+  @Test
+  void usageNeedsPermissionToReadTheWholePrefix() {
+    Grant grant = new Grant(KeyRange.withPrefix("app/".getBytes(UTF_8)), true, false);
+    TreeMap<String, User> users = new TreeMap<>(access().users());
+    users.put("ann", new User("", 1, new TreeSet<>(List.of("app"))));
+    TreeMap<String, Role> roles = new TreeMap<>(Map.of("app", new Role(List.of(grant))));
+    NodeControls.access(server.state, new AccessControl(1, true, new byte[] {1}, users, roles));
+
+    assertThat(status("GET /v1/usage?prefix=app/", tokenOf("ann"))).isEqualTo(200);
+    assertThat(status("GET /v1/usage?prefix=app", tokenOf("ann"))).isEqualTo(403);
+    assertThat(status("GET /v1/usage?consistency=stale", tokenOf("ann"))).isEqualTo(403);
+    assertThat(status("GET /v1/usage", tokenOf("root"))).isEqualTo(200);
   }
 
   @Test

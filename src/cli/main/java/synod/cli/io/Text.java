@@ -1,6 +1,7 @@
 package synod.cli.io;
 
 import java.nio.charset.StandardCharsets;
+import java.util.Locale;
 import synod.http.io.PercentEncoding;
 
 /** Converts between bytes and readable text. */
@@ -52,6 +53,15 @@ public final class Text {
   /** Percent-encodes text for the path or query of a URL. */
   public static String percentEncoded(String text) {
     return PercentEncoding.encode(utf8(text));
+  }
+
+  /** Formats a size, as in {@code 850 B} and {@code 2.3 MiB}. */
+  public static String bytes(long count) {
+    int power = (Long.SIZE - 1 - Long.numberOfLeadingZeros(Math.max(1, count))) / 10;
+    return power == 0
+        ? count + " B"
+        : String.format(
+            Locale.ROOT, "%.1f %ciB", count / Math.pow(1024, power), "KMGTPE".charAt(power - 1));
   }
 
   /** Formats milliseconds as whole seconds, as in {@code 30 s}. */

@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -105,6 +106,26 @@ public final class HttpNodes {
       String target,
       Duration timeout,
       Function<String, HttpRequest.Builder> request) {
+    return askInTurn(
+        isWrite,
+        timeout,
+        (node, limit) -> request.apply(Http.withTimeout(node.url() + target, limit)));
+  }
+
+  /**
+   * Sends a GET that may take longer than the longest timeout that a node accepts. The timeout
+   * therefore applies only to this client, and the node uses its default to wait for a leader.
+   *
+   * @throws RefusedException if no node served the request in time
+   */
+  public HttpAnswer scanAny(String target, Duration timeout) {
+    return askInTurn(false, timeout, (node, limit) -> Http.request(node.url() + target));
+  }
+
+  private HttpAnswer askInTurn(
+      boolean isWrite,
+      Duration timeout,
+      BiFunction<HttpAddress, Duration, HttpRequest.Builder> request) {
     long deadline = System.nanoTime() + timeout.toNanos();
     Map<HttpAddress, String> troubles = new HashMap<>();
     while (true) {
@@ -118,8 +139,7 @@ public final class HttpNodes {
         Duration limit =
             isWrite || gateways.size() == 1 || left.toMillis() < 2 ? left : left.dividedBy(2);
         try {
-          HttpAnswer answer =
-              ask(request.apply(Http.withTimeout(node.url() + target, limit)), limit);
+          HttpAnswer answer = ask(request.apply(node, limit), limit);
           if (answer.status() != SERVICE_UNAVAILABLE) {
             return answer;
           }

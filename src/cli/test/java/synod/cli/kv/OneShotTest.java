@@ -114,6 +114,31 @@ class OneShotTest {
     }
   }
 
+  @Test
+  void usageShowsTheLargestGroupsTheRestAndTheTotal() {
+    FakeNode node =
+        node(
+            Reply.json(
+                200,
+                """
+                {"revision":9,"total":{"keys":30,"bytes":3146228,"oldVersions":4,"historyBytes":2048},
+                 "groups":[{"name64":"cG9kcy8=","size":{"keys":28,"bytes":3145728,"oldVersions":4,"historyBytes":2048}}],
+                 "otherGroups":2,"others":{"keys":2,"bytes":500,"oldVersions":0,"historyBytes":0}}"""));
+
+    assertThat(run("usage", "/r/", "--limit", "1")).as(complaint()).isZero();
+
+    assertThat(printed())
+        .isEqualTo(
+            """
+            PREFIX OR KEY          KEYS     SIZE  OLD VERSIONS  HISTORY
+            /r/pods/                 28  3.0 MiB             4  2.0 KiB
+            (2 more)                  2    500 B             0      0 B
+            (total at revision 9)    30  3.0 MiB             4  2.0 KiB
+            """);
+    assertThat(node.received.get(0).target()).isEqualTo("/v1/usage?limit=1&prefix=%2Fr%2F");
+    assertThat(run("usage", "--limit", "0")).isEqualTo(2);
+  }
+
   // Tests of writes
 
   @Test

@@ -102,6 +102,11 @@ public final class HttpRequest {
     exchange.setWaiting(waiting);
   }
 
+  /** Whether the client has stopped waiting for the response. Confined to the event loop. */
+  public boolean isDisconnected() {
+    return isDisconnected;
+  }
+
   /** Called when the exchange has ended, after which nothing waits for the response. */
   void ended() {
     isDisconnected = true;

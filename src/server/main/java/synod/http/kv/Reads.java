@@ -66,7 +66,7 @@ public final class Reads {
       Operation.Read read,
       Duration timeout,
       Function<ReadView, Slices<HttpResponse>> open) {
-    Collector<HttpResponse> response = new Collector<>(request.client(), () -> false);
+    Collector<HttpResponse> response = new Collector<>(request.client(), request::isDisconnected);
     return awaitView(request, request.principal(), read, timeout)
         .thenCompose(
             outcome -> {

@@ -47,6 +47,7 @@ public final class PageHandler {
           Map.entry("strip.js", JAVASCRIPT),
           Map.entry("summary.js", JAVASCRIPT),
           Map.entry("timeline.js", JAVASCRIPT),
+          Map.entry("usage.js", JAVASCRIPT),
           Map.entry("views.js", JAVASCRIPT),
           Map.entry("members.js", JAVASCRIPT));
 

@@ -150,6 +150,16 @@ public final class KeySpace {
     return index.visit(range.key(), KeyIndex.end(range), false, Long.MAX_VALUE, visitor);
   }
 
+  /** Like {@link #visit}, but also visits the tombstones of deletions that are not compacted. */
+  void visitWithTombstones(KeyRange range, Predicate<KeyVersion> visitor) {
+    index.visit(range.key(), KeyIndex.end(range), false, compacted, visitor);
+  }
+
+  /** Reads the change that created a version. The version must not be compacted. */
+  Change changeThatMade(KeyVersion version) {
+    return Change.decode(stored(StoreKeys.history(version.modRevision(), version.position())));
+  }
+
   /** Returns the {@link Extremes} of the existing keys in a range. */
   Extremes extremes(KeyRange range) {
     return index.extremes(range.key(), KeyIndex.end(range));
