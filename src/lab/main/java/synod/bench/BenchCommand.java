@@ -15,7 +15,12 @@ import synod.cli.io.AddedCommand;
 /** {@code synod bench}: measures the throughput, latency and resource use of stores under load. */
 @Command(
     name = "bench",
-    subcommands = {FailoverCommand.class, KubernetesCommand.class, StartCommand.class},
+    subcommands = {
+      CapacityCommand.class,
+      FailoverCommand.class,
+      KubernetesCommand.class,
+      StartCommand.class
+    },
     description = {
       "Measure the throughput, latency and resource use of stores under load.",
       "Starts a cluster of each target on this machine, runs each load on each of them in turn, round after round, and prints medians.",

@@ -28,13 +28,22 @@ import synod.node.config.Ports;
 public final class EtcdServers implements Servers {
   private static final Duration START_TIMEOUT = Duration.ofSeconds(60);
   private static final Duration ELECTION_TIMEOUT = Duration.ofSeconds(5);
-  private static final long QUOTA_BYTES = 8L << 30;
+  private static final List<String> FLAGS =
+      List.of(
+          "--quota-backend-bytes",
+          Long.toString(8L << 30),
+          "--logger",
+          "zap",
+          "--log-level",
+          "warn");
   private static final String LOOPBACK = "127.0.0.1";
   private static final Path SETSID = Path.of("/usr/bin/setsid");
   private static final int TAIL_LINES = 5;
 
   private final String program;
   private final Path directory;
+  private final List<String> flags;
+  private final Map<String, String> environment;
   private final Map<String, Ports> ports = new LinkedHashMap<>();
   private final Map<String, Process> processes = new HashMap<>();
   private boolean closed;
@@ -47,9 +56,26 @@ public final class EtcdServers implements Servers {
    * @param program as for {@link #find}
    */
   public EtcdServers(Path directory, int members, Path program) {
+    this(directory, Ports.free(members), program, FLAGS, Map.of());
+  }
+
+  /**
+   * Prepares a cluster of any program that takes etcd's flags. The directory may already have data.
+   *
+   * @param flags the flags other than the names, addresses and directories
+   * @param environment additional environment variables of the members
+   */
+  public EtcdServers(
+      Path directory,
+      List<Ports> members,
+      Path program,
+      List<String> flags,
+      Map<String, String> environment) {
     this.program = find(program);
     this.directory = directory;
-    Ports.free(members).forEach(free -> ports.put("m" + (ports.size() + 1), free));
+    this.flags = flags;
+    this.environment = environment;
+    members.forEach(member -> ports.put("m" + (ports.size() + 1), member));
   }
 
   /**
@@ -112,9 +138,11 @@ public final class EtcdServers implements Servers {
     }
     try {
       Files.createDirectories(directory);
+      ProcessBuilder builder = new ProcessBuilder(command(member));
+      builder.environment().putAll(environment);
       processes.put(
           member.name(),
-          new ProcessBuilder(command(member))
+          builder
               .redirectInput(new File("/dev/null"))
               .redirectOutput(ProcessBuilder.Redirect.appendTo(log(member).toFile()))
               .redirectErrorStream(true)
@@ -140,8 +168,7 @@ public final class EtcdServers implements Servers {
     command.addAll(List.of("--initial-advertise-peer-urls", peerUrl(member)));
     command.addAll(List.of("--initial-cluster", peers, "--initial-cluster-state", "new"));
     command.addAll(List.of("--initial-cluster-token", directory.toString()));
-    command.addAll(List.of("--quota-backend-bytes", Long.toString(QUOTA_BYTES)));
-    command.addAll(List.of("--logger", "zap", "--log-level", "warn"));
+    command.addAll(flags);
     return command;
   }
 
@@ -171,7 +198,8 @@ public final class EtcdServers implements Servers {
     return Retry.until(ELECTION_TIMEOUT, "etcd has no leader", this::findLeader);
   }
 
-  private Member findLeader() throws IOException {
+  /** Returns the member that reports itself as the leader; null if there is none. */
+  public Member findLeader() throws IOException {
     for (Member member : members()) {
       if (member.pid().isPresent() && member.metrics().get("etcd_server_is_leader") == 1) {
         return member;

@@ -90,6 +90,11 @@ public final class Processes {
     return largest(pids, "VmRSS");
   }
 
+  /** The largest resident memory of these processes that is not backed by files, in bytes. */
+  public static double anonymousBytes(List<Long> pids) {
+    return largest(pids, "RssAnon");
+  }
+
   /** Peak resident memory of the largest of these processes, in bytes. */
   public static double peakResidentBytes(List<Long> pids) {
     return largest(pids, "VmHWM");
