@@ -54,6 +54,11 @@
     <scala.binary.version>2.13</scala.binary.version>
     <akka.version>2.8.5</akka.version>
 
+    <!-- Newer than the versions that Akka 2.8.5 asks for. Agrona 2 would need access to the JDK's internal packages. -->
+    <agrona.version>1.23.1</agrona.version>
+    <scala.java8.compat.version>1.0.2</scala.java8.compat.version>
+    <typesafe.config.version>1.4.10</typesafe.config.version>
+
     <!-- The gRPC that this jetcd was generated for. -->
     <grpc.version>1.76.0</grpc.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
@@ -61,7 +66,7 @@
     <jackson.version>2.23.1</jackson.version>
     <jetcd.version>0.8.6</jetcd.version>
     <jline.version>4.7.0</jline.version>
-    <jna.version>5.17.0</jna.version>
+    <jna.version>5.19.1</jna.version>
     <jspecify.version>1.0.1</jspecify.version>
     <logback.version>1.6.10</logback.version>
     <lz4.version>1.16.0</lz4.version>
@@ -70,8 +75,8 @@
     <picocli.version>4.7.7</picocli.version>
     <!-- The runtime and the compiler of etcd's messages, which go together. -->
     <protobuf.version>4.36.2</protobuf.version>
-    <snakeyaml.version>2.5</snakeyaml.version>
-    <rocksdb.version>10.10.1.1</rocksdb.version>
+    <snakeyaml.version>2.7</snakeyaml.version>
+    <rocksdb.version>11.8.1</rocksdb.version>
     <!-- The version that Jackson's Scala module requires. -->
     <scala.version>2.13.18</scala.version>
     <!-- The newest that needs no annotations of others. -->
@@ -281,6 +286,21 @@
         <groupId>org.scala-lang</groupId>
         <artifactId>scala-library</artifactId>
         <version>${scala.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.scala-lang.modules</groupId>
+        <artifactId>scala-java8-compat_${scala.binary.version}</artifactId>
+        <version>${scala.java8.compat.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.typesafe</groupId>
+        <artifactId>config</artifactId>
+        <version>${typesafe.config.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.agrona</groupId>
+        <artifactId>agrona</artifactId>
+        <version>${agrona.version}</version>
       </dependency>
       <dependency>
         <groupId>com.typesafe.akka</groupId>

@@ -10,6 +10,9 @@ updates:
     ignore:
       # Akka is pinned by its licence: see docs/dependencies.md.
       - dependency-name: "com.typesafe.akka:*"
+      # Agrona 2 needs access to the JDK's internal packages.
+      - dependency-name: "org.agrona:agrona"
+        update-types: ["version-update:semver-major"]
   - package-ecosystem: github-actions
     directory: /
     schedule:

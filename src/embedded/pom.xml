@@ -115,7 +115,7 @@
                   <pathSeparator>,</pathSeparator>
                 </configuration>
               </execution>
-              <!-- RocksDB's own jar has 84 MB, for 15 platforms. Applications get Linux with glibc and macOS, on x86-64 and arm64. -->
+              <!-- RocksDB's own jar has 92 MB, for 15 platforms. Applications get Linux with glibc and macOS, on x86-64 and arm64. -->
               <execution>
                 <id>rocksdb</id>
                 <phase>prepare-package</phase>
