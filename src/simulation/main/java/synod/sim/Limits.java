@@ -63,7 +63,14 @@ public final class Limits {
   public boolean admit(Computer from, Members next) {
     if (areLifted || from.disk().isForeign()) {
       return areLifted;
-    } else if (!hasQuorums(next, null)) {
+    }
+    // A machine with a copied disk may have become the member, instead of the one with the
+    // original.
+    Members latest = epochs.latest();
+    sim.present().stream()
+        .filter(node -> node.isIn(latest))
+        .forEach(node -> node.disk().hasNoTwinAfter(latest.epoch()));
+    if (!hasQuorums(next, null)) {
       return false;
     }
     submitted.add(next);

@@ -250,6 +250,11 @@ public final class SimDisk implements NodeStorage {
     return epoch <= forgotUpTo;
   }
 
+  /** Records that no copy of this disk is used elsewhere in the epochs after the given one. */
+  public void hasNoTwinAfter(long epoch) {
+    forgotUpTo = Math.min(forgotUpTo, epoch);
+  }
+
   public Damage damage() {
     return damage;
   }
