@@ -19,6 +19,7 @@ import com.fasterxml.jackson.core.io.JsonStringEncoder;
 import java.nio.charset.StandardCharsets;
 import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
+import java.util.List;
 import java.util.Locale;
 import synod.log.LogQueue;
 
@@ -33,6 +34,19 @@ import synod.log.LogQueue;
  * replaces this configuration.
  */
 public final class Logging extends ContextAwareBase implements Configurator {
+  /**
+   * These loggers keep warning for as long as a peer is down, quarantined or behind a closed port,
+   * or strangers hold all connections. The node itself reports each of these conditions once.
+   */
+  private static final List<String> REPETITIVE =
+      List.of(
+          "akka.cluster.Cluster",
+          "akka.io.SelectionHandler",
+          "akka.io.TcpListener",
+          "akka.remote.artery.ArteryTransport",
+          "akka.remote.artery.Association",
+          "akka.stream.Materializer");
+
   private static volatile boolean enabled;
 
   /**
@@ -55,14 +69,9 @@ public final class Logging extends ContextAwareBase implements Configurator {
     for (String target : System.getProperty("synod.log.target", "System.out").split(",", -1)) {
       root.addAppender(new Queued(appender(logs, target)));
     }
-    // From Akka, log only membership changes and problems.
-    logs.getLogger("akka")
-        .setLevel(Level.toLevel(System.getProperty("synod.log.akka"), Level.WARN));
-    logs.getLogger("akka.cluster.Cluster").setLevel(level);
-    // This logger would report a down node every second; the membership log reports it once.
-    logs.getLogger("akka.stream.Materializer").setLevel(Level.ERROR);
-    // This logger would report a quarantine for every message; the node reports the fallback once.
-    logs.getLogger("akka.remote.artery.ArteryTransport").setLevel(Level.ERROR);
+    String akka = System.getProperty("synod.log.akka");
+    logs.getLogger("akka").setLevel(Level.toLevel(akka, Level.WARN));
+    REPETITIVE.forEach(name -> logs.getLogger(name).setLevel(Level.toLevel(akka, Level.ERROR)));
     // This logger emits a harmless warning if no MAC address is available for connection IDs.
     logs.getLogger("io.netty.util.internal.MacAddressUtil").setLevel(Level.ERROR);
     logs.getLogger("io.netty.synod.util.internal.MacAddressUtil").setLevel(Level.ERROR);

@@ -3,6 +3,7 @@ package synod.node;
 import akka.Done;
 import akka.actor.BootstrapSetup;
 import akka.actor.CoordinatedShutdown;
+import akka.actor.setup.ActorSystemSetup;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.javadsl.AskPattern;
@@ -33,10 +34,12 @@ import synod.node.membership.MembershipActor;
 import synod.node.message.GatewayMessage;
 import synod.node.message.ProposerMessage;
 import synod.node.peer.AkkaProcess;
+import synod.node.peer.AkkaRoutes;
 import synod.node.peer.ChannelTransport;
 import synod.node.peer.NetworkFaults;
 import synod.node.peer.Peers;
 import synod.node.peer.channel.NodeLoop;
+import synod.node.peer.guard.PlainEngines;
 import synod.node.runtime.LocalRoles;
 import synod.node.runtime.NodeContext;
 import synod.node.state.NodeFacts;
@@ -241,12 +244,16 @@ public final class Node {
       NodeLoop loop,
       Membership core,
       CompletableFuture<NodeGuardian.Started> started) {
-    String cluster = node.config().clusterName();
+    ActorSystemSetup setup =
+        ActorSystemSetup.create(
+            BootstrapSetup.create(akka)
+                .withDefaultExecutionContext(ExecutionContext.fromExecutor(loop)));
+    AkkaRoutes routes = peers.akka();
+    if (routes != null && node.config().security().tls().isEmpty()) {
+      setup = PlainEngines.addTo(setup, routes);
+    }
     return ActorSystem.create(
-        NodeGuardian.create(node, roles, core, peers, started),
-        cluster,
-        BootstrapSetup.create(akka)
-            .withDefaultExecutionContext(ExecutionContext.fromExecutor(loop)));
+        NodeGuardian.create(node, roles, core, peers, started), node.config().clusterName(), setup);
   }
 
   private NodeServices startServices(NodeLoop loop) {

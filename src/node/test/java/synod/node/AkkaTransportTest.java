@@ -5,9 +5,13 @@ import static synod.node.TestCluster.await;
 
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorRefResolver;
+import akka.actor.typed.ActorSystem;
+import java.io.DataInputStream;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.net.Socket;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.function.ToLongFunction;
@@ -104,6 +108,54 @@ class AkkaTransportTest {
       try (TestCluster cluster = new TestCluster(directory, 1, settings).startAll()) {
         assertServes(cluster, List.of("n1"));
       }
+    }
+  }
+
+  @Tag("slow")
+  @Test
+  void aRouteComesUpAfterAConnectionWithoutATicketWasRefused() throws Exception {
+    int port = FreePorts.find(1).get(0);
+    try (TestCluster cluster = new TestCluster(directory, 2, 1, TestCluster.AKKA)) {
+      cluster.fixAkkaPort("n2", port);
+      ActorSystem<?> first = cluster.start("n1").services().system();
+      String second = address(cluster, "n1").replaceFirst("[0-9]+$", "" + port);
+      try (ServerSocket early = new ServerSocket(port, 9, InetAddress.getLoopbackAddress())) {
+        ActorRefResolver.get(first).resolveActorRef(second + "/user/acceptor").tell("early");
+        // Akka opens a connection for control messages, and one for ordinary messages.
+        for (int i = 0; i < 2; i++) {
+          try (Socket connection = early.accept()) {
+            assertThat(new DataInputStream(connection.getInputStream()).readLong()).isZero();
+          }
+        }
+      }
+
+      cluster.start("n2");
+
+      awaitRoutes(cluster, List.of("n1", "n2"));
+      assertThat(address(cluster, "n2")).isEqualTo(second);
+    }
+  }
+
+  @Tag("slow")
+  @Test
+  void aPeerConnectsAfterStrangersHaveExceededTheLimitOfConnections() throws Exception {
+    String settings = TestCluster.AKKA + "akka.io.tcp.max-channels = 8";
+    try (TestCluster cluster = new TestCluster(directory, 2, 1, settings)) {
+      int port = cluster.start("n1").services().system().address().getPort().orElseThrow();
+      List<Socket> strangers = new ArrayList<>();
+      for (int i = 0; i < 8; i++) {
+        strangers.add(new Socket(InetAddress.getLoopbackAddress(), port));
+      }
+      // The listener counts against the limit, so it refuses the last stranger.
+      strangers.get(7).setSoTimeout(20_000);
+      assertThat(strangers.get(7).getInputStream().read()).isNegative();
+      for (Socket stranger : strangers) {
+        stranger.close();
+      }
+
+      cluster.start("n2");
+
+      awaitRoutes(cluster, List.of("n1", "n2"));
     }
   }
 

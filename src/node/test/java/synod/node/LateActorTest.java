@@ -84,6 +84,7 @@ class LateActorTest {
     return ConfigFactory.parseString(
             """
             akka.actor.provider = remote
+            akka.remote.artery.transport = tcp
             akka.remote.artery.canonical { hostname = 127.0.0.1, port = %d }
             akka.remote.artery.advanced.compression {
               actor-refs.advertisement-interval = 50 ms

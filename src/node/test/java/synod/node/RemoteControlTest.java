@@ -25,11 +25,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Tests that a program that connects to a node's Akka port can neither create nor stop actors on
- * the node.
+ * Tests that even a program that gets past the check of a node's Akka port can neither create nor
+ * stop actors on the node.
  */
 class RemoteControlTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
+  private static final String UNCHECKED = "akka.remote.artery.transport = tcp";
   private static final String INTRUDER =
       """
       akka.actor.provider = remote
@@ -54,7 +55,7 @@ class RemoteControlTest {
         ActorSystem.create(
             "intruder",
             ConfigFactory.parseString(INTRUDER).withFallback(ConfigFactory.defaultReference()));
-    try (TestCluster cluster = new TestCluster(directory, 1, TestCluster.AKKA)) {
+    try (TestCluster cluster = new TestCluster(directory, 1, TestCluster.AKKA + UNCHECKED)) {
       ActorSystem node = Adapter.toClassic(cluster.start("n1").services().system());
       TestCluster.await(() -> cluster.status("n1").ready(), "n1 serves");
       String address = cluster.node("n1").services().system().address().toString();

@@ -17,6 +17,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import synod.bytes.ByteWriter;
 import synod.testkit.Programs;
 
 /**
@@ -44,7 +45,7 @@ class StrangersTest {
               "bore garbage",
               "bore frames of garbage",
               "bore half-sent frames",
-              "bore half-sent frames",
+              "bore a nested message",
               "a peer serves");
     } finally {
       process.destroyForcibly().waitFor();
@@ -54,9 +55,6 @@ class StrangersTest {
   static final class Victim {
     private static final int LONGEST = 128 << 10;
     private static final int HALF_SENT = 1_000;
-
-    /** More than Akka accepts, but few enough for the rest to wait in its backlog. */
-    private static final int HALF_SENT_TO_AKKA = 200;
 
     private static final Random RANDOM = new Random(1);
 
@@ -86,7 +84,8 @@ class StrangersTest {
       cluster.start("n2");
       TestCluster.await(() -> cluster.status("n2").ready(), "n2 serves");
       cluster.awaitRoute("n2", "n1");
-      open.addAll(sendHalfFrames(akkaPort, HALF_SENT_TO_AKKA));
+      expectEnd(send(akkaPort, nestedMessage()));
+      expectService("a nested message");
       cluster.put("n2", "key", "of a peer");
       if ("of a peer".equals(cluster.get("n2", "key"))) {
         System.out.println("a peer serves");
@@ -152,6 +151,22 @@ class StrangersTest {
           .putInt(length)
           .put(garbage(sent))
           .array();
+    }
+
+    /** Returns a valid frame whose nested optional values overflow the stack of Akka's decoder. */
+    private static byte[] nestedMessage() {
+      byte[] message = new byte[0];
+      while (message.length < LONGEST - 100) {
+        // Akka's Payload: the enclosed message, the serializer 16 and the manifest C, for Option.
+        ByteWriter to = new ByteWriter().oneByte(0x0a).varint(message.length).raw(message);
+        message = to.raw(new byte[] {0x10, 16, 0x22, 1, 'C'}).toBytes();
+      }
+      byte[] header = new byte[35];
+      header[12] = 16; // The serializer.
+      header[32] = 1; // The manifest follows an empty sender and an empty recipient.
+      header[34] = 'C';
+      byte[] start = frame(2, header.length + message.length, 0);
+      return new ByteWriter().raw(start).raw(header).raw(message).toBytes();
     }
 
     private static byte[] garbage(int length) {

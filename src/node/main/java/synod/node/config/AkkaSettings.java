@@ -32,6 +32,11 @@ public final class AkkaSettings {
     return config.getString(TRANSPORT).equals("akka");
   }
 
+  /** Whether an actor system with this configuration has an {@code akka-port} other than 0. */
+  public static boolean hasFixedPort(Config akka) {
+    return akka.getInt(CANONICAL + ".port") != 0;
+  }
+
   /** Reports invalid settings, and settings of Akka that Synod would otherwise override. */
   static void check(Settings settings, Config config) {
     settings.text(TRANSPORT, Pattern.compile("akka|direct"), "akka or direct");

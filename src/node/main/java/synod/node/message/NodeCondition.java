@@ -71,11 +71,12 @@ public record NodeCondition(
    * The node's place in the Akka cluster.
    *
    * @param port the port at which other nodes reach the node's actor system
+   * @param isPortFixed whether that port is configured, rather than any free port
    * @param hasJoined whether the node is in an Akka cluster, or is founding one
    * @param fallback which peers the node has not reached through Akka for a long time, and why, as
    *     the predicate of a sentence; empty if there are none
    */
-  public record Akka(int port, boolean hasJoined, String fallback) {}
+  public record Akka(int port, boolean isPortFixed, boolean hasJoined, String fallback) {}
 
   public byte[] encode() {
     ByteWriter to = new ByteWriter().string(failure).string(trouble);
@@ -97,7 +98,12 @@ public record NodeCondition(
                     .optional(each.ageSeconds, ByteWriter::varint)
                     .string(each.problem))
         .optional(
-            akka, (out, each) -> out.varint(each.port).bool(each.hasJoined).string(each.fallback))
+            akka,
+            (out, each) ->
+                out.varint(each.port)
+                    .bool(each.isPortFixed)
+                    .bool(each.hasJoined)
+                    .string(each.fallback))
         .toBytes();
   }
 
@@ -118,6 +124,6 @@ public record NodeCondition(
         from.optional(in -> new Users(in.varint(), in.bool())),
         from.optional(ByteReader::varint),
         from.optional(in -> new Backup(in.varint(), in.optional(ByteReader::varint), in.string())),
-        from.optional(in -> new Akka(in.intVarint(), in.bool(), in.string())));
+        from.optional(in -> new Akka(in.intVarint(), in.bool(), in.bool(), in.string())));
   }
 }

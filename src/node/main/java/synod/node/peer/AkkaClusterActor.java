@@ -23,6 +23,7 @@ import java.util.stream.Stream;
 import synod.log.Log;
 import synod.membership.Members;
 import synod.node.peer.channel.PeerTraffic;
+import synod.node.peer.guard.AkkaListener;
 import synod.node.runtime.LocalRoles;
 import synod.node.runtime.NodeContext;
 import synod.node.runtime.Supervision;
@@ -54,6 +55,7 @@ public final class AkkaClusterActor extends AbstractBehavior<AkkaClusterActor.Co
 
   private final NodeContext node;
   private final Cluster cluster;
+  private final AkkaRoutes routes;
   private final RouteMonitor monitor;
 
   /** The Akka members to whose process this node's channel has been connected. */
@@ -89,8 +91,9 @@ public final class AkkaClusterActor extends AbstractBehavior<AkkaClusterActor.Co
   private AkkaClusterActor(ActorContext<Command> context, NodeContext node, AkkaRoutes routes) {
     super(context);
     this.node = node;
+    this.routes = routes;
     cluster = Cluster.get(context.getSystem());
-    monitor = new RouteMonitor(node, routes, context.getSystem().address());
+    monitor = new RouteMonitor(node, routes, context.getSystem());
     var events =
         context.messageAdapter(
             ClusterEvent.MemberEvent.class, event -> new MemberChanged(event.member()));
@@ -124,6 +127,9 @@ public final class AkkaClusterActor extends AbstractBehavior<AkkaClusterActor.Co
   private Behavior<Command> onCheck() {
     if (node.facts().view().stopping()) {
       return this;
+    }
+    if (AkkaPeer.all(node).stream().anyMatch(peer -> routes.routeTo(peer.name()) == null)) {
+      AkkaListener.resume(getContext().getSystem());
     }
     List<Member> members = new ArrayList<>();
     if (stage == Stage.JOINING) {

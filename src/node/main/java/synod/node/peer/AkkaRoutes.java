@@ -1,5 +1,6 @@
 package synod.node.peer;
 
+import akka.actor.Address;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.BehaviorInterceptor;
@@ -12,6 +13,7 @@ import synod.node.message.RoleMessage;
 import synod.node.peer.channel.MessageCodec;
 import synod.node.peer.channel.PeerChannels;
 import synod.node.peer.channel.PeerTraffic;
+import synod.node.peer.guard.Tickets;
 import synod.node.runtime.NodeContext;
 import synod.paxos.Message;
 import synod.paxos.Role;
@@ -25,7 +27,7 @@ import synod.paxos.Role;
  * PeerChannels#holderOf ticket} that the receiver issued in the handshake of the sender's channel,
  * and is treated as if it had arrived on that channel. Thread-safe.
  */
-public final class AkkaRoutes {
+public final class AkkaRoutes implements Tickets {
   /** Larger messages take the channel, because they would delay heartbeats in Akka's queue. */
   private static final int MAX_MESSAGE_BYTES = 64 << 10;
 
@@ -77,6 +79,21 @@ public final class AkkaRoutes {
   void confirm(String peer, Route route) {
     routes.keySet().retainAll(channels.traffic().keySet());
     routes.put(peer, route);
+  }
+
+  @Override
+  public long issuedBy(String host, int port) {
+    Address address = new Address("akka", node.config().clusterName(), host, port);
+    return AkkaPeer.all(node).stream()
+        .filter(peer -> peer.address().equals(address))
+        .mapToLong(AkkaPeer::ticket)
+        .findFirst()
+        .orElse(NONE);
+  }
+
+  @Override
+  public boolean isValid(long ticket) {
+    return channels.holderOf(ticket) != null;
   }
 
   PeerChannels channels() {

@@ -108,7 +108,7 @@ final class RoleDirectory extends AbstractBehavior<RoleDirectory.Command> {
   }
 
   private Behavior<Command> onGetRoles(GetRoles question) {
-    if (routes.channels().holderOf(question.ticket()) != null) {
+    if (routes.isValid(question.ticket())) {
       Map<Role, ActorRef<RoleMessage>> actors = new EnumMap<>(Role.class);
       for (Role role : Role.values()) {
         ActorRef<? super RoleMessage> actor = roles.get(role).actor();

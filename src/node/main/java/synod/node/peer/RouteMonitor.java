@@ -2,6 +2,7 @@ package synod.node.peer;
 
 import akka.actor.Address;
 import akka.actor.typed.ActorRef;
+import akka.actor.typed.ActorSystem;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -10,6 +11,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import synod.log.Log;
+import synod.node.config.AkkaSettings;
 import synod.node.health.AkkaStatus;
 import synod.node.message.NodeCondition;
 import synod.node.message.RoleMessage;
@@ -29,16 +31,19 @@ final class RouteMonitor {
   private final NodeContext node;
   private final AkkaRoutes routes;
   private final Address self;
+  private final boolean isPortFixed;
 
   /** The time at which each fallback began, by the peer's ticket, which a restart changes. */
   private Map<Long, Long> fallbackSince = Map.of();
 
-  private String logged = "";
+  /** The reason of each lasting fallback that has been logged, by peer. */
+  private Map<String, String> logged = Map.of();
 
-  RouteMonitor(NodeContext node, AkkaRoutes routes, Address self) {
+  RouteMonitor(NodeContext node, AkkaRoutes routes, ActorSystem<?> system) {
     this.node = node;
     this.routes = routes;
-    this.self = self;
+    self = system.address();
+    isPortFixed = AkkaSettings.hasFixedPort(system.settings().config());
   }
 
   /**
@@ -66,22 +71,26 @@ final class RouteMonitor {
       }
     }
     fallbackSince = since;
-    String fallback =
-        lasting.isEmpty()
-            ? ""
-            : "sends to "
-                + String.join(", ", lasting.keySet())
-                + " through the peer channel instead of Akka, because "
-                + lasting.values().stream().distinct().collect(Collectors.joining("; "));
-    if (!fallback.equals(logged) && !fallback.isEmpty()) {
-      LOG.warn("{} {}. {}", node.name(), fallback, AkkaStatus.REMEDY);
+    SortedMap<String, String> news = new TreeMap<>(lasting);
+    news.entrySet().removeAll(logged.entrySet());
+    if (!news.isEmpty()) {
+      LOG.warn("{} {}. {}", node.name(), describe(news), AkkaStatus.REMEDY);
     }
-    logged = fallback;
+    logged = lasting;
+    String fallback = lasting.isEmpty() ? "" : describe(lasting);
     boolean hasJoined =
         stage == AkkaClusterActor.Stage.JOINED
             || (stage == AkkaClusterActor.Stage.JOINING && joinedThrough.contains(node.name()));
-    var condition = new NodeCondition.Akka(self.getPort().orElseThrow(), hasJoined, fallback);
+    var condition =
+        new NodeCondition.Akka(self.getPort().orElseThrow(), isPortFixed, hasJoined, fallback);
     node.status().akka(new AkkaStatus(self.toString(), joinedThrough, shown, condition));
+  }
+
+  private static String describe(SortedMap<String, String> reasons) {
+    return "sends to "
+        + String.join(", ", reasons.keySet())
+        + " through the peer channel instead of Akka, because "
+        + reasons.values().stream().distinct().collect(Collectors.joining("; "));
   }
 
   private String whyNoRoute(AkkaClusterActor.Stage stage, AkkaPeer peer, List<Address> members) {

@@ -32,7 +32,7 @@ class NodeConditionTest {
           new NodeCondition.Users(7, true),
           -8L,
           new NodeCondition.Backup(9, -10L, "problem"),
-          new NodeCondition.Akka(11, true, "fallback"));
+          new NodeCondition.Akka(11, false, true, "fallback"));
 
   @Test
   void aConditionArrivesAsItWasSent() {

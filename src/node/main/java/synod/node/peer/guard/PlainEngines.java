@@ -1,48 +1,54 @@
 package synod.node.peer.guard;
 
-import akka.actor.ActorSystem;
+import akka.actor.setup.ActorSystemSetup;
 import akka.remote.artery.tcp.SSLEngineProvider;
-import java.net.ProtocolException;
+import akka.remote.artery.tcp.SSLEngineProviderSetup;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLEngineResult;
 import javax.net.ssl.SSLEngineResult.HandshakeStatus;
 import javax.net.ssl.SSLEngineResult.Status;
-import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 import scala.Option;
 import synod.log.Log;
 
 /**
- * Applies a {@link FrameCheck} to Akka's connections if there is no TLS. The TLS engine is Akka's
- * only public way to see a connection's bytes, so this class provides engines that encrypt nothing:
- * the bytes on the wire are those of Akka's transport {@code tcp}. Akka instantiates this class by
- * reflection.
+ * Keeps strangers' bytes away from Akka if there is no TLS. Akka trusts its input: a single frame
+ * can make it loop forever, exhaust the heap or overflow the stack. Each connection therefore
+ * begins with one of the receiver's {@link Tickets}, and is closed unless that ticket is valid.
+ *
+ * <p>The TLS engine is Akka's only public way to see a connection's bytes, so this class provides
+ * engines that encrypt nothing. They never throw: Akka would call a failed engine again,
+ * recursively, until the stack overflows. Thread-safe.
  */
 public final class PlainEngines implements SSLEngineProvider {
   private static final Log LOG = Log.of(PlainEngines.class);
-  private static final String MAX_FRAME = "akka.remote.artery.advanced.maximum-frame-size";
 
   /** A stranger can connect many times per second, so warnings are limited. */
   private static final long WARN_EVERY_NANOS = Duration.ofMinutes(1).toNanos();
 
-  private final int maxFrameBytes;
+  private final Tickets tickets;
   private volatile long warnedAt = System.nanoTime() - WARN_EVERY_NANOS;
 
-  public PlainEngines(ActorSystem system) {
-    maxFrameBytes = system.settings().config().getBytes(MAX_FRAME).intValue();
+  PlainEngines(Tickets tickets) {
+    this.tickets = tickets;
+  }
+
+  /** Adds these engines to the setup of an actor system. */
+  public static ActorSystemSetup addTo(ActorSystemSetup setup, Tickets tickets) {
+    return setup.and(SSLEngineProviderSetup.create(system -> new PlainEngines(tickets)));
   }
 
   @Override
   public SSLEngine createServerSSLEngine(String hostname, int port) {
-    return new Engine(false);
+    return new Accepting();
   }
 
   @Override
   public SSLEngine createClientSSLEngine(String hostname, int port) {
-    return new Engine(true);
+    return new Connecting(tickets.issuedBy(hostname, port));
   }
 
   @Override
@@ -55,27 +61,80 @@ public final class PlainEngines implements SSLEngineProvider {
     return Option.empty();
   }
 
-  private void warn(ProtocolException problem) {
+  private void warn() {
     long now = System.nanoTime();
     if (now - warnedAt >= WARN_EVERY_NANOS) {
       warnedAt = now;
       LOG.warn(
-          "a connection to the akka-port is closed, because {}. Only the other nodes should reach that port",
-          problem.getMessage());
+          "a connection to the akka-port is closed, because it does not come from a node that is connected to the peer-port. Only the other nodes should reach these ports");
     }
   }
 
-  /** Copies bytes in both directions. Its handshake ends with the first call, and sends nothing. */
-  private final class Engine extends SSLEngine {
-    private final FrameCheck frames = new FrameCheck(maxFrameBytes);
-    private final boolean isClient;
+  /** The sending end of a connection. Akka uses each connection in one direction only. */
+  private static final class Connecting extends Engine {
+    private final long ticket;
+    private boolean hasSentTicket;
+
+    Connecting(long ticket) {
+      this.ticket = ticket;
+    }
+
+    @Override
+    public SSLEngineResult wrap(ByteBuffer[] from, int offset, int length, ByteBuffer to) {
+      if (hasSentTicket) {
+        return super.wrap(from, offset, length, to);
+      }
+      to.putLong(ticket);
+      hasSentTicket = true;
+      return finishHandshake(Long.BYTES);
+    }
+
+    @Override
+    public boolean getUseClientMode() {
+      return true;
+    }
+  }
+
+  /** The receiving end of a connection. It passes on no byte before it has seen a valid ticket. */
+  private final class Accepting extends Engine {
+    private final ByteBuffer ticket = ByteBuffer.allocate(Long.BYTES);
+    private boolean isAdmitted;
+
+    @Override
+    public SSLEngineResult unwrap(ByteBuffer from, ByteBuffer[] to, int offset, int length) {
+      if (isAdmitted) {
+        return super.unwrap(from, to, offset, length);
+      }
+      SSLEngineResult read = copy(from, ticket, isInboundDone());
+      if (!ticket.hasRemaining()) {
+        isAdmitted = tickets.isValid(ticket.getLong(0));
+        if (!isAdmitted) {
+          refuse(ticket.getLong(0));
+        }
+      }
+      Status status = isInboundDone() ? Status.CLOSED : read.getStatus();
+      return new SSLEngineResult(status, read.getHandshakeStatus(), read.bytesConsumed(), 0);
+    }
+
+    /** A peer has no ticket until its channel is up, and Akka then connects again by itself. */
+    private void refuse(long presented) {
+      closeInbound();
+      if (presented != Tickets.NONE) {
+        warn();
+      }
+    }
+
+    @Override
+    public boolean getUseClientMode() {
+      return false;
+    }
+  }
+
+  /** Copies bytes in both directions. Its handshake ends with the first call. */
+  private abstract static class Engine extends SSLEngine {
     private boolean hasBegun;
     private boolean isInboundDone;
     private boolean isOutboundDone;
-
-    Engine(boolean isClient) {
-      this.isClient = isClient;
-    }
 
     @Override
     public SSLEngineResult wrap(ByteBuffer[] from, int offset, int length, ByteBuffer to) {
@@ -83,23 +142,18 @@ public final class PlainEngines implements SSLEngineProvider {
     }
 
     @Override
-    public SSLEngineResult unwrap(ByteBuffer from, ByteBuffer[] to, int offset, int length)
-        throws SSLException {
-      ByteBuffer unread = from.slice();
-      SSLEngineResult result = copy(from, to[offset], isInboundDone);
-      try {
-        frames.check(unread.limit(result.bytesConsumed()));
-      } catch (ProtocolException e) {
-        warn(e);
-        throw new SSLException(e.getMessage(), e);
-      }
-      return result;
+    public SSLEngineResult unwrap(ByteBuffer from, ByteBuffer[] to, int offset, int length) {
+      return copy(from, to[offset], isInboundDone);
     }
 
-    private SSLEngineResult copy(ByteBuffer from, ByteBuffer to, boolean isClosed) {
+    final SSLEngineResult finishHandshake(int produced) {
+      hasBegun = true;
+      return new SSLEngineResult(Status.OK, HandshakeStatus.FINISHED, 0, produced);
+    }
+
+    final SSLEngineResult copy(ByteBuffer from, ByteBuffer to, boolean isClosed) {
       if (!hasBegun) {
-        hasBegun = true;
-        return new SSLEngineResult(Status.OK, HandshakeStatus.FINISHED, 0, 0);
+        return finishHandshake(0);
       } else if (isClosed) {
         return new SSLEngineResult(Status.CLOSED, HandshakeStatus.NOT_HANDSHAKING, 0, 0);
       }
@@ -135,11 +189,6 @@ public final class PlainEngines implements SSLEngineProvider {
     @Override
     public boolean isOutboundDone() {
       return isOutboundDone;
-    }
-
-    @Override
-    public boolean getUseClientMode() {
-      return isClient;
     }
 
     // The remaining methods concern encryption, which this engine does not have.

@@ -1,5 +1,5 @@
 /**
- * Protects a node from what strangers send to Akka's port if there is no TLS.
+ * Protects a node from strangers who connect to Akka's port.
  *
  * <p>Internal API: may change in any release.
  */

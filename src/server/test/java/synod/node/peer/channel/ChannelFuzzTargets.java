@@ -3,8 +3,6 @@ package synod.node.peer.channel;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.handler.codec.CorruptedFrameException;
-import java.net.ProtocolException;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import synod.bytes.ByteReader;
@@ -12,7 +10,6 @@ import synod.membership.NodeRecord;
 import synod.membership.PeerReport;
 import synod.node.message.NodeCondition;
 import synod.node.peer.ActorMessageCodec;
-import synod.node.peer.guard.FrameCheck;
 import synod.store.expiry.StoreFuzzTargets;
 import synod.testkit.FuzzTarget;
 
@@ -20,9 +17,6 @@ import synod.testkit.FuzzTarget;
  * The fuzz targets of the channel between nodes, and of the record that is made from its reports.
  */
 public final class ChannelFuzzTargets {
-  /** A frame may expand to 1 MiB, which is copied while its buffer grows. */
-  private static final int AKKA_FIXED_BYTES = 16 << 20;
-
   public static final List<FuzzTarget> ALL =
       List.of(
           StoreFuzzTargets.binary("channel-messages", ChannelFuzzTargets::message),
@@ -38,13 +32,7 @@ public final class ChannelFuzzTargets {
               CorruptedFrameException.class,
               32,
               FuzzTarget.SMALL,
-              ChannelFuzzTargets::frames),
-          new FuzzTarget(
-              "akka-frames",
-              ProtocolException.class,
-              32,
-              AKKA_FIXED_BYTES,
-              ChannelFuzzTargets::akkaFrames));
+              ChannelFuzzTargets::frames));
 
   private ChannelFuzzTargets() {}
 
@@ -60,10 +48,6 @@ public final class ChannelFuzzTargets {
     } else {
       MessageCodec.read(from);
     }
-  }
-
-  private static void akkaFrames(byte[] input) throws ProtocolException {
-    new FrameCheck(128 << 10).check(ByteBuffer.wrap(input));
   }
 
   private static void frames(byte[] input) {
