@@ -79,7 +79,8 @@ final class ClusterCommand {
         });
     say("serving after %.1f s", (System.nanoTime() - begin) / 1e9);
     for (LocalNode node : cluster.nodes()) {
-      out().println(node.name() + "  " + node.url());
+      String note = node.config().isWitness() ? "  (witness: stores no keys)" : "";
+      out().println(node.name() + "  " + node.url() + note);
     }
   }
 

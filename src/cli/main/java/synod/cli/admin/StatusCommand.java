@@ -24,7 +24,16 @@ import synod.cli.remote.StoreCommand;
 public final class StatusCommand extends StoreCommand {
   private static final List<String> HEADINGS =
       List.of(
-          "NODE", "KIND", "STATE", "LEADER", "ACCEPTED", "CHOSEN", "APPLIED", "REVISION", "AWAY");
+          "NODE",
+          "KIND",
+          "STATE",
+          "LEADER",
+          "ACCEPTED",
+          "CHOSEN",
+          "APPLIED",
+          "REVISION",
+          "ROUTES",
+          "AWAY");
 
   /** The states in which an acceptor does not vote, and that a quorum alone may not end. */
   private static final Set<String> WITHOUT_DATA =
@@ -140,7 +149,7 @@ public final class StatusCommand extends StoreCommand {
   private static List<String> cells(NodeAnswer answer) {
     String name = answer.node().name();
     if (!answer.isOk()) {
-      return List.of(name, "-", answer.problem(), "-", "-", "-", "-", "-", "-");
+      return List.of(name, "-", answer.problem(), "-", "-", "-", "-", "-", "-", "-");
     }
     JsonNode status = answer.json();
     String notReady =
@@ -158,7 +167,27 @@ public final class StatusCommand extends StoreCommand {
         status.at("/slots/chosen").asText(),
         status.at("/slots/applied").asText(),
         kind(status).equals("witness") ? "-" : status.path("revision").asText(),
+        routes(status.path("transport")),
         away(status.path("roles")));
+  }
+
+  /**
+   * Returns the node's transport, and with Akka the peers for which it uses the channel instead.
+   */
+  private static String routes(JsonNode transport) {
+    String name = transport.path("name").asText("-");
+    List<String> fallbacks =
+        transport
+            .path("routes")
+            .propertyStream()
+            .filter(route -> !route.getValue().path("via").asText().equals("akka"))
+            .map(Map.Entry::getKey)
+            .toList();
+    if (!name.equals("akka") || fallbacks.isEmpty()) {
+      return name;
+    }
+    boolean usesAkka = fallbacks.size() < transport.path("routes").size();
+    return usesAkka ? "akka, channel to " + String.join(" ", fallbacks) : "channel";
   }
 
   private static String differing(JsonNode status) {

@@ -148,7 +148,7 @@ abstract class MemberChange extends StoreCommand {
             + " is a "
             + members.require(name).kind().label()
             + ". Start it with this cluster.conf, or with these members in --initial-cluster:");
-    streams().line(members.clusterConf(name));
+    streams().line(members.clusterConf(name, members()));
   }
 
   /** Prints the result of a change. */

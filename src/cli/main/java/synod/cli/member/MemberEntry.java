@@ -53,6 +53,27 @@ record MemberEntry(ObjectNode json) {
     return json.path("clientPort").asInt() != 0;
   }
 
+  String host() {
+    return json.path("host").asText();
+  }
+
+  /** The client port that the member reports; 0 if it does not answer. */
+  int reportedClientPort() {
+    return json.at("/state/clientPort").asInt();
+  }
+
+  /** The Akka port that the member reports; 0 if it has no fixed port or does not answer. */
+  int reportedAkkaPort() {
+    return json.at("/state/akkaPort").asInt();
+  }
+
+  /** Sets one port for all clients, as etcd's flags do, unless the member's ports are recorded. */
+  void defaultClientPorts(int port) {
+    if (!hasClientPorts() && port != 0) {
+      json.put("clientPort", port).put("etcdPort", port);
+    }
+  }
+
   /** Describes the state that the member reports. */
   String state() {
     JsonNode state = json.path("state");
@@ -88,12 +109,13 @@ record MemberEntry(ObjectNode json) {
    * Returns the member's line for a cluster.conf file. A replica gets all roles, so that it can be
    * promoted without a restart.
    */
-  String confLine() {
-    return "    { name = %s, host = \"%s\", peer-port = %d, client-port = %d%s, roles = %s }%n"
+  String confLine(int akkaPort) {
+    return "    { name = %s, host = \"%s\", peer-port = %d, akka-port = %d, client-port = %d%s, roles = %s }%n"
         .formatted(
             name(),
-            json.path("host").asText(),
+            host(),
             json.path("peerPort").asInt(),
+            akkaPort,
             json.path("clientPort").asInt(),
             hasClientPorts() ? ", etcd-port = " + json.path("etcdPort").asInt() : "",
             rolesOf(kind() == Member.Kind.WITNESS ? Member.Kind.WITNESS : Member.Kind.VOTER));

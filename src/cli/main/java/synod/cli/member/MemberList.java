@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.ToIntFunction;
 import java.util.stream.Collectors;
 import synod.cli.io.UsageException;
 import synod.cli.remote.HttpNodes;
@@ -46,6 +47,7 @@ record MemberList(ObjectNode json) {
     MemberEntry first =
         all().stream().filter(MemberEntry::hasClientPorts).findFirst().orElse(all().get(0));
     MemberEntry added = new MemberEntry(first.json().deepCopy().put("name", name));
+    added.defaultClientPorts(firstPort(MemberEntry::reportedClientPort));
     added.assign(roles);
     json.withArray("members").add(added.json());
     return added;
@@ -66,13 +68,21 @@ record MemberList(ObjectNode json) {
     json.withArray("members").removeIf(member -> member.path("name").asText().equals(name));
   }
 
-  /** Renders a cluster.conf file with which any of the members can start. */
-  String clusterConf(String name) {
+  private int firstPort(ToIntFunction<MemberEntry> port) {
+    return all().stream().mapToInt(port).filter(number -> number != 0).findFirst().orElse(0);
+  }
+
+  /**
+   * Renders a cluster.conf file with which any of the members can start.
+   *
+   * @param reported a list with the members' states, which contain the ports that are not recorded
+   */
+  String clusterConf(String name, MemberList reported) {
     List<String> seeds =
         all().stream().filter(MemberEntry::hasVote).map(MemberEntry::name).toList();
     return """
       # The members of a running cluster, as listed for %s.
-      # If there is a firewall between the nodes, add the akka-port of each.
+      # An akka-port of 0 is any free port, so set it if there is a firewall between the nodes.
       synod.cluster {
         name = %s
         nodes = [
@@ -85,8 +95,24 @@ record MemberList(ObjectNode json) {
         .formatted(
             name,
             json.path("cluster").asText(),
-            all().stream().map(MemberEntry::confLine).collect(Collectors.joining()),
+            all().stream()
+                .map(member -> reported.confLine(member, name))
+                .collect(Collectors.joining()),
             String.join(", ", all().stream().map(MemberEntry::name).toList()),
             String.join(", ", seeds.subList(0, Math.min(2, seeds.size()))));
+  }
+
+  /** The new member gets the first member's Akka port, unless that port is in use on its host. */
+  private String confLine(MemberEntry listed, String newcomer) {
+    MemberEntry member = new MemberEntry(listed.json().deepCopy());
+    MemberEntry reported = find(member.name()).orElse(member);
+    member.defaultClientPorts(reported.reportedClientPort());
+    int usual = firstPort(MemberEntry::reportedAkkaPort);
+    boolean isFree =
+        all().stream()
+            .noneMatch(
+                other -> other.host().equals(member.host()) && other.reportedAkkaPort() == usual);
+    boolean inherits = member.name().equals(newcomer) && reported.reportedAkkaPort() == 0 && isFree;
+    return member.confLine(inherits ? usual : reported.reportedAkkaPort());
   }
 }

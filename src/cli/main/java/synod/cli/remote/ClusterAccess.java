@@ -139,7 +139,7 @@ public final class ClusterAccess implements AutoCloseable {
   private List<HttpAddress> addresses() {
     List<HttpAddress> all =
         given.isEmpty()
-            ? configured()
+            ? configured().stream().map(this::address).toList()
             : given.stream().map(value -> HttpAddress.parse("--http", value, ca != null)).toList();
     return only == null ? all : List.of(HttpAddress.named(only, all));
   }
@@ -235,7 +235,12 @@ public final class ClusterAccess implements AutoCloseable {
     ClientSettings.Builder settings = ClientSettings.builder();
     List<HttpAddress> gateways = addresses().stream().filter(HttpAddress::servesClients).toList();
     if (gateways.isEmpty()) {
-      throw new UsageException("none of the nodes serves clients: they have no gateway");
+      boolean isWitness =
+          configured().stream().anyMatch(node -> node.name().equals(only) && node.isWitness());
+      throw new UsageException(
+          isWitness
+              ? only + " is a witness, which stores no keys; leave out --node, or name another node"
+              : "none of the nodes serves clients: they have no gateway");
     }
     gateways.forEach(node -> settings.node(node.name(), node.host(), node.port()));
     trust().ifPresent(settings::tls);
@@ -320,14 +325,14 @@ public final class ClusterAccess implements AutoCloseable {
   /**
    * @throws synod.node.config.ConfigurationException if the cluster file is unreadable or invalid
    */
-  private List<HttpAddress> configured() {
+  private List<Member> configured() {
     Path file =
         Optional.ofNullable(clusterFile)
             .or(LocalCluster::clusterFileHere)
             .or(() -> Optional.of(INSTALLED).filter(Files::exists))
             .orElse(null);
     Config config = new ConfigFiles(null, file, Map.of()).loadCluster();
-    return ConfigReader.nodes(config).stream().map(this::address).toList();
+    return ConfigReader.nodes(config);
   }
 
   private HttpAddress address(Member node) {

@@ -526,11 +526,71 @@ class OneShotTest {
         .hasSize(3)
         .anyMatch(
             line ->
-                line.matches(".* ready +n2, round 4 +9 +8 +7 +6 +acceptor \\(back in 120 ms\\)"))
+                line.matches(".* ready +n2, round 4 +9 +8 +7 +6 +- +acceptor \\(back in 120 ms\\)"))
         .anyMatch(line -> line.contains("can't be reached"));
 
     assertThat(runAsIs("status", "--http", away)).isEqualTo(1);
     assertThat(complaint()).isEqualTo("synod: no node serves\n");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "akka, akka, akka, akka",
+    "akka, akka, channel, 'akka, channel to n3'",
+    "akka, channel, channel, channel",
+    "direct, channel, channel, direct"
+  })
+  void statusShowsTheRouteToEachPeer(String transport, String toN2, String toN3, String shown) {
+    String status =
+        """
+        {"ready":true,"transport":{"name":"%s","routes":{"n2":{"via":"%s"},"n3":{"via":"%s"}}}}
+        """;
+    FakeNode node = node(Reply.json(200, status.formatted(transport, toN2, toN3)));
+
+    assertThat(runAsIs("status", "--http", node.address())).isZero();
+
+    assertThat(printed().stripTrailing()).contains("ROUTES").endsWith("  " + shown);
+  }
+
+  @Test
+  void aRequestToAWitnessSaysWhatItIs(@TempDir Path files) throws IOException {
+    String conf =
+        """
+        synod.cluster {
+          name = synod, acceptors = [a, b, w], seed-nodes = [a], quorum { phase1 = 2, phase2 = 2 }
+          nodes = [
+            { name = a, host = a, peer-port = 1, client-port = 2, roles = [acceptor, proposer, learner, gateway] }
+            { name = b, host = b, peer-port = 1, client-port = 2, roles = [acceptor, proposer, learner, gateway] }
+            { name = w, host = 127.0.0.1, peer-port = 1, client-port = %s, roles = [acceptor] }
+          ]
+        }
+        """;
+    String port = node(Reply.json(200, "{}")).address().split(":")[1];
+    Path file = Files.writeString(files.resolve("cluster.conf"), conf.formatted(port));
+
+    assertThat(runAsIs("get", "key", "--cluster", file.toString(), "--node", "w")).isEqualTo(2);
+
+    assertThat(complaint()).contains("w is a witness, which stores no keys");
+  }
+
+  @Test
+  void aNewMemberGetsAFileWithThePortsThatTheMembersReport() {
+    String member =
+        """
+        {"name":"%s","host":"%1$s","peerPort":2380,"clientPort":%d,"etcdPort":%<d,"kind":"voter","disk":"d","state":%s}
+        """;
+    String list = "{\"cluster\":\"c\",\"members\":[%s]}";
+    String first = member.formatted("a", 0, "{\"clientPort\":12379,\"akkaPort\":2552}");
+    Reply after = Reply.json(200, list.formatted(first + "," + member.formatted("b", 12379, null)));
+    Iterator<Reply> replies =
+        List.of(Reply.json(200, list.formatted(first)), after, after).iterator();
+    FakeNode node = node(request -> replies.next());
+
+    assertThat(runAsIs("member", "add", "b", "--host", "b", "--http", node.address())).isZero();
+
+    assertThat(node.received.get(1).text()).containsOnlyOnce("\"clientPort\":12379");
+    String ports = "peer-port = 2380, akka-port = 2552, client-port = 12379, etcd-port = 12379";
+    assertThat(printed()).contains("\"a\", " + ports, "\"b\", " + ports);
   }
 
   @Test

@@ -100,9 +100,18 @@ public final class MembersHandler {
    * @param votes whether the node's acceptor is a voting member with its current disk
    * @param failed whether a role has failed permanently, or the node is fenced, diverged or damaged
    * @param slotsBehind the number of slots by which the node lags the most advanced member
+   * @param clientPort the port that the node itself uses; with etcd's flags, none may be recorded
+   * @param akkaPort the node's {@code akka-port}; 0 if it takes any free port, or has none
    */
   record StateJson(
-      String name, String disk, boolean votes, boolean failed, long epoch, long slotsBehind) {}
+      String name,
+      String disk,
+      boolean votes,
+      boolean failed,
+      long epoch,
+      long slotsBehind,
+      int clientPort,
+      int akkaPort) {}
 
   public CompletionStage<HttpResponse> get(HttpRequest request, RequestTarget target) {
     return poll()
@@ -249,7 +258,13 @@ public final class MembersHandler {
                     && report.progress().epoch() >= members.listedSince(),
                 !NodeCondition.of(report).failure().isEmpty(),
                 report.progress().epoch(),
-                highest - (sharesLog(report, members) ? report.progress().applied() : 0)));
+                highest - (sharesLog(report, members) ? report.progress().applied() : 0),
+                report.self().clientPort(),
+                fixedPort(NodeCondition.of(report).akka())));
+  }
+
+  private static int fixedPort(NodeCondition.@Nullable Akka akka) {
+    return akka != null && akka.isPortFixed() ? akka.port() : 0;
   }
 
   private Member node(MemberJson member) {
