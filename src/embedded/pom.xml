@@ -106,6 +106,7 @@
                     akka-distributed-data_${scala.binary.version},akka-coordination_${scala.binary.version},akka-pki_${scala.binary.version},
                     akka-stream_${scala.binary.version},akka-protobuf-v3_${scala.binary.version},ssl-config-core_${scala.binary.version},
                     reactive-streams,agrona,asn-one,lmdbjava,
+                    akka-serialization-jackson_${scala.binary.version},jackson-dataformat-cbor,jackson-module-parameter-names,lz4-java,
                     jackson-module-scala_${scala.binary.version},paranamer,jackson-datatype-jdk8,jackson-datatype-jsr310
                   </excludeArtifactIds>
                   <outputDirectory>${nested.directory}</outputDirectory>

@@ -66,7 +66,7 @@ class SpringExampleTest {
           jar.stream()
               .filter(entry -> entry.getName().matches(".*/(synod-|rocksdb).*jar"))
               .toList();
-      assertThat(added.stream().mapToLong(ZipEntry::getSize).sum()).isLessThan(60_000_000);
+      assertThat(added.stream().mapToLong(ZipEntry::getSize).sum()).isLessThan(50_000_000);
       ZipEntry embedded =
           added.stream()
               .filter(entry -> entry.getName().contains("embedded"))
@@ -79,6 +79,9 @@ class SpringExampleTest {
                 List.of("linux64.so", "linux-aarch64.so", "osx-arm64.jnilib", "osx-x86_64.jnilib"))
             .allMatch(
                 name -> nested.getEntry("META-INF/synod/rocksdb/librocksdbjni-" + name) != null);
+        assertThat(nested.stream().map(ZipEntry::getName))
+            .noneMatch(
+                name -> name.matches(".*/(akka-(cluster|remote|stream|serial)|.*-scala_).*jar"));
       }
     }
   }
