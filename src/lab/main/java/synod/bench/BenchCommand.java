@@ -25,6 +25,7 @@ import synod.cli.io.AddedCommand;
       "Measure the throughput, latency and resource use of stores under load.",
       "Starts a cluster of each target on this machine, runs each load on each of them in turn, round after round, and prints medians.",
       "Targets: synod (the Java client), grpc (Synod's etcd API), etcd (with the same gRPC client).",
+      "These use Synod's transport direct. The target akka is grpc with the transport akka.",
       "To measure another build of Synod, name its synod.jar, which needs its libraries next to it: FILE.jar (this build's Java client) or grpc:FILE.jar.",
       ""
     })

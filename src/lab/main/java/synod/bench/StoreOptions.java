@@ -42,7 +42,7 @@ class StoreOptions {
     for (String name : targets) {
       require(
           TargetName.of(name).usesGrpc() || !grpcOnly,
-          "--targets: grpc, etcd or grpc:FILE.jar, not \"" + name + "\"");
+          "--targets: grpc, akka, etcd or grpc:FILE.jar, not \"" + name + "\"");
     }
     if (targets.contains(TargetName.ETCD)) {
       EtcdServers.find(etcd);
@@ -54,6 +54,6 @@ class StoreOptions {
     return directory.hold(
         name.equals(TargetName.ETCD)
             ? new EtcdServers(directory.next(), nodes, etcd)
-            : LocalSynodServers.create(directory.next(), nodes, TargetName.of(name).build()));
+            : LocalSynodServers.create(directory.next(), nodes, TargetName.of(name)));
   }
 }

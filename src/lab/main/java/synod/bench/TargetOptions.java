@@ -48,6 +48,9 @@ final class TargetOptions extends StoreOptions {
     require(
         !node.equals(FOLLOWER) || !nodes.contains(1) || clusterFile != null,
         "--node: a cluster of one node has no follower");
+    require(
+        clusterFile == null || !names().contains(TargetName.AKKA),
+        "--cluster: a running cluster has its own transport, so use the target grpc instead of akka");
     check(false);
   }
 
@@ -58,7 +61,8 @@ final class TargetOptions extends StoreOptions {
    * @param outstanding the maximum number of operations in flight
    */
   List<Target> targets(RunDirectory directory, int size, int outstanding, boolean stale) {
-    // All targets that use the same Synod build share one cluster. This build has the key null.
+    // All targets that use the same build and transport share one cluster. This build with the
+    // transport direct has the key null.
     Map<Object, Servers> clusters = new HashMap<>();
     if (clusterFile != null) {
       clusters.put(null, SynodServers.running(clusterFile));
@@ -66,7 +70,7 @@ final class TargetOptions extends StoreOptions {
     List<Target> made = new ArrayList<>();
     for (String name : names()) {
       TargetName client = TargetName.of(name);
-      Object store = name.equals(TargetName.ETCD) ? name : client.build();
+      Object store = name.equals(TargetName.ETCD) || client.usesAkka() ? name : client.build();
       Servers servers = clusters.computeIfAbsent(store, key -> servers(name, size, directory));
       made.add(
           new Target(

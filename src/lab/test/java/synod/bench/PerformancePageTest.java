@@ -24,6 +24,11 @@ class PerformancePageTest {
           {"target": "etcd", "operation": "put", "outstanding": 64, "perSecond": 4000, "p99Micros": 20000},
           {"target": "grpc", "operation": "get", "outstanding": 64, "perSecond": 3000, "p99Micros": 1000, "failed": 7},
           {"target": "etcd", "operation": "get", "outstanding": 64, "perSecond": 6000, "p99Micros": 2000}]},
+       "akka": {"build": "a", "scale": 1, "shortfalls": [], "rounds": [
+         {"target": "akka", "operation": "put", "outstanding": 64, "perSecond": 4500, "p99Micros": 9000},
+         {"target": "grpc", "operation": "put", "outstanding": 64, "perSecond": 5000, "p99Micros": 8000},
+         {"target": "akka", "operation": "get", "outstanding": 64, "perSecond": 700},
+         {"target": "grpc", "operation": "get", "outstanding": 64, "perSecond": 1000}]},
        "failover": {"build": "a", "scale": 1, "shortfalls": ["etcd has no leader"]}}
       """;
 
@@ -51,7 +56,9 @@ class PerformancePageTest {
 
     assumeTrue(exitCode != 127, "there is no python3 here");
     assertThat(exitCode).isEqualTo(1);
-    assertThat(read("log")).contains("the arguments: 10kb 100kb 1mb kubernetes start failover");
+    assertThat(read("log"))
+        .contains(
+            "the arguments: 10kb 100kb 1mb kubernetes akka-start akka-failover start failover");
     assertThat(read("performance.md"))
         .contains(
             "| PUT, 100 B, 64 in flight | 8,000 | 4,000 | 2.00 | 2.00 to 2.00 | **30.0** | 20.0 |",
@@ -59,6 +66,8 @@ class PerformancePageTest {
             "| PUT, 1 MB, 4 in flight | - | - | - | - | - | - |",
             "Failed operations of Synod in the part `small`: **7**.",
             "**The part `failover` is incomplete:** etcd has no leader",
+            "| PUT, 100 B, 64 in flight | 4,500 | 5,000 | **0.90** | 0.90 to 0.90 | **9.00** | 8.00 |",
+            "reached 0.90 times the rate of `direct` for small PUTs and 0.70 times for small GETs",
             "## Tuning");
     assertThat(read("scale.md")).contains("125 clusters (1,000,000 / 8,000) and 143 cores");
     assertThat(read("performance.svg")).contains(">0.50<", ">not measured<");

@@ -20,12 +20,13 @@ public final class IsolatedSynodServers extends LocalSynodServers implements Ser
   private static final Ports PORTS = new Ports(25_520, 8_080);
 
   /** TLS and tokens aren't needed, because the network is private to these nodes. */
-  private static final String SETTINGS = TRANSPORT + "synod.security.allow-insecure = on";
+  private static final String SETTINGS =
+      "synod.transport = direct\nsynod.security.allow-insecure = on";
 
   private final Network network;
 
   private IsolatedSynodServers(LocalCluster cluster, Network network) {
-    super(cluster, null);
+    super(cluster, TargetName.of(TargetName.SYNOD));
     this.network = network;
   }
 

@@ -17,26 +17,28 @@ public class LocalSynodServers extends SynodServers {
   private static final Duration START_TIMEOUT = Duration.ofSeconds(120);
 
   private final LocalCluster cluster;
-  private final Path build;
+  private final TargetName target;
   private boolean closed;
 
-  LocalSynodServers(LocalCluster cluster, Path build) {
+  LocalSynodServers(LocalCluster cluster, TargetName target) {
     super(cluster.nodes().stream().map(LocalNode::config).toList());
     this.cluster = cluster;
-    this.build = build;
+    this.target = target;
   }
 
   /**
    * Prepares a cluster on free ports, with the usual JVM flags; starts nothing.
    *
    * @param directory the directory to create
-   * @param build the synod.jar of another build; null for this build
-   * @throws CommandFailedException if that file is not a Synod build
+   * @param target selects the build and the transport
+   * @throws CommandFailedException if the target's file is not a Synod build
    */
-  public static LocalSynodServers create(Path directory, int nodes, Path build) {
+  public static LocalSynodServers create(Path directory, int nodes, TargetName target) {
+    Path build = target.build();
+    String settings = "synod.transport = " + (target.usesAkka() ? "akka" : "direct") + "\n";
     NodeLauncher launcher = build == null ? NodeLauncher.REAL : NodeLauncher.ofBuild(build);
     return new LocalSynodServers(
-        LocalCluster.create(directory, Ports.free(nodes), TRANSPORT, launcher), build);
+        LocalCluster.create(directory, Ports.free(nodes), settings, launcher), target);
   }
 
   @Override
@@ -48,6 +50,17 @@ public class LocalSynodServers extends SynodServers {
   public void start() {
     launch();
     cluster.awaitServing(cluster.nodes(), START_TIMEOUT, waiting -> {});
+    if (target.usesAkka()) {
+      // Nodes serve before they have joined, and a load would then measure the peer channel.
+      for (Member member : members()) {
+        Retry.await(START_TIMEOUT, member.name() + " does not use Akka", () -> isRouted(member));
+      }
+    }
+  }
+
+  private static boolean isRouted(Member member) throws IOException {
+    JsonNode routes = member.get("/v1/status").at("/transport/routes");
+    return routes.findValuesAsText("via").stream().allMatch("akka"::equals);
   }
 
   /** Starts a node unless it is running; doesn't wait until it is available. */
@@ -86,7 +99,7 @@ public class LocalSynodServers extends SynodServers {
 
   @Override
   public String version() {
-    return build == null ? super.version() : "synod in " + build;
+    return target.build() == null ? super.version() : "synod in " + target.build();
   }
 
   @Override

@@ -18,12 +18,6 @@ import synod.paxos.Role;
 
 /** A Synod cluster, observed over HTTP. {@link LocalSynodServers} also controls its processes. */
 public abstract class SynodServers implements Servers {
-  /**
-   * Benchmarks use the transport {@code direct}, unless this JVM's system property says otherwise.
-   */
-  static final String TRANSPORT =
-      "synod.transport = " + System.getProperty("synod.transport", "direct") + "\n";
-
   private static final Duration ELECTION_TIMEOUT = Duration.ofSeconds(5);
   private static final String NO_LEADER =
       "no node reports itself as leader; is the cluster running?";

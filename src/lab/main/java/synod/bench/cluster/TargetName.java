@@ -7,8 +7,8 @@ import synod.bench.cluster.Servers.Member;
 import synod.bench.load.Driver;
 
 /**
- * A parsed target name. {@code synod}, {@code grpc} and {@code etcd} select a store and a client.
- * {@code FILE.jar} and {@code grpc:FILE.jar} select another build of Synod.
+ * A parsed target name. {@code synod}, {@code grpc}, {@code akka} and {@code etcd} select a store
+ * and a client. {@code FILE.jar} and {@code grpc:FILE.jar} select another build of Synod.
  *
  * @param client the kind of client
  * @param build the synod.jar of another build; null for this build
@@ -16,6 +16,7 @@ import synod.bench.load.Driver;
 public record TargetName(String client, Path build) {
   public static final String SYNOD = "synod";
   public static final String GRPC = "grpc";
+  public static final String AKKA = "akka";
   public static final String ETCD = "etcd";
 
   private static final String JAR = ".jar";
@@ -25,11 +26,11 @@ public record TargetName(String client, Path build) {
    */
   public static TargetName of(String name) {
     if (!name.endsWith(JAR)) {
-      if (!List.of(SYNOD, GRPC, ETCD).contains(name)) {
+      if (!List.of(SYNOD, GRPC, AKKA, ETCD).contains(name)) {
         throw new IllegalArgumentException(
             "unknown target \""
                 + name
-                + "\": expected synod, grpc, etcd, or another build as FILE.jar or grpc:FILE.jar");
+                + "\": expected synod, grpc, akka, etcd, or another build as FILE.jar or grpc:FILE.jar");
       }
       return new TargetName(name, null);
     }
@@ -60,6 +61,11 @@ public record TargetName(String client, Path build) {
 
   /** Whether the client uses etcd's gRPC API. */
   public boolean usesGrpc() {
-    return client.equals(GRPC) || client.equals(ETCD);
+    return !client.equals(SYNOD);
+  }
+
+  /** Whether Synod's nodes use the transport {@code akka} rather than {@code direct}. */
+  public boolean usesAkka() {
+    return client.equals(AKKA);
   }
 }
