@@ -344,6 +344,37 @@ class LivePageTest {
     assertThat(receivers).isEqualTo("n1,n2,n3 n1,n2,n3");
   }
 
+  /** Step 7 is the only step of the tutorial that asks for key presses. */
+  @Test
+  void theTutorialsElectionOfFiveNodesTakesAtMostTenKeyPresses() {
+    String presses =
+        withModel(
+            """
+            const { Player } = await import('/page/player.js');
+            const player = new (class extends Player { listen() {} })(true, () => {});
+            player.addStatus(status);
+            const add = (kind, nodes, rest) => nodes.forEach((node) => player.addEvent({ kind, node, atMicros: ++atMicros, ...rest }));
+            const running = ['n2', 'n3', 'n4', 'n5'];
+            add('status', ['n2'], { status });
+            add('leader-missed', running);
+            add('prepare', ['n2'], { ballot: '2.n2' });
+            add('promised', running, { ballot: '2.n2' });
+            add('elected', ['n2'], { ballot: '2.n2', promisedBy: running });
+            for (let slot = 1; slot <= 8; slot++) {
+              add('accepted', running, { slot, ballot: '2.n2' });
+            }
+            player.goLive();
+            player.rewindToElection();
+            const first = player.step.kind;
+            let presses = 0;
+            for (; player.step.kind !== 'elected' && presses < 100; presses++) {
+              player.stepForward();
+            }
+            return `${presses} from ${first}`;
+            """);
+    assertThat(presses).isEqualTo("9 from leader-missed");
+  }
+
   @Test
   void ofSeveralNodesThatClaimToLeadTheHighestBallotIsShown() {
     String leader =
