@@ -47,7 +47,6 @@ record MemberList(ObjectNode json) {
     MemberEntry first =
         all().stream().filter(MemberEntry::hasClientPorts).findFirst().orElse(all().get(0));
     MemberEntry added = new MemberEntry(first.json().deepCopy().put("name", name));
-    added.defaultClientPorts(firstPort(MemberEntry::reportedClientPort));
     added.assign(roles);
     json.withArray("members").add(added.json());
     return added;
@@ -66,10 +65,6 @@ record MemberList(ObjectNode json) {
 
   void remove(String name) {
     json.withArray("members").removeIf(member -> member.path("name").asText().equals(name));
-  }
-
-  private int firstPort(ToIntFunction<MemberEntry> port) {
-    return all().stream().mapToInt(port).filter(number -> number != 0).findFirst().orElse(0);
   }
 
   /**
@@ -102,17 +97,26 @@ record MemberList(ObjectNode json) {
             String.join(", ", seeds.subList(0, Math.min(2, seeds.size()))));
   }
 
-  /** The new member gets the first member's Akka port, unless that port is in use on its host. */
   private String confLine(MemberEntry listed, String newcomer) {
     MemberEntry member = new MemberEntry(listed.json().deepCopy());
-    MemberEntry reported = find(member.name()).orElse(member);
-    member.defaultClientPorts(reported.reportedClientPort());
-    int usual = firstPort(MemberEntry::reportedAkkaPort);
-    boolean isFree =
+    member.defaultClientPorts(port(member, newcomer, MemberEntry::reportedClientPort));
+    return member.confLine(port(member, newcomer, MemberEntry::reportedAkkaPort));
+  }
+
+  /**
+   * Returns the port that a member reports, or 0. The new member gets the first member's port,
+   * unless that port is in use on its host.
+   */
+  private int port(MemberEntry member, String newcomer, ToIntFunction<MemberEntry> reported) {
+    int own = find(member.name()).map(reported::applyAsInt).orElse(0);
+    if (own != 0 || !member.name().equals(newcomer)) {
+      return own;
+    }
+    int usual = all().stream().mapToInt(reported).filter(port -> port != 0).findFirst().orElse(0);
+    boolean isTaken =
         all().stream()
-            .noneMatch(
-                other -> other.host().equals(member.host()) && other.reportedAkkaPort() == usual);
-    boolean inherits = member.name().equals(newcomer) && reported.reportedAkkaPort() == 0 && isFree;
-    return member.confLine(inherits ? usual : reported.reportedAkkaPort());
+            .anyMatch(
+                other -> other.host().equals(member.host()) && reported.applyAsInt(other) == usual);
+    return isTaken ? 0 : usual;
   }
 }

@@ -581,14 +581,14 @@ class OneShotTest {
         """;
     String list = "{\"cluster\":\"c\",\"members\":[%s]}";
     String first = member.formatted("a", 0, "{\"clientPort\":12379,\"akkaPort\":2552}");
-    Reply after = Reply.json(200, list.formatted(first + "," + member.formatted("b", 12379, null)));
+    Reply after = Reply.json(200, list.formatted(first + "," + member.formatted("b", 0, null)));
     Iterator<Reply> replies =
         List.of(Reply.json(200, list.formatted(first)), after, after).iterator();
     FakeNode node = node(request -> replies.next());
 
     assertThat(runAsIs("member", "add", "b", "--host", "b", "--http", node.address())).isZero();
 
-    assertThat(node.received.get(1).text()).containsOnlyOnce("\"clientPort\":12379");
+    assertThat(node.received.get(1).text()).doesNotContain("12379");
     String ports = "peer-port = 2380, akka-port = 2552, client-port = 12379, etcd-port = 12379";
     assertThat(printed()).contains("\"a\", " + ports, "\"b\", " + ports);
   }

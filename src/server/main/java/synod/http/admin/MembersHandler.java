@@ -38,6 +38,7 @@ import synod.node.health.ClusterHealth;
 import synod.node.message.MembersMessage;
 import synod.node.message.NodeCondition;
 import synod.paxos.Role;
+import synod.server.members.PublishedMembers;
 
 /** Handles {@code /v1/members}, whose ETag is the membership epoch, and {@code /v1/health}. */
 public final class MembersHandler {
@@ -214,7 +215,7 @@ public final class MembersHandler {
     };
   }
 
-  private static List<MemberJson> shown(Members members, Map<String, PeerReport> reports) {
+  private List<MemberJson> shown(Members members, Map<String, PeerReport> reports) {
     long highest =
         reports.values().stream()
             .filter(report -> sharesLog(report, members))
@@ -237,7 +238,7 @@ public final class MembersHandler {
     return Json.response(200, all).addHeader("ETag", Conditions.tag(members.epoch()));
   }
 
-  private static MemberJson shown(
+  private MemberJson shown(
       Member node, Members members, @Nullable PeerReport report, long highest) {
     return new MemberJson(
         node.name(),
@@ -259,7 +260,7 @@ public final class MembersHandler {
                 !NodeCondition.of(report).failure().isEmpty(),
                 report.progress().epoch(),
                 highest - (sharesLog(report, members) ? report.progress().applied() : 0),
-                report.self().clientPort(),
+                PublishedMembers.read(services).clientPort(node),
                 fixedPort(NodeCondition.of(report).akka())));
   }
 

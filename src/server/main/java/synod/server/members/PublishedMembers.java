@@ -82,6 +82,18 @@ public final class PublishedMembers {
   }
 
   /**
+   * Returns the port of a member's first published URL, or else its recorded port; 0 if unknown.
+   */
+  public int clientPort(Member node) {
+    return of(node.name()).stream()
+        .flatMap(published -> published.clientUrls().stream())
+        .map(url -> URI.create(url).getPort())
+        .filter(port -> port > 0)
+        .findFirst()
+        .orElse(node.clientPort());
+  }
+
+  /**
    * Returns the command that sets a node's attributes and deletes the attributes of removed nodes.
    */
   Command.Publish with(String node, Attributes attributes, List<String> removed) {
