@@ -6,38 +6,36 @@ import static org.assertj.core.api.Assertions.fail;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import synod.sim.mutant.Mutant;
 
 /**
- * Simulates whole clusters under faults, with new random seeds in each run. Use
+ * Simulates whole clusters under faults, with new {@link Seeds} for each version of the code. Use
  * scripts/dev/simulate to run more seeds or to trace a single seed.
  */
 class SimulationTest {
   @Test
   @Tag("slow")
   void noRuleIsBrokenOnFreshSchedules() {
-    simulate(250);
+    simulate(Seeds.ofTheSources(), 250);
   }
 
   @Test
   @Tag("nightly")
   void noRuleIsBrokenOnManyFreshSchedules() {
-    simulate(500);
+    simulate(Seeds.any(), 500);
   }
 
   @Test
   void noRuleIsBrokenOnFreshSmallSchedules() {
-    Schedules schedules = run(150, Reduction.SMALL);
+    Schedules schedules = run(Seeds.ofTheSources(), 150, Reduction.SMALL);
     // Every third schedule requests membership changes, and the core refuses many of them.
     assertThat(schedules.changed()).isGreaterThan(10);
   }
 
-  private static Schedules run(int count, Reduction size) {
-    long seed = new SplittableRandom().nextLong(1L << 40);
+  private static Schedules run(long seed, int count, Reduction size) {
     System.out.printf("Simulating %,d schedules from seed %d on%n", count, seed);
 
     Schedules schedules = Schedules.ofCores(size);
@@ -51,8 +49,8 @@ class SimulationTest {
     return schedules;
   }
 
-  private static void simulate(int count) {
-    Schedules schedules = run(count, Reduction.NONE);
+  private static void simulate(long seed, int count) {
+    Schedules schedules = run(seed, count, Reduction.NONE);
 
     // Verify that the injected faults had an effect, and that the clients still made progress.
     assertThat(schedules.elections()).isGreaterThan(3);

@@ -8,7 +8,6 @@ import ch.qos.logback.classic.Logger;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -17,13 +16,15 @@ import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
 import synod.sim.Schedule;
 import synod.sim.Schedules;
+import synod.sim.Seeds;
 import synod.sim.SimulationFailure;
 
 /**
- * Runs nodes built from real actors under injected faults, with new random seeds each time, to
- * detect bugs in the actors that wrap the protocol cores. {@code -Dsynod.sim.actors.seed=N} reruns
- * schedule N and writes its trace to target/simulation. {@code -Dsynod.sim.actors.schedules=N} sets
- * the number of schedules; the default number takes a few seconds.
+ * Runs nodes built from real actors under injected faults, with new {@link Seeds} for each version
+ * of the code, to detect bugs in the actors that wrap the protocol cores. {@code
+ * -Dsynod.sim.actors.seed=N} reruns schedule N and writes its trace to target/simulation. {@code
+ * -Dsynod.sim.actors.schedules=N} sets the number of schedules; the default number takes a few
+ * seconds.
  */
 @Tag("slow")
 class ActorSimulationTest {
@@ -43,23 +44,23 @@ class ActorSimulationTest {
 
   @Test
   void noRuleIsBrokenOnFreshSchedules() {
-    simulate(5);
+    simulate(Seeds.ofTheSources(), 5);
   }
 
   @Test
   @Tag("nightly")
   void noRuleIsBrokenOnManyFreshSchedules() {
-    simulate(25);
+    simulate(Seeds.any(), 25);
   }
 
-  private static void simulate(long seconds) {
+  private static void simulate(long seed, long seconds) {
     Long given = Long.getLong("synod.sim.actors.seed");
     Integer count = Integer.getInteger("synod.sim.actors.schedules", given == null ? null : 1);
-    long first = given == null ? new SplittableRandom().nextLong(1L << 40) : given;
+    long first = given == null ? seed : given;
     long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(seconds);
     System.out.printf("Simulating real actors from seed %d on%n", first);
 
-    Schedules schedules = new Schedules(seed -> ActorSimulation.run(seed, false));
+    Schedules schedules = new Schedules(each -> ActorSimulation.run(each, false));
     while (count == null ? System.nanoTime() < end : schedules.run() < count) {
       try {
         schedules.run(first + schedules.run(), 1);
