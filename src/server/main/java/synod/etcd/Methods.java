@@ -63,7 +63,6 @@ import synod.etcd.rpc.CallHandler;
 import synod.etcd.rpc.Method;
 import synod.etcd.rpc.Method.ReservedResponse;
 import synod.etcd.rpc.MethodTable;
-import synod.etcd.watch.ReplicaChanges;
 import synod.etcd.watch.WatchCall;
 import synod.etcd.watch.Watches;
 import synod.node.health.NodeStatus;
@@ -79,10 +78,14 @@ final class Methods {
     ViewResponses views = new ViewResponses(resources);
     KvService keys = new KvService(resources, views, ids);
     LeaseService leases = new LeaseService(resources, keys, views, ids);
-    ReplicaChanges changes = new ReplicaChanges(resources);
     Function<Answers<WatchResponse>, CallHandler<WatchRequest>> watching =
         answers ->
-            new WatchCall(watches, resources.answers(), ids::header, changes::access, answers);
+            new WatchCall(
+                watches,
+                resources.answers(),
+                ids::header,
+                resources.services().state()::latestAccess,
+                answers);
 
     MethodTable table = new MethodTable();
     addKeys(table, keys);

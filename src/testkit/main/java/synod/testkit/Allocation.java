@@ -9,10 +9,15 @@ public final class Allocation {
 
   private Allocation() {}
 
+  /** The number of bytes that the calling thread has allocated since it started. */
+  public static long soFar() {
+    return THREADS.getCurrentThreadAllocatedBytes();
+  }
+
   /** The number of bytes that the calling thread allocates while it runs a task. */
   public static long of(Runnable task) {
-    long before = THREADS.getCurrentThreadAllocatedBytes();
+    long before = soFar();
     task.run();
-    return THREADS.getCurrentThreadAllocatedBytes() - before;
+    return soFar() - before;
   }
 }

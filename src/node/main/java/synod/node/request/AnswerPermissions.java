@@ -8,26 +8,14 @@ import synod.model.internal.Query;
 import synod.model.internal.Result;
 import synod.model.request.Outcome;
 import synod.node.state.NodeState;
-import synod.store.ReadView;
 
 /**
  * Checks that a client may see an outcome, with permissions that are at least as recent as its
  * data. Thread-safe.
  */
 record AnswerPermissions(NodeState state) {
-  /**
-   * Returns the users and roles from the latest view. The view is published before the node's
-   * access knowledge is updated.
-   */
-  private AccessControl latestAccess() {
-    AccessControl shown = state.access().control();
-    try (ReadView view = state.views().pin()) {
-      return view == null || view.access().revision() <= shown.revision() ? shown : view.access();
-    }
-  }
-
   Outcome checked(Principal client, Query query, Outcome outcome) {
-    AccessControl access = latestAccess();
+    AccessControl access = state.latestAccess();
     NotPermittedException.require(access.judge(client, query));
     if (outcome instanceof Outcome.Answered answered) {
       if (answered.answer() instanceof Query.LeaseAnswer lease) {
@@ -56,7 +44,7 @@ record AnswerPermissions(NodeState state) {
   }
 
   private void requireReadable(Principal client, List<byte[]> keys) {
-    AccessControl access = latestAccess();
+    AccessControl access = state.latestAccess();
     if (!access.isUnrestricted(client)) {
       keys.forEach(
           key -> NotPermittedException.require(access.judge(client, KeyRange.of(key), false)));

@@ -3,8 +3,10 @@ package synod.node.state;
 import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Collectors;
+import synod.model.internal.AccessControl;
 import synod.node.config.NodeConfig;
 import synod.paxos.Role;
+import synod.store.ReadView;
 import synod.store.ReadViews;
 
 /**
@@ -43,5 +45,17 @@ public record NodeState(
         heaps,
         new RequestQueue(() -> facts.view().isUp(Role.GATEWAY)),
         new StopReasons());
+  }
+
+  /**
+   * Returns users and roles that are at least as recent as all data that has been read. {@link
+   * #access} alone may be too old, because the learner publishes a view before it updates that
+   * knowledge. Thread-safe.
+   */
+  public AccessControl latestAccess() {
+    AccessControl known = access.control();
+    try (ReadView view = views.pin()) {
+      return view == null || view.access().revision() <= known.revision() ? known : view.access();
+    }
   }
 }

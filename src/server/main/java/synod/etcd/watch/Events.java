@@ -75,7 +75,9 @@ final class Events {
       return this;
     }
     Events later = new Events();
-    list.stream().filter(event -> event.getKv().getModRevision() >= revision).forEach(later::add);
+    if (revision <= lastRevision()) {
+      list.stream().filter(event -> event.getKv().getModRevision() >= revision).forEach(later::add);
+    }
     return later;
   }
 

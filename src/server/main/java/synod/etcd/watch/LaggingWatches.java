@@ -3,19 +3,22 @@ package synod.etcd.watch;
 import static java.util.Objects.requireNonNull;
 
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import synod.server.Collector;
 import synod.server.MemoryBudget;
 import synod.store.mvcc.Change;
 
 /**
- * Brings lagging watches up to date. The watches take turns reading one page of the history. Each
- * page is shared with the other lagging watches that have the same filter. The reads use the memory
- * budget for large responses. Confined to the event loop.
+ * Brings lagging watches up to date. Clients take turns reading one page of the history, and so do
+ * the calls of a client and the watches of a call. A client with many lagging watches therefore
+ * delays mostly itself. Each page is shared with the other lagging watches that have the same
+ * filter. The reads use the memory budget for large responses. Confined to the event loop.
  */
 final class LaggingWatches {
   /** Maximum number of concurrent short reads. A short read covers only a small {@link Span}. */
@@ -24,60 +27,101 @@ final class LaggingWatches {
   /** A long read counts as this many short reads, because its metadata alone can fill a page. */
   private static final int SCAN_LOAD = MAX_LOAD / 2;
 
+  /**
+   * The number of watches that may decline a shared page, in addition to one for each watch that
+   * accepts it. Without a limit, each read would visit all watches that wait for a slow client.
+   */
+  private static final int MAX_DECLINED = 256;
+
   private final Watches watches;
   private final ChangeSource source;
+  private final Steps steps;
 
-  /** Lagging watches that wait for their turn to read one page of the history, oldest first. */
-  private final Set<Watcher> behind = new LinkedHashSet<>();
+  /** The watches that wait for their turn to read, by call, oldest first. No set is empty. */
+  private final Map<WatchCall, Set<Watcher>> byCall = new HashMap<>();
 
-  /** The waiting lagging watches, grouped by filter. */
-  private final Map<WatchFilter, Set<Watcher>> byFilter = new HashMap<>();
+  /** The same watches, by filter. No set is empty. */
+  private final Map<WatchFilter, Set<Watcher>> byFilter = new TreeMap<>();
+
+  /**
+   * The calls of {@link #byCall} by client, in the order of their turns. A call is absent while it
+   * waits for its client to read. No set is empty.
+   */
+  private final Map<String, Set<WatchCall>> turns = new LinkedHashMap<>();
 
   private int load;
   private boolean isStartingReads;
 
-  LaggingWatches(Watches watches, ChangeSource source) {
+  LaggingWatches(Watches watches, ChangeSource source, Steps steps) {
     this.watches = watches;
     this.source = source;
+    this.steps = steps;
   }
 
   void remove(Watcher watcher) {
-    if (behind.remove(watcher)) {
-      Set<Watcher> alike = requireNonNull(byFilter.get(watcher.filter()));
-      alike.remove(watcher);
-      if (alike.isEmpty()) {
-        byFilter.remove(watcher.filter());
-      }
+    WatchCall call = watcher.call();
+    remove(byFilter, watcher.filter(), watcher);
+    remove(byCall, call, watcher);
+    if (!byCall.containsKey(call)) {
+      remove(turns, call.client(), call);
     }
   }
 
   void add(Watcher watcher) {
     if (!watcher.isClosed()) {
-      behind.add(watcher);
-      byFilter.computeIfAbsent(watcher.filter(), first -> new LinkedHashSet<>(2)).add(watcher);
+      boolean isFirst = !byCall.containsKey(watcher.call());
+      add(byCall, watcher.call(), watcher);
+      add(byFilter, watcher.filter(), watcher);
+      if (isFirst) {
+        awaitTurn(watcher.call());
+      }
+    }
+  }
+
+  private static <K, V> void add(Map<K, Set<V>> sets, K key, V value) {
+    sets.computeIfAbsent(key, first -> new LinkedHashSet<>(2)).add(value);
+  }
+
+  private static <K, V> void remove(Map<K, Set<V>> sets, K key, V value) {
+    sets.computeIfPresent(key, (same, set) -> set.remove(value) && set.isEmpty() ? null : set);
+  }
+
+  private void awaitTurn(WatchCall call) {
+    if (byCall.containsKey(call) && !call.isClosed()) {
+      add(turns, call.client(), call);
       startReads();
     }
   }
 
   private void startReads() {
     if (isStartingReads) {
-      return; // This call is reentrant, which happens when a read fails immediately.
+      return; // This call is reentrant, which happens when a call queues for its next turn.
     }
     isStartingReads = true;
-    while (load < MAX_LOAD && !behind.isEmpty()) {
-      Watcher watcher = behind.iterator().next();
-      remove(watcher);
-      if (watcher.call().isBackedUp()) {
-        proceedWhenDrained(watcher);
-      } else {
+    while (load < MAX_LOAD && !turns.isEmpty()) {
+      WatchCall call = takeTurn();
+      if (call.isBackedUp()) {
+        call.whenDrained().thenRun(() -> awaitTurn(call));
+      } else if (!call.isClosed()) {
+        Watcher watcher = requireNonNull(byCall.get(call)).iterator().next();
+        remove(watcher);
+        awaitTurn(call);
         read(watcher);
       }
     }
     isStartingReads = false;
   }
 
-  private void proceedWhenDrained(Watcher watcher) {
-    watcher.call().whenDrained().thenRun(() -> watches.proceed(watcher));
+  /** Removes the first call of the first client, and moves that client to the end. */
+  private WatchCall takeTurn() {
+    String client = turns.keySet().iterator().next();
+    Set<WatchCall> calls = requireNonNull(turns.remove(client));
+    WatchCall call = calls.iterator().next();
+    calls.remove(call);
+    if (!calls.isEmpty()) {
+      turns.put(client, calls);
+    }
+    return call;
   }
 
   private void read(Watcher watcher) {
@@ -94,18 +138,20 @@ final class LaggingWatches {
         .send(isShort, keys -> new Page(keys, from, span, each -> select(each, filter)), result)
         .whenComplete(
             (done, failure) -> {
+              // The read counts until its page is shared, which limits the pages in memory.
+              Runnable endRead =
+                  () -> {
+                    load -= added;
+                    startReads();
+                  };
               if (failure != null) {
-                retry(watcher);
-              } else if (!watcher.isClosed()) {
-                take(watcher, result.last(), result.memory());
+                add(watcher);
+                source.after(Watches.RETRY, endRead);
+              } else {
+                steps.add(() -> take(watcher, result));
+                steps.add(endRead);
               }
-              load -= added;
-              startReads();
             });
-  }
-
-  private void retry(Watcher watcher) {
-    source.after(Watches.RETRY, () -> watches.proceed(watcher));
   }
 
   private static @Nullable LoadedChange select(Change change, WatchFilter filter) {
@@ -113,10 +159,15 @@ final class LaggingWatches {
     return need == LoadedChange.Need.NOTHING ? null : new LoadedChange(change, need);
   }
 
-  /**
-   * @param reserved null for a small page
-   */
-  private void take(Watcher watcher, Page page, MemoryBudget.@Nullable Reservation reserved) {
+  private void take(Watcher watcher, Collector<Page> result) {
+    MemoryBudget.Reservation reserved = result.memory();
+    if (watcher.isClosed()) {
+      if (reserved != null) {
+        reserved.release();
+      }
+      return;
+    }
+    Page page = result.last();
     watches.observe(page.revision());
     WatchCall call = watcher.call();
     Events events = new Events();
@@ -132,10 +183,10 @@ final class LaggingWatches {
     if (reserved != null) {
       reserved.release();
     }
-    if (page.from() <= page.compacted()) {
+    if (call.isBackedUp()) {
+      add(watcher);
+    } else if (page.from() <= page.compacted()) {
       call.endCompacted(watcher, page.compacted());
-    } else if (call.isBackedUp()) {
-      proceedWhenDrained(watcher);
     } else if (page.isAtLargeRevision()) {
       call.sendLarge(watcher, source)
           .thenAccept(
@@ -144,7 +195,7 @@ final class LaggingWatches {
                   watcher.advance(page.from() + 1);
                   watches.proceed(watcher);
                 } else {
-                  retry(watcher);
+                  source.after(Watches.RETRY, () -> watches.proceed(watcher));
                 }
               });
     } else {
@@ -162,20 +213,51 @@ final class LaggingWatches {
    * @param events all events of the page's revisions that match the filter
    */
   private void share(WatchFilter filter, Events events, Page page) {
-    List<Watcher> alike =
-        byFilter.getOrDefault(filter, Set.of()).stream()
-            .filter(other -> other.next() >= page.from() && other.next() < page.next())
-            .toList();
-    alike.forEach(this::remove);
-    for (Watcher other : alike) {
-      if (other.isClosed()) {
-        continue;
+    Sharing sharing = new Sharing(filter, events, page);
+    steps.repeat(sharing::hasNext, sharing::offerNext);
+  }
+
+  /** Offers a page to the waiting watches of its filter, from the front of their queue. */
+  private final class Sharing {
+    private final WatchFilter filter;
+    private final Events events;
+    private final Page page;
+    private int unvisited;
+    private int mayDecline = MAX_DECLINED;
+
+    Sharing(WatchFilter filter, Events events, Page page) {
+      this.filter = filter;
+      this.events = events;
+      this.page = page;
+      unvisited = byFilter.getOrDefault(filter, Set.of()).size();
+    }
+
+    boolean hasNext() {
+      return unvisited > 0 && mayDecline > 0 && byFilter.containsKey(filter);
+    }
+
+    void offerNext() {
+      unvisited--;
+      Set<Watcher> queue = requireNonNull(byFilter.get(filter));
+      Watcher other = queue.iterator().next();
+      queue.remove(other);
+      queue.add(other);
+      WatchCall call = other.call();
+      if (other.isClosed()
+          || other.next() < page.from()
+          || other.next() >= page.next()
+          || (!events.isEmpty() && call.isBackedUp())) {
+        mayDecline--;
+        return;
       }
-      if (events.isEmpty()
-          || other.call().offer(List.of(other), events, page.next() - 1).isEmpty()) {
+      // Sending can start reads, which must not include this watch.
+      remove(other);
+      if (events.isEmpty() || call.offer(List.of(other), events, page.next() - 1).isEmpty()) {
+        mayDecline++;
         other.advance(page.next());
         watches.proceed(other);
       } else {
+        mayDecline--;
         add(other);
       }
     }

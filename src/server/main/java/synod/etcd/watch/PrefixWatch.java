@@ -44,7 +44,7 @@ public final class PrefixWatch implements PrefixWatches.Watch, Answers<WatchResp
             watches,
             shared.answers(),
             revision -> ResponseHeader.newBuilder().setRevision(revision).build(),
-            new ReplicaChanges(shared)::access,
+            shared.services().state()::latestAccess,
             this);
     KeyRange range = KeyRange.withPrefix(prefix);
     WatchCreateRequest.Builder create =

@@ -4,14 +4,12 @@ import java.time.Duration;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import synod.etcd.kv.Outcomes;
-import synod.model.internal.AccessControl;
 import synod.model.internal.Principal;
 import synod.model.internal.Query;
 import synod.model.request.Operation;
 import synod.server.Receiver;
 import synod.server.SharedResources;
 import synod.server.read.Slices;
-import synod.store.ReadView;
 import synod.store.mvcc.KeySpace;
 
 /** Reads changes from the views of the node's replica. */
@@ -40,20 +38,6 @@ public record ReplicaChanges(SharedResources resources) implements ChangeSource 
         .thenApply(outcome -> (Query.RevisionsAnswer) Outcomes.answer(outcome));
   }
 
-  /**
-   * Returns users and roles that are at least as recent as every change that has been read. The
-   * node's access knowledge alone may be too old, because the learner publishes a view before it
-   * updates that knowledge.
-   */
-  public AccessControl access() {
-    AccessControl reported = resources.services().state().access().control();
-    try (ReadView view = resources.services().views().pin()) {
-      return view != null && view.access().revision() > reported.revision()
-          ? view.access()
-          : reported;
-    }
-  }
-
   @Override
   public CompletionStage<?> reached(long revision) {
     return resources
@@ -68,5 +52,10 @@ public record ReplicaChanges(SharedResources resources) implements ChangeSource 
   @Override
   public void after(Duration delay, Runnable task) {
     resources.loop().after(delay, task);
+  }
+
+  @Override
+  public long nanoTime() {
+    return System.nanoTime();
   }
 }

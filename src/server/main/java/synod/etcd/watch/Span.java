@@ -10,7 +10,7 @@ import synod.store.mvcc.KeyVersion;
  * @param last the last position, inclusive
  */
 record Span(long revision, int first, int last) {
-  private static final int MAX_SHORT_POSITIONS = 16;
+  static final int MAX_SHORT_POSITIONS = 16;
 
   static Span of(KeyVersion version) {
     return new Span(version.modRevision(), version.position(), version.position());
@@ -20,9 +20,9 @@ record Span(long revision, int first, int last) {
     return new Span(revision, 0, Integer.MAX_VALUE);
   }
 
-  /** Extends this span to the end of a later one. */
-  Span through(Span later) {
-    return new Span(revision, first, later.last);
+  /** The smallest span that contains this span and another span of the same revision. */
+  Span union(Span other) {
+    return new Span(revision, Math.min(first, other.first), Math.max(last, other.last));
   }
 
   boolean endsBefore(KeyVersion version) {

@@ -27,6 +27,9 @@ public final class WatchCall implements CallHandler<WatchRequest> {
   /** The watch ID used in a response that applies to no watch, or to all watches of the call. */
   static final long ALL = -1;
 
+  /** Approximate heap size of a queued response without events. */
+  private static final int NOTICE_BYTES = 256;
+
   private final Watches watches;
   private final MemoryBudget memory;
   private final LongFunction<ResponseHeader> headers;
@@ -34,6 +37,7 @@ public final class WatchCall implements CallHandler<WatchRequest> {
   private final Answers<WatchResponse> answers;
   private final WatchOutbox outbox;
   private final Map<Long, Watcher> watchers = new HashMap<>();
+  private final WatchProgress.Positions positions = new WatchProgress.Positions();
   private long lastId = -1;
 
   /**
@@ -56,6 +60,14 @@ public final class WatchCall implements CallHandler<WatchRequest> {
 
   Collection<Watcher> watchers() {
     return watchers.values();
+  }
+
+  WatchProgress.Positions positions() {
+    return positions;
+  }
+
+  boolean isClosed() {
+    return outbox.isClosed();
   }
 
   String client() {
@@ -81,18 +93,15 @@ public final class WatchCall implements CallHandler<WatchRequest> {
   public CompletionStage<Void> take(WatchRequest request) {
     switch (request.getRequestUnionCase()) {
       case CREATE_REQUEST -> {
-        return watches
-            .now()
-            .thenCompose(
-                now -> create(request.getCreateRequest(), now.revision(), now.compacted()));
+        return watches.withRevisions(
+            now -> create(request.getCreateRequest(), now.revision(), now.compacted()));
       }
       case CANCEL_REQUEST -> {
         Watcher watcher = watchers.remove(request.getCancelRequest().getWatchId());
         if (watcher != null) {
           watches.remove(watcher);
-          return watches
-              .now()
-              .thenCompose(now -> send(answer(watcher.id(), now.revision()).setCanceled(true)));
+          return watches.withRevisions(
+              now -> send(answer(watcher.id(), now.revision()).setCanceled(true)));
         }
       }
       case PROGRESS_REQUEST -> {
@@ -110,7 +119,7 @@ public final class WatchCall implements CallHandler<WatchRequest> {
    * for all requests that have a response.
    */
   private CompletionStage<Void> create(WatchCreateRequest request, long revision, long compacted) {
-    if (answers.isOver()) {
+    if (answers.isOver() || isClosed()) {
       return DONE;
     }
     String problem = problem(request);
@@ -128,7 +137,7 @@ public final class WatchCall implements CallHandler<WatchRequest> {
     CompletionStage<Void> created =
         send(answer(id, Math.min(revision, Math.max(1, from - 1))).setCreated(true));
     if (from <= compacted) {
-      return sendCompacted(id, compacted);
+      return send(compacted(id, compacted));
     }
     watchers.put(id, watcher);
     watches.proceed(watcher);
@@ -177,11 +186,16 @@ public final class WatchCall implements CallHandler<WatchRequest> {
     } else if (watchers.remove(watcher.id()) != null) {
       answers.refused(reason);
       watches.remove(watcher);
-      send(
+      sendCancellation(
           answer(watcher.id(), watches.revision())
               .setCanceled(true)
               .setCancelReason(reason.asCancelReason()));
     }
+  }
+
+  /** The response counts like an event, so that many cancellations wait for a slow client. */
+  private void sendCancellation(WatchResponse.Builder notice) {
+    outbox.send(notice.build(), NOTICE_BYTES, null);
   }
 
   private long freeId() {
@@ -197,15 +211,18 @@ public final class WatchCall implements CallHandler<WatchRequest> {
 
   @Override
   public void close() {
-    watchers.values().forEach(watches::remove);
-    watchers.clear();
-    outbox.close();
+    if (!isClosed()) {
+      outbox.close();
+      watches.removeAll(List.copyOf(watchers.values()));
+      watchers.clear();
+    }
   }
 
   // Responses
 
   /**
-   * Sends events to as many of the given watches as the client can keep up with.
+   * Sends events to as many of the given watches as the client can keep up with. The call must not
+   * be {@linkplain #isBackedUp backed up}.
    *
    * @param alike watches of this call that have the same filter
    * @param revision see {@link #send}
@@ -311,29 +328,28 @@ public final class WatchCall implements CallHandler<WatchRequest> {
   /**
    * @param id a watch ID, or {@link #ALL}
    * @param revision the revision up to which all events have been sent
+   * @return a stage that completes when the notification has been written or dropped
    */
-  void sendProgress(long id, long revision) {
+  CompletionStage<Void> sendProgress(long id, long revision) {
     // Skip progress notifications while a large revision is being sent, because they would be
     // deferred and could accumulate. The watch that receives the large revision is lagging anyway.
-    if (!outbox.isSendingLarge()) {
-      send(answer(id, revision));
-    }
+    return outbox.isSendingLarge() ? DONE : send(answer(id, revision));
   }
 
   /**
-   * Cancels a watch whose next changes have been compacted.
+   * Cancels a watch whose next changes have been compacted. The call must not be backed up.
    *
    * @param compacted the last revision whose changes have been compacted
    */
   void endCompacted(Watcher watcher, long compacted) {
     watchers.remove(watcher.id());
     watches.remove(watcher);
-    sendCompacted(watcher.id(), compacted);
+    sendCancellation(compacted(watcher.id(), compacted));
   }
 
-  private CompletionStage<Void> sendCompacted(long id, long compacted) {
+  private WatchResponse.Builder compacted(long id, long compacted) {
     // The compact revision is the earliest revision at which a new watch can start.
-    return send(answer(id, watches.revision()).setCanceled(true).setCompactRevision(compacted + 1));
+    return answer(id, watches.revision()).setCanceled(true).setCompactRevision(compacted + 1);
   }
 
   private WatchResponse.Builder answer(long id, long revision) {

@@ -1,18 +1,30 @@
 package synod.etcd.watch;
 
 import java.util.Arrays;
+import java.util.Comparator;
 import synod.etcd.messages.WatchCreateRequest;
 import synod.etcd.messages.WatchCreateRequest.FilterType;
 import synod.model.KeyRange;
 import synod.store.mvcc.KeyVersion;
 
 /**
- * A watch's key range and filters. Watches with equal filters get the same events.
+ * A watch's key range and filters. Watches with equal filters get the same events. Filters are
+ * ordered by their first key. They are kept in trees, because a client can choose keys whose hash
+ * codes collide.
  *
  * @param previous whether events include the previous version of the key
  */
-record WatchFilter(KeyRange range, boolean puts, boolean deletes, boolean previous) {
+record WatchFilter(KeyRange range, boolean puts, boolean deletes, boolean previous)
+    implements Comparable<WatchFilter> {
   private static final byte[] FIRST_KEY = {0};
+
+  private static final Comparator<WatchFilter> ORDER =
+      Comparator.<WatchFilter, byte[]>comparing(
+              filter -> filter.range.key(), Arrays::compareUnsigned)
+          .thenComparing(filter -> filter.range.end(), Arrays::compareUnsigned)
+          .thenComparing(WatchFilter::puts)
+          .thenComparing(WatchFilter::deletes)
+          .thenComparing(WatchFilter::previous);
 
   /** A request without a key watches all keys. */
   static WatchFilter of(WatchCreateRequest request) {
@@ -36,23 +48,8 @@ record WatchFilter(KeyRange range, boolean puts, boolean deletes, boolean previo
         : LoadedChange.Need.NOTHING;
   }
 
-  /** The longest prefix shared by all keys in the range. */
-  byte[] commonPrefix() {
-    byte[] key = range.key();
-    if (range.isOneKey()) {
-      return key;
-    }
-    int length = range.isOpen() ? 0 : Arrays.mismatch(key, range.end());
-    if (length < 0) {
-      return key;
-    }
-    // If the range represents a prefix, its end is the prefix with the last byte incremented.
-    boolean isOfPrefix =
-        !range.isOpen()
-            && length < key.length
-            && length == range.end().length - 1
-            && (byte) (key[length] + 1) == range.end()[length];
-    int shared = isOfPrefix ? length + 1 : length;
-    return shared == key.length ? key : Arrays.copyOf(key, shared);
+  @Override
+  public int compareTo(WatchFilter other) {
+    return ORDER.compare(this, other);
   }
 }

@@ -3,20 +3,23 @@ package synod.etcd.watch;
 import static java.util.Objects.requireNonNull;
 
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
+import synod.model.KeyRange;
 
 /**
  * A group of up-to-date watches that have the same filter. Each change is matched and converted to
- * an event only once for the whole group. Confined to the event loop, but the filter may be read
- * from any thread.
+ * an event only once for the whole group. Confined to the event loop, but the filter and its bounds
+ * may be read from any thread.
  */
 final class WatchGroup {
   private final WatchFilter filter;
+  private final byte @Nullable [] end;
 
   /** This group's sequence number: how many groups were created before it. */
   private final long number;
@@ -26,6 +29,22 @@ final class WatchGroup {
   WatchGroup(WatchFilter filter, long number) {
     this.filter = filter;
     this.number = number;
+    KeyRange range = filter.range();
+    if (range.isOneKey()) {
+      end = Arrays.copyOf(range.key(), range.key().length + 1);
+    } else {
+      end = range.isOpen() ? null : range.end();
+    }
+  }
+
+  /** The first key of the range. */
+  byte[] start() {
+    return filter.range().key();
+  }
+
+  /** The exclusive end of the range; null if it has none. */
+  byte @Nullable [] end() {
+    return end;
   }
 
   long number() {
@@ -52,13 +71,13 @@ final class WatchGroup {
     return ofCalls.isEmpty();
   }
 
-  /** Runs the action for each call and its watches. The action may cancel any of the watches. */
-  void forEachCall(BiConsumer<WatchCall, List<Watcher>> action) {
-    for (WatchCall call : ofCalls.keySet().toArray(new WatchCall[0])) {
-      Set<Watcher> ofCall = ofCalls.get(call);
-      if (ofCall != null) {
-        action.accept(call, new ArrayList<>(ofCall));
-      }
-    }
+  /** Returns a copy of the calls that have watches in this group. */
+  List<WatchCall> calls() {
+    return new ArrayList<>(ofCalls.keySet());
+  }
+
+  /** Returns a copy of a call's watches in this group. */
+  List<Watcher> watchers(WatchCall call) {
+    return new ArrayList<>(ofCalls.getOrDefault(call, Set.of()));
   }
 }

@@ -2,134 +2,229 @@ package synod.etcd.watch;
 
 import static java.util.Objects.requireNonNull;
 
-import java.util.ArrayList;
+import java.util.ArrayDeque;
 import java.util.Arrays;
-import java.util.Collection;
-import java.util.HashMap;
-import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
-import java.util.List;
-import java.util.Map;
-import java.util.NavigableMap;
-import java.util.Set;
-import java.util.concurrent.ConcurrentSkipListMap;
-import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.Deque;
+import java.util.Iterator;
+import java.util.NoSuchElementException;
+import org.jspecify.annotations.Nullable;
 import synod.store.mvcc.Change;
-import synod.store.mvcc.ChangeCursor;
-import synod.store.mvcc.KeySpace;
-import synod.store.mvcc.KeyVersion;
 
 /**
- * The up-to-date watches, grouped by filter. Confined to the event loop, except that reader threads
- * may look up the groups for a change. Such a lookup may miss groups that are added concurrently.
+ * An immutable interval tree of watch groups: an AVL tree, ordered by filter and therefore by first
+ * key, in which each node knows how far the ranges below it reach. Updates and lookups take
+ * logarithmic time, however the ranges overlap. Any thread may search a tree, and a search may be
+ * interrupted by updates.
  */
 final class WatchIndex {
-  private final Set<Watcher> all = new LinkedHashSet<>();
-  private final Map<WatchFilter, WatchGroup> groups = new HashMap<>();
+  /** An exclusive end that no key precedes. A null end exceeds all keys. */
+  private static final byte[] NO_KEYS = {};
 
-  /** The groups, indexed by the common prefix of their key range. */
-  private final NavigableMap<byte[], List<WatchGroup>> byPrefix =
-      new ConcurrentSkipListMap<>(Arrays::compareUnsigned);
+  static final WatchIndex EMPTY = new WatchIndex(null);
 
-  private long created;
+  private final @Nullable Node root;
 
-  void add(Watcher watcher) {
-    all.add(watcher);
-    groups.computeIfAbsent(watcher.filter(), this::create).add(watcher);
-  }
+  /**
+   * @param end the greatest end of the ranges in this subtree
+   * @param endOfPrevious the same, for the groups that need previous values
+   */
+  private record Node(
+      WatchGroup group,
+      @Nullable Node left,
+      @Nullable Node right,
+      int height,
+      byte @Nullable [] end,
+      byte @Nullable [] endOfPrevious) {}
 
-  private WatchGroup create(WatchFilter filter) {
-    WatchGroup group = new WatchGroup(filter, created++);
-    byPrefix.computeIfAbsent(filter.commonPrefix(), key -> new CopyOnWriteArrayList<>()).add(group);
-    return group;
-  }
-
-  /** Returns false if the watch was not in the index. */
-  boolean remove(Watcher watcher) {
-    if (!all.remove(watcher)) {
-      return false;
-    }
-    WatchGroup group = requireNonNull(groups.get(watcher.filter()));
-    group.remove(watcher);
-    if (group.isEmpty()) {
-      groups.remove(watcher.filter());
-      byte[] prefix = watcher.filter().commonPrefix();
-      List<WatchGroup> alike = requireNonNull(byPrefix.get(prefix));
-      alike.remove(group);
-      if (alike.isEmpty()) {
-        byPrefix.remove(prefix);
-      }
-    }
-    return true;
-  }
-
-  /** Returns the groups that match the change that created the given version. Thread-safe. */
-  List<WatchGroup> watching(KeyVersion version) {
-    List<WatchGroup> found = new ArrayList<>(2);
-    byte[] key = version.key();
-    // Visit the entries that are prefixes of the key, longest first, and skip all other entries.
-    Map.Entry<byte[], List<WatchGroup>> entry = byPrefix.floorEntry(key);
-    while (entry != null) {
-      int shared = Arrays.mismatch(entry.getKey(), key);
-      if (shared >= 0 && shared < entry.getKey().length) {
-        entry = byPrefix.floorEntry(Arrays.copyOf(key, shared));
-        continue;
-      }
-      for (WatchGroup group : entry.getValue()) {
-        if (group.filter().need(version) != LoadedChange.Need.NOTHING) {
-          found.add(group);
-        }
-      }
-      entry = byPrefix.lowerEntry(entry.getKey());
-    }
-    return found;
-  }
-
-  /** Decides which of the values of a change must be loaded for the watches. Thread-safe. */
-  LoadedChange select(Change change) {
-    LoadedChange.Need most = LoadedChange.Need.NOTHING;
-    for (WatchGroup group : watching(change.version())) {
-      if (group.filter().need().compareTo(most) > 0) {
-        most = group.filter().need();
-      }
-    }
-    return new LoadedChange(change, most);
-  }
-
-  /** Finds where each group's changes are in a revision. Thread-safe; may block on the disk. */
-  Map<WatchGroup, Span> spans(KeySpace keys, long revision) {
-    Map<WatchGroup, Span> spans = new LinkedHashMap<>();
-    try (ChangeCursor cursor = keys.changes(revision, 0)) {
-      for (Change change = cursor.next();
-          change != null && change.version().modRevision() == revision;
-          change = cursor.next()) {
-        for (WatchGroup group : watching(change.version())) {
-          spans.merge(group, Span.of(change.version()), Span::through);
-        }
-      }
-    }
-    return spans;
-  }
-
-  /** The number that the next group will get. */
-  long nextNumber() {
-    return created;
-  }
-
-  /** Returns the groups whose sequence number is at least the given number. */
-  List<WatchGroup> createdSince(long number) {
-    return groups.values().stream().filter(group -> group.number() >= number).toList();
-  }
-
-  List<Watcher> all() {
-    return List.copyOf(all);
-  }
-
-  boolean containsAll(Collection<Watcher> watchers) {
-    return all.containsAll(watchers);
+  private WatchIndex(@Nullable Node root) {
+    this.root = root;
   }
 
   boolean isEmpty() {
-    return all.isEmpty();
+    return root == null;
+  }
+
+  /** Returns the group with the given filter, or null if there is none. */
+  @Nullable WatchGroup get(WatchFilter filter) {
+    Node node = root;
+    while (node != null) {
+      int order = filter.compareTo(node.group.filter());
+      if (order == 0) {
+        return node.group;
+      }
+      node = order < 0 ? node.left : node.right;
+    }
+    return null;
+  }
+
+  /** Adds a group whose filter is not in the index. */
+  WatchIndex with(WatchGroup group) {
+    return new WatchIndex(insert(root, group));
+  }
+
+  /** Removes a group that is in the index. */
+  WatchIndex without(WatchGroup group) {
+    return new WatchIndex(remove(requireNonNull(root), group));
+  }
+
+  // Searches
+
+  /** Decides which values of a change must be loaded for the groups whose range has its key. */
+  LoadedChange select(Change change) {
+    byte[] key = change.version().key();
+    boolean isWatched = false;
+    Node node = root;
+    while (node != null && precedes(key, node.end)) {
+      if (Arrays.compareUnsigned(key, node.group.start()) < 0) {
+        node = node.left;
+        continue;
+      }
+      // This range and all ranges to its left start at or before the key.
+      if (precedes(key, endOfPrevious(node.group)) || precedes(key, endOfPrevious(node.left))) {
+        return new LoadedChange(change, LoadedChange.Need.PREVIOUS);
+      }
+      isWatched |= precedes(key, node.group.end()) || precedes(key, end(node.left));
+      node = node.right;
+    }
+    return new LoadedChange(
+        change, isWatched ? LoadedChange.Need.VALUE : LoadedChange.Need.NOTHING);
+  }
+
+  /**
+   * Returns each group whose range contains one of the changed keys, once. The result also has a
+   * logarithmic number of other groups per key, so that no step of the iteration takes long.
+   */
+  Iterable<WatchGroup> candidates(SortedChanges changes) {
+    return () -> new Walk(root, changes);
+  }
+
+  Iterable<WatchGroup> all() {
+    return () -> new Walk(root, null);
+  }
+
+  private static final class Walk implements Iterator<WatchGroup> {
+    /** Null to visit all groups. */
+    private final @Nullable SortedChanges changes;
+
+    private final Deque<Subtree> pending = new ArrayDeque<>(4);
+
+    /**
+     * @param firstKey the changed keys before this index precede all ranges of the subtree
+     */
+    private record Subtree(Node node, int firstKey) {}
+
+    Walk(@Nullable Node root, @Nullable SortedChanges changes) {
+      this.changes = changes;
+      push(root, 0);
+    }
+
+    private void push(@Nullable Node node, int firstKey) {
+      if (node != null
+          && (changes == null
+              || (firstKey < changes.size() && precedes(changes.key(firstKey), node.end)))) {
+        pending.push(new Subtree(node, firstKey));
+      }
+    }
+
+    @Override
+    public boolean hasNext() {
+      return !pending.isEmpty();
+    }
+
+    @Override
+    public WatchGroup next() {
+      Subtree next = pending.poll();
+      if (next == null) {
+        throw new NoSuchElementException();
+      }
+      WatchGroup group = next.node.group;
+      push(next.node.right, changes == null ? 0 : changes.indexOf(group.start()));
+      push(next.node.left, next.firstKey);
+      return group;
+    }
+  }
+
+  // Updates
+
+  private static Node insert(@Nullable Node node, WatchGroup group) {
+    if (node == null) {
+      return node(group, null, null);
+    }
+    return group.filter().compareTo(node.group.filter()) < 0
+        ? balanced(node.group, insert(node.left, group), node.right)
+        : balanced(node.group, node.left, insert(node.right, group));
+  }
+
+  private static @Nullable Node remove(Node node, WatchGroup group) {
+    int order = group.filter().compareTo(node.group.filter());
+    if (order < 0) {
+      return balanced(node.group, remove(requireNonNull(node.left), group), node.right);
+    } else if (order > 0) {
+      return balanced(node.group, node.left, remove(requireNonNull(node.right), group));
+    } else if (node.right == null) {
+      return node.left;
+    }
+    Node successor = node.right;
+    while (successor.left != null) {
+      successor = successor.left;
+    }
+    return balanced(successor.group, node.left, remove(node.right, successor.group));
+  }
+
+  /** Joins two balanced trees whose heights differ by at most two. */
+  private static Node balanced(WatchGroup group, @Nullable Node left, @Nullable Node right) {
+    if (left != null && left.height > height(right) + 1) {
+      Node inner = left.right;
+      return inner == null || inner.height <= height(left.left)
+          ? node(left.group, left.left, node(group, inner, right))
+          : node(
+              inner.group,
+              node(left.group, left.left, inner.left),
+              node(group, inner.right, right));
+    }
+    if (right != null && right.height > height(left) + 1) {
+      Node inner = right.left;
+      return inner == null || inner.height <= height(right.right)
+          ? node(right.group, node(group, left, inner), right.right)
+          : node(
+              inner.group,
+              node(group, left, inner.left),
+              node(right.group, inner.right, right.right));
+    }
+    return node(group, left, right);
+  }
+
+  private static Node node(WatchGroup group, @Nullable Node left, @Nullable Node right) {
+    return new Node(
+        group,
+        left,
+        right,
+        1 + Math.max(height(left), height(right)),
+        greater(group.end(), greater(end(left), end(right))),
+        greater(endOfPrevious(group), greater(endOfPrevious(left), endOfPrevious(right))));
+  }
+
+  private static int height(@Nullable Node node) {
+    return node == null ? 0 : node.height;
+  }
+
+  private static byte @Nullable [] end(@Nullable Node node) {
+    return node == null ? NO_KEYS : node.end;
+  }
+
+  private static byte @Nullable [] endOfPrevious(@Nullable Node node) {
+    return node == null ? NO_KEYS : node.endOfPrevious;
+  }
+
+  private static byte @Nullable [] endOfPrevious(WatchGroup group) {
+    return group.filter().previous() ? group.end() : NO_KEYS;
+  }
+
+  private static byte @Nullable [] greater(byte @Nullable [] end, byte @Nullable [] other) {
+    return end != null && precedes(end, other) ? other : end;
+  }
+
+  private static boolean precedes(byte[] key, byte @Nullable [] end) {
+    return end == null || Arrays.compareUnsigned(key, end) < 0;
   }
 }

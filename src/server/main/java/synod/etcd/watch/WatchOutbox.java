@@ -224,6 +224,10 @@ final class WatchOutbox {
     }
   }
 
+  boolean isClosed() {
+    return isClosed;
+  }
+
   /** Stops sending a large revision, and drops the deferred responses. */
   void close() {
     isClosed = true;

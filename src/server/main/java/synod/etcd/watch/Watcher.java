@@ -28,6 +28,9 @@ final class Watcher {
 
   private boolean isClosed;
 
+  /** The group while the watch is up to date; otherwise null. */
+  private @Nullable WatchGroup group;
+
   /**
    * @param next the first revision to watch
    */
@@ -41,7 +44,7 @@ final class Watcher {
     filter = WatchFilter.of(request);
   }
 
-  /** The retained heap size. The key counts twice, because the index may hold a prefix of it. */
+  /** The retained heap size. The key counts twice, because the index may hold a copy of it. */
   long bytes() {
     return OVERHEAD_BYTES + 2L * range().key().length + range().end().length;
   }
@@ -74,7 +77,10 @@ final class Watcher {
     return next;
   }
 
-  /** Records that all changes before the given revision have been sent. */
+  /**
+   * Records that all changes before the given revision have been sent. The watch must not be in a
+   * group, because {@link #earliestProgress} must not change meanwhile.
+   */
   void advance(long to) {
     next = Math.max(next, to);
   }
@@ -93,12 +99,20 @@ final class Watcher {
   }
 
   /**
-   * Whether a progress notification may report the given revision. A client resumes after the
+   * The earliest revision that a progress notification may report. A client resumes after the
    * reported revision, so the revision must not precede the start of the watch or any event already
    * sent.
    */
-  boolean allowsProgress(long revision) {
-    return revision >= Math.max(start, next - 1);
+  long earliestProgress() {
+    return Math.max(start, next - 1);
+  }
+
+  @Nullable WatchGroup group() {
+    return group;
+  }
+
+  void setGroup(@Nullable WatchGroup group) {
+    this.group = group;
   }
 
   boolean allowsFragments() {
@@ -118,6 +132,6 @@ final class Watcher {
   }
 
   boolean isClosed() {
-    return isClosed;
+    return isClosed || call.isClosed();
   }
 }

@@ -2,17 +2,18 @@ package synod.etcd.watch;
 
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashSet;
-import java.util.LinkedHashMap;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicLong;
-import synod.etcd.messages.Event;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 import synod.etcd.rpc.CallHandler;
 import synod.model.internal.Query;
+import synod.server.Collector;
 import synod.server.RequestMemory;
 
 /**
@@ -20,33 +21,40 @@ import synod.server.RequestMemory;
  * history, which loads only the values that they need. A watch lags if it starts in the past, if
  * its client reads slowly, or if it has reached a {@link LargeRevision}. {@link LaggingWatches}
  * serves such a watch until it has caught up. Confined to the event loop.
+ *
+ * <p>All work that grows with the number of watches runs in {@link Steps}. Events are selected for
+ * one group of watches at a time, and only if a client can take them, so their memory does not grow
+ * with the number of watches.
  */
 public final class Watches {
 
   /** Delay before a failed read of the replica is retried. */
   static final Duration RETRY = Duration.ofMillis(200);
 
+  /** Maximum number of watches that one step serves. */
+  static final int WATCHES_PER_STEP = 64;
+
   private final ChangeSource source;
-
-  private final Duration progressInterval;
-
-  private final WatchIndex current = new WatchIndex();
+  private final Steps steps;
   private final LaggingWatches lagging;
+  private final WatchProgress progress;
+
+  /** The groups of up-to-date watches. */
+  private WatchIndex current = WatchIndex.EMPTY;
+
+  /** The number of groups that have been created. */
+  private long groups;
 
   /**
-   * Calls with a pending progress request, mapped to the revision that each call is waiting for.
-   */
-  private final Map<WatchCall, Long> asked = new LinkedHashMap<>();
-
-  /**
-   * The next revision to read. Invariant: all earlier matching changes have been sent to the
-   * up-to-date watches.
+   * The next revision to read. Invariant: between two jobs of {@link #steps}, all earlier matching
+   * changes have been sent to the up-to-date watches. A job that delivers changes first advances
+   * this revision, so that a watch which arrives during the job either lags or needs none of them.
    */
   private long next;
 
   private boolean isReading;
 
-  /** The futures returned by {@link #now} that are waiting for the next read to start. */
+  /** The callers of {@link #withRevisions} that are waiting for the next read to start. */
   private List<CompletableFuture<Query.RevisionsAnswer>> awaitingRevisions = new ArrayList<>();
 
   private boolean isReadingRevisions;
@@ -69,9 +77,9 @@ public final class Watches {
     this.open = open;
     this.source = source;
     this.retained = retained;
-    lagging = new LaggingWatches(this, source);
-    this.progressInterval = progressInterval;
-    source.after(progressInterval, this::reportProgress);
+    steps = new Steps(source);
+    lagging = new LaggingWatches(this, source, steps);
+    progress = new WatchProgress(source, steps, () -> next - 1, progressInterval);
   }
 
   /** The store's revision as of the last read. */
@@ -87,12 +95,15 @@ public final class Watches {
   /**
    * Reads the store's current and compacted revisions. Calls that arrive during a read share the
    * next read, so that a burst of new watches does not overload the gateway.
+   *
+   * @param job receives the revisions, and runs as a step while no changes are being delivered
    */
-  CompletionStage<Query.RevisionsAnswer> now() {
+  CompletionStage<Void> withRevisions(Function<Query.RevisionsAnswer, CompletionStage<Void>> job) {
     CompletableFuture<Query.RevisionsAnswer> answer = new CompletableFuture<>();
+    CompletionStage<Void> done = answer.thenCompose(job);
     awaitingRevisions.add(answer);
     readRevisions();
-    return answer;
+    return done;
   }
 
   private void readRevisions() {
@@ -108,9 +119,10 @@ public final class Watches {
             (answer, failure) -> {
               if (failure == null) {
                 observe(answer.revision());
-                waiting.forEach(each -> each.complete(answer));
+                steps.add(() -> steps.forEach(waiting, each -> each.complete(answer)));
               } else {
-                waiting.forEach(each -> each.completeExceptionally(failure));
+                steps.add(
+                    () -> steps.forEach(waiting, each -> each.completeExceptionally(failure)));
               }
               isReadingRevisions = false;
               readRevisions();
@@ -137,6 +149,13 @@ public final class Watches {
     leave(watcher);
   }
 
+  /** Removes the watches of a closed call. */
+  void removeAll(List<Watcher> watchers) {
+    if (!watchers.isEmpty()) {
+      steps.add(() -> steps.forEach(watchers, this::remove));
+    }
+  }
+
   // Watches that are up to date
 
   /** Starts or resumes a watch whose memory is reserved. */
@@ -150,14 +169,31 @@ public final class Watches {
     if (watcher.next() < next) {
       lagging.add(watcher);
     } else {
-      current.add(watcher);
+      join(watcher);
       read();
     }
   }
 
+  private void join(Watcher watcher) {
+    WatchGroup group = current.get(watcher.filter());
+    if (group == null) {
+      group = new WatchGroup(watcher.filter(), groups++);
+      current = current.with(group);
+    }
+    group.add(watcher);
+    watcher.setGroup(group);
+    progress.joined(watcher);
+  }
+
   private void leave(Watcher watcher) {
-    if (current.remove(watcher)) {
-      asked.remove(watcher.call());
+    WatchGroup group = watcher.group();
+    if (group != null) {
+      watcher.setGroup(null);
+      group.remove(watcher);
+      if (group.isEmpty()) {
+        current = current.without(group);
+      }
+      progress.left(watcher);
     }
   }
 
@@ -168,93 +204,148 @@ public final class Watches {
     isReading = true;
     source
         .reached(next)
-        .thenCompose(there -> readPage(next))
+        .thenCompose(there -> readPage(next, current))
         .whenComplete(
-            (delivered, failure) -> {
-              isReading = false;
-              if (failure != null) {
-                source.after(RETRY, this::read);
+            (job, failure) -> {
+              if (failure == null) {
+                steps.add(job);
+                steps.add(progress::answerAsked);
+                steps.add(this::readAgain);
               } else {
-                answerAsked();
-                read();
+                source.after(RETRY, this::readAgain);
               }
             });
   }
 
-  private CompletionStage<Void> readPage(long from) {
+  private void readAgain() {
+    isReading = false;
+    read();
+  }
+
+  /** Reads the next changes, and returns the job that delivers them. */
+  private CompletionStage<Runnable> readPage(long from, WatchIndex index) {
     return source
         .read(
             true,
             keys -> {
-              Page page = new Page(keys, from, null, current::select);
+              Page page = new Page(keys, from, null, index::select);
               page.plan();
-              return page.read();
+              return new SortedPage(page.read(), new SortedChanges(page.changes()));
             })
-        .thenCompose(this::deliver);
+        .thenCompose(
+            read -> {
+              observe(read.page().revision());
+              return read.page().isAtLargeRevision()
+                  ? findSpans(from)
+                  : CompletableFuture.<Runnable>completedFuture(() -> deliver(read));
+            });
   }
 
-  private CompletionStage<Void> deliver(Page page) {
-    observe(page.revision());
+  private record SortedPage(Page page, SortedChanges changes) {}
+
+  private void deliver(SortedPage read) {
     long from = next;
-    if (from <= page.compacted()) {
+    if (from <= read.page().compacted()) {
       // Treat all watches as lagging, so that each checks whether it has missed compacted changes.
-      fallBehind(current.all(), from);
-      return CallHandler.DONE;
+      next = read.page().revision() + 1;
+      steps.forEach(current.all(), group -> forEachPart(group, part -> fallBehind(part, from)));
+      return;
     }
-    if (page.isAtLargeRevision()) {
-      return passLarge(page.from());
+    next = Math.max(next, read.page().next());
+    steps.forEach(
+        current.candidates(read.changes()),
+        group -> {
+          if (read.changes().concern(group)) {
+            forEachPart(group, new Delivery(read, group, from)::offer);
+          }
+        });
+  }
+
+  /** The delivery of one page to one group. */
+  private final class Delivery {
+    private final SortedPage read;
+    private final WatchGroup group;
+    private final long from;
+    private @Nullable Events events;
+
+    /** A group that was created during the read may need values that were not loaded. */
+    private boolean lacksValues;
+
+    Delivery(SortedPage read, WatchGroup group, long from) {
+      this.read = read;
+      this.group = group;
+      this.from = from;
     }
-    next = Math.max(next, page.next());
-    Map<WatchGroup, Events> events = new LinkedHashMap<>();
-    // A group that was created during the read may need values that were not loaded.
-    Set<WatchGroup> incomplete = new HashSet<>();
-    for (LoadedChange change : page.changes()) {
-      for (WatchGroup group : current.watching(change.version())) {
-        Events ofGroup = events.computeIfAbsent(group, first -> new Events());
-        Event event = change.event(group.filter().need());
-        if (event == null) {
-          incomplete.add(group);
-        } else {
-          ofGroup.add(event);
-        }
+
+    void offer(List<Watcher> part) {
+      WatchCall call = part.get(0).call();
+      if (events == null && !lacksValues && !call.isBackedUp()) {
+        events = read.changes().events(group);
+        lacksValues = events == null;
       }
+      fallBehind(
+          events == null || call.isBackedUp()
+              ? part
+              : call.offer(part, events, read.page().next() - 1),
+          from);
     }
-    List<Watcher> slow = new ArrayList<>();
-    events.forEach(
-        (group, each) ->
-            group.forEachCall(
-                (call, alike) ->
-                    slow.addAll(
-                        incomplete.contains(group)
-                            ? alike
-                            : call.offer(alike, each, page.next() - 1))));
-    fallBehind(slow, from);
-    return CallHandler.DONE;
   }
 
   /**
-   * Skips a large revision in the shared reader. The affected watches become lagging watches and
-   * read the revision separately.
+   * Returns a job that skips a large revision in the shared reader. The affected watches become
+   * lagging watches and read the revision separately.
    */
-  private CompletionStage<Void> passLarge(long large) {
-    long firstUnseen = current.nextNumber();
+  private CompletionStage<Runnable> findSpans(long large) {
+    WatchIndex searched = current;
+    long firstUnseen = groups;
+    Collector<Map<WatchGroup, Span>> spans = new Collector<>("", () -> false);
     return source
-        .read(false, keys -> current.spans(keys, large))
-        .thenAccept(
-            spans -> {
-              current.createdSince(firstUnseen).forEach(late -> spans.put(late, Span.whole(large)));
-              List<Watcher> concerned = new ArrayList<>();
-              spans.forEach(
-                  (group, span) ->
-                      group.forEachCall(
-                          (call, alike) -> {
-                            alike.forEach(watcher -> watcher.setSpan(span));
-                            concerned.addAll(alike);
-                          }));
-              long from = next;
-              next = Math.max(next, large + 1);
-              fallBehind(concerned, from);
-            });
+        .send(false, keys -> new SpanSearch(keys, large, searched), spans)
+        .thenApply(done -> () -> passLarge(large, spans.last(), firstUnseen));
+  }
+
+  /**
+   * @param firstUnseen the number of the first group that was created after the search had begun
+   */
+  private void passLarge(long large, Map<WatchGroup, Span> spans, long firstUnseen) {
+    long from = next;
+    next = Math.max(next, large + 1);
+    steps.forEach(
+        current.all(),
+        group -> {
+          Span span = group.number() >= firstUnseen ? Span.whole(large) : spans.get(group);
+          if (span != null) {
+            forEachPart(
+                group,
+                part -> {
+                  part.forEach(watcher -> watcher.setSpan(span));
+                  fallBehind(part, from);
+                });
+          }
+        });
+  }
+
+  /** Adds a step for each part of a group. A part is a non-empty list of one call's watches. */
+  private void forEachPart(WatchGroup group, Consumer<List<Watcher>> step) {
+    steps.forEach(
+        group.calls(),
+        call -> {
+          Iterator<Watcher> rest = group.watchers(call).iterator();
+          steps.repeat(
+              rest::hasNext,
+              () -> {
+                List<Watcher> part = new ArrayList<>();
+                for (int i = 0; i < WATCHES_PER_STEP && rest.hasNext(); i++) {
+                  Watcher watcher = rest.next();
+                  if (!watcher.isClosed()) {
+                    part.add(watcher);
+                  }
+                }
+                if (!part.isEmpty()) {
+                  step.accept(part);
+                }
+              });
+        });
   }
 
   /**
@@ -264,13 +355,11 @@ public final class Watches {
    */
   private void fallBehind(List<Watcher> slow, long from) {
     for (Watcher watcher : slow) {
-      watcher.advance(from);
       leave(watcher);
+      watcher.advance(from);
+      lagging.add(watcher);
     }
-    slow.forEach(lagging::add);
   }
-
-  // Progress
 
   /**
    * Answers a progress request. The reported revision is at least the replica's current revision,
@@ -278,45 +367,8 @@ public final class Watches {
    * and the client asks again.
    */
   CompletionStage<Void> reportProgress(WatchCall call) {
-    if (!isCurrent(call)) {
-      return CallHandler.DONE;
-    }
-    return now()
-        .thenAccept(
-            now -> {
-              if (isCurrent(call)) {
-                asked.put(call, now.revision());
-                answerAsked();
-              }
-            });
-  }
-
-  private boolean isCurrent(WatchCall call) {
-    return !call.watchers().isEmpty() && current.containsAll(call.watchers());
-  }
-
-  private void answerAsked() {
-    List<WatchCall> reached =
-        asked.entrySet().stream()
-            .filter(each -> each.getValue() < next)
-            .map(Map.Entry::getKey)
-            .toList();
-    for (WatchCall call : reached) {
-      asked.remove(call);
-      // The client may have created more watches since it requested a progress notification.
-      if (isCurrent(call) && call.watchers().stream().allMatch(w -> w.allowsProgress(next - 1))) {
-        call.sendProgress(WatchCall.ALL, next - 1);
-      }
-    }
-  }
-
-  private void reportProgress() {
-    for (Watcher watcher : current.all()) {
-      if (watcher.wantsProgress() && !watcher.isActive() && watcher.allowsProgress(next - 1)) {
-        watcher.call().sendProgress(watcher.id(), next - 1);
-      }
-      watcher.setActive(false);
-    }
-    source.after(progressInterval, this::reportProgress);
+    return WatchProgress.isCurrent(call)
+        ? withRevisions(now -> progress.ask(call, now.revision()))
+        : CallHandler.DONE;
   }
 }

@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 import synod.etcd.rpc.EtcdError;
 import synod.model.internal.Command;
 import synod.model.internal.FormatVersion;
@@ -28,6 +29,7 @@ import synod.store.log.CommandCodec;
 import synod.store.log.EntryCodec;
 import synod.store.log.SessionCommand;
 import synod.store.mvcc.KeySpace;
+import synod.testkit.Allocation;
 
 /** An in-memory replica that answers only when the test asks it to. */
 final class FakeChanges implements ChangeSource {
@@ -51,8 +53,16 @@ final class FakeChanges implements ChangeSource {
   /** The largest amount of memory that any slice has needed. */
   long largestSlice;
 
+  /** The largest number of bytes that completing one request has allocated. */
+  long largestTask;
+
   /** The task that runs when the progress interval ends. */
   Runnable progressTimer;
+
+  /** By default, the clock makes the watches yield after every other step. */
+  LongSupplier clock = () -> this.now += Steps.SHARE_NANOS / 2;
+
+  private long now;
 
   FakeChanges() {
     Command open = new Command.OpenSession(60_000);
@@ -98,7 +108,7 @@ final class FakeChanges implements ChangeSource {
     awaited.values().removeIf(revision -> revision <= machine.revision());
     Runnable next = pending.poll();
     if (next != null) {
-      next.run();
+      largestTask = Math.max(largestTask, Allocation.of(next));
     }
     return next != null;
   }
@@ -175,6 +185,11 @@ final class FakeChanges implements ChangeSource {
     CompletableFuture<Void> reached = new CompletableFuture<>();
     awaited.put(reached, revision);
     return reached;
+  }
+
+  @Override
+  public long nanoTime() {
+    return clock.getAsLong();
   }
 
   @Override

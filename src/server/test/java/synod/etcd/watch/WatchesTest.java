@@ -19,6 +19,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
@@ -44,6 +45,7 @@ import synod.server.EventLoop;
 import synod.server.MemoryBudget;
 import synod.server.Receiver;
 import synod.server.RequestMemory;
+import synod.testkit.Allocation;
 
 /** Each watch gets all matching changes, once and in order, however slow its client is. */
 class WatchesTest {
@@ -79,6 +81,13 @@ class WatchesTest {
 
     void watch(WatchCreateRequest.Builder request) {
       call.take(WatchRequest.newBuilder().setCreateRequest(request).build());
+    }
+
+    void cancel(long id) {
+      call.take(
+          WatchRequest.newBuilder()
+              .setCancelRequest(WatchCancelRequest.newBuilder().setWatchId(id))
+              .build());
     }
 
     void askForProgress() {
@@ -240,6 +249,7 @@ class WatchesTest {
     client.watch(of("a", "").setStartRevision(1));
     changes.answerAll();
     client.call.close();
+    changes.answerAll();
     return new WeakReference<>(client);
   }
 
@@ -590,6 +600,141 @@ class WatchesTest {
   }
 
   @Test
+  void theIndexStaysExactWhileWatchesComeAndGo() {
+    onLoop(
+        () -> {
+          Random random = new Random(1);
+          Client client = new Client();
+          for (int round = 0; round < 20; round++) {
+            for (int i = 0; i < 30; i++) {
+              int first = 100 + random.nextInt(100);
+              List<String> ends = List.of("", "\0", "" + (first + 1 + random.nextInt(20)));
+              client.watch(
+                  of("" + first, ends.get(random.nextInt(20) % 19 == 0 ? 1 : 2 * random.nextInt(2)))
+                      .setPrevKv(random.nextBoolean()));
+              client.cancel(random.nextInt(30 * (round + 1)));
+            }
+            changes.answerAll();
+            client.received.clear();
+            List<String> keys = random.ints(5, 100, 220).mapToObj(key -> "" + key).toList();
+            keys.forEach(key -> changes.put(key, "v"));
+            int reads = changes.reads;
+            changes.answerAll();
+
+            for (Watcher watcher : client.call.watchers()) {
+              assertThat(client.events(watcher.id()))
+                  .map(event -> event.getKv().getKey().toStringUtf8())
+                  .isEqualTo(
+                      keys.stream().filter(k -> watcher.range().contains(bytes(k))).toList());
+            }
+            assertThat(changes.reads - reads).as("the first read loads all values").isOne();
+          }
+        });
+  }
+
+  /** The clock counts allocated bytes, so the longest turn does not depend on the machine. */
+  @Test
+  void overlappingWatchesAreServedInShortTurnsAndASlowClientLosesNothing() {
+    onLoop(
+        () -> {
+          changes.clock = Allocation::soFar;
+          IntStream.range(0, 500).forEach(i -> changes.put("k" + i, ""));
+          Client client = new Client();
+          IntStream.range(0, 1_000).forEach(i -> client.watch(of("a" + i, "z")));
+          changes.answerAll();
+          client.received.clear();
+          client.isSlow = true;
+          deleteRange("k", "l");
+
+          changes.answerAll();
+          assertThat(client.received)
+              .as("responses that the client has not read")
+              .hasSizeLessThan(30);
+          assertThat(changes.largestTask).isLessThan(3 * Steps.SHARE_NANOS);
+
+          while (!client.waiting.isEmpty()) {
+            client.takeAll();
+            changes.answerAll();
+          }
+          assertThat(client.received).hasSize(1_000).allMatch(each -> each.getEventsCount() == 500);
+          assertThat(client.received).map(WatchResponse::getWatchId).doesNotHaveDuplicates();
+          assertThat(changes.largestTask).isLessThan(3 * Steps.SHARE_NANOS);
+        });
+  }
+
+  @Test
+  void aClientWithManyLaggingWatchesDoesNotDelayAnotherClient() {
+    onLoop(
+        () -> {
+          changes.clock = () -> 0;
+          changes.put("k", "1");
+          Client greedy = new Client();
+          IntStream.range(0, 500).forEach(i -> greedy.watch(of("a" + i, "z").setStartRevision(1)));
+          Client other = new Client();
+          other.address = "127.0.0.2";
+          other.watch(of("k", "").setStartRevision(1));
+          while (other.events(0).isEmpty()) {
+            assertThat(changes.answerNext()).isTrue();
+          }
+
+          assertThat(greedy.received)
+              .filteredOn(each -> each.getEventsCount() > 0)
+              .hasSizeLessThan(10);
+        });
+  }
+
+  @Test
+  void periodicProgressWaitsForASlowClientAndReachesEveryWatch() {
+    onLoop(
+        () -> {
+          Client client = new Client();
+          IntStream.range(0, 300)
+              .forEach(i -> client.watch(of("a" + i, "").setProgressNotify(true)));
+          changes.answerAll();
+          client.received.clear();
+          client.isSlow = true;
+          for (int i = 0; i < 3; i++) {
+            changes.progressTimer.run();
+            changes.answerAll();
+          }
+          assertThat(client.received).hasSize(Watches.WATCHES_PER_STEP);
+
+          client.isSlow = false;
+          client.takeAll();
+          changes.answerAll();
+          assertThat(client.received)
+              .map(WatchResponse::getWatchId)
+              .hasSize(300)
+              .doesNotHaveDuplicates();
+        });
+  }
+
+  @Test
+  void progressNeverOvertakesADeliveryThatIsInterrupted() {
+    for (int steps = 0; steps < 30; steps++) {
+      int before = steps;
+      onLoop(() -> new WatchesTest().askForProgressAfter(before));
+    }
+  }
+
+  private void askForProgressAfter(int steps) {
+    Client client = new Client();
+    IntStream.range(0, 8).forEach(i -> client.watch(of("a" + i, "z").setProgressNotify(true)));
+    changes.answerAll();
+    client.received.clear();
+    changes.put("k", "1");
+    IntStream.range(0, steps).forEach(step -> changes.answerNext());
+    changes.progressTimer.run();
+    client.askForProgress();
+    changes.answerAll();
+
+    assertThat(client.received)
+        .filteredOn(each -> each.getHeader().getRevision() == 2)
+        .map(WatchResponse::getEventsCount)
+        .startsWith(1, 1, 1, 1, 1, 1, 1, 1, 0);
+  }
+
+  @Test
   void aWatchFromACompactedRevisionIsCancelled() {
     onLoop(
         () -> {
@@ -660,6 +805,7 @@ class WatchesTest {
             client.askForProgress();
             changes.answerAll();
             changes.progressTimer.run();
+            changes.answerAll();
           }
           assertThat(client.received.stream().filter(answer -> !answer.getCreated()))
               .map(answer -> tuple(answer.getWatchId(), answer.getHeader().getRevision()))
@@ -693,10 +839,7 @@ class WatchesTest {
           client.watch(of("a", "").setWatchId(7));
           client.watch(of("a", "").setWatchId(7));
           changes.answerAll();
-          client.call.take(
-              WatchRequest.newBuilder()
-                  .setCancelRequest(WatchCancelRequest.newBuilder().setWatchId(7))
-                  .build());
+          client.cancel(7);
           changes.put("a", "1");
           changes.answerAll();
 

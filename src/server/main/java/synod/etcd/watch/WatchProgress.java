@@ -1,0 +1,144 @@
+package synod.etcd.watch;
+
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CompletionStage;
+import java.util.function.LongSupplier;
+import synod.etcd.rpc.CallHandler;
+
+/**
+ * Sends progress notifications, on request and periodically. They are sent only in jobs of {@link
+ * Steps}, and therefore never in the middle of a delivery. Confined to the event loop.
+ */
+final class WatchProgress {
+  private final ChangeSource source;
+  private final Steps steps;
+  private final LongSupplier delivered;
+  private final Duration interval;
+
+  /** The calls that have an up-to-date watch. */
+  private final Set<WatchCall> calls = new LinkedHashSet<>();
+
+  /** Calls with a pending request, mapped to the revision that each call is waiting for. */
+  private final Map<WatchCall, Long> asked = new LinkedHashMap<>();
+
+  /** The calls whose periodic notifications have not all been sent. */
+  private final Set<WatchCall> notifying = new HashSet<>();
+
+  /** Summarizes a call's up-to-date watches, so that a request need not visit them. */
+  static final class Positions {
+    /** The number of watches for each {@link Watcher#earliestProgress}. */
+    private final NavigableMap<Long, Integer> earliest = new TreeMap<>();
+
+    private int watches;
+
+    private void count(Watcher watcher, int change) {
+      watches += change;
+      earliest.merge(
+          watcher.earliestProgress(), change, (had, more) -> had + more == 0 ? null : had + more);
+    }
+  }
+
+  /**
+   * @param delivered supplies the revision up to which the up-to-date watches have been served
+   * @param interval the interval between notifications for idle watches that request them
+   */
+  WatchProgress(ChangeSource source, Steps steps, LongSupplier delivered, Duration interval) {
+    this.source = source;
+    this.steps = steps;
+    this.delivered = delivered;
+    this.interval = interval;
+    source.after(interval, this::notifyAllIdle);
+  }
+
+  /** Records that a watch has become up to date. */
+  void joined(Watcher watcher) {
+    watcher.call().positions().count(watcher, 1);
+    calls.add(watcher.call());
+  }
+
+  /** Records that a watch is no longer up to date, and drops its call's pending request. */
+  void left(Watcher watcher) {
+    WatchCall call = watcher.call();
+    call.positions().count(watcher, -1);
+    asked.remove(call);
+    if (call.positions().watches == 0) {
+      calls.remove(call);
+    }
+  }
+
+  /** Whether a call has watches, and all of them are up to date. */
+  static boolean isCurrent(WatchCall call) {
+    return !call.watchers().isEmpty() && call.positions().watches == call.watchers().size();
+  }
+
+  /** Answers a request once the given revision has been delivered. Must be called from a step. */
+  CompletionStage<Void> ask(WatchCall call, long revision) {
+    if (isCurrent(call)) {
+      asked.put(call, revision);
+      answerIfReached(call);
+    }
+    return CallHandler.DONE;
+  }
+
+  /** The job that answers the pending requests after a delivery. */
+  void answerAsked() {
+    if (!asked.isEmpty()) {
+      steps.forEach(List.copyOf(asked.keySet()), this::answerIfReached);
+    }
+  }
+
+  private void answerIfReached(WatchCall call) {
+    long revision = delivered.getAsLong();
+    if (asked.getOrDefault(call, Long.MAX_VALUE) <= revision) {
+      asked.remove(call);
+      // The client may have created more watches since it requested a progress notification.
+      if (isCurrent(call) && call.positions().earliest.lastKey() <= revision) {
+        call.sendProgress(WatchCall.ALL, revision);
+      }
+    }
+  }
+
+  private void notifyAllIdle() {
+    source.after(interval, this::notifyAllIdle);
+    steps.add(
+        () ->
+            steps.forEach(
+                List.copyOf(calls),
+                call -> {
+                  if (notifying.add(call)) {
+                    notifyIdle(call, List.copyOf(call.watchers()).iterator());
+                  }
+                }));
+  }
+
+  /** Notifies some of a call's watches, and continues when the client has taken the responses. */
+  private void notifyIdle(WatchCall call, Iterator<Watcher> rest) {
+    long revision = delivered.getAsLong();
+    CompletionStage<Void> sent = CallHandler.DONE;
+    for (int i = 0; i < Watches.WATCHES_PER_STEP && rest.hasNext(); i++) {
+      Watcher watcher = rest.next();
+      if (watcher.group() != null) {
+        if (watcher.wantsProgress()
+            && !watcher.isActive()
+            && watcher.earliestProgress() <= revision) {
+          sent = call.sendProgress(watcher.id(), revision);
+        }
+        watcher.setActive(false);
+      }
+    }
+    if (rest.hasNext() && !call.isClosed()) {
+      sent.thenRun(() -> steps.add(() -> notifyIdle(call, rest)));
+    } else {
+      sent.thenRun(() -> notifying.remove(call));
+    }
+  }
+}
