@@ -23,18 +23,8 @@ import synod.model.KeyRange;
  * its {@link Principal} has the permission at the command's position in the log. Gateways also
  * check permissions, but their state may be stale; their check only keeps commands that would be
  * refused out of the log.
- *
- * @param revision the number of changes so far
- * @param isEnabled if false, everything is permitted
- * @param tokenKey the key that signs users' login tokens; empty until access control is first
- *     enabled, and after a restore from a backup until the first login
  */
-public record AccessControl(
-    long revision,
-    boolean isEnabled,
-    byte[] tokenKey,
-    SortedMap<String, User> users,
-    SortedMap<String, Role> roles) {
+public final class AccessControl {
   /**
    * The name of the role with all permissions, and of the user who must have that role while access
    * control is enabled.
@@ -63,14 +53,29 @@ public record AccessControl(
   private static final Pattern PASSWORD_HASH =
       Pattern.compile("\\$2[aby]\\$(0[4-9]|1[0-4])\\$[./A-Za-z0-9]{53}");
 
+  private final long revision;
+  private final boolean isEnabled;
+  private final byte[] tokenKey;
+  private final SortedMap<String, User> users;
+  private final SortedMap<String, Role> roles;
+  private final PermittedKeys permitted;
+
   /**
    * @throws IllegalArgumentException if access control is enabled but no user is permitted to
    *     administer it, or if a user has a role that does not exist
    */
-  public AccessControl {
-    Objects.requireNonNull(tokenKey, "tokenKey");
-    users = Collections.unmodifiableSortedMap(new TreeMap<>(users));
-    roles = Collections.unmodifiableSortedMap(new TreeMap<>(roles));
+  public AccessControl(
+      long revision,
+      boolean isEnabled,
+      byte[] tokenKey,
+      SortedMap<String, User> users,
+      SortedMap<String, Role> roles) {
+    this.revision = revision;
+    this.isEnabled = isEnabled;
+    this.tokenKey = Objects.requireNonNull(tokenKey, "tokenKey");
+    this.users = Collections.unmodifiableSortedMap(new TreeMap<>(users));
+    this.roles = Collections.unmodifiableSortedMap(new TreeMap<>(roles));
+    permitted = new PermittedKeys(this.roles);
     if (isEnabled && (!users.containsKey(ROOT) || !users.get(ROOT).roles().contains(ROOT))) {
       throw new IllegalArgumentException("there is no user root with the role root");
     }
@@ -81,6 +86,32 @@ public record AccessControl(
         }
       }
     }
+  }
+
+  /** The number of changes so far. */
+  public long revision() {
+    return revision;
+  }
+
+  /** If false, everything is permitted. */
+  public boolean isEnabled() {
+    return isEnabled;
+  }
+
+  /**
+   * The key that signs users' login tokens. It is empty until access control is first enabled, and
+   * after a restore from a backup until the first login.
+   */
+  public byte[] tokenKey() {
+    return tokenKey;
+  }
+
+  public SortedMap<String, User> users() {
+    return users;
+  }
+
+  public SortedMap<String, Role> roles() {
+    return roles;
   }
 
   /**
@@ -208,42 +239,13 @@ public record AccessControl(
    */
   public boolean mayHoldMore(Principal user, int held, int free) {
     boolean writes =
-        Objects.requireNonNull(users.get(user.user())).roles().stream()
-            .anyMatch(role -> !role(role).writable().ranges().isEmpty());
+        !permitted.of(Objects.requireNonNull(users.get(user.user())), true).ranges().isEmpty();
     return held < free && (writes || held < MAX_HELD_BY_READER);
-  }
-
-  private Role role(String name) {
-    return Objects.requireNonNull(roles.get(name), name);
   }
 
   /** Whether the combined roles of a user cover all keys in a range. */
   boolean covers(User user, KeyRange range, boolean writes) {
-    KeyRange wanted = KeyRangeSet.withEnd(range);
-    byte[] from = wanted.key();
-    while (true) {
-      byte[] furthest = permittedUntil(user, from, writes);
-      if (furthest == null) {
-        return false;
-      }
-      if (!KeyRangeSet.isBehind(wanted.end(), furthest)) {
-        return true;
-      }
-      from = furthest;
-    }
-  }
-
-  /** Returns the furthest end of a user's ranges that contain a key, or null if there is none. */
-  private byte @Nullable [] permittedUntil(User user, byte[] key, boolean writes) {
-    byte[] furthest = null;
-    for (String name : user.roles()) {
-      Role role = role(name);
-      byte[] end = (writes ? role.writable() : role.readable()).endFrom(key);
-      if (end != null && (furthest == null || KeyRangeSet.isBehind(end, furthest))) {
-        furthest = end;
-      }
-    }
-    return furthest;
+    return permitted.of(user, writes).covers(range);
   }
 
   /**
@@ -259,7 +261,7 @@ public record AccessControl(
         user -> {
           byte[] key = keys.firstFrom(new byte[0]);
           while (key != null) {
-            byte[] end = permittedUntil(user, key, writes);
+            byte[] end = permitted.of(user, writes).endFrom(key);
             if (end == null) {
               return false;
             }

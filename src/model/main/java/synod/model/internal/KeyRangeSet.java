@@ -26,6 +26,18 @@ record KeyRangeSet(List<KeyRange> ranges) {
         sorted.add(withEnd(grant.range()));
       }
     }
+    return merge(sorted);
+  }
+
+  /** The set of all keys that are in any of the given sets. */
+  static KeyRangeSet union(List<KeyRangeSet> sets) {
+    List<KeyRange> all = new ArrayList<>();
+    sets.forEach(set -> all.addAll(set.ranges));
+    return merge(all);
+  }
+
+  /** Sorts the given list. */
+  private static KeyRangeSet merge(List<KeyRange> sorted) {
     if (sorted.isEmpty()) {
       return NONE;
     }
@@ -43,7 +55,7 @@ record KeyRangeSet(List<KeyRange> ranges) {
   }
 
   /** Returns the same range with an explicit end, even if it contains only one key. */
-  static KeyRange withEnd(KeyRange range) {
+  private static KeyRange withEnd(KeyRange range) {
     return range.isOneKey()
         ? new KeyRange(range.key(), Arrays.copyOf(range.key(), range.key().length + 1))
         : range;
@@ -54,12 +66,18 @@ record KeyRangeSet(List<KeyRange> ranges) {
   }
 
   /** Whether the range end {@code end} is greater than the range end {@code other}. */
-  static boolean isBehind(byte[] end, byte[] other) {
+  private static boolean isBehind(byte[] end, byte[] other) {
     return !isOpen(other) && (isOpen(end) || Arrays.compareUnsigned(end, other) > 0);
   }
 
   static boolean isOpen(byte[] end) {
     return end.length == 1 && end[0] == 0;
+  }
+
+  /** Whether the set has all keys of a range. Of an empty range, it must have the first key. */
+  boolean covers(KeyRange range) {
+    byte[] end = endFrom(range.key());
+    return end != null && (range.isOneKey() || !isBehind(range.end(), end));
   }
 
   /** Returns the end of the range that contains a key, or null if no range does. */

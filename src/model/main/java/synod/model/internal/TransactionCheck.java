@@ -8,6 +8,7 @@ import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 import synod.model.KeyRange;
 import synod.model.Transaction;
 import synod.model.Transaction.Step;
@@ -15,8 +16,8 @@ import synod.model.Transaction.Step;
 /**
  * Validates a transaction independently of the store's contents. The state machine relies on one of
  * the rules: no path through a transaction puts a key twice, or both puts and deletes it, so a key
- * changes at most once per revision. Deletes may overlap. The check takes O(n log n) comparisons
- * for n steps, at each level of nesting.
+ * changes at most once per revision. Deletes may overlap. The check takes O(n log² n) comparisons
+ * for n steps, however deeply they are nested.
  */
 final class TransactionCheck {
   private TransactionCheck() {}
@@ -32,8 +33,7 @@ final class TransactionCheck {
   }
 
   static boolean changesKeyTwice(Transaction transaction) {
-    return !new Touched().addChecked(transaction.success())
-        || !new Touched().addChecked(transaction.failure());
+    return Touched.by(transaction.success()) == null || Touched.by(transaction.failure()) == null;
   }
 
   private static Optional<String> checkSteps(Transaction transaction, int depth) {
@@ -85,47 +85,48 @@ final class TransactionCheck {
      */
     private final NavigableMap<byte[], KeyRange> deletes = new TreeMap<>(Arrays::compareUnsigned);
 
-    /**
-     * Adds steps. Returns false if any key is changed twice by these steps and the steps added
-     * earlier.
-     */
-    boolean addChecked(List<Step> steps) {
+    /** Returns the keys that the steps of a branch may change; null if they change a key twice. */
+    static @Nullable Touched by(List<Step> steps) {
+      Touched all = new Touched();
       for (Step step : steps) {
         if (step instanceof Transaction.Put put) {
-          if (isDeleted(put.key()) || !puts.add(put.key())) {
-            return false;
+          if (all.isDeleted(put.key()) || !all.puts.add(put.key())) {
+            return null;
           }
         } else if (step instanceof Transaction.Delete delete) {
-          if (hasPutIn(delete.range())) {
-            return false;
+          if (all.hasPutIn(delete.range())) {
+            return null;
           }
-          addDelete(delete.range());
-        } else if (step instanceof Transaction.NestedTransaction nested
-            && !addChecked(nested.transaction())) {
-          return false;
+          all.addDelete(delete.range());
+        } else if (step instanceof Transaction.NestedTransaction nested) {
+          Touched success = by(nested.transaction().success());
+          Touched failure = by(nested.transaction().failure());
+          if (success == null || failure == null) {
+            return null;
+          }
+          // The two branches may change the same keys, because only one branch is executed.
+          Touched either = success.union(failure);
+          if (all.size() < either.size() ? either.conflictsWith(all) : all.conflictsWith(either)) {
+            return null;
+          }
+          all = all.union(either);
         }
       }
-      return true;
+      return all;
     }
 
-    /**
-     * Adds a nested transaction. Its two branches may change the same keys, because only one branch
-     * is executed.
-     */
-    private boolean addChecked(Transaction nested) {
-      Touched success = new Touched();
-      Touched failure = new Touched();
-      if (!success.addChecked(nested.success())
-          || !failure.addChecked(nested.failure())
-          || conflictsWith(success)
-          || conflictsWith(failure)) {
-        return false;
+    private int size() {
+      return puts.size() + deletes.size();
+    }
+
+    /** Adds the smaller set to the larger one, so that deep nesting does not copy keys often. */
+    private Touched union(Touched other) {
+      if (size() < other.size()) {
+        return other.union(this);
       }
-      for (Touched branch : List.of(success, failure)) {
-        puts.addAll(branch.puts);
-        branch.deletes.values().forEach(this::addDelete);
-      }
-      return true;
+      puts.addAll(other.puts);
+      other.deletes.values().forEach(this::addDelete);
+      return this;
     }
 
     private boolean conflictsWith(Touched other) {

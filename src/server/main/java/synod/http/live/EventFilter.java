@@ -2,6 +2,7 @@ package synod.http.live;
 
 import java.util.List;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import synod.http.io.Problem;
@@ -35,6 +36,7 @@ record EventFilter(Set<String> kinds, Set<String> nodes, long slot, @Nullable St
 
   private static Set<String> list(RequestTarget target, String name) {
     String text = target.text(name);
-    return text == null ? Set.of() : Set.copyOf(List.of(text.split(",")));
+    // A tree, because a client can choose names whose hash codes collide.
+    return text == null ? Set.of() : new TreeSet<>(List.of(text.split(",")));
   }
 }

@@ -1,7 +1,7 @@
 package synod.store.backend;
 
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -24,10 +24,34 @@ public final class Changes implements StoreReader {
    * The changes in the order in which they were made. A large command makes them in key order
    * within each key space, which saves the store from sorting them.
    */
-  private Map<ByteBuffer, OrderedStore.Change> pending = new LinkedHashMap<>();
+  private Map<Key, OrderedStore.Change> pending = new LinkedHashMap<>();
 
   private long pendingBytes;
   private long stagedBytes;
+
+  /** Comparable, so that the map stays fast if a client chooses keys whose hash codes collide. */
+  private static final class Key implements Comparable<Key> {
+    private final byte[] bytes;
+
+    Key(byte[] bytes) {
+      this.bytes = bytes;
+    }
+
+    @Override
+    public int compareTo(Key other) {
+      return Arrays.compareUnsigned(bytes, other.bytes);
+    }
+
+    @Override
+    public boolean equals(Object other) {
+      return other instanceof Key that && Arrays.equals(bytes, that.bytes);
+    }
+
+    @Override
+    public int hashCode() {
+      return Arrays.hashCode(bytes);
+    }
+  }
 
   public Changes(OrderedStore store) {
     this.store = store;
@@ -40,7 +64,7 @@ public final class Changes implements StoreReader {
 
   @Override
   public byte @Nullable [] get(byte[] key) {
-    OrderedStore.Change change = pending.get(ByteBuffer.wrap(key));
+    OrderedStore.Change change = pending.get(new Key(key));
     return change == null ? store.get(key) : change.value();
   }
 
@@ -57,7 +81,7 @@ public final class Changes implements StoreReader {
     if (pendingBytes > STEP_BYTES) {
       stage();
     }
-    pending.put(ByteBuffer.wrap(key), new OrderedStore.Change(key, value));
+    pending.put(new Key(key), new OrderedStore.Change(key, value));
     pendingBytes += OVERHEAD_BYTES + key.length + (value == null ? 0 : value.length);
   }
 

@@ -1,0 +1,59 @@
+package synod.model.internal;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.junit.jupiter.api.Test;
+import synod.model.KeyRange;
+import synod.model.internal.AccessControl.Grant;
+import synod.model.internal.AccessControl.Role;
+import synod.model.internal.AccessControl.User;
+import synod.model.internal.AccessControl.Verdict;
+
+class PermittedKeysTest {
+  private static final int ROLES = 20_000;
+
+  private static KeyRange range(int from, int to) {
+    return new KeyRange(
+        ("" + (100_000 + from)).getBytes(UTF_8), ("" + (100_000 + to)).getBytes(UTF_8));
+  }
+
+  private static User user(Set<String> roles) {
+    return new User("", 1, new TreeSet<>(roles));
+  }
+
+  /** A check that visited every role for every range would take 400 million lookups. */
+  @Test
+  void aRangeMaySpanTheGrantsOfThousandsOfRoles() {
+    TreeMap<String, Role> roles = new TreeMap<>();
+    for (int i = 0; i < ROLES; i++) {
+      roles.put("r" + i, new Role(List.of(new Grant(range(i, i + 1), true, i != 7))));
+    }
+    Map<String, User> users =
+        Map.of(
+            "root",
+            user(Set.of("root")),
+            "ann",
+            user(roles.keySet()),
+            "bob",
+            user(Set.of("r1", "r3")),
+            "eve",
+            user(Set.of()));
+    AccessControl access = new AccessControl(1, true, new byte[0], new TreeMap<>(users), roles);
+    Principal ann = new Principal("ann", 1);
+    Principal bob = new Principal("bob", 1);
+
+    assertThat(access.judge(ann, range(0, ROLES), false)).isEqualTo(Verdict.ALLOWED);
+    assertThat(access.judge(ann, range(0, ROLES + 1), false)).isEqualTo(Verdict.DENIED);
+    assertThat(access.judge(ann, range(0, ROLES), true)).isEqualTo(Verdict.DENIED);
+    assertThat(access.judge(ann, range(8, ROLES), true)).isEqualTo(Verdict.ALLOWED);
+    assertThat(access.judge(bob, range(3, 4), true)).isEqualTo(Verdict.ALLOWED);
+    assertThat(access.judge(bob, range(1, 4), false)).isEqualTo(Verdict.DENIED);
+    assertThat(access.judge(new Principal("eve", 1), range(1, 2), false)).isEqualTo(Verdict.DENIED);
+  }
+}
