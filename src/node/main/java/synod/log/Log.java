@@ -1,7 +1,12 @@
 package synod.log;
 
+import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -12,12 +17,25 @@ import org.slf4j.helpers.MessageFormatter;
  * A node's logger. It passes lines to SLF4J through the {@link LogQueue}, so that the node keeps
  * serving even if the appender of an embedding application blocks. Formats and arguments follow
  * SLF4J's rules, and are evaluated by the calling thread. Thread-safe.
+ *
+ * <p>Invariant: at INFO and above, each format produces a limited number of lines in ten seconds,
+ * so that no client or peer can flood the log or displace other kinds of lines. The number of
+ * suppressed lines is logged afterwards. A format must therefore be a constant, and must not
+ * contain a client's text. The arguments of a suppressed line are not converted to strings.
  */
 public final class Log {
-  private final Logger logger;
+  /** The default limit, which is far above the rate of any line in a healthy cluster. */
+  private static final int MAX_LINES = 100;
 
-  private Log(Logger logger) {
+  /** Shared by all users of a name, so that obtaining a logger again does not reset its limit. */
+  private static final Map<String, Log> BY_NAME = new ConcurrentHashMap<>();
+
+  private final Logger logger;
+  private final LineLimit limit;
+
+  private Log(Logger logger, LineLimit limit) {
     this.logger = logger;
+    this.limit = limit;
   }
 
   public static Log of(Class<?> owner) {
@@ -25,7 +43,22 @@ public final class Log {
   }
 
   public static Log of(String name) {
-    return new Log(LoggerFactory.getLogger(name));
+    return BY_NAME.computeIfAbsent(name, first -> limited(name, MAX_LINES, Log::after));
+  }
+
+  /**
+   * Creates a logger with its own limit. The caller must keep the logger for the limit to apply.
+   *
+   * @param maxLines the number of lines that each format may produce in ten seconds
+   * @param timer runs a task after a delay
+   */
+  public static Log limited(String name, int maxLines, BiConsumer<Duration, Runnable> timer) {
+    return new Log(LoggerFactory.getLogger(name), new LineLimit(maxLines, System::nanoTime, timer));
+  }
+
+  private static void after(Duration delay, Runnable task) {
+    CompletableFuture.delayedExecutor(delay.toNanos(), TimeUnit.NANOSECONDS, Runnable::run)
+        .execute(task);
   }
 
   public boolean isTraceEnabled() {
@@ -46,19 +79,32 @@ public final class Log {
 
   public void info(String format, @Nullable Object... arguments) {
     if (logger.isInfoEnabled()) {
-      queue(logger::info, format, arguments);
+      queueLimited(logger::info, format, arguments);
     }
   }
 
   public void warn(String format, @Nullable Object... arguments) {
     if (logger.isWarnEnabled()) {
-      queue(logger::warn, format, arguments);
+      queueLimited(logger::warn, format, arguments);
     }
   }
 
   public void error(String format, @Nullable Object... arguments) {
     if (logger.isErrorEnabled()) {
-      queue(logger::error, format, arguments);
+      queueLimited(logger::error, format, arguments);
+    }
+  }
+
+  private void queueLimited(
+      BiConsumer<String, Throwable> write, String format, @Nullable Object[] arguments) {
+    LongConsumer report =
+        lines ->
+            queue(
+                write,
+                "{} more lines of this form were suppressed: {}",
+                new Object[] {lines, format});
+    if (limit.admits(format, report)) {
+      queue(write, format, arguments);
     }
   }
 

@@ -17,7 +17,9 @@ import synod.log.Log;
 import synod.node.NodeServices;
 import synod.node.health.NotReady;
 import synod.node.request.NotPermittedException;
+import synod.server.AuditLog;
 import synod.server.Requirement;
+import synod.server.SlowRequests;
 import synod.server.metrics.ClientTraffic;
 import synod.server.metrics.HttpCounts;
 import synod.server.read.ViewLostException;
@@ -106,6 +108,11 @@ final class Router {
     traffic.http().record(resource, request.method(), response.status(), nanos);
     if (resource.isOperation()) {
       traffic.answered(nanos, 1);
+      SlowRequests.record(
+          nanos,
+          request::principal,
+          request.client(),
+          () -> request.method() + " " + AuditLog.quoted(request.target()));
     }
     response.addHeader("Synod-Node", services.config().self().name());
 

@@ -12,18 +12,19 @@ import synod.log.Log;
  * text is escaped and truncated, and clients cannot flood the log. Thread-safe.
  */
 public final class AuditLog {
-  /**
-   * Maximum number of log lines per interval. Failed logins and refusals are limited separately.
-   */
+  /** Maximum number of failed logins, and of refusals, that are logged in ten seconds. */
   static final int MAX_LINES = 10;
 
-  private static final Duration INTERVAL = Duration.ofSeconds(10);
-  private static final int MAX_CHARACTERS = 256;
-  private static final Log LOG = Log.of("synod.audit");
+  /** The limit for changes is high, so that a script that creates many users is fully recorded. */
+  private static final int MAX_CHANGE_LINES = 1_000;
 
-  private final BiConsumer<Duration, Runnable> timer;
-  private final Category failedLogins = new Category("failed logins");
-  private final Category refusals = new Category("refused requests");
+  private static final int MAX_CHARACTERS = 256;
+  private static final String NAME = "synod.audit";
+
+  private final Log warnings;
+  private final Log changeLog;
+  private final AtomicLong failedLogins = new AtomicLong();
+  private final AtomicLong refusals = new AtomicLong();
   private final AtomicLong changes = new AtomicLong();
 
   /** The numbers of events since the node started, including the events that were not logged. */
@@ -33,15 +34,17 @@ public final class AuditLog {
    * @param timer runs a task after a delay
    */
   public AuditLog(BiConsumer<Duration, Runnable> timer) {
-    this.timer = timer;
+    warnings = Log.limited(NAME, MAX_LINES, timer);
+    changeLog = Log.limited(NAME, MAX_CHANGE_LINES, timer);
   }
 
   public Counts counts() {
-    return new Counts(failedLogins.counter.get(), refusals.counter.get(), changes.get());
+    return new Counts(failedLogins.get(), refusals.get(), changes.get());
   }
 
   void loginFailed(String user, String address, String reason) {
-    failedLogins.add(() -> "login of " + user + " from " + address + " failed: " + reason);
+    failedLogins.incrementAndGet();
+    warnings.warn("login of {} from {} failed: {}", user, address, reason);
   }
 
   /**
@@ -51,26 +54,24 @@ public final class AuditLog {
    * @param request the method and path, or the name of the RPC
    */
   public void refused(Caller caller, String address, String request, String reason) {
-    refusals.add(
-        () ->
-            String.format(
-                Locale.ROOT,
-                "refused %s for %s from %s: %s",
-                quoted(request),
-                caller == null ? "a client" : caller,
-                address,
-                quoted(reason)));
+    refusals.incrementAndGet();
+    warnings.warn(
+        "refused {} for {} from {}: {}",
+        lazily(() -> quoted(request)),
+        caller == null ? "a client" : caller,
+        address,
+        lazily(() -> quoted(reason)));
   }
 
   /**
-   * Records a change of users or roles. These lines are never suppressed.
+   * Records a change of users or roles.
    *
    * @param user the name of the user who made the change; empty if no user did
    * @param change a description in which all names are {@link #quoted}
    */
   public void changed(String user, String address, String change) {
     changes.incrementAndGet();
-    LOG.info(
+    changeLog.info(
         "{} from {} {}", user.isEmpty() ? "a client" : "user " + quoted(user), address, change);
   }
 
@@ -84,33 +85,13 @@ public final class AuditLog {
     return safe.append(text.length() > MAX_CHARACTERS ? "\"..." : "\"").toString();
   }
 
-  /**
-   * Events that any client can cause. All are counted; only the first few per interval are logged.
-   */
-  private final class Category {
-    private final AtomicLong counter = new AtomicLong();
-    private final String description;
-    private long inInterval;
-
-    Category(String description) {
-      this.description = description;
-    }
-
-    synchronized void add(Supplier<String> line) {
-      counter.incrementAndGet();
-      if (++inInterval == 1) {
-        timer.accept(INTERVAL, this::endInterval);
+  /** Returns a log argument whose text is built only if its line is written. */
+  static Object lazily(Supplier<String> text) {
+    return new Object() {
+      @Override
+      public String toString() {
+        return text.get();
       }
-      if (inInterval <= MAX_LINES) {
-        LOG.warn("{}", line.get());
-      }
-    }
-
-    private synchronized void endInterval() {
-      if (inInterval > MAX_LINES) {
-        LOG.warn("{} more {} were not logged", inInterval - MAX_LINES, description);
-      }
-      inInterval = 0;
-    }
+    };
   }
 }

@@ -15,11 +15,23 @@ import synod.log.LogQueue;
  */
 public final class CapturedLog extends AppenderBase<ILoggingEvent> implements AutoCloseable {
   private final Logger logger;
+  private final Level least;
+  private final Level original;
   private final List<ILoggingEvent> events = new CopyOnWriteArrayList<>();
 
   public CapturedLog(String name) {
+    this(name, Level.WARN);
+  }
+
+  /** Captures the messages at another level and above. */
+  public CapturedLog(String name, Level least) {
+    this.least = least;
     LogQueue.SHARED.flush();
     logger = (Logger) LoggerFactory.getLogger(name);
+    original = logger.getLevel();
+    if (!logger.isEnabledFor(least)) {
+      logger.setLevel(least);
+    }
     setContext(logger.getLoggerContext());
     start();
     logger.setAdditive(false);
@@ -33,7 +45,7 @@ public final class CapturedLog extends AppenderBase<ILoggingEvent> implements Au
 
   @Override
   protected void append(ILoggingEvent event) {
-    if (event.getLevel().isGreaterOrEqual(Level.WARN)) {
+    if (event.getLevel().isGreaterOrEqual(least)) {
       event.prepareForDeferredProcessing();
       events.add(event);
     }
@@ -44,6 +56,7 @@ public final class CapturedLog extends AppenderBase<ILoggingEvent> implements Au
     LogQueue.SHARED.flush();
     logger.detachAppender(this);
     logger.setAdditive(true);
+    logger.setLevel(original);
     stop();
   }
 }

@@ -37,7 +37,7 @@ class AuditLogTest {
           .hasSize(AuditLog.MAX_LINES + 2)
           .endsWith(
               "login of user ann from 10.0.0.1 failed: invalid credentials",
-              "500 more refused requests were not logged");
+              "500 more lines of this form were suppressed: refused {} for {} from {}: {}");
       assertThat(audit.counts().refusals()).isEqualTo(AuditLog.MAX_LINES + 500);
     }
   }

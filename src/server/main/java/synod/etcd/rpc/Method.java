@@ -10,6 +10,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import synod.server.MemoryBudget;
 import synod.server.Requirement;
+import synod.server.SlowRequests;
 import synod.server.metrics.ClientTraffic;
 import synod.server.metrics.RpcCounts;
 
@@ -120,13 +121,21 @@ public record Method<Q extends Message, A extends Message>(
   }
 
   /** Answers the first request and ends the call. */
-  private record SingleRequest<Q, A extends Message>(
+  private record SingleRequest<Q extends Message, A extends Message>(
       BiFunction<Q, Answers<?>, CompletionStage<ReservedResponse<A>>> service, Answers<A> answers)
       implements CallHandler<Q> {
     @Override
     public CompletionStage<Void> take(Q request) {
+      long start = System.nanoTime();
       return service
           .apply(request, answers)
+          .whenComplete(
+              (answer, failure) ->
+                  SlowRequests.record(
+                      System.nanoTime() - start,
+                      answers::principal,
+                      answers.client(),
+                      () -> RequestSummary.of(request)))
           .thenAccept(
               answer -> {
                 if (answer.unsent() == null) {

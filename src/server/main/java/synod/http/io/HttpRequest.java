@@ -36,7 +36,7 @@ public final class HttpRequest {
   }
 
   /** Path and query as sent, percent-encoded. */
-  String target() {
+  public String target() {
     return exchange.target();
   }
 

@@ -39,6 +39,7 @@ import synod.node.request.NotPermittedException;
 import synod.paxos.Role;
 import synod.server.Requirement;
 import synod.server.SharedResources;
+import synod.server.SlowRequests;
 import synod.server.ViewReader;
 import synod.server.members.PublishedMembers;
 import synod.server.read.ViewLostException;
@@ -157,9 +158,7 @@ public final class BatchHandler {
               .thenAccept(
                   outcome ->
                       outcome.ifPresentOrElse(
-                          done ->
-                              replies.add(
-                                  new Reply(each.id(), fits(each, done) ? done : SEQUENCE_REUSED)),
+                          done -> replies.add(reply(request, each, done, start)),
                           () -> later.add(each))));
     }
     return CompletableFuture.allOf(soon.toArray(CompletableFuture[]::new))
@@ -187,6 +186,22 @@ public final class BatchHandler {
                       HttpResponse.UNKNOWN,
                       new Rest(request, replies, transactions, later));
             });
+  }
+
+  private static Reply reply(HttpRequest request, Request each, Outcome outcome, long start) {
+    logIfSlow(request, each.operation(), start);
+    return new Reply(each.id(), fits(each, outcome) ? outcome : SEQUENCE_REUSED);
+  }
+
+  private static void logIfSlow(HttpRequest request, Operation operation, long start) {
+    // The client's watches are stale reads that wait for the next revision.
+    if (!(operation instanceof Operation.StaleRead stale && stale.minRevision() > 0)) {
+      SlowRequests.record(
+          System.nanoTime() - start,
+          request::principal,
+          request.client(),
+          () -> OperationSummary.of(operation));
+    }
   }
 
   /** Returns the refusal of an operation that a Java client must not send. */
@@ -359,10 +374,11 @@ public final class BatchHandler {
           ? CompletableFuture.completedFuture(null)
           : answer(each)
               .exceptionally(failure -> response(each, refused(request, each, failure)))
-              .thenApply(this::answered);
+              .thenApply(response -> answered(each, response));
     }
 
-    private Piece answered(HttpResponse response) {
+    private Piece answered(Request each, HttpResponse response) {
+      logIfSlow(request, each.operation(), begunAt);
       shared.traffic().answered(System.nanoTime() - begunAt, 1);
       return new Piece(response.body(), response.reservation());
     }
