@@ -131,7 +131,7 @@ public final class OneNode {
     return node.services().system();
   }
 
-  SharedResources resources() {
+  public SharedResources resources() {
     return binding.resources();
   }
 
