@@ -151,7 +151,7 @@ final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
   private void spawnRolesAndHelpers(RoleEnvironment env) {
     boolean isWitness = node.config().self().isWitness();
     // The learner advances the log time, which the proposer and the housekeeping actor read.
-    AtomicReference<LogTime> logTime = new AtomicReference<>(LogTime.INITIAL);
+    AtomicReference<LogTime> logTime = env.node().state().replica().logTime();
     spawn(
         Role.LEARNER,
         isWitness ? WitnessActor.create(env) : LearnerActor.create(env, logTime::set),

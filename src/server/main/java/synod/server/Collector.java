@@ -1,5 +1,6 @@
 package synod.server;
 
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
@@ -53,6 +54,12 @@ public final class Collector<T> implements Receiver<T> {
   @Override
   public boolean isOver() {
     return isOver.getAsBoolean();
+  }
+
+  /** No client can slow a collector down, so a long read such as a hash may take its time. */
+  @Override
+  public Duration maxAge() {
+    return Duration.ofNanos(Long.MAX_VALUE);
   }
 
   @Override

@@ -131,6 +131,11 @@ public final class ServerFixture implements AutoCloseable {
     port = binding.port();
   }
 
+  /** Starts a node with the given {@code request-timeout-max}. */
+  public static ServerFixture withMaxTimeout(Duration max) {
+    return new ServerFixture(config(0, config(0).security(), Set.of(Role.values()), max));
+  }
+
   public static NodeConfig config(int clientPort) {
     return config(clientPort, new NodeConfig.Security(Optional.empty(), Optional.empty(), true));
   }
@@ -140,6 +145,11 @@ public final class ServerFixture implements AutoCloseable {
   }
 
   static NodeConfig config(int clientPort, NodeConfig.Security security, Set<Role> roles) {
+    return config(clientPort, security, roles, Duration.ofSeconds(60));
+  }
+
+  private static NodeConfig config(
+      int clientPort, NodeConfig.Security security, Set<Role> roles, Duration maxTimeout) {
     Member self =
         new Member(
             "n1", "127.0.0.1", 25521, clientPort, new Member.EtcdPort(clientPort, true), roles);
@@ -162,7 +172,7 @@ public final class ServerFixture implements AutoCloseable {
             Duration.ofMillis(600),
             Duration.ofMillis(100),
             REQUEST_TIMEOUT,
-            Duration.ofSeconds(60),
+            maxTimeout,
             Duration.ofMillis(1)),
         new NodeConfig.Limits(2, 512 << 10, 1000, 128 << 10, 0, 300L << 20, 64 << 20, 64 << 20),
         NodeConfig.Admission.DEFAULT,

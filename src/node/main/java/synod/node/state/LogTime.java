@@ -27,6 +27,15 @@ public record LogTime(long millis, long nextLeaseEnd, long seenAt) {
   }
 
   /**
+   * Estimates the time by which an entry would advance the log time now, in milliseconds.
+   *
+   * @param now the node's clock, in nanoseconds
+   */
+  public long pendingMillis(long now) {
+    return Math.min((now - seenAt) / 1_000_000, LogClock.MAX_STEP_MILLIS);
+  }
+
+  /**
    * Returns the nanoseconds until an entry is due: negative if it is overdue, and {@link
    * Long#MAX_VALUE} if there are no leases.
    */

@@ -1,6 +1,7 @@
 package synod.node.state;
 
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiConsumer;
 import synod.model.internal.FormatVersion;
 
@@ -12,9 +13,15 @@ public final class ReplicaFacts {
   private volatile ReplicaView view =
       new ReplicaView(FormatVersion.LATEST, FormatVersion.INITIAL, 0, 0, 0, false, Set.of());
   private volatile BiConsumer<ReplicaView, ReplicaView> onChange = (before, after) -> {};
+  private final AtomicReference<LogTime> logTime = new AtomicReference<>(LogTime.INITIAL);
 
   public ReplicaView view() {
     return view;
+  }
+
+  /** The log time of the last applied entry. Only the learner sets it. */
+  public AtomicReference<LogTime> logTime() {
+    return logTime;
   }
 
   public void update(ReplicaView now) {

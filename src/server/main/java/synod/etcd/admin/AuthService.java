@@ -75,7 +75,7 @@ public final class AuthService {
             null,
             call.timeout())
         .thenApply(Outcomes::answer)
-        .thenApply(ignored -> resources.services().state().access().control());
+        .thenApply(ignored -> resources.services().state().latestAccess());
   }
 
   /**

@@ -16,7 +16,8 @@ import synod.server.SharedResources;
 /**
  * Delays a maintenance call until earlier compactions have freed their space. The store deletes
  * compacted history and clears its alarms in the background, but an operator expects a smaller size
- * and accepted puts as soon as the call returns. Confined to the event loop.
+ * and accepted puts as soon as the call returns. The wait has no time limit, because it grows with
+ * the history. Confined to the event loop.
  */
 final class FreedSpace {
   private static final Duration POLL_INTERVAL = Duration.ofMillis(10);
@@ -30,57 +31,72 @@ final class FreedSpace {
   private final SharedResources resources;
   private final NodeStatus status;
   private final Answers<?> call;
-  private final long deadline;
+
+  /** When this node last had a leader, without which no history is deleted. */
+  private long ledAt = System.nanoTime();
+
   private final CompletableFuture<Void> done = new CompletableFuture<>();
 
   private FreedSpace(SharedResources resources, Answers<?> call) {
     this.resources = resources;
     this.call = call;
     status = resources.services().status();
-    // A long history takes longer than the default timeout. A client with a deadline ends its call.
-    Duration timeout = resources.services().config().timing().requestTimeoutMax();
-    deadline = System.nanoTime() + timeout.toNanos();
   }
 
-  /** The stage fails if compacted history remains after the maximum request timeout. */
+  /**
+   * Waits for all compactions that any member has acknowledged. The stage fails if there is no
+   * leader for the maximum request timeout.
+   */
   static CompletionStage<Void> await(SharedResources resources, Answers<?> call) {
     FreedSpace space = new FreedSpace(resources, call);
-    return space
-        .catchUp()
-        .thenCompose(
-            current -> {
-              space.awaitSweep();
-              return space.done;
-            });
+    return space.catchUp().thenCompose(space::awaitSweep);
+  }
+
+  /**
+   * Like {@link #await}, for a compaction that this node has just applied. The stage never fails
+   * with an error that clients retry, because a repeated compaction would be refused.
+   */
+  static CompletionStage<Void> awaitOwn(SharedResources resources, Answers<?> call) {
+    return new FreedSpace(resources, call).awaitSweep(0);
   }
 
   /**
    * Applies compactions that other members have acknowledged. Without a leader, none can arrive.
+   *
+   * @return the compacted revision, or 0 without a leader
    */
-  private CompletionStage<?> catchUp() {
+  private CompletionStage<Long> catchUp() {
     if (!status.view().ready()) {
-      return CompletableFuture.completedFuture(null);
+      return CompletableFuture.completedFuture(0L);
     }
     Operation read = new Operation.LinearizableRead(new Query.Revisions());
     return resources
         .requests()
         .submit(Principal.NODE, read, null, call.timeout())
-        .thenApply(Outcomes::answer);
+        .thenApply(outcome -> ((Query.RevisionsAnswer) Outcomes.answer(outcome)).compacted());
   }
 
-  private void awaitSweep() {
+  /**
+   * @param compacted a revision that the status must show as compacted, because the status may be
+   *     older than the view that was read
+   */
+  private CompletionStage<Void> awaitSweep(long compacted) {
     long now = System.nanoTime();
-    if (!status.replica().sweeping()) {
+    ledAt = status.view().leadership().isHeard() ? now : ledAt;
+    ReplicaView replica = status.replica();
+    Duration leaderTimeout = resources.services().config().timing().requestTimeoutMax();
+    if (replica.compacted() >= compacted && !replica.sweeping()) {
       awaitAlarms(now + Math.min(CLEARED_WITHIN.toNanos(), call.timeout().toNanos() / 4));
-    } else if (now - deadline >= 0 || call.isOver()) {
+    } else if (now - ledAt >= leaderTimeout.toNanos() || call.isOver()) {
       // Clients would repeat the call indefinitely after UNAVAILABLE.
       done.completeExceptionally(
           EtcdError.of(
               EtcdError.Code.DEADLINE_EXCEEDED,
               "the compacted history is not deleted yet; the deletion continues while there is a leader"));
     } else {
-      resources.loop().after(POLL_INTERVAL, this::awaitSweep);
+      resources.loop().after(POLL_INTERVAL, () -> awaitSweep(compacted));
     }
+    return done;
   }
 
   private void awaitAlarms(long until) {

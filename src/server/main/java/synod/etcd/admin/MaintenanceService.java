@@ -44,9 +44,13 @@ import synod.node.state.NodeFacts;
 import synod.server.SharedResources;
 import synod.server.backup.Backups;
 import synod.server.members.EtcdMembers;
+import synod.server.read.CompactRevision;
 
 /** The Maintenance service, used by operators and monitoring tools. Confined to the event loop. */
 public final class MaintenanceService {
+  /** The compact revision that etcd reports with a hash before the first compaction. */
+  private static final long NEVER_COMPACTED = -1;
+
   private final SharedResources resources;
   private final Backups backups;
   private final NodeServices services;
@@ -112,23 +116,34 @@ public final class MaintenanceService {
 
   /**
    * Lists or disarms alarms. An alarm clears itself once space is available, so disarming only
-   * waits for that to happen.
+   * waits for that to happen, and then lists the alarms that have cleared.
    */
   public CompletionStage<AlarmResponse> alarm(AlarmRequest request, Answers<?> call) {
     if (request.getAction() == AlarmRequest.AlarmAction.ACTIVATE) {
       throw new EtcdError(EtcdError.Code.UNIMPLEMENTED, "alarms can't be activated manually");
     }
-    AlarmResponse.Builder answer = AlarmResponse.newBuilder().setHeader(ids.header());
-    if (request.getAction() != AlarmRequest.AlarmAction.GET) {
-      return FreedSpace.await(resources, call).thenApply(freed -> answer.build());
+    List<String> raised = List.copyOf(services.status().overQuota());
+    if (request.getAction() == AlarmRequest.AlarmAction.GET) {
+      return completedFuture(alarms(raised));
     }
-    for (String node : services.status().overQuota()) {
+    return FreedSpace.await(resources, call)
+        .thenApply(
+            freed ->
+                alarms(
+                    raised.stream()
+                        .filter(node -> !services.status().overQuota().contains(node))
+                        .toList()));
+  }
+
+  private AlarmResponse alarms(List<String> nodes) {
+    AlarmResponse.Builder answer = AlarmResponse.newBuilder().setHeader(ids.header());
+    for (String node : nodes) {
       answer.addAlarms(
           AlarmMember.newBuilder()
               .setMemberID(EtcdMembers.id(services.members().get(), node))
               .setAlarm(AlarmType.NOSPACE));
     }
-    return completedFuture(answer.build());
+    return answer.build();
   }
 
   /** The store reclaims space automatically, so defragmenting only waits for that to happen. */
@@ -142,7 +157,8 @@ public final class MaintenanceService {
   public CompletionStage<CompactionResponse> compact(CompactionRequest request, Answers<?> call) {
     CompletionStage<CompactionResponse> compacted = keys.compact(request, call);
     return request.getPhysical()
-        ? compacted.thenCompose(done -> FreedSpace.await(resources, call).thenApply(freed -> done))
+        ? compacted.thenCompose(
+            done -> FreedSpace.awaitOwn(resources, call).thenApply(freed -> done))
         : compacted;
   }
 
@@ -174,7 +190,10 @@ public final class MaintenanceService {
                     HashKVResponse.newBuilder()
                         .setHeader(ids.header(view.revision()))
                         .setHashRevision(revision > 0 ? revision : view.revision())
-                        .setCompactRevision(KvService.compacted(view.compacted()))))
+                        .setCompactRevision(
+                            view.compacted() == 0
+                                ? NEVER_COMPACTED
+                                : CompactRevision.of(view.compacted()))))
         .thenApply(ReservedResponse::release);
   }
 

@@ -8,6 +8,7 @@ import synod.etcd.stream.RangeStreamSlices;
 import synod.etcd.stream.StreamedMessage;
 import synod.model.Selection;
 import synod.model.internal.Query;
+import synod.server.read.CompactRevision;
 import synod.store.mvcc.KeySpace;
 import synod.store.mvcc.KeyVersion;
 import synod.store.mvcc.RangeScan;
@@ -34,7 +35,7 @@ public record FoundRange(KeySpace keys, RangeScan scan, boolean withValues) {
     }
     if (query.revision() != Query.Range.PRESENT
         && query.revision() != keys.revision()
-        && query.revision() < KvService.compacted(keys.compacted())) {
+        && query.revision() < CompactRevision.of(keys.compacted())) {
       throw EtcdError.COMPACTED;
     }
     return of(keys, query);

@@ -38,6 +38,7 @@ import synod.server.Collector;
 import synod.server.Receiver;
 import synod.server.Requirement;
 import synod.server.SharedResources;
+import synod.server.read.CompactRevision;
 import synod.server.read.Slices;
 import synod.store.ReadView;
 import synod.store.mvcc.KeySpace;
@@ -108,19 +109,8 @@ public final class KvService {
     return isStale ? new Operation.StaleRead(query, 0) : new Operation.LinearizableRead(query);
   }
 
-  /**
-   * Converts the store's compacted revision to etcd's compact revision by adding one. The store
-   * discards the changes at its compacted revision, whereas etcd clients expect to be able to start
-   * a watch at the compact revision.
-   *
-   * @param last the store's compacted revision
-   */
-  public static long compacted(long last) {
-    return last == 0 ? 0 : last + 1;
-  }
-
   private static long compacted(Query.Answer now) {
-    return compacted(((Query.RevisionsAnswer) now).compacted());
+    return CompactRevision.of(((Query.RevisionsAnswer) now).compacted());
   }
 
   // Writes

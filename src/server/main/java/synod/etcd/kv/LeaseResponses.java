@@ -23,7 +23,10 @@ record LeaseResponses(ReadView view, Principal client, ResponseHeader header) {
   /** Number of keys or leases read per page. No memory is reserved for a page. */
   private static final int PAGE = 64;
 
-  StreamedMessage timeToLive(long id, boolean withKeys) {
+  /**
+   * @param idleMillis the time that has passed without advancing the log time
+   */
+  StreamedMessage timeToLive(long id, boolean withKeys, long idleMillis) {
     Query.OpenLease lease = lease(id, FIRST, 0).found();
     LeaseTimeToLiveResponse.Builder fixed =
         LeaseTimeToLiveResponse.newBuilder().setHeader(header).setID(id);
@@ -31,7 +34,7 @@ record LeaseResponses(ReadView view, Principal client, ResponseHeader header) {
       return StreamedMessage.of(fixed.setTTL(-1).build());
     }
     fixed
-        .setTTL(LeaseService.seconds(lease.remainingMillis()))
+        .setTTL(LeaseService.seconds(Math.max(1, lease.remainingMillis() - idleMillis)))
         .setGrantedTTL(LeaseService.seconds(lease.ttlMillis()));
     StreamedMessage response = StreamedMessage.of(fixed.build());
     Iterable<byte[]> keys = pages(last -> readableKeys(id, last == null ? FIRST : last));

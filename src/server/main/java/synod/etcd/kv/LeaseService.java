@@ -3,6 +3,7 @@ package synod.etcd.kv;
 import com.google.protobuf.Message;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
@@ -28,7 +29,9 @@ import synod.model.internal.Query;
 import synod.model.internal.Result;
 import synod.model.request.Operation;
 import synod.node.state.AccessKnowledge;
+import synod.node.state.LogTime;
 import synod.server.SharedResources;
+import synod.store.ReadView;
 
 /** The Lease service. A lease's keys are deleted when it expires. Confined to the event loop. */
 public final class LeaseService {
@@ -160,7 +163,16 @@ public final class LeaseService {
       LeaseTimeToLiveRequest request, Answers<?> call) {
     Query query =
         new Query.GetLease(request.getID(), LeaseResponses.FIRST, request.getKeys() ? 1 : 0);
-    return send(query, call, leases -> leases.timeToLive(request.getID(), request.getKeys()));
+    return send(
+        query,
+        call,
+        leases -> leases.timeToLive(request.getID(), request.getKeys(), idleMillis(leases.view())));
+  }
+
+  /** The time since a view's log time, or 0 if the learner has not published that time yet. */
+  private long idleMillis(ReadView view) {
+    LogTime seen = Objects.requireNonNull(resources.services().state().replica().logTime().get());
+    return seen.millis() == view.expiring().logTime() ? seen.pendingMillis(System.nanoTime()) : 0;
   }
 
   public CompletionStage<ReservedResponse<LeaseLeasesResponse>> list(

@@ -22,6 +22,7 @@ import synod.node.state.NodeFacts;
 import synod.paxos.Role;
 import synod.paxos.proposer.Proposer;
 import synod.server.members.EtcdMembers;
+import synod.server.read.CompactRevision;
 
 /** The metrics of a node's status at one scrape. They have etcd's names where etcd has one. */
 final class StatusMetrics {
@@ -244,8 +245,8 @@ final class StatusMetrics {
     scrape.gauge("etcd_debugging_mvcc_current_revision", "The store's revision", view.revision());
     scrape.gauge(
         "etcd_debugging_mvcc_compact_revision",
-        "The revision up to which changes are compacted",
-        status.replica().compacted());
+        "The revision of the last compaction as etcd counts it, which is the oldest revision that a watch can start at",
+        CompactRevision.of(status.replica().compacted()));
     scrape.gauge("etcd_debugging_mvcc_keys_total", "Keys in the store", load.keys());
     scrape.gauge("synod_leases", "Open leases", load.leases());
     scrape.gauge(
