@@ -259,7 +259,9 @@ class SelfRepairClusterTest {
   @Tag("slow")
   @Test
   void damageThatARunningNodeFindsIsRepairedWithoutANewProcess() throws Exception {
-    String value = "v".repeat(40_000);
+    // The value is stored in a compressed block, in which only its beginning can be found.
+    String mark = "a marked text";
+    String value = mark + "v".repeat(40_000);
     Operation read = new Operation.LinearizableRead(new Query.Get(TestCluster.bytes("a")));
     try (TestCluster cluster = new TestCluster(directory, 3, "").startAll()) {
       assertThat(cluster.put("n3", "a", value)).isInstanceOf(Outcome.Written.class);
@@ -268,9 +270,7 @@ class SelfRepairClusterTest {
       try (Synod n3 = cluster.startSynod("n3")) {
         assertThat(n3.awaitReady(TestCluster.TIMEOUT)).isTrue();
         NodeServices damaged = n3.services();
-        assertThat(
-                Directories.flip(data.resolve("state"), ".*(sst|blob)", value.substring(0, 4_000)))
-            .isPositive();
+        assertThat(Directories.flip(data.resolve("state"), ".*(sst|blob)", mark)).isPositive();
 
         assertThat(damaged.requests().submitAsNode(read, null, TestCluster.TIMEOUT))
             .succeedsWithin(TestCluster.TIMEOUT)

@@ -17,7 +17,11 @@ import synod.storage.Directories;
 /** Tests real nodes that take snapshots and trim their logs. */
 class SnapshotClusterTest {
   private static final List<String> NAMES = List.of("n1", "n2", "n3");
-  private static final String VALUE = "v".repeat(4_000);
+
+  /** The part of a value that compression leaves as it is. */
+  private static final String MARK = "a marked text";
+
+  private static final String VALUE = MARK + "v".repeat(4_000);
 
   @TempDir Path directory;
 
@@ -96,7 +100,7 @@ class SnapshotClusterTest {
       Path checkpoints = cluster.dataDirectory("n1").resolve("checkpoints");
       Directories.copy(Directories.copy(checkpoints, directory.resolve("copy")), checkpoints);
       for (Path checkpoint : Directories.files(checkpoints, "[0-9]+")) {
-        assertThat(Directories.flip(checkpoint.resolve("state"), ".*sst", VALUE)).isPositive();
+        assertThat(Directories.flip(checkpoint.resolve("state"), ".*sst", MARK)).isPositive();
       }
 
       cluster.start("n1");

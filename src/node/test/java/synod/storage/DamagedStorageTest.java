@@ -93,7 +93,7 @@ class DamagedStorageTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"1, sst", "400000, blob"})
+  @CsvSource({"1, sst", "3000, sst", "400000, blob"})
   void aSnapshotWithAFlippedBitIsRefusedAndItsSenderFindsOut(int repeats, String kind)
       throws Exception {
     DiskStorage sender = opened("a");

@@ -10,6 +10,7 @@ import synod.node.state.ReplicaView;
 import synod.node.state.SpaceFacts;
 import synod.storage.DataDirectory;
 import synod.storage.file.DiskUse;
+import synod.storage.rocksdb.StateStorage;
 
 /**
  * Limits disk usage: makes the gateway refuse puts while space is low, reclaims the space of
@@ -68,7 +69,9 @@ final class SpaceMaintenance {
     if (step == ReclaimSchedule.Step.NONE) {
       return false;
     }
-    boolean fits = !use.low() && use.freeBytes() > replica.dataBytes();
+    // A merge writes the live data again, which takes less than its size if it compresses.
+    long stateBytes = use.usedBytes().getOrDefault(StateStorage.DIRECTORY, Long.MAX_VALUE);
+    boolean fits = !use.low() && use.freeBytes() > Math.min(replica.dataBytes(), stateBytes);
     learner.send(new LearnerMessage.ReclaimSpace(step == ReclaimSchedule.Step.MERGE && fits));
     return true;
   }

@@ -42,8 +42,7 @@ final class Database implements AutoCloseable {
 
   private final @Nullable SpaceReclaimer reclaimer;
 
-  /** The total size of the unflushed values that are large enough for a blob file. */
-  private long blobBytes;
+  private UnflushedValues unflushed = new UnflushedValues();
 
   /** Why the last write failed; null if it didn't. */
   private volatile @Nullable RuntimeException failure;
@@ -186,9 +185,9 @@ final class Database implements AutoCloseable {
           batch.delete(handle.familyOf(key), key);
         } else {
           batch.put(handle.familyOf(key), key, value);
-          if (value.length >= DatabaseOptions.MIN_BLOB_BYTES && Handle.isValue(key)) {
-            blobBytes += value.length;
-          }
+        }
+        if (Handle.isValue(key)) {
+          unflushed.add(value);
         }
       }
       handle.rocks.write(handle.options.write, batch);
@@ -232,9 +231,9 @@ final class Database implements AutoCloseable {
         () -> {
           flushes().awaitStarted();
           flushes().awaitCompaction();
-          requireNonNull(reclaimer).beforeFlush(blobBytes);
-          blobBytes = 0;
-          reclaimer.afterFlush(flushes().start(), merges);
+          requireNonNull(reclaimer).beforeFlush(unflushed);
+          reclaimer.afterFlush(flushes().start(), merges, unflushed.hasDeletes());
+          unflushed = new UnflushedValues();
         });
   }
 

@@ -29,8 +29,17 @@ import org.rocksdb.WriteOptions;
  * This object owns native resources, and must be closed after the database.
  */
 final class DatabaseOptions implements AutoCloseable {
-  /** Values of at least this size are stored in blob files, which compaction does not rewrite. */
-  static final int MIN_BLOB_BYTES = 2 << 10;
+  /**
+   * The codec for values. LZ4 costs little even for data that does not compress. Keys and history
+   * are not compressed, because they are rewritten more often and are read at every start.
+   */
+  private static final CompressionType VALUE_COMPRESSION = CompressionType.LZ4_COMPRESSION;
+
+  /**
+   * The uncompressed size of a block of values. Larger blocks compress better, but reading one
+   * value reads its whole block.
+   */
+  private static final long VALUE_BLOCK_BYTES = 32 << 10;
 
   /** The approximate size of the tables and blob files that compaction writes. */
   static final long FILE_BYTES = 16 << 20;
@@ -55,8 +64,8 @@ final class DatabaseOptions implements AutoCloseable {
   /** The manifest size limit. It is kept small because every checkpoint copies the manifest. */
   private static final long MANIFEST_BYTES = 1 << 20;
 
-  /** Maximum number of open files; enough for all files of an 8 GiB state. */
-  private static final int OPEN_FILES = 2048;
+  /** Maximum number of open files; enough for all files of a state with 32 GiB of values. */
+  private static final int OPEN_FILES = 4096;
 
   /**
    * Growing files are written to disk in chunks of this size. Syncing a whole file at once would
@@ -71,6 +80,7 @@ final class DatabaseOptions implements AutoCloseable {
 
   private final boolean compacts;
   private final Cache cache = new LRUCache(CACHE_BYTES);
+  private final Cache valueCache = new LRUCache(BLOB_CACHE_BYTES / 2);
   private final BloomFilter bloom = new BloomFilter(BLOOM_BITS);
   private final TablePropertiesCollectorFactory deletions =
       TablePropertiesCollectorFactory.NewCompactOnDeletionCollectorFactory(0, 0, DELETIONS);
@@ -125,6 +135,8 @@ final class DatabaseOptions implements AutoCloseable {
     database
         // RocksDB would derive the preallocation size from the memtable size.
         .setAllowFAllocate(false)
+        // Backups and scans read files in order, so the operating system should read ahead.
+        .setAdviseRandomOnOpen(false)
         .setMaxManifestFileSize(MANIFEST_BYTES)
         .setMaxBackgroundJobs(4)
         .setBytesPerSync(WRITE_BACK_BYTES)
@@ -134,11 +146,15 @@ final class DatabaseOptions implements AutoCloseable {
         .setKeepLogFileNum(LOG_FILES)
         .setStatsDumpPeriodSec(0)
         .setStatsPersistPeriodSec(0);
-    records = family(new ColumnFamilyOptions());
+    records =
+        family(mergingDeletions(), tables(cache))
+            .setCompressionType(CompressionType.NO_COMPRESSION);
     // SpaceReclaimer switches blob files and their garbage collection on and off.
     values =
-        family(withBlobCache())
-            .setMinBlobSize(MIN_BLOB_BYTES)
+        family(withBlobCache(), tables(valueCache).setBlockSize(VALUE_BLOCK_BYTES))
+            .setCompressionType(VALUE_COMPRESSION)
+            .setBlobCompressionType(VALUE_COMPRESSION)
+            .setMinBlobSize(UnflushedValues.LARGE_BYTES)
             .setBlobFileSize(2 * FILE_BYTES)
             .setBlobGarbageCollectionAgeCutoff(0.5)
             .setBlobGarbageCollectionForceThreshold(0);
@@ -153,41 +169,45 @@ final class DatabaseOptions implements AutoCloseable {
   }
 
   /**
-   * Returns a copy of {@code base} with the options that all column families share. Closes {@code
-   * base}.
+   * Returns options under which a table of tombstones is merged soon, although it is too small to
+   * trigger a compaction. They are not for values, where a few scattered tombstones would cause all
+   * tables to be rewritten: see {@link SpaceReclaimer}.
    */
-  private ColumnFamilyOptions family(ColumnFamilyOptions base) {
-    try (base;
+  private ColumnFamilyOptions mergingDeletions() {
+    try (ColumnFamilyOptions base = new ColumnFamilyOptions();
         Options options = new Options(database, base)) {
-      // Tombstones are too small to trigger a size-based compaction, so the deleted values, which
-      // may be large, would stay in lower levels. Only the Options class has this setter.
+      // Only the Options class has this setter.
       options.setTablePropertiesCollectorFactory(List.of(deletions));
-      return new ColumnFamilyOptions(options)
-          .setWriteBufferSize(NEVER_FULL)
-          .setArenaBlockSize(ARENA_BLOCK_BYTES)
-          // Disable write stalls; the Flushes class applies backpressure between commits.
-          .setMaxWriteBufferNumber(8)
-          .setLevel0SlowdownWritesTrigger(1 << 20)
-          .setLevel0StopWritesTrigger(1 << 20)
-          .setSoftPendingCompactionBytesLimit(0)
-          .setHardPendingCompactionBytesLimit(0)
-          .setDisableAutoCompactions(!compacts)
-          // Size the base level to match the input of one compaction, which limits write
-          // amplification.
-          .setMaxBytesForLevelBase(4 * FILE_BYTES)
-          .setTargetFileSizeBase(FILE_BYTES)
-          .setCompressionType(CompressionType.NO_COMPRESSION)
-          .setBottommostCompressionType(CompressionType.NO_COMPRESSION)
-          .setTableFormatConfig(
-              new BlockBasedTableConfig()
-                  .setBlockCache(cache)
-                  .setCacheIndexAndFilterBlocks(true)
-                  // With a two-level index, a cache miss reads one block, not a whole index and
-                  // filter.
-                  .setIndexType(IndexType.kTwoLevelIndexSearch)
-                  .setPartitionFilters(true)
-                  .setFilterPolicy(bloom));
+      return new ColumnFamilyOptions(options);
     }
+  }
+
+  /** Adds the options that all column families share. */
+  private ColumnFamilyOptions family(ColumnFamilyOptions base, BlockBasedTableConfig tables) {
+    return base.setWriteBufferSize(NEVER_FULL)
+        .setArenaBlockSize(ARENA_BLOCK_BYTES)
+        // Disable write stalls; the Flushes class applies backpressure between commits.
+        .setMaxWriteBufferNumber(8)
+        .setLevel0SlowdownWritesTrigger(1 << 20)
+        .setLevel0StopWritesTrigger(1 << 20)
+        .setSoftPendingCompactionBytesLimit(0)
+        .setHardPendingCompactionBytesLimit(0)
+        .setDisableAutoCompactions(!compacts)
+        // Size the base level to match the input of one compaction, which limits write
+        // amplification.
+        .setMaxBytesForLevelBase(4 * FILE_BYTES)
+        .setTargetFileSizeBase(FILE_BYTES)
+        .setTableFormatConfig(tables);
+  }
+
+  private BlockBasedTableConfig tables(Cache blocks) {
+    return new BlockBasedTableConfig()
+        .setBlockCache(blocks)
+        .setCacheIndexAndFilterBlocks(true)
+        // With a two-level index, a cache miss reads one block, not a whole index and filter.
+        .setIndexType(IndexType.kTwoLevelIndexSearch)
+        .setPartitionFilters(true)
+        .setFilterPolicy(bloom);
   }
 
   boolean compacts() {
@@ -209,6 +229,7 @@ final class DatabaseOptions implements AutoCloseable {
     errors.close();
     deletions.close();
     bloom.close();
+    valueCache.close();
     cache.close();
   }
 }

@@ -21,6 +21,11 @@ import synod.storage.file.TransientStorageFailure;
  * there is garbage. This class therefore enables garbage collection only while much of the space is
  * garbage.
  *
+ * <p>Tombstones free a value only when they are merged with it. RocksDB weighs a tombstone like an
+ * average value in the tables, which is far too little for a value in a blob file. While blob files
+ * take more space than the tables of values, this class therefore merges those tables after
+ * deletes.
+ *
  * <p>Only the database's writing thread may use this class. The work runs on a background thread
  * that exists only while it is needed.
  */
@@ -53,6 +58,9 @@ final class SpaceReclaimer implements AutoCloseable {
   /** The sequence number of the flush after which tables are to be merged; -1 if none. */
   private final AtomicLong mergeAfter = new AtomicLong(-1);
 
+  /** The sequence number of the latest unexamined flush that deletes values; -1 if none. */
+  private final AtomicLong deletedUpTo = new AtomicLong(-1);
+
   /** The background thread. Its queue holds only the most recently submitted task. */
   private final ThreadPoolExecutor thread =
       new ThreadPoolExecutor(
@@ -66,6 +74,8 @@ final class SpaceReclaimer implements AutoCloseable {
   /** The number of consecutive small flushes, capped at {@link #SMALL_FLUSHES}. */
   private int smallFlushes = SMALL_FLUSHES;
 
+  private int minBlobBytes = UnflushedValues.LARGE_BYTES;
+
   /** Whether garbage collection is enabled. Used by the background thread only. */
   private boolean collecting;
 
@@ -78,14 +88,17 @@ final class SpaceReclaimer implements AutoCloseable {
   /**
    * Decides whether the next flush writes a blob file. At a low write rate, every flush would
    * otherwise leave a tiny blob file that is never merged.
-   *
-   * @param blobBytes the total size of the large values in the next flush
    */
-  void beforeFlush(long blobBytes) {
+  void beforeFlush(UnflushedValues values) {
     boolean wasOn = smallFlushes < SMALL_FLUSHES;
+    long blobBytes = values.blobBytes();
     smallFlushes = blobBytes >= MIN_BLOB_FILE_BYTES ? 0 : Math.min(SMALL_FLUSHES, smallFlushes + 1);
     if (wasOn != smallFlushes < SMALL_FLUSHES) {
       set(MutableColumnFamilyOptions.builder().setEnableBlobFiles(!wasOn));
+    }
+    if (smallFlushes == 0 && minBlobBytes != values.minBlobBytes()) {
+      minBlobBytes = values.minBlobBytes();
+      set(MutableColumnFamilyOptions.builder().setMinBlobSize(minBlobBytes));
     }
   }
 
@@ -93,10 +106,14 @@ final class SpaceReclaimer implements AutoCloseable {
    * Collects garbage, if there is enough, once the flush up to this sequence number has ended.
    *
    * @param merges whether all tables are first merged into the last level, which finds all garbage
+   * @param deletesValues whether the flush contains tombstones of values
    */
-  void afterFlush(long sequence, boolean merges) {
+  void afterFlush(long sequence, boolean merges, boolean deletesValues) {
     if (merges) {
       mergeAfter.set(sequence);
+    }
+    if (deletesValues) {
+      deletedUpTo.set(sequence);
     }
     if (handle.options.compacts()) {
       thread.execute(() -> reclaim(sequence));
@@ -106,9 +123,13 @@ final class SpaceReclaimer implements AutoCloseable {
   private void reclaim(long sequence) {
     try {
       long merged = mergeAfter.getAndSet(-1);
-      if (flushes.await(Math.max(sequence, merged))) {
+      long deleted = deletedUpTo.getAndSet(-1);
+      if (flushes.await(Math.max(sequence, Math.max(merged, deleted)))) {
         if (merged >= 0) {
           handle.families.forEach(this::merge);
+        } else if (deleted >= 0
+            && valuesProperty("live-blob-file-size") > valuesProperty("live-sst-files-size")) {
+          merge(handle.values());
         }
         collect();
       }

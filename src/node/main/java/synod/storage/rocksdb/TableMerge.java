@@ -84,7 +84,8 @@ final class TableMerge {
   private boolean merge(List<String> tables, int target) throws RocksDBException {
     try (CompactionOptions options =
             new CompactionOptions()
-                .setCompression(CompressionType.NO_COMPRESSION)
+                // This constant selects the codec of the column family.
+                .setCompression(CompressionType.DISABLE_COMPRESSION_OPTION)
                 .setOutputFileSizeLimit(DatabaseOptions.FILE_BYTES);
         CompactionJobInfo unused = new CompactionJobInfo()) {
       handle.rocks.compactFiles(options, family, tables, target, -1, unused);

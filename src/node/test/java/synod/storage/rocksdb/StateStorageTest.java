@@ -9,7 +9,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.List;
+import java.util.Random;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -22,6 +24,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import synod.node.TestCluster;
 import synod.storage.DataDirectory;
 import synod.storage.Directories;
 import synod.storage.file.AcknowledgedMark;
@@ -90,7 +93,7 @@ class StateStorageTest {
    */
   @Test
   void theSpaceOfDeletedValuesIsFreed() {
-    String value = "v".repeat(100_000);
+    String value = incompressible(100_000);
     for (int i = 0; i < 700; i++) {
       commit(name("v", i), value);
     }
@@ -107,10 +110,70 @@ class StateStorageTest {
     assertThat(scan("", "z")).hasSize(35).allMatch(entry -> entry.endsWith(value));
   }
 
+  /** Each value is incompressible on its own, so only blocks of several values can shrink. */
+  @Test
+  void similarValuesAreCompressedTogetherAlsoByAMerge() {
+    String shared = incompressible(5_000);
+    for (int i = 0; i < 1_000; i++) {
+      commit(name("v", i), i + shared);
+    }
+    storage.flush();
+    assertThat(stateBytes()).isLessThan(1_500_000);
+
+    for (int i = 0; i < 1_000; i += 2) {
+      commit(name("v", i), null);
+    }
+    StateNode.awaitSize(storage, path(), 750_000);
+    assertThat(get(name("v", 7))).isEqualTo(7 + shared);
+  }
+
+  @Test
+  void largeValuesAreCompressed() {
+    commit("v", "v".repeat(5 << 20));
+    storage.flush();
+
+    assertThat(Directories.only(database(), ".*\\.blob").toFile().length()).isLessThan(1 << 20);
+  }
+
+  @Test
+  void mediumValuesThatLookRandomAreStoredInBlobFiles() {
+    Random random = new Random(1);
+    for (int i = 0; i < 1_000; i++) {
+      byte[] value = new byte[5_000];
+      random.nextBytes(value);
+      storage.commit(List.of(new Change(bytes(name("v", i)), value)));
+    }
+    storage.flush();
+
+    assertThat(Directories.only(database(), ".*\\.blob").toFile().length())
+        .isGreaterThan(5_000_000);
+  }
+
+  /** Two small tables do not start a compaction of RocksDB's own. */
+  @Test
+  void theSpaceOfDeletedLargeValuesIsFreedWithoutBeingAskedFor() {
+    commit("v", incompressible(5 << 20));
+    storage.flush();
+    commit("v", null);
+    storage.flush();
+
+    TestCluster.await(() -> stateBytes() < 1 << 20, "the blob file is deleted");
+  }
+
+  private long stateBytes() {
+    return DirectorySize.byPart(path()).get("state");
+  }
+
+  private static String incompressible(int length) {
+    byte[] random = new byte[length];
+    new Random(1).nextBytes(random);
+    return Base64.getEncoder().encodeToString(random).substring(0, length);
+  }
+
   @Test
   void aSlowWriterLeavesNoSmallBlobFiles() {
     for (int i = 0; i < 10; i++) {
-      commit(name("v", i), "v".repeat(10_000));
+      commit(name("v", i), "v".repeat(UnflushedValues.LARGE_BYTES));
       storage.flush();
     }
     assertThat(Directories.files(database(), ".*\\.blob")).isEmpty();
