@@ -14,6 +14,7 @@ import synod.storage.file.Sha256;
 import synod.storage.snapshot.SnapshotException;
 import synod.store.Restores;
 import synod.store.StateBuilder;
+import synod.store.backend.RecordHash;
 import synod.store.expiry.SessionRecords;
 
 /**
@@ -73,8 +74,8 @@ final class BackupContents {
     return database.scan(
         bucket,
         (key, value) -> {
-          digest.update(key);
-          digest.update(value);
+          // Hashing a short digest of each record is much faster than hashing all bytes again.
+          digest.update(EtcdSchema.number(RecordHash.of(key, value)));
           visitor.accept(key, value);
         });
   }

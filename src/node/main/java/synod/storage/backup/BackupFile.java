@@ -7,12 +7,10 @@ import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.security.MessageDigest;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import synod.bytes.CodecException;
 import synod.concurrent.Causes;
-import synod.storage.file.Sha256;
 import synod.storage.snapshot.SnapshotException;
 import synod.store.StateBuilder;
 import synod.store.backend.OrderedStore;
@@ -24,9 +22,6 @@ import synod.store.backend.OrderedStore;
  * blocks on disk I/O.
  */
 public final class BackupFile {
-  private static final int SECTOR_BYTES = 512;
-  private static final int PART_BYTES = 256 << 10;
-
   /**
    * What a backup contains.
    *
@@ -97,11 +92,10 @@ public final class BackupFile {
 
   private BackupContents read(boolean checksSum, @Nullable StateBuilder state) {
     try (FileChannel channel = FileChannel.open(file)) {
-      BoltReader database = new BoltReader((at, into) -> fill(channel, at, into), channel.size());
-      if (checksSum) {
-        requireChecksum(channel);
-      }
-      return new BackupContents(database, state);
+      BoltReader.Source source = (at, into) -> fill(channel, at, into);
+      return checksSum
+          ? readChecked(source, channel.size())
+          : new BackupContents(new BoltReader(source, channel.size()), state);
     } catch (NoSuchFileException e) {
       throw unusable("there is no such file", e);
     } catch (IOException e) {
@@ -111,23 +105,19 @@ public final class BackupFile {
     }
   }
 
-  private static void requireChecksum(FileChannel channel) throws IOException {
-    long end = channel.size() - BackupWriter.DIGEST_BYTES;
-    if (end % SECTOR_BYTES != 0) {
-      throw new SnapshotException(
-          "it does not end with a checksum, so it is truncated or was copied from a data directory;"
-              + " create a snapshot with synod backup or etcdctl snapshot save");
+  private static BackupContents readChecked(BoltReader.Source file, long length) {
+    ChecksummedSource source = new ChecksummedSource(file, length);
+    BoltReader database = new BoltReader(source, length);
+    source.requireChecksumAtEnd();
+    BackupContents contents;
+    try {
+      contents = new BackupContents(database, null);
+    } catch (SnapshotException | CodecException e) {
+      source.verify(); // A wrong checksum is the better explanation.
+      throw e;
     }
-    MessageDigest digest = Sha256.digest();
-    ByteBuffer part = ByteBuffer.allocate(PART_BYTES);
-    for (long at = 0; at < end; at += PART_BYTES) {
-      fill(channel, at, part.clear().limit((int) Math.min(PART_BYTES, end - at)));
-      digest.update(part.flip());
-    }
-    ByteBuffer stored = ByteBuffer.allocate(BackupWriter.DIGEST_BYTES);
-    fill(channel, end, stored);
-    BoltReader.require(
-        MessageDigest.isEqual(digest.digest(), stored.array()), "its SHA-256 checksum is wrong");
+    source.verify();
+    return contents;
   }
 
   private static void fill(FileChannel channel, long offset, ByteBuffer into) {

@@ -19,8 +19,8 @@ import synod.storage.backup.BoltWriter.Extent;
 import synod.storage.file.Sha256;
 import synod.store.ReadView;
 import synod.store.expiry.SessionRecords;
-import synod.store.mvcc.KeySpace;
 import synod.store.mvcc.KeyVersion;
+import synod.store.mvcc.ValueReader;
 import synod.store.mvcc.VersionCursor;
 
 /**
@@ -46,7 +46,7 @@ public final class BackupWriter {
 
   private final ReadView view;
   private final String cluster;
-  private final int batchSize;
+  private final ValueReader values;
   private final BoltWriter trial;
   private final BoltWriter pages;
   private final MessageDigest digest = Sha256.digest();
@@ -63,12 +63,14 @@ public final class BackupWriter {
   public BackupWriter(ReadView view, String cluster, long heapBytes) {
     this.cluster = cluster;
     this.view = view;
-    batchSize = (int) Math.max(1, heapBytes / HEAP_PER_VERSION);
-    trial = new BoltWriter(buckets());
-    pages = new BoltWriter(buckets());
+    values = new ValueReader(view.keys());
+    VersionCursor versions =
+        new VersionCursor(view.keys(), (int) Math.max(1, heapBytes / HEAP_PER_VERSION));
+    trial = new BoltWriter(buckets(versions));
+    pages = new BoltWriter(buckets(versions.fromStart()));
   }
 
-  private SortedMap<String, Supplier<Entry>> buckets() {
+  private SortedMap<String, Supplier<Entry>> buckets(VersionCursor versions) {
     SortedMap<String, Supplier<Entry>> buckets = new TreeMap<>();
     for (String unused : List.of("alarm", "cluster", "members", "members_removed")) {
       buckets.put(unused, each(List.of()));
@@ -76,7 +78,7 @@ public final class BackupWriter {
     buckets.put(EtcdAccess.SETTINGS, each(EtcdAccess.settings(view.access())));
     buckets.put(EtcdAccess.USERS, each(EtcdAccess.users(view.access())));
     buckets.put(EtcdAccess.ROLES, each(EtcdAccess.roles(view.access())));
-    buckets.put(EtcdSchema.KEYS, changes());
+    buckets.put(EtcdSchema.KEYS, changes(versions));
     buckets.put(EtcdSchema.LEASES, leases());
     buckets.put(EtcdSchema.META, each(compaction()));
     buckets.put(EtcdSchema.EXTRAS, extras());
@@ -87,12 +89,10 @@ public final class BackupWriter {
     return new ArrayDeque<>(entries)::poll;
   }
 
-  private Supplier<Entry> changes() {
-    KeySpace keys = view.keys();
-    VersionCursor versions = new VersionCursor(keys, batchSize);
+  private Supplier<Entry> changes(VersionCursor versions) {
     return () -> {
       KeyVersion version = versions.next();
-      return version == null ? null : EtcdSchema.change(version, () -> keys.value(version));
+      return version == null ? null : EtcdSchema.change(version, values);
     };
   }
 
@@ -160,7 +160,7 @@ public final class BackupWriter {
   public int plan(int targetBytes) {
     if (offset == 0) {
       byte[] head = trial.head();
-      add(new Extent(head.length, () -> head));
+      add(new Extent(head.length, to -> to.put(head)));
     }
     while (plannedBytes < targetBytes && !isLast()) {
       add(requireNonNull(pages.next()));
@@ -182,7 +182,15 @@ public final class BackupWriter {
   /** Returns the planned part. */
   public byte[] read() {
     ByteBuffer part = ByteBuffer.allocate(plannedBytes + (isLast() ? DIGEST_BYTES : 0));
-    planned.forEach(extent -> part.put(extent.content().get()));
+    try {
+      for (Extent extent : planned) {
+        extent.content().accept(part.slice(part.position(), extent.bytes()));
+        part.position(part.position() + extent.bytes());
+      }
+    } finally {
+      // The caller may abandon the backup after any part.
+      values.release();
+    }
     digest.update(part.array(), 0, plannedBytes);
     planned.clear();
     plannedBytes = 0;

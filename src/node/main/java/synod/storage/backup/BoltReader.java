@@ -3,6 +3,7 @@ package synod.storage.backup;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.util.Arrays;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -11,9 +12,9 @@ import synod.storage.snapshot.SnapshotException;
 
 /**
  * Reads the buckets of an untrusted {@link Bolt} file. Every offset and length is checked before it
- * is used. A scan holds one record and one path of the tree in memory, and reads no more pages than
- * the file has, so it ends even if pages form a cycle. All methods throw {@link SnapshotException}
- * if the file is malformed.
+ * is used. A scan holds one leaf or large record and one path of the tree in memory, and reads no
+ * more pages than the file has, so it ends even if pages form a cycle. All methods throw {@link
+ * SnapshotException} if the file is malformed.
  */
 final class BoltReader {
   /** The largest request that a node can be configured to accept, plus room for metadata. */
@@ -21,6 +22,10 @@ final class BoltReader {
 
   private static final int MAX_KEY_BYTES = 32 << 10;
   private static final int MAX_DEPTH = 24;
+
+  /** A leaf of up to this size is read at once, and a larger leaf record by record. */
+  private static final int MAX_BUFFERED_BYTES = 256 << 10;
+
   private static final int META_BYTES = Bolt.CHECKSUM_AT + Long.BYTES;
 
   /** Random access to the bytes of a file. */
@@ -39,6 +44,11 @@ final class BoltReader {
   private final long pages;
   private final long root;
   private final long transaction;
+
+  /** The leaf that was buffered last, and its offset in the file. */
+  private byte[] leaf = {};
+
+  private long leafAt;
 
   BoltReader(Source source, long length) {
     this.source = source;
@@ -139,6 +149,10 @@ final class BoltReader {
       require(header.getLong(0) == id && id + count <= pages, "a page header is invalid");
       pagesLeft -= count;
       require(pagesLeft >= 0 && depth < MAX_DEPTH, "its pages do not form a tree");
+      if (header.getShort(8) == Bolt.LEAF && count * pageBytes <= MAX_BUFFERED_BYTES) {
+        leaf = read(id * pageBytes, (int) (count * pageBytes)).array();
+        leafAt = id * pageBytes;
+      }
       node(header, id * pageBytes, count * pageBytes, depth);
     }
 
@@ -171,6 +185,11 @@ final class BoltReader {
   }
 
   private ByteBuffer read(long offset, int bytes) {
+    if (offset >= leafAt && offset + bytes <= leafAt + leaf.length) {
+      int from = (int) (offset - leafAt);
+      return ByteBuffer.wrap(Arrays.copyOfRange(leaf, from, from + bytes))
+          .order(ByteOrder.LITTLE_ENDIAN);
+    }
     ByteBuffer buffer = Bolt.buffer(bytes);
     source.read(offset, buffer);
     return buffer;

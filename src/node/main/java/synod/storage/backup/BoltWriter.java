@@ -3,6 +3,7 @@ package synod.storage.backup;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -10,6 +11,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -25,15 +27,15 @@ final class BoltWriter {
   private static final int HEAD_PAGES = 3;
 
   /** A leaf spans several pages, so that little space is wasted on values of a few KiB. */
-  private static final int LEAF_BYTES = 8 * PAGE_BYTES;
+  private static final int LEAF_BYTES = 16 * PAGE_BYTES;
 
   /** The number of children of a branch. With revisions as keys, the branch fits in one page. */
   private static final int FANOUT = 100;
 
-  /** A key, and a value of known length that is loaded on demand. */
-  record Entry(byte[] key, int valueBytes, Supplier<byte[]> value) {
+  /** A key, and a value of known length that is appended to a buffer on demand. */
+  record Entry(byte[] key, int valueBytes, Consumer<ByteBuffer> value) {
     static Entry of(byte[] key, byte[] value) {
-      return new Entry(key, value.length, () -> value);
+      return new Entry(key, value.length, to -> to.put(value));
     }
 
     int bytes() {
@@ -41,8 +43,12 @@ final class BoltWriter {
     }
   }
 
-  /** One or more consecutive pages, which are rendered on demand. */
-  record Extent(int bytes, Supplier<byte[]> content) {}
+  /**
+   * One or more consecutive pages, which are rendered on demand.
+   *
+   * @param content fills a zeroed buffer of exactly this size
+   */
+  record Extent(int bytes, Consumer<ByteBuffer> content) {}
 
   private record Child(byte[] firstKey, long page) {}
 
@@ -128,17 +134,18 @@ final class BoltWriter {
   private long addLeaf(List<Entry> entries, int flags) {
     long id = nextPage;
     int bytes = allocate(entries.stream().mapToInt(Entry::bytes).sum());
-    Supplier<byte[]> content =
-        () -> {
-          ByteBuffer page = page(id, Bolt.LEAF, entries.size(), bytes);
+    Consumer<ByteBuffer> content =
+        page -> {
+          putHeader(page.order(ByteOrder.LITTLE_ENDIAN), id, Bolt.LEAF, entries.size());
           int data = Bolt.HEADER_BYTES + entries.size() * Bolt.ELEMENT_BYTES;
           for (Entry entry : entries) {
             int offset = data - page.position();
             page.putInt(flags).putInt(offset).putInt(entry.key().length).putInt(entry.valueBytes());
-            page.put(data, entry.key()).put(data + entry.key().length, entry.value().get());
             data += entry.key().length + entry.valueBytes();
           }
-          return page.array();
+          for (Entry entry : entries) {
+            entry.value().accept(page.put(entry.key()));
+          }
         };
     ready.add(new Extent(bytes, content));
     return id;
@@ -155,7 +162,7 @@ final class BoltWriter {
       page.put(data, child.firstKey());
       data += child.firstKey().length;
     }
-    ready.add(new Extent(bytes, page::array));
+    ready.add(new Extent(bytes, to -> to.put(page.array())));
     return new Child(children.get(0).firstKey(), id);
   }
 
@@ -167,11 +174,14 @@ final class BoltWriter {
   }
 
   private static ByteBuffer page(long id, short kind, int elements, int bytes) {
-    return Bolt.buffer(bytes)
-        .putLong(id)
+    return putHeader(Bolt.buffer(bytes), id, kind, elements);
+  }
+
+  private static ByteBuffer putHeader(ByteBuffer page, long id, short kind, int elements) {
+    return page.putLong(id)
         .putShort(kind)
         .putShort((short) elements)
-        .putInt(bytes / PAGE_BYTES - 1);
+        .putInt(page.capacity() / PAGE_BYTES - 1);
   }
 
   /** The length of the file. Valid once {@link #next} has returned null. */

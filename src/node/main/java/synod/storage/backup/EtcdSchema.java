@@ -4,12 +4,12 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static synod.storage.backup.BoltReader.require;
 
 import java.nio.ByteBuffer;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import synod.bytes.ByteWriter;
 import synod.model.KeyChange;
 import synod.storage.backup.BoltWriter.Entry;
 import synod.store.mvcc.KeyVersion;
+import synod.store.mvcc.ValueReader;
 
 /**
  * The buckets of etcd 3.4 to 3.7, and the records of keys and leases. Numbers outside of protobuf
@@ -73,18 +73,15 @@ final class EtcdSchema {
   }
 
   /** Encodes a version of a key. The value is loaded only when the entry is written. */
-  static Entry change(KeyVersion version, Supplier<byte[]> value) {
+  static Entry change(KeyVersion version, ValueReader values) {
     byte[] key = revision(version.modRevision(), version.position(), version.isDeleted());
-    int bytes = withoutValue(version).size() + version.valueBytes();
-    return new Entry(
-        key,
-        bytes,
-        () -> {
-          byte[] start = withoutValue(version).toBytes();
-          return version.isDeleted()
-              ? start
-              : ByteBuffer.allocate(bytes).put(start).put(value.get()).array();
-        });
+    byte[] start = withoutValue(version).toBytes();
+    return version.isDeleted()
+        ? Entry.of(key, start)
+        : new Entry(
+            key,
+            start.length + version.valueBytes(),
+            to -> to.put(start).put(values.read(version)));
   }
 
   /** Encodes a key version except for the bytes of its value, which is the last field. */

@@ -2,6 +2,7 @@ package synod.storage.file;
 
 import static java.util.Objects.requireNonNull;
 
+import java.io.FilterOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
@@ -44,6 +45,28 @@ public final class DurableFiles {
     void run() throws IOException;
   }
 
+  private static final class SyncingStream extends FilterOutputStream {
+    private static final int SYNC_BYTES = 16 << 20;
+
+    private final FileChannel file;
+    private long unsyncedBytes;
+
+    SyncingStream(FileChannel file) {
+      super(Channels.newOutputStream(file));
+      this.file = file;
+    }
+
+    @Override
+    public void write(byte[] bytes, int offset, int length) throws IOException {
+      out.write(bytes, offset, length);
+      unsyncedBytes += length;
+      if (unsyncedBytes >= SYNC_BYTES) {
+        file.force(false);
+        unsyncedBytes = 0;
+      }
+    }
+  }
+
   private DurableFiles() {}
 
   /**
@@ -65,12 +88,13 @@ public final class DurableFiles {
 
   /**
    * Opens a new file for {@link #commit}. An existing file is deleted first, because it may be a
-   * link or be accessible to others.
+   * link or be accessible to others. A large file is synced as it grows, because syncing it all at
+   * once would stall the log of a node on the same disk.
    */
   public static OutputStream create(Path temporary) throws IOException {
     Files.deleteIfExists(temporary);
-    return Channels.newOutputStream(
-        Files.newByteChannel(
+    return new SyncingStream(
+        FileChannel.open(
             temporary,
             Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE),
             permissions(temporary, "rw-------")));

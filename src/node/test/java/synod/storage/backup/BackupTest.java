@@ -22,6 +22,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import synod.model.KeyChange;
 import synod.model.KeyRange;
 import synod.model.Selection;
+import synod.model.Transaction;
 import synod.model.internal.AccessControl;
 import synod.model.internal.Command;
 import synod.model.internal.Principal;
@@ -47,9 +48,14 @@ class BackupTest {
       String key = "k" + random.nextInt(300);
       if (random.nextInt(4) == 0) {
         client.delete(key);
+      } else if (random.nextInt(8) == 0 && old.get(key) != null) {
+        Transaction.Step keepsValue =
+            new Transaction.Put(Replica.bytes(key), new byte[0], true, 0, false);
+        client.apply(
+            new Command.Transact(new Transaction(List.of(), List.of(keepsValue), List.of())));
       } else {
         // The values fill more than a hundred leaves, so the tree has two levels of branches.
-        client.put(key, "v".repeat(random.nextInt(10_000)));
+        client.put(key, "v".repeat(random.nextInt(20_000)));
       }
     }
     client.apply(new Command.Compact(compacted));

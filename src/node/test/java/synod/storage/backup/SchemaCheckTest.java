@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
@@ -111,7 +112,9 @@ class SchemaCheckTest {
     BoltWriter writer = new BoltWriter(entries);
     ByteArrayOutputStream pages = new ByteArrayOutputStream();
     for (Extent extent = writer.next(); extent != null; extent = writer.next()) {
-      pages.writeBytes(extent.content().get());
+      ByteBuffer content = ByteBuffer.allocate(extent.bytes());
+      extent.content().accept(content);
+      pages.writeBytes(content.array());
     }
     ByteArrayOutputStream file = new ByteArrayOutputStream();
     file.writeBytes(writer.head());

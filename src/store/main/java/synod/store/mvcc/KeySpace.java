@@ -249,11 +249,20 @@ public final class KeySpace {
         || at(latest, moment) != null;
   }
 
+  /** Returns a cursor over one of the {@link StoreKeys key spaces}, which the caller must close. */
+  StoreReader.Cursor scan(byte space) {
+    return store.scan(StoreKeys.start(space), StoreKeys.end(space));
+  }
+
+  static IllegalStateException lost(byte[] key) {
+    return new IllegalStateException(
+        "the state has lost the record " + HexFormat.of().formatHex(key));
+  }
+
   private byte[] stored(byte[] key) {
     byte[] record = store.get(key);
     if (record == null) {
-      throw new IllegalStateException(
-          "the state has lost the record " + HexFormat.of().formatHex(key));
+      throw lost(key);
     }
     return record;
   }

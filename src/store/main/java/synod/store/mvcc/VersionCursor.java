@@ -1,8 +1,10 @@
 package synod.store.mvcc;
 
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.Deque;
+import java.util.List;
 import java.util.PriorityQueue;
 import org.jspecify.annotations.Nullable;
 import synod.model.KeyRange;
@@ -11,68 +13,111 @@ import synod.model.KeyRange;
  * Reads all versions that a backup must contain, in the order in which they were written: the
  * version of each key as of the compacted revision, and then every later change.
  *
- * <p>The store does not order compacted versions by revision. The cursor sorts them in batches,
- * with one scan of the index and the history for each batch, so that its memory is bounded. It
- * holds no resource between calls. Not thread-safe; may block on disk I/O.
+ * <p>The store does not order compacted versions by revision, so the cursor sorts them. Those that
+ * are still current are in the key index, and sorting them takes one reference per key. Those that
+ * have been replaced since are sorted in batches, with one scan of the history for each batch. The
+ * cursor holds no resource between calls. Not thread-safe; may block on disk I/O.
  */
 public final class VersionCursor {
   private static final Comparator<KeyVersion> BY_REVISION =
-      Comparator.comparingLong(KeyVersion::modRevision).thenComparingInt(KeyVersion::position);
+      (one, other) ->
+          one.modRevision() == other.modRevision()
+              ? Integer.compare(one.position(), other.position())
+              : Long.compare(one.modRevision(), other.modRevision());
 
   private static final int HISTORY_BATCH_BYTES = 256 << 10;
 
   private final KeySpace keys;
   private final int batchSize;
-  private final Deque<KeyVersion> batch = new ArrayDeque<>();
-  private boolean hasCompactedVersions;
+
+  /** The compacted versions that are still current, in order. Shared with copies of the cursor. */
+  private final List<KeyVersion> current;
+
+  private int nextCurrent;
+
+  /** The next compacted versions that a later change has replaced, in order. */
+  private final Deque<KeyVersion> replaced = new ArrayDeque<>();
+
+  private boolean hasMoreReplaced;
+  private final Deque<KeyVersion> history = new ArrayDeque<>();
 
   /** The version that was returned last; null before the first. */
   private @Nullable KeyVersion last;
 
   /**
-   * @param batchSize the maximum number of versions that are sorted in memory at once
+   * Sorts the compacted versions in the index, which takes seconds for millions of keys.
+   *
+   * @param batchSize the maximum number of replaced versions that are sorted in memory at once
    */
   public VersionCursor(KeySpace keys, int batchSize) {
+    this(keys, batchSize, sortedCurrent(keys));
+  }
+
+  private VersionCursor(KeySpace keys, int batchSize, List<KeyVersion> current) {
     this.keys = keys;
     this.batchSize = batchSize;
-    hasCompactedVersions = keys.compacted() > 0;
+    this.current = current;
+    hasMoreReplaced = keys.compacted() > 0 && keys.compacted() < keys.revision();
+  }
+
+  private static List<KeyVersion> sortedCurrent(KeySpace keys) {
+    List<KeyVersion> versions = new ArrayList<>();
+    keys.visit(
+        KeyRange.ALL,
+        version -> {
+          if (version.modRevision() <= keys.compacted()) {
+            versions.add(version);
+          }
+          return true;
+        });
+    versions.sort(BY_REVISION);
+    return versions;
+  }
+
+  /** Returns another cursor that starts at the first version, without sorting the index again. */
+  public VersionCursor fromStart() {
+    return new VersionCursor(keys, batchSize, current);
   }
 
   /** Returns the next version or tombstone; null if there is none. */
   public @Nullable KeyVersion next() {
-    if (batch.isEmpty() && hasCompactedVersions) {
-      readCompacted();
+    KeyVersion next = nextCompacted();
+    if (next == null) {
+      if (history.isEmpty()) {
+        readHistory();
+      }
+      next = history.poll();
     }
-    if (batch.isEmpty()) {
-      readHistory();
+    if (next != null) {
+      last = next;
     }
-    if (batch.isEmpty()) {
-      return null;
-    }
-    last = batch.remove();
-    return last;
+    return next;
   }
 
-  private void readCompacted() {
+  private @Nullable KeyVersion nextCompacted() {
+    if (replaced.isEmpty() && hasMoreReplaced) {
+      readReplaced();
+    }
+    KeyVersion old = replaced.peek();
+    return nextCurrent < current.size()
+            && (old == null || BY_REVISION.compare(current.get(nextCurrent), old) < 0)
+        ? current.get(nextCurrent++)
+        : replaced.poll();
+  }
+
+  private void readReplaced() {
     PriorityQueue<KeyVersion> earliest = new PriorityQueue<>(BY_REVISION.reversed());
-    keys.visit(
-        KeyRange.ALL,
-        current -> {
-          offer(current, earliest);
-          return true;
-        });
-    if (keys.compacted() < keys.revision()) {
-      try (ChangeCursor changes = keys.changes(keys.compacted() + 1, 0)) {
-        for (Change change = changes.next(); change != null; change = changes.next()) {
-          if (change.previous() != null) {
-            offer(change.previous(), earliest);
-          }
+    try (ChangeCursor changes = keys.changes(keys.compacted() + 1, 0)) {
+      for (Change change = changes.next(); change != null; change = changes.next()) {
+        KeyVersion previous = change.previous();
+        if (previous != null) {
+          offer(previous, earliest);
         }
       }
     }
-    hasCompactedVersions = earliest.size() == batchSize;
+    hasMoreReplaced = earliest.size() == batchSize;
     while (!earliest.isEmpty()) {
-      batch.addFirst(earliest.remove());
+      replaced.addFirst(earliest.remove());
     }
   }
 
@@ -100,7 +145,7 @@ public final class VersionCursor {
             : keys.changes(keys.compacted() + 1, 0)) {
       long bytes = 0;
       for (Change change; bytes < HISTORY_BATCH_BYTES && (change = changes.next()) != null; ) {
-        batch.add(change.version());
+        history.add(change.version());
         bytes += change.version().key().length + Keys.INDEX_OVERHEAD_BYTES;
       }
     }
