@@ -78,6 +78,7 @@ public final class LearnerActor extends RoleActor {
 
   private final LearnerSnapshots snapshotting;
   private final LearnerFacts facts;
+  private final SnapshotReceivers receivers = new SnapshotReceivers();
   private final Digests digests = new Digests();
 
   private final BlockingWork work = new BlockingWork(true);
@@ -219,6 +220,7 @@ public final class LearnerActor extends RoleActor {
     if (message instanceof Message.Chosen notice && !notice.ballot().isBelow(learner.leader())) {
       facts.leaderHeard(now);
     }
+    receivers.heard(from, message, learner.applied(), now);
     boolean readsDisk =
         message instanceof Message.FetchChosen
             || message instanceof Message.FetchSnapshot
@@ -422,11 +424,13 @@ public final class LearnerActor extends RoleActor {
   /**
    * Releases the chosen values up to the oldest snapshot, once the acceptor has trimmed them. A
    * node that fetches the oldest snapshot needs only later entries. The same is true of replay
-   * after a restart, because the state was flushed before the snapshot was taken.
+   * after a restart, because the state was flushed before the snapshot was taken. The {@link
+   * SnapshotReceivers} may need earlier entries.
    */
   private List<Effect> taken(Snapshot snapshot) {
-    log.releaseApplied(
-        Math.min(snapshots.oldestSlot(), machine.applied()) + 1, membership.view().holdsVotes());
+    long below = Math.min(snapshots.oldestSlot(), machine.applied()) + 1;
+    long needed = receivers.firstNeededSlot(node.state().space().diskUse(), node.now());
+    log.releaseApplied(Math.min(below, needed), membership.view().holdsVotes());
     return learner.checkpointed(snapshot);
   }
 
@@ -439,8 +443,10 @@ public final class LearnerActor extends RoleActor {
       return learner.snapshotFailed(snapshot, "the log caught up first", now);
     }
     digests.interrupt();
+    String source = learner.snapshotSource();
     snapshots.install(snapshot);
     begin();
+    learner.installedFrom(source, node.now());
     publish();
     roles.gateway().send(new GatewayMessage.ResultsLost());
     roles.viewPublished();

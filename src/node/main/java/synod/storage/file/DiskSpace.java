@@ -4,6 +4,8 @@ import java.io.IOException;
 import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.SortedMap;
+import java.util.TreeMap;
 
 /**
  * Monitors the disk space of a data directory, so that writes can be refused before the disk is
@@ -22,6 +24,10 @@ public final class DiskSpace {
   private final long lowBytes;
   private boolean low;
   private boolean nearlyFull;
+  private SortedMap<String, Long> usedBytes = new TreeMap<>();
+
+  /** The number of further measurements that reuse {@link #usedBytes}. */
+  private long reusesLeft;
 
   /**
    * @param lowBytes the usable space below which space is low; 0 to disable
@@ -44,7 +50,8 @@ public final class DiskSpace {
   }
 
   /**
-   * Measures free space and the directory's size.
+   * Measures free space and the directory's size. Listing thousands of files is expensive, so the
+   * size is reused for one further call per GiB.
    *
    * @throws StorageFailure if they can't be measured
    */
@@ -57,7 +64,13 @@ public final class DiskSpace {
     }
     low = isLow(free, low);
     nearlyFull = isLow(free / 2, nearlyFull);
-    return new DiskUse(low, nearlyFull, free, DirectorySize.byPart(directory));
+    if (reusesLeft > 0) {
+      reusesLeft--;
+    } else {
+      usedBytes = DirectorySize.byPart(directory);
+      reusesLeft = usedBytes.values().stream().mapToLong(Long::longValue).sum() >> 30;
+    }
+    return new DiskUse(low, nearlyFull, free, usedBytes);
   }
 
   /** Whether a failure to use a directory was caused by a lack of disk space. */

@@ -74,6 +74,11 @@ final class CatchUp {
   /** Null unless a snapshot is being fetched. */
   private @Nullable SnapshotTransfer transfer;
 
+  /** The peer that last supplied values or a snapshot, and when it did; null if none has. */
+  private @Nullable Supply supply;
+
+  private record Supply(String peer, long time) {}
+
   private record Source(String node, Role role) {}
 
   CatchUp(
@@ -215,6 +220,7 @@ final class CatchUp {
     }
     uselessAnswers = 0;
     acceptorPushes = false;
+    supply = new Supply(peer, now);
     if (part.upTo() > expectedUpTo) {
       select(new Source(peer, Role.LEARNER));
       expectedUpTo = part.upTo();
@@ -274,7 +280,7 @@ final class CatchUp {
     }
     if (transfer != null && now >= transfer.repeatAt()) {
       effects.addAll(transfer.repeat(now));
-      if (transfer.isGivenUp()) {
+      if (transfer.isGivenUp(now)) {
         drop("no answer", effects);
         source++;
       }
@@ -288,11 +294,35 @@ final class CatchUp {
 
   // Snapshots
 
-  /** Starts to fetch a snapshot, unless a transfer is already running. */
+  /** The peer whose snapshot is being fetched. */
+  String snapshotSource() {
+    return requireNonNull(transfer).peer();
+  }
+
+  /**
+   * Continues with the peer whose snapshot was just installed, because it keeps the later slots.
+   */
+  void installedFrom(String peer, long now) {
+    supply = new Supply(peer, now);
+    select(new Source(peer, Role.LEARNER));
+  }
+
+  /**
+   * Starts to fetch a snapshot, unless a transfer is already running or another peer probably still
+   * has the missing values. One late response of that peer must not cause a long transfer, so the
+   * learner waits for it as long as the transfer would take.
+   */
   void offered(String peer, Snapshot snapshot, long now, List<Effect> effects) {
     if (transfer != null) {
       return;
     }
+    if (supply != null
+        && !supply.peer().equals(peer)
+        && now - supply.time() < SnapshotTransfer.nanosFor(snapshot.bytes())) {
+      noValues(peer, now);
+      return;
+    }
+    supply = null;
     long kept = snapshots.kept(snapshot);
     timeouts.answered(peer, now);
     transfer = new SnapshotTransfer(peer, snapshot, kept, settings, timeouts);

@@ -420,6 +420,18 @@ public final class Learner {
     return catchUp.isFetching(snapshot);
   }
 
+  /** The peer that sent the snapshot. Valid while {@link #isFetching} is true. */
+  public String snapshotSource() {
+    return catchUp.snapshotSource();
+  }
+
+  /**
+   * Reports to a new learner that its state is a snapshot from this peer, which it then asks first.
+   */
+  public void installedFrom(String peer, long now) {
+    catchUp.installedFrom(peer, now);
+  }
+
   /** Reports that the snapshot being fetched is durable up to the given offset. */
   public List<Effect> snapshotKept(Snapshot snapshot, long upTo, long now) {
     return catchUp.snapshotKept(snapshot, upTo, now);

@@ -1,5 +1,6 @@
 package synod.paxos.learner;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -20,8 +21,14 @@ final class SnapshotTransfer {
   /** Maximum number of parts that have been requested but are not yet durable. */
   static final int WINDOW = 16;
 
-  /** The number of consecutive unanswered requests after which the transfer is abandoned. */
+  /**
+   * The number of consecutive unanswered requests after which the transfer is abandoned, unless it
+   * is {@linkplain #isGivenUp worth waiting for}.
+   */
   static final int MAX_UNANSWERED = 10;
+
+  /** The assumed speed of a transfer, for comparing its cost with the cost of waiting. */
+  private static final long BYTES_PER_SECOND = 64 << 20;
 
   private final String peer;
   private final Snapshot snapshot;
@@ -42,6 +49,10 @@ final class SnapshotTransfer {
 
   private long repeatAt;
   private int unanswered;
+
+  /** When the first of the {@link #unanswered} requests timed out. */
+  private long silentSince;
+
   private boolean installing;
 
   /**
@@ -77,8 +88,18 @@ final class SnapshotTransfer {
     return installing ? Long.MAX_VALUE : repeatAt;
   }
 
-  boolean isGivenUp() {
-    return unanswered > MAX_UNANSWERED;
+  /** Estimates how long it takes to fetch this many bytes, in nanoseconds of whole seconds. */
+  static long nanosFor(long bytes) {
+    return Duration.ofSeconds(bytes / BYTES_PER_SECOND).toNanos();
+  }
+
+  /**
+   * Whether the peer has been silent for too long. Another peer has a different snapshot, so giving
+   * up loses the stored bytes. The transfer therefore waits as long as fetching them again would
+   * take.
+   */
+  boolean isGivenUp(long now) {
+    return unanswered > MAX_UNANSWERED && now - silentSince >= nanosFor(kept);
   }
 
   /**
@@ -109,7 +130,9 @@ final class SnapshotTransfer {
       }
       asked += length;
     }
-    repeatAt = now + timeouts.of(peer);
+    // A stalled peer would later answer every repeated request.
+    repeatAt =
+        now + timeouts.of(peer) * (unanswered > MAX_UNANSWERED ? PaxosSettings.MAX_BACKOFF : 1);
     return effects;
   }
 
@@ -145,10 +168,10 @@ final class SnapshotTransfer {
 
   /** Requests missing parts again, unless the transfer has been abandoned. */
   List<Effect> repeat(long now) {
-    if (asked > received) {
-      unanswered++;
+    if (asked > received && unanswered++ == 0) {
+      silentSince = now;
     }
-    if (isGivenUp()) {
+    if (isGivenUp(now)) {
       return List.of();
     }
     asked = received;

@@ -365,6 +365,7 @@ class LearnerTest {
   // Snapshots
 
   private static final Snapshot SNAPSHOT = new Snapshot(9, "nine", 40_000);
+  private static final Snapshot LARGE = new Snapshot(9, "large", 4L << 30);
 
   @Test
   void aPeerThatAsksForTrimmedValuesIsOfferedASnapshot() {
@@ -447,6 +448,48 @@ class LearnerTest {
     assertThat(events(effects, ProtocolEvent.SnapshotDropped.class)).hasSize(1);
     assertThat(messages(effects, Message.FetchSnapshot.class))
         .hasSize(SnapshotTransfer.MAX_UNANSWERED * SnapshotTransfer.WINDOW);
+  }
+
+  @Test
+  void aSilentPeerIsAwaitedForAsLongAsItsStoredBytesWouldTakeAgain() {
+    snapshots.kept = LARGE.bytes() / 2;
+    offer(LARGE);
+    long start = now;
+    List<Effect> effects = new ArrayList<>();
+    while (events(effects, ProtocolEvent.SnapshotDropped.class).isEmpty()) {
+      now = learner.wakeUpAt();
+      effects.addAll(learner.tick(now));
+    }
+
+    assertThat(now - start).isBetween(millis(32_000), millis(34_000));
+    long intervals = (now - start) / Effects.SETTINGS.retransmitInterval().toNanos();
+    long repeats = SnapshotTransfer.MAX_UNANSWERED + intervals / PaxosSettings.MAX_BACKOFF;
+    assertThat(messages(effects, Message.FetchSnapshot.class))
+        .hasSizeLessThanOrEqualTo((int) repeats * SnapshotTransfer.WINDOW);
+  }
+
+  @Test
+  void thePeerWhoseSnapshotWasInstalledIsAskedFirst() {
+    learner.installedFrom("d", now);
+
+    assertThat(asked(untilItAsks(chosen(LOW, 1, 9)))).containsExactly("d " + Role.LEARNER);
+  }
+
+  @Test
+  void aLargeSnapshotIsNotFetchedWhileAnotherPeerProbablyHasTheValues() {
+    receive("c", new Message.ChosenValues(1, List.of(value("one")), 1));
+
+    now += millis(63_000);
+    assertThat(messages(offer(LARGE), Message.FetchSnapshot.class)).isEmpty();
+    now += millis(1_000);
+    assertThat(messages(offer(LARGE), Message.FetchSnapshot.class)).isNotEmpty();
+  }
+
+  @Test
+  void aLargeSnapshotIsFetchedAtOnceFromThePeerThatSuppliedTheLastValues() {
+    learner.installedFrom("b", now);
+
+    assertThat(messages(offer(LARGE), Message.FetchSnapshot.class)).isNotEmpty();
   }
 
   @Test

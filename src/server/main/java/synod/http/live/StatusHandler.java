@@ -63,7 +63,7 @@ public final class StatusHandler {
       throw new Problem(
           Problem.Type.UNAVAILABLE, requireNonNull(services.requests().whyNotServing()));
     }
-    Duration timeout = options.timeout(request, target);
+    Duration timeout = options.longTimeout(request, target);
     return Actors.<LearnerMessage, LearnerMessage.StateDigest>ask(
             services, "learner", services.learner(), timeout, LearnerMessage.DigestQuery::new)
         .thenApply(digest -> Json.response(200, Digest.of(digest)));
