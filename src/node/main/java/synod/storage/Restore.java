@@ -15,9 +15,12 @@ import synod.node.config.NodeConfig;
 import synod.paxos.DurableRecord;
 import synod.storage.backup.BackupFile;
 import synod.storage.file.DirectoryLock;
+import synod.storage.file.DiskSpace;
 import synod.storage.file.DurableFiles;
 import synod.storage.file.Identity;
+import synod.storage.file.StorageFailure;
 import synod.storage.file.StorageRefusedException;
+import synod.storage.file.TransientStorageFailure;
 import synod.storage.log.AcceptorStorage;
 import synod.storage.rocksdb.NativeLibrary;
 import synod.storage.rocksdb.StateStorage;
@@ -95,7 +98,7 @@ public final class Restore {
   /**
    * Restores a backup into the configured node's data directory, which must be missing or empty, or
    * contain an interrupted restore. The data is durable on return. Blocks, and needs free space of
-   * about the size of the backup.
+   * up to the size of the backup.
    *
    * @throws SnapshotException if the backup has changed since it was verified
    * @throws StorageRefusedException if the directory contains data, is in use, or can't be written
@@ -243,8 +246,14 @@ public final class Restore {
       step.accept("end");
       Files.delete(data.resolve(MARKER));
       DurableFiles.syncDirectory(data);
-    } catch (IOException e) {
-      throw new StorageRefusedException("data directory " + data + " can't be written to: " + e, e);
+    } catch (IOException | StorageFailure | TransientStorageFailure e) {
+      throw new StorageRefusedException(
+          "data directory "
+              + data
+              + " can't be written to: "
+              + e
+              + (DiskSpace.isCauseOf(e, data) ? "; free or add disk space, and restore again" : ""),
+          e);
     } finally {
       lock.close();
     }

@@ -17,6 +17,7 @@ import synod.storage.backup.BackupFile;
 import synod.storage.backup.TestBackups;
 import synod.storage.file.Identity;
 import synod.storage.file.StorageRefusedException;
+import synod.storage.file.TransientStorageFailure;
 import synod.storage.log.AcceptorStorage;
 import synod.storage.rocksdb.StateNode;
 import synod.storage.rocksdb.StateStorage;
@@ -100,6 +101,23 @@ class RestoreTest {
         assertThat(StoredPosition.read(state).applied()).isEqualTo(2);
       }
     }
+  }
+
+  @Test
+  void aRestoreThatRunsOutOfSpaceSaysSoAndNoNodeStartsOnIt() {
+    RuntimeException full = new TransientStorageFailure("No space left on device", null);
+
+    assertThatThrownBy(
+            () ->
+                restore(
+                    step -> {
+                      if (step.equals("mark")) {
+                        throw full;
+                      }
+                    }))
+        .isInstanceOf(StorageRefusedException.class)
+        .hasMessageContainingAll(data.toString(), "add disk space, and restore again");
+    assertThatThrownBy(this::open).hasMessageContaining("run synod restore again");
   }
 
   private static void stop(String at, String step) {

@@ -2,7 +2,6 @@ package synod.gateway;
 
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import synod.model.Reason;
@@ -78,7 +77,7 @@ public final class Gateway {
   private final WriteBatcher writes;
   private final ReadBatcher reads;
 
-  private Set<String> overQuota = Set.of();
+  private String outOfSpace = "";
 
   /**
    * @param incarnation a random positive value, new for each incarnation of this role
@@ -103,12 +102,9 @@ public final class Gateway {
     return writes.queued() + reads.queued();
   }
 
-  /**
-   * Sets the nodes that have exceeded their disk quota, in the order in which error messages list
-   * them. While the set is not empty, writes that add data are refused.
-   */
-  public void overQuota(Set<String> nodes) {
-    overQuota = nodes;
+  /** Sets why writes that add data are refused for lack of space; empty if they are accepted. */
+  public void outOfSpace(String reason) {
+    outOfSpace = reason;
   }
 
   // Requests
@@ -140,15 +136,10 @@ public final class Gateway {
     if (problem.isPresent()) {
       return Optional.of(new Outcome.Refused(Reason.INVALID, problem.get()));
     }
-    if (!overQuota.isEmpty()
+    if (!outOfSpace.isEmpty()
         && request.operation() instanceof Operation.Write write
         && adds(write.command().bare())) {
-      return Optional.of(
-          new Outcome.Refused(
-              Reason.QUOTA_EXCEEDED,
-              "the disk quota of "
-                  + String.join(", ", overQuota)
-                  + " is used up: nothing is added to the store until there is room again"));
+      return Optional.of(new Outcome.Refused(Reason.QUOTA_EXCEEDED, outOfSpace));
     }
     // Renewals have a reserve, because a lease must not be lost to the load of other requests.
     boolean isRenewal =

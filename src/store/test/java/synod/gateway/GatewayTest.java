@@ -8,7 +8,6 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -286,12 +285,12 @@ class GatewayTest {
   @Test
   void putsAreRefusedWhileANodeIsOverItsQuota() {
     serving();
-    gateway.overQuota(Set.of("n2"));
+    gateway.outOfSpace("the disk quota of n2 is used up");
     long refused = put("v", 1_000);
     long delete =
         request(write(new Command.Delete(bytes("k"), Command.Condition.NONE, false)), null, 1_000);
     long read = read(1_000);
-    gateway.overQuota(Set.of());
+    gateway.outOfSpace("");
     long taken = put("v", 1_000);
 
     assertThat(output.refusal(refused)).isEqualTo(Reason.QUOTA_EXCEEDED);

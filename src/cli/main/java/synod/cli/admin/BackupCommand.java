@@ -21,6 +21,7 @@ import picocli.CommandLine.Model.ArgSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import synod.cli.io.CommandFailedException;
 import synod.cli.io.JsonOutput;
 import synod.cli.remote.HttpAddress;
 import synod.cli.remote.StoreCommand;
@@ -108,13 +109,36 @@ public final class BackupCommand extends StoreCommand {
   private void fetch(HttpAddress node, Path to) throws IOException {
     String url = node.url() + "/v1/snapshot" + (stale ? "?consistency=stale" : "");
     try (InputStream in = access().nodes().open(url, timeout());
-        OutputStream out = DurableFiles.create(to)) {
+        OutputStream out = create(to)) {
       byte[] buffer = new byte[64 << 10];
       long received = 0;
       for (int count; (count = read(in, buffer, received)) >= 0; received += count) {
-        out.write(buffer, 0, count);
+        try {
+          out.write(buffer, 0, count);
+        } catch (IOException e) {
+          throw unwritable(e);
+        }
       }
     }
+  }
+
+  private OutputStream create(Path part) {
+    try {
+      return DurableFiles.create(part);
+    } catch (IOException e) {
+      throw unwritable(e);
+    }
+  }
+
+  /** Ends the command, because the download from another node would fail in the same way. */
+  private CommandFailedException unwritable(IOException cause) {
+    return new CommandFailedException(
+        "no backup was made, because "
+            + file
+            + " can't be written ("
+            + cause
+            + "); free some space, or name another file",
+        cause);
   }
 
   /** Reads the next bytes of a download, and aborts the download if it stalls. */

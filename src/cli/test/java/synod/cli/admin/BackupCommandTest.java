@@ -113,6 +113,16 @@ class BackupCommandTest {
   }
 
   @Test
+  void aFileThatCannotBeWrittenIsNotDownloadedFromAnotherNode() {
+    file = directory.resolve("missing/store.backup");
+
+    assertThat(runAt(node.address() + "," + node.address())).isEqualTo(1);
+
+    assertThat(err.toString()).contains("no backup was made", file + " can't be written");
+    assertThat(node.received).hasSize(1);
+  }
+
+  @Test
   void theHelpShowsTheDefaultTimeout() {
     StringWriter help = new StringWriter();
     Main.commandLine(new Streams(new ByteArrayInputStream(new byte[0]), out, Streams.Format.RAW))

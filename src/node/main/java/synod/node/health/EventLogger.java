@@ -46,10 +46,9 @@ public final class EventLogger {
           differs.from());
     } else if (event instanceof NodeEvent.QuotaExceeded quota) {
       if (quota.at().isEmpty()) {
-        LOG.warn(
-            "{}: no node is over its disk quota any more: puts are accepted again", quota.node());
+        LOG.warn("{}: there is enough space: puts are accepted again", quota.node());
       } else {
-        LOG.warn("{}: the disk quota of {} is used up: puts are refused", quota.node(), quota.at());
+        LOG.warn("{}: puts are refused, because {}", quota.node(), quota.reason());
       }
     } else if (event instanceof NodeEvent.SnapshotFailed failed) {
       LOG.warn(

@@ -117,10 +117,12 @@ public sealed interface NodeEvent {
   record EntriesApplied(String node, long from, List<byte[]> entries) implements NodeEvent {}
 
   /**
-   * The nodes in {@code at} exceed their disk quota, so puts are refused. An empty set means that
-   * puts are accepted again.
+   * The nodes in {@code at} exceed their quota or have full disks, so puts are refused. An empty
+   * set means that puts are accepted again.
+   *
+   * @param reason the limit and how to raise it; empty if puts are accepted
    */
-  record QuotaExceeded(String node, Set<String> at) implements NodeEvent {}
+  record QuotaExceeded(String node, Set<String> at, String reason) implements NodeEvent {}
 
   /**
    * The disk became nearly full, so accept requests are refused, or has enough free space again.

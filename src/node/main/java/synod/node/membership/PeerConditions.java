@@ -1,6 +1,8 @@
 package synod.node.membership;
 
+import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.SortedSet;
@@ -49,9 +51,11 @@ final class PeerConditions {
     view.verifiedReports()
         .forEach(report -> conditions.put(report.name(), NodeCondition.of(report)));
     SortedSet<String> refusing = refusingPuts(members.quorums(), conditions);
-    if (!refusing.equals(node.state().space().overQuota())) {
+    String reason = whyNoPuts(refusing, conditions);
+    if (!reason.equals(node.state().space().whyNoPuts())) {
+      node.state().space().whyNoPuts(reason);
       node.state().space().overQuota(refusing);
-      node.events().publish(new NodeEvent.QuotaExceeded(node.name(), refusing));
+      node.events().publish(new NodeEvent.QuotaExceeded(node.name(), refusing, reason));
     }
     conditions.forEach((name, condition) -> applyMemory(name, condition.memory(), members));
     // Such a node cannot confirm its own replica with a linearizable read.
@@ -88,6 +92,34 @@ final class PeerConditions {
       refusing.addAll(nearlyFull);
     }
     return refusing;
+  }
+
+  /** Names the limit that each of the {@link #refusingPuts} nodes has reached, and the remedy. */
+  static String whyNoPuts(SortedSet<String> refusing, Map<String, NodeCondition> conditions) {
+    List<String> overQuota = new ArrayList<>();
+    List<String> full = new ArrayList<>();
+    conditions.forEach(
+        (name, condition) -> {
+          if (refusing.contains(name)) {
+            (condition.space().overQuota() ? overQuota : full).add(name);
+          }
+        });
+    List<String> reasons = new ArrayList<>();
+    if (!overQuota.isEmpty()) {
+      reasons.add(
+          "the disk quota of "
+              + String.join(", ", overQuota)
+              + " is used up: delete keys and compact the history, or raise synod.storage.quota"
+              + " (--quota-backend-bytes)");
+    }
+    if (!full.isEmpty()) {
+      reasons.add(
+          "the disk of "
+              + String.join(", ", full)
+              + " has less than twice synod.limits.low-space-bytes free: delete keys and compact"
+              + " the history, or free or add disk space");
+    }
+    return String.join("; ", reasons);
   }
 
   private void applyMemory(String name, NodeCondition.Memory memory, Members members) {

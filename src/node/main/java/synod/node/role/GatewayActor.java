@@ -186,7 +186,7 @@ public final class GatewayActor extends RoleActor implements Gateway.Output {
   }
 
   private void submitTaken(long now) {
-    gateway.overQuota(node.state().space().overQuota());
+    gateway.outOfSpace(node.state().space().whyNoPuts());
 
     // A request is removed only after it has been handled, so that a failure cannot lose it.
     for (; !taken.isEmpty(); taken.remove()) {

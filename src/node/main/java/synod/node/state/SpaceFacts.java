@@ -13,11 +13,12 @@ public final class SpaceFacts {
   private volatile DiskUse diskUse = DiskUse.UNKNOWN;
   private volatile boolean exceedsQuota;
   private volatile String whyNoRepair = "";
+  private volatile String whyNoPuts = "";
   private volatile SortedSet<String> overQuota = Collections.emptySortedSet();
 
   /**
-   * The disk use of the data directory, at most a second old; {@link DiskUse#UNKNOWN} on a node
-   * that has just started.
+   * The disk use of the data directory, whose free space is at most a second old; {@link
+   * DiskUse#UNKNOWN} on a node that has just started.
    */
   public DiskUse diskUse() {
     return diskUse;
@@ -43,6 +44,15 @@ public final class SpaceFacts {
 
   public void exceedsQuota(boolean exceeds) {
     exceedsQuota = exceeds;
+  }
+
+  /** The limit that causes puts to be refused, and how to raise it; empty if they are accepted. */
+  public String whyNoPuts() {
+    return whyNoPuts;
+  }
+
+  public void whyNoPuts(String reason) {
+    whyNoPuts = reason;
   }
 
   /** The nodes that exceed their disk quota. Puts are refused while there are any. */

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
+import java.util.SortedSet;
 import java.util.TreeMap;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -43,7 +43,23 @@ class PeerConditionsTest {
     assertThat(refusing()).containsExactly("n3");
   }
 
-  private Set<String> refusing() {
+  @Test
+  void theRefusalNamesEachLimitAndItsRemedy() {
+    assertThat(PeerConditions.whyNoPuts(refusing(), conditions)).isEmpty();
+
+    report("n1", true, false);
+    report("n2", false, true);
+    report("n3", true, false);
+
+    assertThat(PeerConditions.whyNoPuts(refusing(), conditions))
+        .containsSubsequence(
+            "the disk quota of n2 is used up",
+            "raise synod.storage.quota",
+            "the disk of n1, n3 has less than twice synod.limits.low-space-bytes free",
+            "add disk space");
+  }
+
+  private SortedSet<String> refusing() {
     return PeerConditions.refusingPuts(QUORUMS, conditions);
   }
 
