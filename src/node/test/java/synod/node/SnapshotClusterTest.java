@@ -18,10 +18,7 @@ import synod.storage.Directories;
 class SnapshotClusterTest {
   private static final List<String> NAMES = List.of("n1", "n2", "n3");
 
-  /** The part of a value that compression leaves as it is. */
-  private static final String MARK = "a marked text";
-
-  private static final String VALUE = MARK + "v".repeat(4_000);
+  private static final String VALUE = "v".repeat(4_000);
 
   @TempDir Path directory;
 
@@ -100,7 +97,11 @@ class SnapshotClusterTest {
       Path checkpoints = cluster.dataDirectory("n1").resolve("checkpoints");
       Directories.copy(Directories.copy(checkpoints, directory.resolve("copy")), checkpoints);
       for (Path checkpoint : Directories.files(checkpoints, "[0-9]+")) {
-        assertThat(Directories.flip(checkpoint.resolve("state"), ".*sst", MARK)).isPositive();
+        for (Path table : Directories.files(checkpoint.resolve("state"), ".*sst")) {
+          byte[] content = Directories.read(table);
+          content[0] ^= 1;
+          Directories.write(table, content);
+        }
       }
 
       cluster.start("n1");

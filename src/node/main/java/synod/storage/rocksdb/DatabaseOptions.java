@@ -12,6 +12,7 @@ import org.rocksdb.BloomFilter;
 import org.rocksdb.Cache;
 import org.rocksdb.ColumnFamilyDescriptor;
 import org.rocksdb.ColumnFamilyOptions;
+import org.rocksdb.CompressionOptions;
 import org.rocksdb.CompressionType;
 import org.rocksdb.DBOptions;
 import org.rocksdb.IndexType;
@@ -30,10 +31,17 @@ import org.rocksdb.WriteOptions;
  */
 final class DatabaseOptions implements AutoCloseable {
   /**
-   * The codec for values. LZ4 costs little even for data that does not compress. Keys and history
-   * are not compressed, because they are rewritten more often and are read at every start.
+   * The codec for new values and for blobs. LZ4 costs little even for data that does not compress.
+   * Keys and history are not compressed, because they are rewritten more often and are read at
+   * every start.
    */
   private static final CompressionType VALUE_COMPRESSION = CompressionType.LZ4_COMPRESSION;
+
+  /**
+   * The Zstandard level for the last level of tables, which holds most values of a large state.
+   * Unlike LZ4, Zstandard also shrinks hexadecimal and Base64 text.
+   */
+  private static final int ZSTD_LEVEL = 1;
 
   /**
    * The uncompressed size of a block of values. Larger blocks compress better, but reading one
@@ -64,7 +72,7 @@ final class DatabaseOptions implements AutoCloseable {
   /** The manifest size limit. It is kept small because every checkpoint copies the manifest. */
   private static final long MANIFEST_BYTES = 1 << 20;
 
-  /** Maximum number of open files; enough for all files of a state with 32 GiB of values. */
+  /** Maximum number of open files; enough for all files of a state that takes 32 GiB on disk. */
   private static final int OPEN_FILES = 4096;
 
   /**
@@ -84,6 +92,8 @@ final class DatabaseOptions implements AutoCloseable {
   private final BloomFilter bloom = new BloomFilter(BLOOM_BITS);
   private final TablePropertiesCollectorFactory deletions =
       TablePropertiesCollectorFactory.NewCompactOnDeletionCollectorFactory(0, 0, DELETIONS);
+  private final CompressionOptions lastLevel =
+      new CompressionOptions().setLevel(ZSTD_LEVEL).setEnabled(true);
   private final Errors errors = new Errors();
   private final ColumnFamilyOptions records;
   private final ColumnFamilyOptions values;
@@ -153,6 +163,8 @@ final class DatabaseOptions implements AutoCloseable {
     values =
         family(withBlobCache(), tables(valueCache).setBlockSize(VALUE_BLOCK_BYTES))
             .setCompressionType(VALUE_COMPRESSION)
+            .setBottommostCompressionType(CompressionType.ZSTD_COMPRESSION)
+            .setBottommostCompressionOptions(lastLevel)
             .setBlobCompressionType(VALUE_COMPRESSION)
             .setMinBlobSize(UnflushedValues.LARGE_BYTES)
             .setBlobFileSize(2 * FILE_BYTES)
@@ -228,6 +240,7 @@ final class DatabaseOptions implements AutoCloseable {
     database.close();
     errors.close();
     deletions.close();
+    lastLevel.close();
     bloom.close();
     valueCache.close();
     cache.close();

@@ -128,6 +128,21 @@ class StateStorageTest {
   }
 
   @Test
+  void base64ShrinksInTheLastLevelAndADamagedBlockIsFound() {
+    commit("v", incompressible(1_000_000));
+    storage.flush();
+    StateNode.awaitSize(storage, path(), 900_000);
+    close();
+    Path table = Directories.only(database(), ".*\\.sst");
+    byte[] content = Directories.read(table);
+    content[1_000] ^= 1;
+    Directories.write(table, content);
+    open();
+
+    assertThatThrownBy(() -> get("v")).matches(StorageFailure::isDamage);
+  }
+
+  @Test
   void largeValuesAreCompressed() {
     commit("v", "v".repeat(5 << 20));
     storage.flush();
