@@ -3,9 +3,7 @@ package synod.server.net;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelFuture;
 import java.time.Duration;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -45,8 +43,19 @@ public abstract class Exchange {
    */
   private static final int HEADER_BYTES_PER_STREAM = 2 << 10;
 
-  /** Heap size of a queued response, excluding its bytes. */
-  private static final int QUEUED_OVERHEAD_BYTES = 200;
+  /** The stages of the response. An exchange only moves forward, but it may skip stages. */
+  private enum Stage {
+    /** The API may queue more bytes. */
+    OPEN,
+    /** The response ends with what has been queued. */
+    COMPLETE,
+    /** The last bytes have been passed to the connection, and the handler has been told. */
+    ENDED,
+    /** The whole response has been written. The rest of the request may still arrive. */
+    SENT,
+    /** Nothing more is transferred. */
+    CLOSED
+  }
 
   /** The version of HTTP. */
   public enum Version {
@@ -119,11 +128,9 @@ public abstract class Exchange {
   private final List<CharSequence> responseHeaders = new ArrayList<>(4);
 
   private List<CharSequence> trailers = List.of();
-  private final Deque<Queued> queue = new ArrayDeque<>(2);
+  private final ResponseQueue queue;
+  private Stage stage = Stage.OPEN;
   private boolean joinsResponses = true;
-
-  /** The size of the unwritten responses that have no reserved memory. */
-  private long unsent;
 
   /** The size of the write in progress; -1 if there is none. */
   private int writing = -1;
@@ -134,47 +141,12 @@ public abstract class Exchange {
   private boolean isScheduled;
   private boolean hasWrittenHead;
 
-  /** Whether the response ends with what has been queued. */
-  private boolean isComplete;
-
-  private boolean hasEnded;
-  private boolean isSent;
-  private boolean isClosed;
-
-  /** A response, or a piece of one, that has not been written completely. */
-  private final class Queued {
-    private final CompletableFuture<Void> done = new CompletableFuture<>();
-    private final MemoryBudget.@Nullable Reservation memory;
-    private byte[] bytes;
-    private int passed;
-
-    /** The number of bytes that count as {@link #unsent}. */
-    private long counted;
-
-    Queued(byte[] bytes, MemoryBudget.@Nullable Reservation memory) {
-      this.bytes = bytes;
-      this.memory = memory;
-    }
-
-    void count(long bytes) {
-      counted = bytes;
-      countUnsent(bytes);
-    }
-
-    void release() {
-      if (memory != null) {
-        memory.release();
-      }
-      countUnsent(-Math.min(counted, unsent));
-      done.complete(null);
-    }
-  }
-
   Exchange(Connection connection, String method, String target) {
     this.connection = connection;
     this.method = method;
     this.target = target;
     path = path(target);
+    queue = new ResponseQueue(connection.table);
   }
 
   // The request
@@ -357,7 +329,7 @@ public abstract class Exchange {
   }
 
   public void endWork() {
-    if (--work == 0 && isClosed) {
+    if (--work == 0 && stage == Stage.CLOSED) {
       releaseAll();
     }
   }
@@ -405,22 +377,21 @@ public abstract class Exchange {
    * @return completes when the bytes have been written or dropped
    */
   public CompletionStage<Void> send(byte[] bytes, MemoryBudget.@Nullable Reservation memory) {
-    Queued next = new Queued(bytes, memory);
-    if (isComplete || isClosed) {
-      next.release();
-      return next.done;
+    if (stage != Stage.OPEN) {
+      if (memory != null) {
+        memory.release();
+      }
+      return CompletableFuture.completedFuture(null);
     }
     if (!isUnread()) {
       markProgress();
     }
-    queue.add(next);
-    if (memory == null) {
-      next.count(QUEUED_OVERHEAD_BYTES + bytes.length);
-    } else {
+    CompletionStage<Void> done = queue.add(bytes, memory);
+    if (memory != null) {
       memory.evictBy(this::abort, this::progressAt);
     }
     writeSoon();
-    return next.done;
+    return done;
   }
 
   /** Ends the response after the queued bytes. */
@@ -434,8 +405,8 @@ public abstract class Exchange {
    * @param trailers names and values in turn; only for HTTP/2
    */
   public void end(List<CharSequence> trailers) {
-    if (!isComplete) {
-      isComplete = true;
+    if (stage == Stage.OPEN) {
+      stage = Stage.COMPLETE;
       this.trailers = trailers;
       if (!isUnread()) {
         markProgress();
@@ -452,9 +423,7 @@ public abstract class Exchange {
 
   /** Drops the queued responses, except one that has been written in part. */
   public void dropQueued() {
-    while (!queue.isEmpty() && queue.getLast().passed == 0) {
-      queue.removeLast().release();
-    }
+    queue.dropUnbegun();
   }
 
   /**
@@ -464,25 +433,12 @@ public abstract class Exchange {
    * @return the number of bytes that were dropped
    */
   public int withdraw() {
-    Queued piece = queue.peek();
-    if (piece == null) {
-      return 0;
-    }
-    int rest = piece.bytes.length - piece.passed;
-    piece.bytes = new byte[0];
-    piece.passed = 0;
-    piece.count(QUEUED_OVERHEAD_BYTES + Math.max(0, writing));
-    return rest;
+    return queue.withdraw(Math.max(0, writing));
   }
 
   /** The size of the small responses that have not been written yet. */
   public long unsent() {
-    return unsent;
-  }
-
-  private void countUnsent(long bytes) {
-    unsent += bytes;
-    connection.table.countUnsent(bytes);
+    return queue.unsent();
   }
 
   /** Whether part of the response has not been written yet. */
@@ -496,11 +452,19 @@ public abstract class Exchange {
 
   /** Whether the whole response has been written. */
   boolean isSent() {
-    return isSent;
+    return stage == Stage.SENT;
+  }
+
+  private boolean isBefore(Stage other) {
+    return stage.compareTo(other) < 0;
+  }
+
+  private boolean hasOutput() {
+    return stage == Stage.COMPLETE || (stage == Stage.OPEN && !queue.isEmpty());
   }
 
   private void writeSoon() {
-    if (!isScheduled && !isWriting() && !hasEnded && (isComplete || !queue.isEmpty())) {
+    if (!isScheduled && !isWriting() && hasOutput()) {
       isScheduled = true;
       connection.writeSoon(this);
     }
@@ -508,63 +472,45 @@ public abstract class Exchange {
 
   /** Writes part of a large response, or several small responses at once. */
   void writeNow() {
-    if (!hasEnded) {
+    if (isBefore(Stage.ENDED)) {
       handler.beforeWrite();
     }
     isScheduled = false;
-    if (hasEnded || (queue.isEmpty() && !isComplete)) {
+    if (!hasOutput()) {
       return;
     }
+    boolean isComplete = stage == Stage.COMPLETE;
     if (!hasWrittenHead) {
       hasWrittenHead = true;
       writeHead(
-          status, responseHeaders, isComplete && joinsResponses ? queued(Long.MAX_VALUE) : -1);
+          status,
+          responseHeaders,
+          isComplete && joinsResponses ? queue.length(Long.MAX_VALUE) : -1);
     }
-    int size =
-        (int) (joinsResponses || queue.isEmpty() ? queued(partBytes()) : queue.peek().bytes.length);
+    int size = joinsResponses ? (int) queue.length(partBytes()) : queue.firstLength();
     ByteBuf part = connection.channel.alloc().ioBuffer(size, size);
-    List<Queued> whole = new ArrayList<>(1);
-    for (Queued next = queue.peek(); next != null; next = queue.peek()) {
-      int length = Math.min(part.writableBytes(), next.bytes.length - next.passed);
-      part.writeBytes(next.bytes, next.passed, length);
-      next.passed += length;
-      if (next.passed < next.bytes.length) {
-        break;
-      }
-      whole.add(queue.remove());
-    }
+    List<ResponseQueue.Piece> whole = queue.moveTo(part);
     boolean isLast = isComplete && queue.isEmpty();
     writing = size;
-    if (isLast) {
-      ended();
+    if (isLast && isBefore(Stage.ENDED)) {
+      stage = Stage.ENDED;
+      notifyEnd();
     }
-    writeBody(part, isLast, trailers)
-        .addListener(result -> written(whole, isLast, result.isSuccess()));
+    writeBody(part, isLast, trailers).addListener(result -> written(whole, result.isSuccess()));
   }
 
-  /** The number of unwritten bytes in the queue, up to the given limit. */
-  private long queued(long limit) {
-    long bytes = 0;
-    for (Queued each : queue) {
-      bytes += each.bytes.length - each.passed;
-      if (bytes >= limit) {
-        return limit;
-      }
-    }
-    return bytes;
-  }
-
-  private void written(List<Queued> whole, boolean isLast, boolean hasSucceeded) {
+  private void written(List<ResponseQueue.Piece> whole, boolean hasSucceeded) {
     writing = -1;
-    isSent = isLast && hasSucceeded;
     markProgress();
     if (!hasSucceeded) {
       abort();
+    } else if (stage == Stage.ENDED) {
+      stage = Stage.SENT;
     }
-    whole.forEach(Queued::release);
-    if (isSent) {
+    whole.forEach(ResponseQueue.Piece::release);
+    if (isSent()) {
       finishIfDone();
-    } else if (!hasEnded) {
+    } else if (isBefore(Stage.ENDED)) {
       handler.written();
       writeSoon();
     }
@@ -608,42 +554,40 @@ public abstract class Exchange {
    * stop reading indefinitely; it is disconnected only when other requests need the memory.
    */
   boolean awaitsClient() {
-    return isComplete || (isUnread() && !handler.isOpenEnded());
+    return stage != Stage.OPEN || (isUnread() && !handler.isOpenEnded());
   }
 
   /** Ends the exchange immediately, and drops the response that the client has not read. */
   public void abort() {
-    if (!isClosed) {
+    if (stage != Stage.CLOSED) {
+      boolean wasSent = isSent();
       closed();
-      reset(isRepeatable);
+      reset(wasSent, isRepeatable);
     }
   }
 
-  abstract void reset(boolean isRepeatable);
+  abstract void reset(boolean wasSent, boolean isRepeatable);
 
   /** Closes the exchange if both the request and the response have been transferred. */
   abstract void finishIfDone();
 
-  private void ended() {
-    if (!hasEnded) {
-      hasEnded = true;
-      handler.ended();
-      body.breakOff();
-    }
+  private void notifyEnd() {
+    handler.ended();
+    body.breakOff();
   }
 
   /** Releases everything. Further calls do nothing. */
   void closed() {
-    if (isClosed) {
+    if (stage == Stage.CLOSED) {
       return;
     }
-    isClosed = true;
+    boolean hasEnded = !isBefore(Stage.ENDED);
+    stage = Stage.CLOSED;
     connection.table.closed(this);
-    ended();
-    while (!queue.isEmpty()) {
-      queue.remove().release();
+    if (!hasEnded) {
+      notifyEnd();
     }
-    countUnsent(-unsent); // A write in progress may take a long time to fail.
+    queue.clear();
     if (work == 0) {
       releaseAll();
     } else if (account != null) {

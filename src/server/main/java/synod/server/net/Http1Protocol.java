@@ -375,7 +375,7 @@ final class Http1Protocol extends ChannelInboundHandlerAdapter implements Connec
     }
 
     @Override
-    void reset(boolean isRepeatable) {
+    void reset(boolean wasSent, boolean isRepeatable) {
       connection.abort();
     }
   }

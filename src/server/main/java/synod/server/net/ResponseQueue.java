@@ -1,0 +1,147 @@
+package synod.server.net;
+
+import io.netty.buffer.ByteBuf;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
+import synod.server.MemoryBudget;
+
+/**
+ * The unwritten part of one exchange's response. Confined to the event loop.
+ *
+ * <p>Invariant: until a piece is released, it either has reserved memory or counts as {@link
+ * #unsent}.
+ */
+final class ResponseQueue {
+  /** Heap size of a piece, excluding its bytes. */
+  private static final int OVERHEAD_BYTES = 200;
+
+  private final Connections table;
+  private final Deque<Piece> pieces = new ArrayDeque<>(2);
+  private long unsent;
+
+  /** A response, or a part of one, that has not been written completely. */
+  final class Piece {
+    private final CompletableFuture<Void> done = new CompletableFuture<>();
+    private final MemoryBudget.@Nullable Reservation memory;
+    private byte[] bytes;
+    private int passed;
+
+    /** The number of bytes that count as {@link #unsent}. */
+    private long counted;
+
+    private Piece(byte[] bytes, MemoryBudget.@Nullable Reservation memory) {
+      this.bytes = bytes;
+      this.memory = memory;
+    }
+
+    private void count(long bytes) {
+      counted = bytes;
+      countUnsent(bytes);
+    }
+
+    void release() {
+      if (memory != null) {
+        memory.release();
+      }
+      countUnsent(-Math.min(counted, unsent));
+      done.complete(null);
+    }
+  }
+
+  ResponseQueue(Connections table) {
+    this.table = table;
+  }
+
+  /** Appends a piece. The stage completes when the piece is released. */
+  CompletionStage<Void> add(byte[] bytes, MemoryBudget.@Nullable Reservation memory) {
+    Piece piece = new Piece(bytes, memory);
+    pieces.add(piece);
+    if (memory == null) {
+      piece.count(OVERHEAD_BYTES + bytes.length);
+    }
+    return piece.done;
+  }
+
+  boolean isEmpty() {
+    return pieces.isEmpty();
+  }
+
+  /** The size of the unreleased pieces that have no reserved memory. */
+  long unsent() {
+    return unsent;
+  }
+
+  private void countUnsent(long bytes) {
+    unsent += bytes;
+    table.countUnsent(bytes);
+  }
+
+  /** The number of queued bytes, up to the given limit. */
+  long length(long limit) {
+    long bytes = 0;
+    for (Piece each : pieces) {
+      bytes += each.bytes.length - each.passed;
+      if (bytes >= limit) {
+        return limit;
+      }
+    }
+    return bytes;
+  }
+
+  /** The length of the first piece; 0 if there is none. */
+  int firstLength() {
+    return pieces.isEmpty() ? 0 : pieces.element().bytes.length;
+  }
+
+  /** Fills a buffer. Returns the pieces that it completes, which the caller must release. */
+  List<Piece> moveTo(ByteBuf part) {
+    List<Piece> whole = new ArrayList<>(1);
+    for (Piece next = pieces.peek(); next != null; next = pieces.peek()) {
+      int length = Math.min(part.writableBytes(), next.bytes.length - next.passed);
+      part.writeBytes(next.bytes, next.passed, length);
+      next.passed += length;
+      if (next.passed < next.bytes.length) {
+        break;
+      }
+      whole.add(pieces.remove());
+    }
+    return whole;
+  }
+
+  /** Drops all pieces, except one that has been written in part. */
+  void dropUnbegun() {
+    while (!pieces.isEmpty() && pieces.getLast().passed == 0) {
+      pieces.removeLast().release();
+    }
+  }
+
+  /**
+   * Drops the rest of the first piece, and returns its length.
+   *
+   * @param writing the size of the write in progress, which counts as unsent from now on
+   */
+  int withdraw(int writing) {
+    Piece piece = pieces.peek();
+    if (piece == null) {
+      return 0;
+    }
+    int rest = piece.bytes.length - piece.passed;
+    piece.bytes = new byte[0];
+    piece.passed = 0;
+    piece.count(OVERHEAD_BYTES + writing);
+    return rest;
+  }
+
+  /** Drops all pieces. A write in progress stops counting, because it may take long to fail. */
+  void clear() {
+    while (!pieces.isEmpty()) {
+      pieces.remove().release();
+    }
+    countUnsent(-unsent);
+  }
+}
