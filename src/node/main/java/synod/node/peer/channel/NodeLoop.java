@@ -21,7 +21,8 @@ import java.util.function.LongConsumer;
  * processed and answered without a thread switch. Tasks must not block.
  *
  * <p>Writes to a connection are flushed together at the end of each turn (loop iteration). A slow
- * turn delays every role and every heartbeat, so it is reported.
+ * turn delays every role and every heartbeat, so it is reported, and {@link TurnWatchdog} logs its
+ * cause.
  */
 public final class NodeLoop extends SingleThreadIoEventLoop {
   /** How long tasks may run before the loop polls the network again. */
@@ -43,23 +44,24 @@ public final class NodeLoop extends SingleThreadIoEventLoop {
 
   private volatile LongConsumer onLongTurn = nanos -> {};
 
-  /** When the current loop iteration finished its I/O and started running tasks. */
+  /** When the current loop iteration stopped waiting for the network. */
   private volatile long turnBegan = System.nanoTime();
 
   private final CompletableFuture<Boolean> exited;
+  private final TurnWatchdog watchdog;
 
   public NodeLoop(String name) {
-    this(name, new CompletableFuture<>());
+    this(name, new CompletableFuture<>(), new TurnWatchdog());
   }
 
-  private NodeLoop(String name, CompletableFuture<Boolean> exited) {
+  private NodeLoop(String name, CompletableFuture<Boolean> exited, TurnWatchdog watchdog) {
     super(
         null,
         (ThreadFactory)
             task ->
                 new FastThreadLocalThread(
                     () -> {
-                      task.run();
+                      watchdog.watch(task);
                       exited.complete(true);
                     },
                     name),
@@ -68,6 +70,7 @@ public final class NodeLoop extends SingleThreadIoEventLoop {
         RejectedExecutionHandlers.reject(),
         TURN_MILLIS);
     this.exited = exited;
+    this.watchdog = watchdog;
   }
 
   /**
@@ -92,10 +95,23 @@ public final class NodeLoop extends SingleThreadIoEventLoop {
     written.add(channel);
   }
 
+  /**
+   * Starts the clock of this turn, unless it is running. Netty waits for the network and handles
+   * the input in one call, so a handler whose input may be expensive calls this method first. Call
+   * only on the loop's thread.
+   */
+  public void markBusy() {
+    if (watchdog.busySince == TurnWatchdog.IDLE) {
+      turnBegan = System.nanoTime();
+      watchdog.busySince = turnBegan;
+    }
+  }
+
   @Override
   protected int runIo() {
+    watchdog.busySince = TurnWatchdog.IDLE;
     int handled = super.runIo();
-    turnBegan = System.nanoTime();
+    markBusy();
     return handled;
   }
 

@@ -1,0 +1,128 @@
+package synod.node.peer.channel;
+
+import java.util.Arrays;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import synod.log.Log;
+
+/**
+ * Logs what an event loop is doing while one turn runs long. A separate thread takes the samples,
+ * so a turn that never ends is reported too. The watchdog counts samples instead of time, because a
+ * pause of the whole process says nothing about the code that it interrupted.
+ */
+final class TurnWatchdog {
+  private static final Log LOG = Log.of(TurnWatchdog.class);
+
+  /** The value of {@link #busySince} while the loop waits for the network. */
+  static final long IDLE = Long.MIN_VALUE;
+
+  private static final long SAMPLE_MILLIS = 200;
+
+  /** A turn of this many samples comes close to an election timeout. It happens in cold JVMs. */
+  static final int LONG_SAMPLES = 2;
+
+  /** A turn of this many samples costs a leader its leadership. */
+  static final int STALLED_SAMPLES = 10;
+
+  /** Minimum number of samples between two reports of the same severity: 30 s. */
+  static final int QUIET_SAMPLES = 150;
+
+  private static final int INNERMOST_FRAMES = 4;
+  private static final int OWN_FRAMES = 8;
+
+  /** What a sample has found. */
+  enum Finding {
+    NOTHING,
+    LONG,
+    STALLED
+  }
+
+  /** The {@link System#nanoTime} at which the current turn began. Written only by the loop. */
+  volatile long busySince = IDLE;
+
+  // Confined to the watchdog's thread
+  private long samples;
+  private long lastSeen = IDLE;
+  private long repeats;
+  private long nextLong;
+  private long nextStalled;
+
+  /** Runs an event loop on the calling thread, and watches it until it ends. */
+  void watch(Runnable eventLoop) {
+    Thread watched = Thread.currentThread();
+    Thread watchdog = new Thread(() -> keepSampling(watched), "watchdog-" + watched.getName());
+    watchdog.setDaemon(true);
+    watchdog.start();
+    try {
+      eventLoop.run();
+    } finally {
+      watchdog.interrupt();
+      try {
+        watchdog.join();
+      } catch (InterruptedException e) {
+        watched.interrupt();
+      }
+    }
+  }
+
+  private void keepSampling(Thread watched) {
+    try {
+      while (true) {
+        TimeUnit.MILLISECONDS.sleep(SAMPLE_MILLIS);
+        Finding finding = sample();
+        if (finding != Finding.NOTHING) {
+          report(finding, watched);
+        }
+      }
+    } catch (InterruptedException stopped) {
+      // The loop has ended.
+    }
+  }
+
+  Finding sample() {
+    long seen = busySince;
+    samples++;
+    repeats = seen != IDLE && seen == lastSeen ? repeats + 1 : 0;
+    lastSeen = seen;
+    if (repeats >= STALLED_SAMPLES && samples >= nextStalled) {
+      nextStalled = samples + QUIET_SAMPLES;
+      return Finding.STALLED;
+    }
+    if (repeats == LONG_SAMPLES && samples >= nextLong) {
+      nextLong = samples + QUIET_SAMPLES;
+      return Finding.LONG;
+    }
+    return Finding.NOTHING;
+  }
+
+  private void report(Finding finding, Thread watched) {
+    String format = "{} has been busy for {} ms, which delays heartbeats and clients; it is in {}";
+    long millis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - lastSeen);
+    String place = describe(watched.getStackTrace());
+    if (finding == Finding.STALLED) {
+      LOG.warn(format, watched.getName(), millis, place);
+    } else {
+      LOG.info(format, watched.getName(), millis, place);
+    }
+  }
+
+  /** One line with the innermost frames, followed by their nearest callers in Synod's code. */
+  static String describe(StackTraceElement[] stack) {
+    return Stream.concat(
+            Arrays.stream(stack).limit(INNERMOST_FRAMES),
+            Arrays.stream(stack)
+                .skip(INNERMOST_FRAMES)
+                .takeWhile(frame -> !frame.getClassName().equals(TurnWatchdog.class.getName()))
+                .filter(frame -> frame.getClassName().startsWith("synod."))
+                .limit(OWN_FRAMES))
+        .map(TurnWatchdog::describe)
+        .collect(Collectors.joining(" < "));
+  }
+
+  private static String describe(StackTraceElement frame) {
+    String type = frame.getClassName();
+    String method = type.substring(type.lastIndexOf('.') + 1) + "." + frame.getMethodName();
+    return frame.getLineNumber() < 0 ? method : method + ":" + frame.getLineNumber();
+  }
+}
