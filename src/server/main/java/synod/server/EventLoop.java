@@ -6,6 +6,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import synod.log.Log;
+import synod.node.peer.channel.NodeLoop;
 
 /**
  * The node's event loop, as the server uses it. The same thread serves all clients and runs the
@@ -51,6 +52,13 @@ public record EventLoop(io.netty.channel.EventLoop thread) implements Executor {
       return () -> timer.cancel(false);
     } catch (RejectedExecutionException e) {
       return () -> {};
+    }
+  }
+
+  /** Reports that the loop has stopped waiting for the network; see {@link NodeLoop#markBusy}. */
+  public void markBusy() {
+    if (thread instanceof NodeLoop loop) {
+      loop.markBusy();
     }
   }
 

@@ -1,8 +1,10 @@
 package synod.server;
 
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
@@ -11,10 +13,19 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Limits the memory of large responses. A response reserves memory before its data is read from the
- * store, and releases it once the data has been written to the socket. Requests for memory wait in
- * FIFO order. While any request is waiting, the reservations of clients that have stopped reading
- * are evicted, so that slow readers cannot block other clients for long. Any thread may reserve and
+ * store, and releases it once the data has been written to the socket. Any thread may reserve and
  * release memory; everything else is confined to the event loop.
+ *
+ * <p>A client that reads nothing must not delay other clients. Therefore:
+ *
+ * <ul>
+ *   <li>A reservation must leave room for other clients and for smaller responses; see {@link
+ *       #fits}.
+ *   <li>Requests wait in one lane for each client address and order of magnitude, and overtake the
+ *       lanes whose first request does not fit.
+ *   <li>While any request is waiting, the reservations of clients that have stopped reading are
+ *       evicted.
+ * </ul>
  *
  * <p>Each kind of response has its own budget, so that it cannot block the other kinds.
  */
@@ -24,6 +35,16 @@ public final class MemoryBudget {
    * requests.
    */
   static final Duration EVICTABLE_AFTER = Duration.ofSeconds(1);
+
+  /**
+   * Time after which the first request in the queue is no longer overtaken. It exceeds the time
+   * that evictions take, so it matters only when a flow of small responses would starve a large
+   * one.
+   */
+  private static final Duration OVERDUE_AFTER = Duration.ofSeconds(3);
+
+  /** The holder of the memory that is reserved without waiting. */
+  private static final String NO_CLIENT = "";
 
   private static final Duration TICK = Duration.ofMillis(200);
 
@@ -37,11 +58,21 @@ public final class MemoryBudget {
   private long inUse;
 
   private final Set<Reservation> reservations = new LinkedHashSet<>();
-  private final Set<Waiting> waiting = new LinkedHashSet<>();
+  private final Map<String, Long> heldBy = new HashMap<>();
+  private final FairQueue<Lane, Waiting> waiting = new FairQueue<>();
+
+  /**
+   * The first request in the queue at the last tick, and the number of ticks since it got there.
+   */
+  private @Nullable Waiting first;
+
+  private int ticksAsFirst;
 
   private boolean isTicking;
 
-  private record Waiting(long bytes, CompletableFuture<Reservation> reservation) {}
+  private record Lane(String client, int magnitude) {}
+
+  private record Waiting(String client, long bytes, CompletableFuture<Reservation> reservation) {}
 
   public MemoryBudget(EventLoop loop, long size) {
     this.loop = loop;
@@ -55,7 +86,9 @@ public final class MemoryBudget {
 
   /** Reserved memory; its owner must release it. */
   public final class Reservation {
+    private final String client;
     private long bytes;
+    private boolean isEvictedLast;
     private long progressAt = System.nanoTime();
 
     /**
@@ -65,8 +98,16 @@ public final class MemoryBudget {
 
     private LongSupplier lastProgress = () -> progressAt;
 
-    private Reservation(long bytes) {
-      this.bytes = bytes;
+    private Reservation(String client) {
+      this.client = client;
+    }
+
+    private void setBytes(long needed) {
+      inUse += needed - bytes;
+      if (heldBy.merge(client, needed - bytes, Long::sum) == 0) {
+        heldBy.remove(client);
+      }
+      bytes = needed;
     }
 
     /** Changes the reservation to the size that is actually needed. */
@@ -74,8 +115,7 @@ public final class MemoryBudget {
       loop.execute(
           () -> {
             if (reservations.contains(this)) {
-              inUse += needed - bytes;
-              bytes = needed;
+              setBytes(needed);
               admit();
             }
           });
@@ -109,12 +149,17 @@ public final class MemoryBudget {
       lastProgress = progressAt;
     }
 
+    /** Allows eviction only for a request that does not fit when all other memory is free. */
+    public void evictLast() {
+      isEvictedLast = true;
+    }
+
     /** Releases the memory; further calls do nothing. */
     public void release() {
       loop.execute(
           () -> {
             if (reservations.remove(this)) {
-              inUse -= bytes;
+              setBytes(0);
               admit();
             }
           });
@@ -122,17 +167,18 @@ public final class MemoryBudget {
   }
 
   /**
-   * Reserves memory. Requests are granted in call order.
+   * Reserves memory. A client's requests of similar size are granted in call order.
    *
+   * @param client the client's IP address
    * @return a future that completes once the memory is available; a caller that no longer needs the
    *     memory must complete the future exceptionally
    */
-  public CompletableFuture<Reservation> reserve(long bytes) {
+  public CompletableFuture<Reservation> reserve(String client, long bytes) {
     CompletableFuture<Reservation> reservation = new CompletableFuture<>();
     loop.execute(
         () -> {
-          Waiting entry = new Waiting(bytes, reservation);
-          waiting.add(entry);
+          Waiting entry = new Waiting(client, bytes, reservation);
+          waiting.add(new Lane(client, Long.numberOfLeadingZeros(bytes) / 2), entry);
           reservation.exceptionally(
               failure -> {
                 loop.execute(() -> waiting.remove(entry));
@@ -148,13 +194,13 @@ public final class MemoryBudget {
   }
 
   /**
-   * Like {@link #reserve(long)}, with a timeout.
+   * Like {@link #reserve(String, long)}, with a timeout.
    *
    * @param late supplies the exception that fails the future at the timeout
    */
   public CompletableFuture<Reservation> reserve(
-      long bytes, Duration timeout, Supplier<RuntimeException> late) {
-    CompletableFuture<Reservation> reservation = reserve(bytes);
+      String client, long bytes, Duration timeout, Supplier<RuntimeException> late) {
+    CompletableFuture<Reservation> reservation = reserve(client, bytes);
     if (!reservation.isDone()) {
       EventLoop.Timer timer =
           loop.after(timeout, () -> reservation.completeExceptionally(late.get()));
@@ -173,38 +219,59 @@ public final class MemoryBudget {
     if (!waiting.isEmpty() || inUse + bytes > size) {
       return null;
     }
-    return add(bytes);
+    return add(NO_CLIENT, bytes);
   }
 
-  private Reservation add(long bytes) {
-    Reservation reservation = new Reservation(bytes);
-    inUse += bytes;
+  private Reservation add(String client, long bytes) {
+    Reservation reservation = new Reservation(client);
+    reservation.setBytes(bytes);
     reservations.add(reservation);
     return reservation;
   }
 
   private void admit() {
-    while (!waiting.isEmpty()) {
-      Waiting next = waiting.iterator().next();
-      if (inUse > 0 && inUse + next.bytes > size) {
-        return;
-      }
-      waiting.remove(next);
+    for (Waiting next = waiting.poll(this::isDue); next != null; next = waiting.poll(this::isDue)) {
       if (!next.reservation.isDone()) {
-        next.reservation.complete(add(next.bytes));
+        next.reservation.complete(add(next.client, next.bytes));
       }
     }
   }
 
+  private boolean isDue(Waiting request) {
+    return fits(request) && !wouldStarveFirst(request);
+  }
+
+  /**
+   * A client may hold three times the memory that remains free. The new request counts twice, so
+   * that a client whose large responses have reached the limit can still get much smaller ones.
+   */
+  private boolean fits(Waiting request) {
+    long held = heldBy.getOrDefault(request.client, 0L);
+    return inUse == 0 || held + 2 * request.bytes <= 3 * (size - inUse - request.bytes);
+  }
+
+  /** An overdue request whose client holds memory delays only that client. */
+  private boolean wouldStarveFirst(Waiting request) {
+    return first != null
+        && ticksAsFirst >= OVERDUE_AFTER.dividedBy(TICK)
+        && first.equals(waiting.peek())
+        && !first.equals(request)
+        && (first.client.equals(request.client) || !heldBy.containsKey(first.client));
+  }
+
   private void tick() {
     admit(); // The request at the head of the queue may have been abandoned.
+    ticksAsFirst = first != null && first.equals(waiting.peek()) ? ticksAsFirst + 1 : 0;
+    first = waiting.peek();
     if (waiting.isEmpty()) {
       isTicking = false;
       return;
     }
     long now = System.nanoTime();
+    boolean isLastResort = reservations.stream().allMatch(each -> each.isEvictedLast);
     for (Reservation reservation : List.copyOf(reservations)) {
       if (reservation.evict != null
+          && (isLastResort || !reservation.isEvictedLast)
           && now - reservation.lastProgress.getAsLong() > EVICTABLE_AFTER.toNanos()) {
         reservation.evict.run();
         reservation.release();

@@ -32,11 +32,12 @@ public interface Receiver<T> {
   }
 
   /**
-   * The time without {@linkplain #progressAt progress} after which the response is aborted. It is
-   * aborted sooner if other responses need its view's place or its memory.
+   * The time without {@linkplain #progressAt progress} after which the response is aborted.
+   *
+   * @param isContended whether other responses are waiting to pin a view
    */
-  default Duration maxPause() {
-    return Duration.ofSeconds(30);
+  default Duration maxPause(boolean isContended) {
+    return Duration.ofSeconds(isContended ? 1 : 30);
   }
 
   /** The time after which the response is aborted, even if the client is still reading. */

@@ -49,12 +49,6 @@ public final class ViewReader {
   /** Maximum number of responses that may keep a view pinned beyond their first step. */
   static final int PLACES = 256;
 
-  /**
-   * Time without progress after which a response is aborted if other responses are waiting to pin a
-   * view.
-   */
-  private static final Duration EVICTABLE_AFTER = Duration.ofSeconds(1);
-
   /** Maximum time for which a response waits to pin a view. */
   private static final Duration MAX_WAIT = Duration.ofSeconds(30);
 
@@ -295,7 +289,7 @@ public final class ViewReader {
       schedule(transfer);
     } else {
       transfer.state = WaitingFor.MEMORY;
-      transfer.awaitedMemory = budget.reserve(transfer.needed);
+      transfer.awaitedMemory = budget.reserve(transfer.receiver.client(), transfer.needed);
       transfer.awaitedMemory.thenAccept(
           memory -> {
             transfer.memory = memory;
@@ -401,7 +395,7 @@ public final class ViewReader {
       if (transfer.state == WaitingFor.READER || transfer.state == WaitingFor.ENDED) {
         continue;
       }
-      Duration timeout = isContended ? EVICTABLE_AFTER : transfer.receiver.maxPause();
+      Duration timeout = transfer.receiver.maxPause(isContended);
       if (transfer.receiver.isOver()) {
         end(transfer, null);
       } else if (transfer.isTooOld

@@ -629,7 +629,7 @@ class EtcdServerTest {
   @Test
   void smallAnswersWaitForNoMemory() {
     MemoryBudget answers = resources.answers();
-    MemoryBudget.Reservation all = answers.reserve(answers.size()).join();
+    MemoryBudget.Reservation all = answers.reserve("a", answers.size()).join();
     try {
       TxnResponse done =
           call(

@@ -11,6 +11,7 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse.BodyHandlers;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -37,8 +38,10 @@ import synod.etcd.messages.PutRequest;
 import synod.etcd.messages.RangeRequest;
 import synod.etcd.messages.TxnRequest;
 import synod.etcd.messages.WatchCreateRequest;
+import synod.etcd.messages.WatchProgressRequest;
 import synod.etcd.messages.WatchRequest;
 import synod.etcd.rpc.GrpcFormat;
+import synod.model.internal.RequestLimits;
 import synod.node.Synod;
 import synod.node.config.HeapBudget;
 import synod.node.config.Ports;
@@ -206,18 +209,43 @@ class HostileClientsTest {
     MemoryBudget answers = resources.answers();
     long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(20);
     while (paused.endings().isEmpty() && System.nanoTime() - deadline < 0) {
-      answers.reserve(answers.size()).get(20, TimeUnit.SECONDS).release();
+      answers.reserve("a", answers.size()).get(20, TimeUnit.SECONDS).release();
     }
     assertThat(paused.endings()).containsExactly(Map.entry(stream, RawHttp2.REFUSED));
   }
 
   @Test
-  void aClientMayCancelAnyNumberOfCalls() throws Exception {
+  void aClientMayCancelThousandsOfCalls() throws Exception {
     RawHttp2 client = connect(WINDOW);
     for (int i = 0; i < 11_000; i++) {
       client.cancel(client.call("Watch/Watch", TOKEN));
     }
     assertThat(client.endings()).isEmpty();
+  }
+
+  @Test
+  void aStreamWhoseRequestsWaitGetsNoMoreWindow() throws Exception {
+    RawHttp2 client = connect(0);
+    int stream = client.call("Watch/Watch", TOKEN);
+    WatchRequest progress =
+        WatchRequest.newBuilder()
+            .setProgressRequest(WatchProgressRequest.getDefaultInstance())
+            .build();
+    WatchCreateRequest.Builder create = WatchCreateRequest.newBuilder().setKey(KEY);
+    client.send(stream, WatchRequest.newBuilder().setCreateRequest(create).build(), false);
+    byte[] one = new GrpcFormat(RequestLimits.DEFAULT).write(progress, true);
+    ByteBuffer many = ByteBuffer.allocate(2_000 * one.length);
+    while (many.hasRemaining()) {
+      many.put(one);
+    }
+
+    int sent = 0;
+    while (sent < 1 << 20 && sent + many.capacity() < 65_000 + client.granted(stream)) {
+      client.send(stream, many.array(), false);
+      sent += many.capacity();
+      assertThat(client.endings()).isEmpty();
+    }
+    assertThat(sent).isBetween(256 << 10, 512 << 10);
   }
 
   /**
@@ -328,7 +356,7 @@ class HostileClientsTest {
             call("KV/Put", TOKEN, leader.setValue(ByteString.copyFrom(new byte[12_000])).build()))
         .isEqualTo(OK);
     MemoryBudget answers = resources.answers();
-    MemoryBudget.Reservation all = answers.reserve(answers.size()).get(20, TimeUnit.SECONDS);
+    MemoryBudget.Reservation all = answers.reserve("a", answers.size()).get(20, TimeUnit.SECONDS);
     try {
       RawHttp2 client = connect(WINDOW);
       int stream =
@@ -362,7 +390,7 @@ class HostileClientsTest {
   void aLargeRequestWaitsForTheParserAndDelaysNoSmallRequest() throws Exception {
     CompletableFuture<Void> parsed = new CompletableFuture<>();
     CompletableFuture.runAsync(
-            () -> resources.parsers().<Void>add(() -> parsed::join, (result, failure) -> {}),
+            () -> resources.parsers().<Void>add("a", () -> parsed::join, (result, failure) -> {}),
             resources.loop())
         .join();
     PutRequest small = PutRequest.newBuilder().setKey(ByteString.copyFromUtf8("parsed")).build();

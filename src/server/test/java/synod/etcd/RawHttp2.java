@@ -39,6 +39,7 @@ final class RawHttp2 implements AutoCloseable {
   private final DefaultHttp2HeadersEncoder encoder = new DefaultHttp2HeadersEncoder();
   private final DefaultHttp2HeadersDecoder decoder = new DefaultHttp2HeadersDecoder(false);
   private final Map<Integer, String> endings = new HashMap<>();
+  private final Map<Integer, Integer> granted = new HashMap<>();
   private int nextStream = 1;
 
   /**
@@ -115,6 +116,11 @@ final class RawHttp2 implements AutoCloseable {
     return endings.get(stream);
   }
 
+  /** The bytes that the server has added to a stream's initial window. */
+  int granted(int stream) {
+    return granted.getOrDefault(stream, 0);
+  }
+
   /** Waits for the headers of a response. */
   void awaitHeaders() throws IOException, Http2Exception {
     await(Http2FrameTypes.HEADERS);
@@ -146,6 +152,8 @@ final class RawHttp2 implements AutoCloseable {
     ByteBuf payload = Unpooled.wrappedBuffer(in.readNBytes(lengthAndType >>> 8));
     if (type == Http2FrameTypes.RST_STREAM) {
       endings.putIfAbsent(stream, "reset " + payload.readInt());
+    } else if (type == Http2FrameTypes.WINDOW_UPDATE) {
+      granted.merge(stream, payload.readInt(), Integer::sum);
     } else if (type == Http2FrameTypes.HEADERS) {
       Http2Headers headers = decoder.decodeHeaders(stream, payload.skipBytes(priority));
       if (headers.contains("grpc-status")) {

@@ -89,7 +89,7 @@ class AbandonedRequestsHttpTest {
   @Test
   void aListOfSessionsWaitsForMemory() {
     MemoryBudget budget = server.binding.resources().answers();
-    MemoryBudget.Reservation all = budget.reserve(budget.size()).join();
+    MemoryBudget.Reservation all = budget.reserve("a", budget.size()).join();
     assertThat(server.get("/v1/sessions?timeout=300ms").status()).isEqualTo(503);
     all.release();
     assertThat(server.get("/v1/sessions").status()).isEqualTo(200);

@@ -3,16 +3,21 @@ package synod.server;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
+import synod.http.io.HttpRequest;
 import synod.http.io.HttpResponse;
 import synod.http.io.Problem;
 import synod.node.peer.channel.NodeLoop;
+import synod.server.net.FakeNetwork;
 
 /** Large responses share a memory budget, and slow readers can't monopolize it. */
 class MemoryBudgetTest {
@@ -26,22 +31,71 @@ class MemoryBudgetTest {
   }
 
   @Test
-  void reservationsWaitForMemoryInOrder() throws Exception {
-    MemoryBudget.Reservation first = budget.reserve(70).get(10, TimeUnit.SECONDS);
-    CompletableFuture<MemoryBudget.Reservation> second = budget.reserve(50);
-    CompletableFuture<MemoryBudget.Reservation> third = budget.reserve(10);
+  void aClientsReservationsOfSimilarSizeWaitForMemoryInOrder() throws Exception {
+    MemoryBudget.Reservation first = budget.reserve("a", 40).get(10, TimeUnit.SECONDS);
+    CompletableFuture<MemoryBudget.Reservation> second = budget.reserve("a", 50);
+    CompletableFuture<MemoryBudget.Reservation> third = budget.reserve("a", 16);
     onLoop();
     assertThat(second).isNotDone();
     assertThat(third).isNotDone();
 
-    first.resize(50);
-    first.release();
-    first.release();
+    first.resize(4);
     second.get(10, TimeUnit.SECONDS);
+    first.release();
+    first.release();
     third.get(10, TimeUnit.SECONDS);
-    CompletableFuture<MemoryBudget.Reservation> fourth = budget.reserve(50);
+    CompletableFuture<MemoryBudget.Reservation> fourth = budget.reserve("a", 16);
     onLoop();
     assertThat(fourth).isNotDone();
+  }
+
+  @Test
+  void aClientThatAsksForMuchDelaysNeitherOtherClientsNorMuchSmallerResponses() {
+    MemoryBudget large = new MemoryBudget(new FakeNetwork(1).loop, 9_000);
+    for (int i = 0; i < 120; i++) {
+      large.reserve("greedy", 1_000);
+    }
+
+    assertThat(large.reserve("greedy", 1_000)).isNotDone();
+    assertThat(large.reserve("greedy", 20)).isDone();
+    assertThat(large.reserve("other", 1_000)).isDone();
+  }
+
+  @Test
+  void smallResponsesDoNotStarveALargeOne() {
+    FakeNetwork network = new FakeNetwork(1);
+    MemoryBudget shared = new MemoryBudget(network.loop, 100);
+    MemoryBudget.Reservation small = shared.reserve("a", 1).join();
+    CompletableFuture<MemoryBudget.Reservation> all = shared.reserve("b", 100);
+
+    for (int i = 0; i < 20 && !all.isDone(); i++) {
+      network.advance(Duration.ofMillis(200));
+      MemoryBudget.Reservation previous = small;
+      small = shared.reserve("a", 1).getNow(null);
+      previous.release();
+    }
+    assertThat(all).isDone();
+  }
+
+  @Test
+  void aBackupIsEvictedOnlyIfNothingElseMakesRoom() {
+    FakeNetwork network = new FakeNetwork(1);
+    MemoryBudget shared = new MemoryBudget(network.loop, 100);
+    List<String> evicted = new ArrayList<>();
+    LongSupplier longAgo = () -> System.nanoTime() - TimeUnit.MINUTES.toNanos(1);
+    MemoryBudget.Reservation backup = shared.reserve("a", 10).join();
+    backup.evictLast();
+    backup.evictBy(() -> evicted.add("backup"), longAgo);
+    shared.reserve("b", 50).join().evictBy(() -> evicted.add("read"), longAgo);
+
+    CompletableFuture<MemoryBudget.Reservation> next = shared.reserve("c", 50);
+    network.advance(Duration.ofSeconds(1));
+    assertThat(evicted).containsExactly("read");
+
+    next.join().release();
+    shared.reserve("c", 100);
+    network.advance(Duration.ofSeconds(1));
+    assertThat(evicted).containsExactly("read", "backup");
   }
 
   @Test
@@ -51,7 +105,8 @@ class MemoryBudgetTest {
           throw Problem.invalid("too large");
         };
 
-    LOOP.execute(() -> HttpResponse.within(budget, null, 60, Duration.ofSeconds(1), refusing));
+    HttpRequest request = new HttpRequest(FakeNetwork.exchange("GET / HTTP/1.0"));
+    LOOP.execute(() -> HttpResponse.within(budget, request, 60, Duration.ofSeconds(1), refusing));
 
     assertThat(
             CompletableFuture.supplyAsync(() -> budget.tryReserve(100), LOOP)
@@ -62,22 +117,24 @@ class MemoryBudgetTest {
   @Test
   void aStalledClientLosesItsReservationToWaitingRequests() throws Exception {
     AtomicBoolean evicted = new AtomicBoolean();
-    MemoryBudget.Reservation stalled = budget.reserve(60).get(10, TimeUnit.SECONDS);
+    MemoryBudget.Reservation stalled = budget.reserve("a", 60).get(10, TimeUnit.SECONDS);
     LOOP.execute(() -> stalled.evictBy(() -> evicted.set(true)));
-    MemoryBudget.Reservation beingRead = budget.reserve(40).get(10, TimeUnit.SECONDS);
+    MemoryBudget.Reservation beingRead = budget.reserve("b", 20).get(10, TimeUnit.SECONDS);
 
-    CompletableFuture<MemoryBudget.Reservation> other = budget.reserve(60);
+    CompletableFuture<MemoryBudget.Reservation> other = budget.reserve("c", 40);
 
     other.get(10, TimeUnit.SECONDS);
     assertThat(evicted).isTrue();
-    CompletableFuture<MemoryBudget.Reservation> last = budget.reserve(40);
+    CompletableFuture<MemoryBudget.Reservation> last = budget.reserve("d", 30);
+    onLoop();
+    assertThat(last).isNotDone();
     beingRead.release();
     last.get(10, TimeUnit.SECONDS);
   }
 
   @Test
   void aReservationThatIsGivenUpLeavesNeitherATimerNorAPlaceInTheQueue() throws Exception {
-    budget.reserve(60).get(10, TimeUnit.SECONDS);
+    budget.reserve("a", 60).get(10, TimeUnit.SECONDS);
     AtomicBoolean hasTimerRun = new AtomicBoolean();
     CompletableFuture<MemoryBudget.Reservation> rest = new CompletableFuture<>();
     LOOP.execute(
@@ -87,7 +144,7 @@ class MemoryBudgetTest {
                 hasTimerRun.set(true);
                 return new IllegalStateException();
               };
-          budget.reserve(60, Duration.ofMillis(1), late).cancel(false);
+          budget.reserve("a", 60, Duration.ofMillis(1), late).cancel(false);
           LOOP.after(Duration.ofMillis(20), () -> rest.complete(budget.tryReserve(40)));
         });
 

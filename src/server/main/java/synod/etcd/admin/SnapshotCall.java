@@ -50,6 +50,7 @@ final class SnapshotCall implements CallHandler<SnapshotRequest>, Receiver<Snaps
 
   @Override
   public CompletionStage<Void> take(SnapshotRequest request) {
+    call.allowPause(Backups.MAX_PAUSE);
     Principal caller = call.principal();
     // A linearizable read ensures that this replica has applied all acknowledged writes.
     // Without a leader the read times out, and the client must still be waiting then.

@@ -78,6 +78,9 @@ public interface Answers<A extends Message> {
     throw new UnsupportedOperationException("this call takes no encoded responses");
   }
 
+  /** Lets the client stop reading for longer than the clients of ordinary calls. */
+  default void allowPause(Duration time) {}
+
   /** Ends the call after all queued responses have been sent. */
   void end();
 

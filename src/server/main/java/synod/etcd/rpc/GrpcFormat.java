@@ -52,7 +52,7 @@ public final class GrpcFormat implements Format {
     this(limits, 0);
   }
 
-  private GrpcFormat(RequestLimits limits, int maxInflated) {
+  GrpcFormat(RequestLimits limits, int maxInflated) {
     this.limits = limits;
     this.maxInflated = maxInflated;
   }
@@ -129,8 +129,7 @@ public final class GrpcFormat implements Format {
   }
 
   private ByteBuffer inflate(ByteBuffer message) throws IOException {
-    try (InputStream plain =
-        new GZIPInputStream(new ByteBufInputStream(Unpooled.wrappedBuffer(message)))) {
+    try (InputStream plain = new Gunzip(message)) {
       byte[] bytes = plain.readNBytes(maxInflated);
       if (plain.read() >= 0) {
         throw new EtcdError(
@@ -138,6 +137,27 @@ public final class GrpcFormat implements Format {
             "grpc: received message after decompression larger than max (" + maxInflated + ")");
       }
       return ByteBuffer.wrap(bytes);
+    }
+  }
+
+  /** The JDK skips each empty gzip member with a recursive call, which can overflow the stack. */
+  private static final class Gunzip extends GZIPInputStream {
+    private static final int MAX_DEPTH = 8;
+
+    private int depth;
+
+    Gunzip(ByteBuffer message) throws IOException {
+      super(new ByteBufInputStream(Unpooled.wrappedBuffer(message)));
+    }
+
+    @Override
+    public int read(byte[] into, int offset, int length) throws IOException {
+      if (++depth > MAX_DEPTH) {
+        throw new IOException("it has too many empty gzip members");
+      }
+      int count = super.read(into, offset, length);
+      depth--;
+      return count;
     }
   }
 

@@ -31,6 +31,9 @@ public final class RpcCall<Q extends Message, A extends Message>
   /** A stream stops reading requests while its unsent responses exceed this size. */
   private static final int MAX_BACKLOG_BYTES = 16 << 10;
 
+  /** The client of a stream is paused while its waiting requests exceed this size. */
+  private static final int MAX_WAITING_BYTES = 256 << 10;
+
   /** Number of leaderless ticks before a stream that requires a leader is closed. */
   private static final int LEADERLESS_TICKS = 2;
 
@@ -43,6 +46,7 @@ public final class RpcCall<Q extends Message, A extends Message>
   private final Duration timeout;
   private final CallHandler<Q> requests;
   private final long startedAt = System.nanoTime();
+  private final Runnable resume = this::read;
 
   private boolean isFirst = true;
   private boolean isReading;
@@ -134,11 +138,15 @@ public final class RpcCall<Q extends Message, A extends Message>
         ByteBuffer bytes = body.view();
         int length = format.nextRequest(bytes, body.isComplete(), isFirst);
         if (length == Format.NONE) {
+          body.setPaused(false);
           if (body.isComplete() && !hasEndedRequests) {
             hasEndedRequests = true;
             endOfRequests();
           }
           return;
+        }
+        if (method.isStream() && !exchange.mayStep(resume)) {
+          break;
         }
         isFirst = false;
         if (format.parsedBytes(bytes, length) > RequestMemory.LARGE_BYTES) {
@@ -146,6 +154,9 @@ public final class RpcCall<Q extends Message, A extends Message>
         } else {
           execute(format.read(bytes, length, method.example()), length);
         }
+      }
+      if (method.isStream() && body.length() > MAX_WAITING_BYTES) {
+        body.setPaused(true);
       }
     } catch (RuntimeException e) {
       fail(e);
@@ -161,6 +172,7 @@ public final class RpcCall<Q extends Message, A extends Message>
     resources
         .parsers()
         .<Q>add(
+            exchange.client(),
             () -> {
               if (isOver) {
                 throw new CancellationException();
@@ -249,6 +261,11 @@ public final class RpcCall<Q extends Message, A extends Message>
   @Override
   public Duration timeout() {
     return timeout;
+  }
+
+  @Override
+  public void allowPause(Duration time) {
+    exchange.allowPause(time);
   }
 
   // Responses

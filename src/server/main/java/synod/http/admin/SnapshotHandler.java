@@ -37,6 +37,7 @@ public final class SnapshotHandler {
   }
 
   public CompletionStage<HttpResponse> handle(HttpRequest request, RequestTarget target) {
+    request.allowPause(Backups.MAX_PAUSE);
     Duration timeout = options.longTimeout(request, target);
     Operation read = options.read(target, new Query.Revisions());
     boolean isSalvage =

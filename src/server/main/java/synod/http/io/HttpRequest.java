@@ -1,5 +1,6 @@
 package synod.http.io;
 
+import java.time.Duration;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import synod.model.internal.Principal;
@@ -105,6 +106,11 @@ public final class HttpRequest {
   /** Whether the client has stopped waiting for the response. Confined to the event loop. */
   public boolean isDisconnected() {
     return isDisconnected;
+  }
+
+  /** Lets the client stop reading for longer than the clients of ordinary requests. */
+  public void allowPause(Duration time) {
+    exchange.allowPause(time);
   }
 
   /** Called when the exchange has ended, after which nothing waits for the response. */

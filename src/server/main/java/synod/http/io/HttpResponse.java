@@ -128,7 +128,7 @@ public final class HttpResponse {
       Duration timeout,
       Supplier<CompletionStage<HttpResponse>> make) {
     CompletableFuture<MemoryBudget.Reservation> reservation =
-        budget.reserve(bytes, timeout, HttpResponse::full);
+        budget.reserve(request.client(), bytes, timeout, HttpResponse::full);
     boolean waits = !reservation.isDone();
     if (waits) {
       request.onDisconnect(() -> reservation.completeExceptionally(full()));

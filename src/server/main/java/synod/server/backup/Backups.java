@@ -34,7 +34,7 @@ public final class Backups {
    * Maximum time for which a client may read nothing, for example while its upload is retried. A
    * stalled client counts against {@link #MAX_CONCURRENT} for this long.
    */
-  private static final Duration MAX_PAUSE = Duration.ofMinutes(5);
+  public static final Duration MAX_PAUSE = Duration.ofMinutes(5);
 
   private final SharedResources resources;
   private int running;
@@ -117,6 +117,9 @@ public final class Backups {
     @Override
     public CompletionStage<Void> take(
         T slice, MemoryBudget.@Nullable Reservation memory, boolean isLast) {
+      if (memory != null) {
+        memory.evictLast();
+      }
       return receiver.take(slice, memory, isLast);
     }
 
@@ -136,7 +139,7 @@ public final class Backups {
     }
 
     @Override
-    public Duration maxPause() {
+    public Duration maxPause(boolean isContended) {
       return MAX_PAUSE;
     }
 

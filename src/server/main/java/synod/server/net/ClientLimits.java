@@ -39,6 +39,8 @@ public record ClientLimits(
    */
   private static final int MAX_NEW_CONNECTIONS = 1024;
 
+  static final int RESET_WINDOW_SECONDS = 10;
+
   public static ClientLimits of(NodeConfig config) {
     return new ClientLimits(
         config.budget(HeapBudget.CONNECTIONS),
@@ -62,6 +64,11 @@ public record ClientLimits(
   /** Maximum number of connections, on all ports, that have not sent a request yet. */
   int newConnections() {
     return (int) Math.min(MAX_NEW_CONNECTIONS, available() / 8);
+  }
+
+  /** Maximum number of connections that a port accepts in one turn of the event loop. */
+  int acceptsPerTurn() {
+    return Math.max(1, newConnections() / 16);
   }
 
   /**
@@ -88,6 +95,15 @@ public record ClientLimits(
   /** Maximum number of open requests of authenticated clients. */
   public int streams() {
     return (int) (streamBytes * 3 / 4 / STREAM_BYTES);
+  }
+
+  /**
+   * Maximum number of HTTP/2 streams that each side of a connection may reset within {@link
+   * #RESET_WINDOW_SECONDS}. Netty's default of 200 is too low: clients cancel calls routinely, and
+   * an API server may cancel all of its calls at once.
+   */
+  int resets() {
+    return streams() + Math.min(50_000, 20 * streams());
   }
 
   /** Maximum number of open requests of each other kind: strangers, operators and probes. */

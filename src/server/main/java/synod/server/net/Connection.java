@@ -1,6 +1,7 @@
 package synod.server.net;
 
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelDuplexHandler;
 import io.netty.channel.ChannelHandlerContext;
@@ -11,10 +12,12 @@ import io.netty.handler.codec.ByteToMessageDecoder;
 import io.netty.handler.codec.DecoderException;
 import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.util.ArrayList;
+import java.util.ArrayDeque;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Queue;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 import synod.log.Log;
@@ -23,6 +26,9 @@ import synod.log.Log;
  * One client's connection, and the first handler of its pipeline. The client's first bytes, after
  * TLS if there is any, decide whether the connection speaks HTTP/1 or HTTP/2. Confined to the event
  * loop.
+ *
+ * <p>Invariant: every decoder calls {@link #mayStep} before each step, and the socket is not read
+ * while a step is postponed. No input can therefore take more time than {@link Turns} allows.
  */
 final class Connection extends ChannelDuplexHandler {
   private static final Log LOG = Log.of(Connection.class);
@@ -36,12 +42,21 @@ final class Connection extends ChannelDuplexHandler {
   /** HTTP/2 begins with "PRI ", which is not a method of HTTP/1. */
   private static final int HTTP2_BEGINNING = 'P' << 24 | 'R' << 16 | 'I' << 8 | ' ';
 
+  /** Number of time slices after which a connection that still has input counts as busy. */
+  private static final int BUSY_AFTER_SLICES = 3;
+
+  /** More input than this can make a single step expensive, so its connection counts as busy. */
+  private static final int SMALL_INPUT_BYTES = 1 << 10;
+
   /** The version of HTTP that a connection speaks. */
   interface Protocol {
     /** The memory for input that is not a whole request yet, with heap bytes weighted. */
     long bufferedBytes();
 
-    /** Closes the connection once its open requests have been answered. */
+    /** The number of bytes that have been read, but not decoded. */
+    int undecodedBytes();
+
+    /** See {@link Connection#drain}. */
     void drain();
   }
 
@@ -67,7 +82,11 @@ final class Connection extends ChannelDuplexHandler {
   /** The bytes that this connection contributes to the total in {@link Connections}. */
   long counted;
 
-  private final ServerTls.@Nullable Handler tls;
+  private final @Nullable ServerTls encryption;
+
+  /** Created with the first input, because accepting is not fair and must therefore be cheap. */
+  private ServerTls.@Nullable Handler tls;
+
   private @Nullable ChannelHandlerContext context;
   private @Nullable Protocol protocol;
 
@@ -75,39 +94,173 @@ final class Connection extends ChannelDuplexHandler {
   private long early;
 
   /** The exchanges that have something to write. */
-  private List<Exchange> ready = new ArrayList<>();
+  private final Queue<Exchange> ready = new ArrayDeque<>(2);
+
+  /** The tasks that continue the postponed steps, oldest first. */
+  private final Set<Runnable> postponed = new LinkedHashSet<>(2);
+
+  private final Runnable readSocket = this::readSocket;
+
+  /** The number of consecutive time slices that have left input unprocessed. */
+  private int fullSlices;
+
+  /** Whether the protocol wants no input. */
+  private boolean isPaused;
+
+  private boolean isClosed;
 
   Connection(
       Connections table,
       Channel channel,
       Dispatcher dispatcher,
-      @Nullable ServerTls tls,
+      @Nullable ServerTls encryption,
       boolean isMonitoring) {
     this.table = table;
     this.channel = channel;
     this.dispatcher = dispatcher;
+    this.encryption = encryption;
     this.isMonitoring = isMonitoring;
-    this.tls = tls == null ? null : tls.newHandler();
     address = ((InetSocketAddress) channel.remoteAddress()).getAddress().getHostAddress();
   }
 
   @Override
   public void handlerAdded(ChannelHandlerContext context) {
     this.context = context;
-    if (tls != null) {
-      channel.pipeline().addLast(tls);
-    }
     channel.pipeline().addLast(new Detector(), new Failures());
     table.accepted(this);
   }
 
   @Override
   public void channelRead(ChannelHandlerContext context, Object bytes) {
+    if (encryption != null && tls == null) {
+      tls = encryption.newHandler(this);
+      channel.pipeline().addAfter(context.name(), null, tls);
+    }
+    int length = ((ByteBuf) bytes).readableBytes();
     if (protocol == null) {
-      early += ((ByteBuf) bytes).readableBytes();
+      early += length;
+    }
+    if (length > SMALL_INPUT_BYTES && !isBusy()) {
+      table.turns.endSlice(); // The connection continues among the busy ones.
     }
     context.fireChannelRead(bytes);
+    if (!hasBacklog()) {
+      fullSlices = 0;
+    }
     table.limitBuffers(this);
+  }
+
+  /**
+   * Whether there is time for one more step of processing input.
+   *
+   * @param resume runs in a later time slice if the result is false, unless the connection is
+   *     closed first. A caller must always pass the same instance
+   */
+  boolean mayStep(Runnable resume) {
+    if (!isClosed && table.turns.tryStep(this)) {
+      return true;
+    }
+    postpone(resume);
+    return false;
+  }
+
+  /** Whether the socket may be read now. If not, it is read or polled again later. */
+  boolean mayRead() {
+    if (!postponed.isEmpty()) {
+      return false;
+    }
+    if (table.turns.hasTime(this)) {
+      return true;
+    }
+    postpone(readSocket);
+    return false;
+  }
+
+  private void postpone(Runnable resume) {
+    if (!isClosed) {
+      postponed.add(resume);
+      table.turns.readLater(this);
+      updateReading();
+    }
+  }
+
+  /** Continues the postponed steps for one time slice. */
+  void readNow() {
+    try {
+      while (!postponed.isEmpty() && table.turns.hasTime(this)) {
+        Runnable first = postponed.iterator().next();
+        postponed.remove(first);
+        first.run();
+      }
+    } catch (RuntimeException e) {
+      failed(e);
+    }
+    fullSlices = hasBacklog() ? Math.min(fullSlices + 1, BUSY_AFTER_SLICES) : 0;
+    if (!postponed.isEmpty()) {
+      table.turns.readLater(this);
+    }
+    updateReading();
+    table.limitBuffers(this);
+  }
+
+  private void readSocket() {
+    if (!isPaused && channel instanceof ClientChannel socket) {
+      socket.readNow();
+    }
+  }
+
+  /** Lets a decoder continue with the input that it has buffered. */
+  void decodeAgain(ByteToMessageDecoder decoder) {
+    ChannelHandlerContext own = channel.pipeline().context(decoder);
+    if (own != null) {
+      try {
+        decoder.channelRead(own, Unpooled.EMPTY_BUFFER);
+      } catch (Exception e) {
+        failed(e);
+      }
+      flushSoon();
+    }
+  }
+
+  private boolean hasBacklog() {
+    return !postponed.isEmpty() || undecodedBytes() > 0;
+  }
+
+  private int undecodedBytes() {
+    return (protocol == null ? 0 : protocol.undecodedBytes())
+        + (tls == null ? 0 : tls.undecodedBytes());
+  }
+
+  /** Whether the client sends input faster than it is processed. */
+  boolean isBusy() {
+    return fullSlices == BUSY_AFTER_SLICES || undecodedBytes() > SMALL_INPUT_BYTES;
+  }
+
+  /** Whether the handshake or the protocol still has to be set up. */
+  boolean isNew() {
+    return protocol == null;
+  }
+
+  /** Whether nothing has been read yet. */
+  boolean isUnread() {
+    return early == 0;
+  }
+
+  /** Stops or resumes reading on behalf of the protocol. */
+  void setPaused(boolean isPaused) {
+    this.isPaused = isPaused;
+    updateReading();
+  }
+
+  private void updateReading() {
+    channel.config().setAutoRead(!isPaused && postponed.isEmpty());
+  }
+
+  /** Called once, when the connection no longer counts against the limits. */
+  void closed() {
+    isClosed = true;
+    postponed.clear();
+    table.turns.closed(this);
   }
 
   /** Netty's decoders ask for more input even while reading is paused. */
@@ -155,23 +308,38 @@ final class Connection extends ChannelDuplexHandler {
   }
 
   void flushSoon() {
-    table.turns.writeSoon(this);
+    table.turns.writeSoon(this, isBusy());
   }
 
+  /** Writes responses for one time slice. */
   void writeNow() {
-    List<Exchange> writing = ready;
-    ready = new ArrayList<>();
-    writing.forEach(Exchange::writeNow);
+    // An exchange that becomes ready again meanwhile waits for the next time slice.
+    for (int left = ready.size(); left > 0; left--) {
+      if (!table.turns.tryStep(this)) {
+        table.turns.writeSoon(this, true);
+        break;
+      }
+      ready.remove().writeNow();
+    }
     channel.flush();
     table.limitBuffers(this);
   }
 
-  /** Closes the connection once its open requests have been answered. */
+  /**
+   * Closes the connection once its requests have been answered, including a request that may be on
+   * its way. Must be called repeatedly, because an idle connection is closed only by a later call.
+   */
   void drain() {
-    if (protocol == null) {
-      abort();
-    } else {
+    if (protocol != null) {
       protocol.drain();
+    }
+  }
+
+  /** Closes the connection, unless a last look at the socket finds input. */
+  void closeUnless(BooleanSupplier hasInput) {
+    readSocket();
+    if (postponed.isEmpty() && !hasInput.getAsBoolean()) {
+      abort();
     }
   }
 

@@ -33,6 +33,9 @@ final class Connections {
 
   private static final Duration TICK = Duration.ofSeconds(1);
 
+  /** How often a stopping server looks for connections that it can close. */
+  private static final Duration DRAIN_TICK = Duration.ofMillis(25);
+
   /**
    * Maximum total of the memory that Netty holds for all connections: unfinished headers and
    * frames, and unread output such as the replies to a flood of pings. Netty limits this memory
@@ -47,16 +50,17 @@ final class Connections {
    */
   private static final int PRIVILEGE = 32;
 
+  final EventLoop loop;
+  final ClientLimits limits;
   final Turns turns;
   final long maxStreamsPerConnection;
-
-  private final EventLoop loop;
-  private final ClientLimits limits;
 
   private final Set<Connection> all = new HashSet<>();
 
   /** Connections that are not established yet, oldest first. */
   private final Set<Connection> fresh = new LinkedHashSet<>();
+
+  private final Shares<String> freshOfAddresses = new Shares<>();
 
   private final Group clients;
 
@@ -161,10 +165,10 @@ final class Connections {
   void accepted(Connection connection) {
     all.add(connection);
     fresh.add(connection);
-    if (isDraining) {
-      connection.abort();
-    } else if (fresh.size() > limits.newConnections()) {
-      fresh.iterator().next().abort();
+    freshOfAddresses.add(connection.address, 1);
+    if (fresh.size() > limits.newConnections()) {
+      String busiest = freshOfAddresses.largest(any -> true).orElseThrow();
+      fresh.stream().filter(each -> each.address.equals(busiest)).findFirst().orElseThrow().abort();
     }
     if (!isTicking) {
       isTicking = true;
@@ -174,16 +178,25 @@ final class Connections {
 
   /** From now on, the connection counts against the connection limit, and may be idle forever. */
   void established(Connection connection) {
-    if (fresh.remove(connection)) {
+    if (removeFresh(connection)) {
       group(connection).add(connection);
     }
+  }
+
+  private boolean removeFresh(Connection connection) {
+    boolean wasFresh = fresh.remove(connection);
+    if (wasFresh) {
+      freshOfAddresses.add(connection.address, -1);
+    }
+    return wasFresh;
   }
 
   void closed(Connection connection) {
     if (!all.remove(connection)) {
       return;
     }
-    fresh.remove(connection);
+    connection.closed();
+    removeFresh(connection);
     if (group(connection).members.remove(connection)) {
       group(connection).ofAddresses.add(connection.address, -1);
     }
@@ -323,7 +336,8 @@ final class Connections {
       List<Exchange> unread =
           exchanges()
               .filter(exchange -> exchange.unsent() > 0 && exchange.isWriting())
-              .sorted(Comparator.comparingLong(Exchange::progressAt))
+              .sorted(
+                  Comparator.comparing(Exchange::maxPause).thenComparingLong(Exchange::progressAt))
               .toList();
       long blocked = unread.stream().mapToLong(Exchange::unsent).sum();
       for (int i = 0; i < unread.size() && blocked > limits.unsentBytes(); i++) {
@@ -371,7 +385,7 @@ final class Connections {
       }
     }
     for (Exchange exchange : exchanges().toList()) {
-      if (exchange.awaitsClient() && exchange.isSilentFor(Exchange.STALLED_AFTER)) {
+      if (exchange.awaitsClient() && exchange.isSilentFor(exchange.maxPause())) {
         exchange.abort();
       } else {
         exchange.handler().tick();
@@ -387,12 +401,23 @@ final class Connections {
    */
   CompletableFuture<Void> drain(Duration timeout) {
     isDraining = true;
+    keepDraining();
+    loop.after(timeout, () -> List.copyOf(all).forEach(Connection::abort));
+    return drained;
+  }
+
+  /** Requests still arrive on the open connections, and some of them are open-ended. */
+  private void keepDraining() {
     exchanges().toList().forEach(exchange -> exchange.handler().stop());
     List.copyOf(all).forEach(Connection::drain);
     if (all.isEmpty()) {
       drained.complete(null);
+    } else {
+      loop.after(DRAIN_TICK, this::keepDraining);
     }
-    loop.after(timeout, () -> List.copyOf(all).forEach(Connection::abort));
-    return drained;
+  }
+
+  boolean isDraining() {
+    return isDraining;
   }
 }

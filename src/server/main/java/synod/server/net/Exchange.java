@@ -138,6 +138,8 @@ public abstract class Exchange {
   /** When the client last sent or received data. */
   private long progressAt = System.nanoTime();
 
+  private Duration maxPause = STALLED_AFTER;
+
   private boolean isScheduled;
   private boolean hasWrittenHead;
 
@@ -332,6 +334,16 @@ public abstract class Exchange {
     if (--work == 0 && stage == Stage.CLOSED) {
       releaseAll();
     }
+  }
+
+  /**
+   * Whether there is time to process one more message of the body. An API must ask before each
+   * message of a stream, because a client can send any number of them.
+   *
+   * @param resume runs later if the result is false; must be the same instance in every call
+   */
+  public boolean mayStep(Runnable resume) {
+    return connection.mayStep(resume);
   }
 
   /** Asks the client for the body, if it is waiting for that. */
@@ -531,6 +543,15 @@ public abstract class Exchange {
   /** The {@link System#nanoTime} at which the client last sent or received data. */
   public long progressAt() {
     return progressAt;
+  }
+
+  /** Lets the client stop reading for the given time instead of {@link #STALLED_AFTER}. */
+  public void allowPause(Duration time) {
+    maxPause = time;
+  }
+
+  Duration maxPause() {
+    return maxPause;
   }
 
   void markProgress() {

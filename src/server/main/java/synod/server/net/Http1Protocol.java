@@ -28,6 +28,7 @@ import io.netty.handler.codec.http.TooLongHttpHeaderException;
 import io.netty.handler.codec.http.TooLongHttpLineException;
 import io.netty.util.ReferenceCountUtil;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -49,6 +50,12 @@ final class Http1Protocol extends ChannelInboundHandlerAdapter implements Connec
   /** Maximum size of one write. A connection whose client reads slowly retains that many bytes. */
   private static final int PART_BYTES = 16 << 10;
 
+  /**
+   * Time after a response for which a stopping server waits for the next request. HTTP/1 cannot
+   * warn an idle client, and a client whose request crosses the close cannot know the outcome.
+   */
+  private static final Duration IDLE_AFTER = Duration.ofMillis(100);
+
   private static final byte[] CONTINUE =
       "HTTP/1.1 100 Continue\r\n\r\n".getBytes(StandardCharsets.US_ASCII);
 
@@ -63,10 +70,16 @@ final class Http1Protocol extends ChannelInboundHandlerAdapter implements Connec
   /** Length of the longest URI so far. The decoder keeps a line buffer at least this large. */
   private int longestUri;
 
+  /** Whether a request has been answered, and no byte of the next one has been decoded. */
+  private boolean isBetweenRequests;
+
+  private long answeredAt;
   private boolean isDraining;
+  private boolean isInputClosed;
 
   private Http1Protocol(Connection connection) {
     this.connection = connection;
+    isDraining = connection.table.isDraining();
   }
 
   /** Adds the handlers of this protocol after the given handler. */
@@ -88,10 +101,15 @@ final class Http1Protocol extends ChannelInboundHandlerAdapter implements Connec
   }
 
   @Override
+  public int undecodedBytes() {
+    return decoder.input().readableBytes();
+  }
+
+  @Override
   public void drain() {
     isDraining = true;
-    if (current == null) {
-      connection.abort();
+    if (isBetweenRequests && System.nanoTime() - answeredAt > IDLE_AFTER.toNanos()) {
+      connection.closeUnless(() -> !isBetweenRequests);
     }
   }
 
@@ -166,6 +184,7 @@ final class Http1Protocol extends ChannelInboundHandlerAdapter implements Connec
       return;
     }
     isDraining = true;
+    isInputClosed = true;
     if (current == null || current.handler().isOpenEnded()) {
       connection.abort();
     } else if (!current.body().isComplete()) {
@@ -179,7 +198,7 @@ final class Http1Protocol extends ChannelInboundHandlerAdapter implements Connec
     boolean isPaused =
         current != null
             && (current.body().isComplete() ? decoder.input().isReadable() : current.isPaused);
-    connection.channel.config().setAutoRead(!isPaused);
+    connection.setPaused(isPaused);
   }
 
   private HttpDecoderConfig decoderConfig() {
@@ -203,6 +222,8 @@ final class Http1Protocol extends ChannelInboundHandlerAdapter implements Connec
   }
 
   private final class Decoder extends HttpRequestDecoder {
+    private final Runnable resume = this::resume;
+
     Decoder() {
       super(decoderConfig());
     }
@@ -227,20 +248,16 @@ final class Http1Protocol extends ChannelInboundHandlerAdapter implements Connec
         throws Exception {
       if (current != null && current.body().isComplete()) {
         updateReading();
-      } else if (connection.channel.isActive()) {
+      } else if (connection.channel.isActive() && connection.mayStep(resume)) {
+        isBetweenRequests = false;
         super.decode(context, input, decoded);
       }
     }
 
-    /** Decodes the input that arrived during the previous exchange. */
+    /** Decodes the input that had to wait for the previous exchange or for a time slice. */
     void resume() {
-      ChannelHandlerContext context = connection.channel.pipeline().context(this);
-      if (context != null && input().isReadable()) {
-        try {
-          channelRead(context, Unpooled.EMPTY_BUFFER);
-        } catch (Exception e) {
-          connection.failed(e);
-        }
+      if (input().isReadable()) {
+        connection.decodeAgain(this);
       }
       updateReading();
     }
@@ -366,8 +383,11 @@ final class Http1Protocol extends ChannelInboundHandlerAdapter implements Connec
         return;
       }
       closed();
-      if (keepsAlive && !isOutOfStep && !isDraining) {
+      // A client that was not told about the close may already be sending its next request.
+      if (keepsAlive && !isOutOfStep && !isInputClosed) {
         current = null;
+        isBetweenRequests = true;
+        answeredAt = System.nanoTime();
         decoder.resume();
       } else {
         connection.channel.close();

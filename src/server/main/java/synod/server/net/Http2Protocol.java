@@ -1,6 +1,7 @@
 package synod.server.net;
 
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.http.HttpHeaderNames;
@@ -23,6 +24,7 @@ import io.netty.handler.codec.http2.Http2Stream;
 import io.netty.handler.codec.http2.ReadOnlyHttp2Headers;
 import io.netty.handler.codec.http2.UniformStreamByteDistributor;
 import io.netty.util.AsciiString;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -41,8 +43,21 @@ final class Http2Protocol extends Http2ConnectionHandler implements Connection.P
 
   private static final int PART_BYTES = 64 << 10;
 
+  private static final int PREFACE_BYTES = 24;
+
+  /** The payload of the ping that follows the first GOAWAY. */
+  private static final long LAST_PING = 0x676f61776179L;
+
+  private static final Duration LAST_PING_TIMEOUT = Duration.ofSeconds(1);
+
   private final Connection connection;
+  private final Runnable resume;
   private final Http2Connection.PropertyKey call = connection().newKey();
+
+  /** The bytes of the current frame, or of the preface, that Netty has not consumed yet. */
+  private int restOfFrame = PREFACE_BYTES;
+
+  private boolean isClosing;
 
   private Http2Protocol(
       Connection connection,
@@ -51,6 +66,7 @@ final class Http2Protocol extends Http2ConnectionHandler implements Connection.P
       Http2Settings settings) {
     super(decoder, encoder, settings);
     this.connection = connection;
+    resume = () -> connection.decodeAgain(this);
     Frames frames = new Frames();
     decoder.frameListener(frames);
     connection().addListener(frames);
@@ -85,10 +101,10 @@ final class Http2Protocol extends Http2ConnectionHandler implements Connection.P
           new Http2Settings()
               .maxConcurrentStreams(client.table.maxStreamsPerConnection)
               .maxHeaderListSize(MAX_HEADER_BYTES));
-      // Clients cancel calls routinely, so resets are not limited. A cancelled call still counts
-      // against the limits until its work is done, and the connection's unread output is limited.
-      decoderEnforceMaxRstFramesPerWindow(0, 0);
-      encoderEnforceMaxRstFramesPerWindow(0, 0);
+      // Netty's limits on unread control frames, empty frames and continuations are on by default.
+      int resets = client.table.limits.resets();
+      decoderEnforceMaxRstFramesPerWindow(resets, ClientLimits.RESET_WINDOW_SECONDS);
+      encoderEnforceMaxRstFramesPerWindow(resets, ClientLimits.RESET_WINDOW_SECONDS);
       return super.build();
     }
 
@@ -104,10 +120,57 @@ final class Http2Protocol extends Http2ConnectionHandler implements Connection.P
     return internalBuffer().capacity();
   }
 
-  /** Netty sends GOAWAY, and closes the connection after its last stream. */
+  @Override
+  public int undecodedBytes() {
+    return actualReadableBytes();
+  }
+
+  /** Shows Netty one frame at a time, because it would process all frames of a read at once. */
+  @Override
+  protected void decode(ChannelHandlerContext context, ByteBuf input, List<Object> unused)
+      throws Exception {
+    int start = input.readerIndex();
+    if (restOfFrame == 0 && input.readableBytes() >= Http2CodecUtil.FRAME_HEADER_LENGTH) {
+      restOfFrame = Http2CodecUtil.FRAME_HEADER_LENGTH + input.getUnsignedMedium(start);
+    }
+    if (restOfFrame > 0 && connection.mayStep(resume)) {
+      ByteBuf frame = input.slice(start, Math.min(restOfFrame, input.readableBytes()));
+      super.decode(context, frame, unused);
+      restOfFrame -= frame.readerIndex();
+      input.skipBytes(frame.readerIndex());
+    }
+  }
+
+  /**
+   * Begins a graceful shutdown (RFC 9113, 6.8). The first GOAWAY refuses no stream. The reply to
+   * the ping shows that all streams that the client opened before it saw the GOAWAY have arrived.
+   */
   @Override
   public void drain() {
-    connection.channel.close();
+    ChannelHandlerContext context = connection.channel.pipeline().context(this);
+    if (context != null && !connection().goAwaySent()) {
+      goAway(context, Integer.MAX_VALUE);
+      encoder().writePing(context, false, LAST_PING, context.newPromise());
+      connection.flushSoon();
+      connection.table.loop.after(LAST_PING_TIMEOUT, () -> closeAfterLastStream(context));
+    }
+  }
+
+  private void closeAfterLastStream(ChannelHandlerContext context) {
+    if (!isClosing && connection().goAwaySent() && connection.channel.isActive()) {
+      isClosing = true;
+      goAway(context, connection().remote().lastStreamCreated());
+      connection.channel.close(); // Netty waits for the open streams.
+    }
+  }
+
+  private void goAway(ChannelHandlerContext context, int lastStream) {
+    goAway(
+        context,
+        lastStream,
+        Http2Error.NO_ERROR.code(),
+        Unpooled.EMPTY_BUFFER,
+        context.newPromise());
   }
 
   /** Netty would only answer an internal error with GOAWAY, without logging it. */
@@ -174,6 +237,13 @@ final class Http2Protocol extends Http2ConnectionHandler implements Connection.P
         }
       }
       return consumed;
+    }
+
+    @Override
+    public void onPingAckRead(ChannelHandlerContext context, long payload) {
+      if (payload == LAST_PING) {
+        closeAfterLastStream(context);
+      }
     }
 
     @Override

@@ -45,6 +45,7 @@ public final class RequestBody {
   private long discarded;
   private boolean isComplete;
   private boolean hasReserved;
+  private boolean isPaused;
 
   RequestBody(Exchange exchange) {
     this.exchange = exchange;
@@ -105,6 +106,7 @@ public final class RequestBody {
     if (bytes.length > 0) {
       skip(length());
     }
+    setPaused(false);
     if (isWaiting()) {
       exchange.account().endReservation();
       exchange.allow(RequestMemory.LARGE_BYTES);
@@ -136,6 +138,14 @@ public final class RequestBody {
                 fail(Failure.NO_MEMORY);
               }
             });
+  }
+
+  /** Pauses or resumes the client of a stream. Bytes that are already in flight still arrive. */
+  public void setPaused(boolean isPaused) {
+    if (this.isPaused != isPaused) {
+      this.isPaused = isPaused;
+      exchange.allow(isPaused ? 0 : RequestMemory.LARGE_BYTES);
+    }
   }
 
   /** Whether the client is paused until there is memory for its request. */

@@ -8,6 +8,7 @@ import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.ServerChannel;
+import io.netty.channel.ServerChannelRecvByteBufAllocator;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -15,7 +16,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
@@ -28,30 +28,25 @@ public final class Server {
   /** Time that open requests have to complete when the server stops. */
   private static final Duration DRAIN_WITHIN = Duration.ofMillis(1500);
 
-  /** Maximum number of connections that wait to be accepted. */
-  private static final int BACKLOG = 1024;
-
-  /** Maximum size of one read, which bounds the work that a connection gets at a time. */
+  /** Maximum size of one read, which bounds the input that waits for a time slice. */
   private static final int MAX_READ_BYTES = 64 << 10;
 
   private final EventLoop loop;
   private final Connections connections;
 
   /** The listening sockets. Confined to the event loop. */
-  private final List<Channel> acceptors = new ArrayList<>();
+  private final List<ListeningChannel> acceptors = new ArrayList<>();
 
-  /**
-   * At most one thread, so that a burst of handshakes leaves CPU time for other work. The queue is
-   * bounded by the limit on connections.
-   */
-  private final Executor handshakes =
-      new ThreadPoolExecutor(
-          0,
-          1,
-          10,
-          TimeUnit.SECONDS,
-          new LinkedBlockingQueue<>(),
-          task -> daemon(task, "synod-tls"));
+  /** At most one thread, so that a burst of handshakes leaves CPU time for other work. */
+  private final Handshakes handshakes =
+      new Handshakes(
+          new ThreadPoolExecutor(
+              0,
+              1,
+              10,
+              TimeUnit.SECONDS,
+              new LinkedBlockingQueue<>(),
+              task -> daemon(task, "synod-tls")));
 
   /**
    * @param requests the memory for the requests of authenticated clients
@@ -81,12 +76,16 @@ public final class Server {
       Dispatcher dispatcher) {
     ServerTls tls =
         settings.map(each -> new ServerTls(each, !isMonitoring, handshakes)).orElse(null);
-    ChannelFactory<ServerChannel> acceptor = () -> ClientChannel.acceptor(connections);
+    ChannelFactory<ServerChannel> acceptor = () -> new ListeningChannel(connections);
     ChannelFuture binding =
         new ServerBootstrap()
             .group(loop.thread())
             .channelFactory(acceptor)
-            .option(ChannelOption.SO_BACKLOG, BACKLOG)
+            .option(ChannelOption.SO_BACKLOG, ListeningChannel.BACKLOG)
+            .option(
+                ChannelOption.RECVBUF_ALLOCATOR,
+                new ServerChannelRecvByteBufAllocator()
+                    .maxMessagesPerRead(connections.limits.acceptsPerTurn()))
             .childOption(ChannelOption.SO_KEEPALIVE, true)
             .childOption(ChannelOption.ALLOW_HALF_CLOSURE, true)
             .childOption(
@@ -110,7 +109,7 @@ public final class Server {
             bound.completeExceptionally(result.cause());
             return;
           }
-          acceptors.add(binding.channel());
+          acceptors.add((ListeningChannel) binding.channel());
           InetSocketAddress local = (InetSocketAddress) binding.channel().localAddress();
           if (tls != null) {
             daemon(() -> tls.warmUp(local), "synod-tls-warm-up").start();
@@ -122,12 +121,18 @@ public final class Server {
 
   /**
    * Stops accepting connections, ends open-ended responses, and gives other requests a short time
-   * to complete.
+   * to complete. That includes the first request of every connection that has reached a port.
    *
    * @return completes when all connections are closed
    */
   public CompletionStage<Void> stop() {
-    return CompletableFuture.runAsync(() -> acceptors.forEach(Channel::close), loop)
+    return CompletableFuture.supplyAsync(this::closePorts, loop)
+        .thenCompose(closing -> closing)
         .thenComposeAsync(closed -> connections.drain(DRAIN_WITHIN), loop);
+  }
+
+  private CompletableFuture<Void> closePorts() {
+    return CompletableFuture.allOf(
+        acceptors.stream().map(ListeningChannel::stop).toArray(CompletableFuture<?>[]::new));
   }
 }

@@ -1,5 +1,7 @@
 package synod.server.net;
 
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.ssl.SslHandler;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -8,10 +10,11 @@ import java.security.cert.Certificate;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.util.Arrays;
-import java.util.concurrent.Executor;
+import java.util.List;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
@@ -28,11 +31,11 @@ final class ServerTls {
   private static final int WARM_UP_TIMEOUT_MILLIS = 10_000;
 
   private final ClientTls settings;
-  private final Executor handshakes;
+  private final Handshakes handshakes;
   private final SSLContext context;
   private final SSLParameters parameters = new SSLParameters();
 
-  ServerTls(ClientTls settings, boolean offersHttp2, Executor handshakes) {
+  ServerTls(ClientTls settings, boolean offersHttp2, Handshakes handshakes) {
     this.settings = settings;
     this.handshakes = handshakes;
     try {
@@ -56,11 +59,11 @@ final class ServerTls {
     }
   }
 
-  Handler newHandler() {
+  Handler newHandler(Connection connection) {
     SSLEngine engine = context.createSSLEngine();
     engine.setUseClientMode(false);
     engine.setSSLParameters(parameters);
-    return new Handler(engine);
+    return new Handler(engine, connection, handshakes.client(connection.address));
   }
 
   /**
@@ -84,8 +87,27 @@ final class ServerTls {
 
     private @Nullable Object checkedTrust;
 
-    private Handler(SSLEngine engine) {
-      super(engine, handshakes);
+    private final Connection connection;
+    private final Runnable resume;
+
+    private Handler(SSLEngine engine, Connection connection, Handshakes.Client tasks) {
+      super(engine, tasks);
+      this.connection = connection;
+      resume = () -> connection.decodeAgain(this);
+      connection.channel.closeFuture().addListener(closed -> tasks.close());
+    }
+
+    /** Netty decrypts one record in each call. */
+    @Override
+    protected void decode(ChannelHandlerContext context, ByteBuf input, List<Object> unused)
+        throws SSLException {
+      if (connection.mayStep(resume)) {
+        super.decode(context, input, unused);
+      }
+    }
+
+    int undecodedBytes() {
+      return actualReadableBytes();
     }
 
     long bufferedBytes() {

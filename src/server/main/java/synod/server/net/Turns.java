@@ -1,38 +1,63 @@
 package synod.server.net;
 
+import static java.util.Objects.requireNonNull;
+
 import java.time.Duration;
 import java.util.HashSet;
-import java.util.LinkedHashSet;
 import java.util.Set;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import synod.server.EventLoop;
+import synod.server.FairQueue;
 
 /**
- * Limits the time that clients get in each turn of the event loop, so that no flood of requests can
- * delay heartbeats or votes. Connections that do not get their turn are served later, in the order
- * of their arrival. Until then, their input stays in the kernel's buffers. Confined to the event
- * loop.
+ * Limits the time that clients get in each turn of the event loop, so that no input can delay
+ * heartbeats, votes or other clients. Confined to the event loop.
+ *
+ * <p>A connection's work consists of small <em>steps</em>: one read of the socket, one TLS record,
+ * one HTTP/2 frame, one head or chunk of HTTP/1, one message of a stream, or one part of a
+ * response. The connection asks before each step. If time is short, it is queued and later gets a
+ * <em>time slice</em>. Until then, its further input stays in the kernel's buffers.
+ *
+ * <p>The queues are fair among addresses. Each address has separate lanes for its new and its
+ * {@linkplain Connection#isBusy busy} connections, so that hundreds of them do not delay a single
+ * request, even from the same address.
  *
  * <p>Invariant: between two polls of the network, the connections that are ready, the queued
- * readers and each round of writes take at most {@link #SHARE_NANOS} each, plus the time for one
- * read or one write.
+ * readers and each round of writes take at most {@link #SHARE_NANOS} each, plus one step.
  */
 final class Turns {
   private static final long SHARE_NANOS = Duration.ofMillis(2).toNanos();
 
+  /** The time that is divided among the queued connections. */
+  private static final long CYCLE_NANOS = Duration.ofMillis(20).toNanos();
+
+  private record Lane(String address, boolean isNew, boolean isBusy) {}
+
   private final EventLoop loop;
   private final Runnable afterWriting;
 
-  private final Set<ClientChannel> readers = new LinkedHashSet<>();
-  private final Set<Connection> writers = new LinkedHashSet<>();
+  private final FairQueue<Lane, Connection> readers = new FairQueue<>();
+  private final FairQueue<Lane, Connection> writers = new FairQueue<>();
 
-  /** The queued readers that have never had a turn. */
-  private final Set<ClientChannel> newcomers = new HashSet<>();
+  /** The queued readers that have never had a time slice. */
+  private final Set<Connection> newcomers = new HashSet<>();
 
+  /** Whether {@link #endReading} is scheduled. */
   private boolean isReading;
-  private boolean isServingReaders;
+
   private long readingSince;
+
+  /** Whether {@link #write} is scheduled. */
   private boolean isWriting;
+
+  /** The connection whose time slice is running. */
+  private @Nullable Connection served;
+
+  private long sliceEnd;
+
+  /** Whether the time slice has had its first step, which is allowed however late it is. */
+  private boolean hasStepped;
 
   /**
    * @param afterWriting runs after each round of writes
@@ -42,51 +67,81 @@ final class Turns {
     this.afterWriting = afterWriting;
   }
 
-  /** Whether a connection that has input may read it now. If not, the connection is queued. */
-  boolean mayRead(ClientChannel channel) {
+  /** Whether a connection may process input now. If not, it must call {@link #readLater}. */
+  boolean hasTime(Connection connection) {
     long now = System.nanoTime();
+    if (served != null) {
+      return served == connection && (!hasStepped || now - sliceEnd < 0);
+    }
     if (!isReading) {
       isReading = true;
       readingSince = now;
-      loop.next(this::endReading);
+      loop.markBusy();
+      loop.after(Duration.ZERO, this::endReading);
     }
-    if (isServingReaders || (readers.isEmpty() && now - readingSince < SHARE_NANOS)) {
-      return true;
-    }
-    readers.add(channel);
-    if (channel.isUnread() && newcomers.add(channel)) {
-      channel.closeFuture().addListener(closed -> newcomers.remove(channel));
-    }
-    return false;
+    return readers.isEmpty() && now - readingSince < SHARE_NANOS;
   }
 
-  /** The number of connections whose first input waits for its turn. */
+  /** Like {@link #hasTime}, but counts a step. */
+  boolean tryStep(Connection connection) {
+    boolean hasTime = hasTime(connection);
+    hasStepped |= hasTime;
+    return hasTime;
+  }
+
+  /** Ends the running time slice, if there is one and other connections are waiting. */
+  void endSlice() {
+    if (served != null && !readers.isEmpty()) {
+      hasStepped = true;
+      sliceEnd = System.nanoTime();
+    }
+  }
+
+  void readLater(Connection connection) {
+    readers.add(new Lane(connection.address, connection.isNew(), connection.isBusy()), connection);
+    if (connection.isUnread()) {
+      newcomers.add(connection);
+    }
+    if (!isReading) {
+      isReading = true;
+      loop.after(Duration.ZERO, this::endReading);
+    }
+  }
+
+  /** The number of connections whose first input waits for a time slice. */
   int newcomers() {
     return newcomers.size();
   }
 
-  /** Connections that remain queued still have input, so the next poll reports them again. */
+  void closed(Connection connection) {
+    readers.remove(connection);
+    newcomers.remove(connection);
+  }
+
   private void endReading() {
-    isServingReaders = true;
     try {
       serve(
           readers,
-          channel -> {
-            newcomers.remove(channel);
-            channel.readNow();
+          connection -> {
+            newcomers.remove(connection);
+            connection.readNow();
           });
     } finally {
-      isServingReaders = false;
-      isReading = false;
+      isReading = !readers.isEmpty();
+      if (isReading) {
+        loop.after(Duration.ZERO, this::endReading);
+      }
     }
   }
 
   /**
    * Writes a connection's responses after the tasks that are already queued, so that responses that
    * are produced together need only one system call.
+   *
+   * @param isBusy whether the connection has more to do than fits into a time slice
    */
-  void writeSoon(Connection connection) {
-    writers.add(connection);
+  void writeSoon(Connection connection, boolean isBusy) {
+    writers.add(new Lane(connection.address, false, isBusy), connection);
     if (!isWriting) {
       isWriting = true;
       loop.next(this::write);
@@ -105,12 +160,18 @@ final class Turns {
     }
   }
 
-  private static <T> void serve(Set<T> queue, Consumer<T> service) {
-    long since = System.nanoTime();
-    while (!queue.isEmpty() && System.nanoTime() - since < SHARE_NANOS) {
-      T first = queue.iterator().next();
-      queue.remove(first);
-      service.accept(first);
+  private void serve(FairQueue<Lane, Connection> queue, Consumer<Connection> service) {
+    long now = System.nanoTime();
+    long end = now + SHARE_NANOS;
+    try {
+      for (; now - end < 0 && !queue.isEmpty(); now = System.nanoTime()) {
+        sliceEnd = now + Math.min(end - now, CYCLE_NANOS / queue.size());
+        hasStepped = false;
+        served = requireNonNull(queue.poll());
+        service.accept(served);
+      }
+    } finally {
+      served = null;
     }
   }
 }

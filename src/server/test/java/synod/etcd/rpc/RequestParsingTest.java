@@ -3,12 +3,16 @@ package synod.etcd.rpc;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Collections;
 import java.util.HexFormat;
+import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -103,5 +107,23 @@ class RequestParsingTest {
         .isInstanceOf(EtcdError.class)
         .message()
         .hasSizeLessThan(300);
+  }
+
+  @Test
+  void emptyGzipMembersDoNotOverflowTheStack() throws IOException {
+    ByteArrayOutputStream member = new ByteArrayOutputStream();
+    new GZIPOutputStream(member).close();
+    int length = 100_000 * member.size();
+    ByteBuffer frame = ByteBuffer.allocate(5 + length).put((byte) 1).putInt(length);
+    while (frame.hasRemaining()) {
+      frame.put(member.toByteArray());
+    }
+    GrpcFormat format = new GrpcFormat(RequestLimits.DEFAULT, 1 << 10);
+
+    // Newer JDKs skip the members in a loop, and then the request is merely empty.
+    Throwable failure =
+        catchThrowable(
+            () -> format.read(frame.flip(), 5 + length, PutRequest.getDefaultInstance()));
+    assertThat(failure instanceof StackOverflowError).isFalse();
   }
 }

@@ -8,6 +8,7 @@ import io.netty.channel.embedded.EmbeddedChannel;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import synod.server.EventLoop;
@@ -28,8 +29,12 @@ public final class FakeNetwork implements Dispatcher {
    * @param requestBytes the memory for all requests
    */
   public FakeNetwork(long requestBytes) {
+    this(requestBytes, LIMITS);
+  }
+
+  FakeNetwork(long requestBytes, ClientLimits limits) {
     memory = new RequestMemory(requestBytes);
-    connections = new Connections(loop, LIMITS, memory, Long.MAX_VALUE);
+    connections = new Connections(loop, limits, memory, Long.MAX_VALUE);
   }
 
   /** Returns the exchange for a request's head, or null if the server refuses that request. */
@@ -53,6 +58,15 @@ public final class FakeNetwork implements Dispatcher {
   public void advance(Duration time) {
     host.advanceTimeBy(time.toNanos(), TimeUnit.NANOSECONDS);
     run();
+  }
+
+  /** Stops the server, and returns a future that completes when all connections are closed. */
+  CompletableFuture<Void> stop() {
+    return connections.drain(Duration.ofSeconds(1));
+  }
+
+  int newcomers() {
+    return connections.turns.newcomers();
   }
 
   private void run() {
@@ -94,11 +108,20 @@ public final class FakeNetwork implements Dispatcher {
     }
 
     public Client send(String bytes) {
+      arrive(bytes);
+      run();
+      return this;
+    }
+
+    /** Delivers bytes as one read of the socket, without running the tasks of the event loop. */
+    void arrive(String bytes) {
       if (isOpen()) {
         channel.writeInbound(Unpooled.copiedBuffer(bytes, ISO_8859_1));
       }
-      run();
-      return this;
+    }
+
+    Connection connection() {
+      return channel.pipeline().get(Connection.class);
     }
 
     /** Returns what the server has sent since the last call. */

@@ -7,7 +7,6 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.SocketTimeoutException;
-import java.nio.channels.SocketChannel;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -37,6 +36,7 @@ class SocketsTest implements Dispatcher {
   private final EventLoop loop = new EventLoop(thread);
   private final List<Socket> sockets = new ArrayList<>();
   private final AtomicInteger slowRequests = new AtomicInteger();
+  private Server server;
   private int port;
 
   @BeforeEach
@@ -46,8 +46,9 @@ class SocketsTest implements Dispatcher {
 
   private void listen(int descriptors) {
     ClientLimits limits = new ClientLimits(32 << 20, 64 << 20, 3 << 20, 4 << 20, descriptors);
+    server = new Server(loop, limits, new RequestMemory(1 << 20), Long.MAX_VALUE);
     port =
-        new Server(loop, limits, new RequestMemory(1 << 20), Long.MAX_VALUE)
+        server
             .listen(new InetSocketAddress("127.0.0.1", 0), Optional.empty(), false, this)
             .toCompletableFuture()
             .join()
@@ -133,22 +134,42 @@ class SocketsTest implements Dispatcher {
 
   /** Otherwise, the server could stop accepting with no connection left to start another turn. */
   @Test
-  void aConnectionThatIsClosedBeforeItsFirstTurnNoLongerCounts() throws Exception {
-    Turns turns = new Turns(loop, () -> {});
-    ClientChannel channel = new ClientChannel(null, SocketChannel.open(), turns);
-    thread.register(channel).sync();
+  void aConnectionThatIsClosedBeforeItsFirstTurnNoLongerCounts() {
+    FakeNetwork network = new FakeNetwork(1 << 20);
+    Connection connection = network.connect("127.0.0.1").connection();
+    while (connection.mayRead()) {
+      Thread.onSpinWait();
+    }
+    assertThat(network.newcomers()).isOne();
+    connection.abort();
+    assertThat(network.newcomers()).isZero();
+  }
 
-    CompletableFuture.runAsync(
-            () -> {
-              while (turns.mayRead(channel)) {
-                Thread.onSpinWait();
-              }
-              assertThat(turns.newcomers()).isOne();
-              channel.close();
-              assertThat(turns.newcomers()).isZero();
-            },
-            loop)
-        .join();
+  @Test
+  void aStoppingServerAnswersTheConnectionsInItsBacklog() throws Exception {
+    Socket kept = send("");
+    assertServed(kept);
+    CompletableFuture<Void> sent = new CompletableFuture<>();
+    CompletableFuture<Void> blocked = new CompletableFuture<>();
+    loop.execute(
+        () -> {
+          blocked.complete(null);
+          sent.join();
+          server.stop();
+        });
+    try {
+      blocked.join();
+      kept.getOutputStream().write(REQUEST.getBytes(US_ASCII));
+      for (int i = 0; i < 100; i++) {
+        send(REQUEST);
+      }
+    } finally {
+      sent.complete(null);
+    }
+
+    for (Socket socket : sockets) {
+      assertThat(socket.getInputStream().readAllBytes()).asString(US_ASCII).endsWith("!");
+    }
   }
 
   /** Each request is half a kilobyte long and takes about 16 KB of heap. */

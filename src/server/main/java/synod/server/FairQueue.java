@@ -1,0 +1,80 @@
+package synod.server;
+
+import static java.util.Objects.requireNonNull;
+
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A queue with several lanes, usually one per client, that are served round robin. Each lane is
+ * FIFO. The first item of a lane therefore waits for at most one item of every other lane, however
+ * long those lanes are. Not thread-safe.
+ *
+ * @param <K> identifies a lane
+ * @param <T> the type of the items, which must be distinct
+ */
+public final class FairQueue<K, T> {
+  /** The lanes in the order in which they are served. No lane is empty. */
+  private final Map<K, Set<T>> lanes = new LinkedHashMap<>();
+
+  private final Map<T, K> laneOf = new HashMap<>();
+
+  /** Appends an item to a lane. An item that is already queued keeps its place. */
+  public void add(K lane, T item) {
+    if (laneOf.putIfAbsent(item, lane) == null) {
+      lanes.computeIfAbsent(lane, unused -> new LinkedHashSet<>()).add(item);
+    }
+  }
+
+  /** Removes an item, if it is queued. Its lane keeps its place. */
+  public void remove(T item) {
+    K key = laneOf.remove(item);
+    if (key != null) {
+      Set<T> lane = requireNonNull(lanes.get(key));
+      lane.remove(item);
+      if (lane.isEmpty()) {
+        lanes.remove(key);
+      }
+    }
+  }
+
+  /** The next item; null if the queue is empty. */
+  public @Nullable T peek() {
+    return lanes.isEmpty() ? null : lanes.values().iterator().next().iterator().next();
+  }
+
+  /** Removes the next item, and moves its lane to the end. Returns null if the queue is empty. */
+  public @Nullable T poll() {
+    return poll(any -> true);
+  }
+
+  /** Like {@link #poll()}, but skips the lanes whose first item is not ready. */
+  public @Nullable T poll(Predicate<T> isReady) {
+    for (Map.Entry<K, Set<T>> lane : lanes.entrySet()) {
+      T first = lane.getValue().iterator().next();
+      if (isReady.test(first)) {
+        K key = lane.getKey();
+        remove(first);
+        Set<T> rest = lanes.remove(key);
+        if (rest != null) {
+          lanes.put(key, rest);
+        }
+        return first;
+      }
+    }
+    return null;
+  }
+
+  public int size() {
+    return laneOf.size();
+  }
+
+  public boolean isEmpty() {
+    return laneOf.isEmpty();
+  }
+}

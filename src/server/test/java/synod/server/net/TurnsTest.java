@@ -1,0 +1,158 @@
+package synod.server.net;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+
+/** Connections take turns in small steps, and their limits hold. */
+class TurnsTest {
+  private static final String PREFACE = "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n" + frame(4, 0, 0, "");
+  private static final String REQUEST = "GET /single HTTP/1.1\r\nHost: x\r\n\r\n";
+
+  /** Longer than the clients' share of a turn, so that each request ends its time slice. */
+  private static final Duration SLOW = Duration.ofNanos(2_100_000);
+
+  private final FakeNetwork network = new FakeNetwork(1 << 20);
+  private final List<Exchange> handled = new ArrayList<>();
+
+  private static String frame(int type, int flags, int stream, String payload) {
+    return "\0\0" + (char) payload.length() + (char) type + (char) flags + number(stream) + payload;
+  }
+
+  private static String number(int value) {
+    return ""
+        + (char) (value >>> 24)
+        + (char) (value >> 16 & 255)
+        + (char) (value >> 8 & 255)
+        + (char) (value & 255);
+  }
+
+  /** The headers of {@code GET /}, as indexes into HPACK's static table. */
+  private static String get(int stream) {
+    return frame(1, 5, stream, "\202\206\204");
+  }
+
+  private static String gets(int count) {
+    StringBuilder frames = new StringBuilder();
+    for (int i = 0; i < count; i++) {
+      frames.append(get(2 * i + 1));
+    }
+    return frames.toString();
+  }
+
+  private void handleSlowly(Exchange exchange) {
+    handled.add(exchange);
+    for (long since = System.nanoTime(); System.nanoTime() - since < SLOW.toNanos(); ) {
+      Thread.onSpinWait();
+    }
+  }
+
+  @Test
+  void theFramesOfOneReadAreSpreadOverTurnsAndNoneIsLost() {
+    network.serve(this::handleSlowly);
+    FakeNetwork.Client client = network.connect("127.0.0.1").send(PREFACE);
+
+    client.arrive(gets(10));
+    assertThat(handled).hasSizeLessThan(2);
+    assertThat(client.isRead()).isFalse();
+
+    client.received();
+    assertThat(handled).hasSize(10);
+    assertThat(client.isRead()).isTrue();
+  }
+
+  @Test
+  void aSingleRequestOvertakesTheBusyConnectionsOfItsOwnAddress() {
+    network.serve(this::handleSlowly);
+    List<FakeNetwork.Client> flood = new ArrayList<>();
+    for (int i = 0; i < 20; i++) {
+      flood.add(network.connect("127.0.0.1").send(PREFACE));
+    }
+    String unknownFrames = frame(99, 0, 0, "x".repeat(200)).repeat(10);
+    flood.forEach(client -> client.arrive(gets(2) + unknownFrames));
+
+    network.connect("127.0.0.1").send(REQUEST);
+
+    assertThat(handled.stream().map(Exchange::path).toList().indexOf("/single")).isBetween(0, 3);
+  }
+
+  @Test
+  void aFloodOfResetsEndsTheConnection() {
+    ClientLimits limits = new ClientLimits(8 << 20, 128 << 10, 3 << 20, 4 << 20, 20_000);
+    FakeNetwork small = new FakeNetwork(1 << 20, limits);
+    small.serve(exchange -> {});
+    FakeNetwork.Client client = small.connect("127.0.0.1").send(PREFACE);
+    int resets = 0;
+    for (; client.isOpen() && resets < 3 * limits.resets(); resets++) {
+      client.send(get(2 * resets + 1) + frame(3, 0, 2 * resets + 1, number(8)));
+    }
+    assertThat(client.isOpen()).isFalse();
+    assertThat(resets).isGreaterThan(limits.resets());
+  }
+
+  @Test
+  void aStoppingServerAnswersTheStreamsThatCrossItsGoAway() {
+    network.serve(handled::add);
+    FakeNetwork.Client client = network.connect("127.0.0.1").send(PREFACE);
+    client.received();
+
+    CompletableFuture<Void> stopped = network.stop();
+    String warning = client.received();
+    assertThat(warning).startsWith(frame(7, 0, 0, number(Integer.MAX_VALUE) + number(0)));
+    client.send(get(1) + frame(6, 1, 0, warning.substring(warning.length() - 8)));
+    assertThat(client.received()).contains(frame(7, 0, 0, number(1) + number(0)));
+    assertThat(stopped).isNotDone();
+
+    handled.get(0).respond(200, "text/plain", new byte[] {'!'});
+    assertThat(client.received()).endsWith("!");
+    assertThat(stopped).isDone();
+  }
+
+  @Test
+  void aStoppingServerWaitsForTheFirstRequestOfAConnection() {
+    FakeNetwork.Client client = network.connect("127.0.0.1");
+    CompletableFuture<Void> stopped = network.stop();
+
+    assertThat(client.send(REQUEST).received()).contains(" 200 ", "Connection: close");
+    assertThat(stopped).isDone();
+  }
+
+  @Test
+  void handshakesAreFairAmongAddressesAndClosedConnectionsLeaveTheQueue() {
+    List<Runnable> thread = new ArrayList<>();
+    Handshakes handshakes = new Handshakes(thread::add);
+    List<String> done = new ArrayList<>();
+    for (int i = 0; i < 4; i++) {
+      String name = "flood " + i;
+      Handshakes.Client client = handshakes.client("a");
+      client.execute(() -> done.add(name));
+      if (i == 2) {
+        client.close();
+      }
+    }
+    handshakes.client("b").execute(() -> done.add("other"));
+
+    assertThat(thread).hasSize(1);
+    thread.get(0).run();
+    assertThat(done).containsExactly("flood 0", "other", "flood 1", "flood 3");
+  }
+
+  @Test
+  void eachExchangeHasItsOwnLimitOnPauses() {
+    network.serve(handled::add);
+    FakeNetwork.Client client = network.connect("127.0.0.1");
+    client.send(PREFACE + frame(4, 0, 0, "\0\4" + number(0)) + gets(2));
+    handled.forEach(exchange -> exchange.respond(200, "text/plain", new byte[1]));
+    client.received();
+    handled.get(0).allowPause(Duration.ZERO);
+    handled.get(1).allowPause(Duration.ofMinutes(5));
+
+    network.advance(Duration.ofSeconds(1));
+
+    assertThat(client.connection().exchanges).containsExactly(handled.get(1));
+  }
+}
