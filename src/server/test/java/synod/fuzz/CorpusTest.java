@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
+import java.lang.management.ManagementFactory;
+import java.lang.management.ThreadMXBean;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -13,6 +15,7 @@ import org.junit.jupiter.api.Named;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import synod.concurrent.Causes;
 import synod.node.maintenance.AkkaFuzzTargets;
 import synod.store.expiry.StoreFuzzTargets;
 import synod.testkit.FuzzTarget;
@@ -34,7 +37,7 @@ class CorpusTest {
 
   @ParameterizedTest
   @MethodSource("targets")
-  void everyInputIsParsedOrRefusedWithinTheLimitOnAllocation(FuzzTarget target) throws IOException {
+  void everyInputIsParsedOrRefusedWithinTheLimits(FuzzTarget target) throws IOException {
     List<byte[]> inputs = Corpus.inputs(target);
     inputs.forEach(input -> target.check(input, 1));
     assertThat(inputs).as("valid inputs of the current format").anyMatch(target::accepts);
@@ -56,5 +59,39 @@ class CorpusTest {
 
     assertThatThrownBy(() -> careless.check(new byte[] {-1}, 1)).hasMessageContaining("undeclared");
     assertThatThrownBy(() -> careless.check(new byte[] {1}, 1)).hasMessageContaining("allocated");
+  }
+
+  @Test
+  void aTargetFailsForExcessiveTime() {
+    ThreadMXBean threads = ManagementFactory.getThreadMXBean();
+    FuzzTarget slow =
+        new FuzzTarget(
+            "slow",
+            IOException.class,
+            0,
+            FuzzTarget.SMALL,
+            input -> {
+              long end = threads.getCurrentThreadCpuTime() + 22_000_000;
+              while (threads.getCurrentThreadCpuTime() < end) {
+                Thread.onSpinWait();
+              }
+            });
+
+    assertThatThrownBy(() -> slow.check(new byte[1], 1)).hasMessageContaining("CPU time");
+  }
+
+  @Test
+  void aTargetFailsIfItsStackGrowsWithTheInput() {
+    FuzzTarget deep =
+        new FuzzTarget(
+            "deep", IOException.class, 0, FuzzTarget.SMALL, input -> descend(input.length));
+
+    assertThatThrownBy(() -> deep.check(new byte[100_000], 1))
+        .satisfies(
+            failure -> assertThat(Causes.root(failure)).isInstanceOf(StackOverflowError.class));
+  }
+
+  private static int descend(int depth) {
+    return depth == 0 ? 0 : 1 + descend(depth - 1);
   }
 }

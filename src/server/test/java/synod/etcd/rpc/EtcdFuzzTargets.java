@@ -29,6 +29,12 @@ public final class EtcdFuzzTargets {
       List.of(
           new FuzzTarget("grpc", EtcdError.class, 128, FuzzTarget.SMALL, EtcdFuzzTargets::grpc),
           new FuzzTarget(
+              "grpc-gzip",
+              EtcdError.class,
+              128,
+              128 * RpcCall.MAX_UNAUTHENTICATED_BYTES,
+              EtcdFuzzTargets::gzip),
+          new FuzzTarget(
               "etcd-json", EtcdError.class, 256, 2 * FuzzTarget.SMALL, EtcdFuzzTargets::json));
 
   private EtcdFuzzTargets() {}
@@ -50,6 +56,13 @@ public final class EtcdFuzzTargets {
       // Ignored: few random inputs begin with a valid length prefix.
     }
     read(new GrpcFormat(RequestLimits.DEFAULT), GrpcFormat.prefix(input.length - 1), input);
+  }
+
+  /** Tries the input as the compressed content of one frame from an unauthenticated caller. */
+  private static void gzip(byte[] input) {
+    byte[] prefix = GrpcFormat.prefix(input.length - 1);
+    prefix[0] = 1;
+    read(new GrpcFormat(RequestLimits.DEFAULT, RpcCall.MAX_UNAUTHENTICATED_BYTES), prefix, input);
   }
 
   private static void json(byte[] input) {
