@@ -76,8 +76,7 @@ public final class Faults {
       missing.put(FILE_TABLE, ProcessFaults.PRLIMIT + " is not installed");
     }
     faults.add(SLOW_READERS, "", fault -> new SlowReadersFault().apply(fault));
-    faults.add(HOSTILE, "nested fields", HostileFaults::nestedFields);
-    faults.add(HOSTILE, "unfinished streams", HostileFaults::unfinishedStreams);
+    faults.addHostile(lab);
     faults.addMembers("replace", MemberFaults::replaceOne);
     faults.addMembers("grow and shrink", MemberFaults::growAndShrink);
     faults.add(FROZEN, "", fault -> new MemberFaults(fault, false).replaceFrozen());
@@ -129,6 +128,20 @@ public final class Faults {
       } catch (CommandFailedException e) {
         missing.put(kind, e.getMessage());
       }
+    }
+  }
+
+  private void addHostile(Lab lab) {
+    add(HOSTILE, "nested fields", HostileFaults::nestedFields);
+    add(HOSTILE, "unfinished streams", HostileFaults::unfinishedStreams);
+    add(HOSTILE, "long paths", HostileFaults::longPaths);
+    add(HOSTILE, "overlapping watches", HostileFaults::overlappingWatches);
+    add(HOSTILE, "backlog", HostileFaults::backlog);
+    add(HOSTILE, "settings", HostileFaults::settings);
+    add(HOSTILE, "resets", HostileFaults::resets);
+    add(HOSTILE, "unread answers", HostileFaults::unreadAnswers);
+    if (lab.ca().isPresent()) {
+      add(HOSTILE, "client hellos", HostileFaults::clientHellos);
     }
   }
 

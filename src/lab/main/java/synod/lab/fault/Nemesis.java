@@ -19,6 +19,7 @@ import synod.cli.workload.NodeStatuses;
 import synod.cli.workload.RunReport;
 import synod.lab.fault.Fault.Effect;
 import synod.lab.fault.FaultSummary.Event;
+import synod.lab.machine.FaultKind;
 import synod.lab.machine.Lab;
 
 /**
@@ -95,6 +96,10 @@ public final class Nemesis {
     long back = System.nanoTime();
     long backMillis = (back - healed) / 1_000_000;
     int won = elections.readNew(lab.logs()).size();
+    // The random stops of roles cause elections at any time.
+    if (fault.kind() == FaultKind.HOSTILE && won > 0 && lab.roleDowntime().isZero()) {
+      problem.accept("a client has caused an election");
+    }
     events.add(new Event(fault.label(), effect.occurred(), start, backMillis, won));
     narration.accept(
         String.format(

@@ -102,7 +102,7 @@ final class SlowReadersFault {
     }
   }
 
-  private static void close(Socket reader) {
+  static void close(Socket reader) {
     try {
       reader.close();
     } catch (IOException e) {

@@ -29,6 +29,7 @@ public final class RawHttp2 {
   private static final int WINDOW_UPDATE = 8;
   private static final int END_STREAM_OR_ACK = 1;
   private static final int END_HEADERS = 4;
+  private static final int CANCEL = 8;
   private static final short INITIAL_WINDOW_SIZE = 4;
   private static final int DEFAULT_WINDOW = 65_535;
   private static final int MAX_FRAME_BYTES = 16_384;
@@ -39,6 +40,7 @@ public final class RawHttp2 {
   /** The flow-control windows of the connection and of stream 1, in bytes. */
   private final int[] windows = {DEFAULT_WINDOW, DEFAULT_WINDOW};
 
+  private long dataFrames;
   private DataInputStream in = new DataInputStream(InputStream.nullInputStream());
   private DataOutputStream out = new DataOutputStream(OutputStream.nullOutputStream());
 
@@ -59,16 +61,10 @@ public final class RawHttp2 {
   /** Sends a gRPC request, and returns when the node has answered or reset the stream. */
   public void call(String path, byte[] message) throws IOException {
     write(HEADERS, END_HEADERS, 1, headers("POST", path, "application/grpc"));
-    byte[] body =
-        ByteBuffer.allocate(5 + message.length)
-            .put((byte) 0)
-            .putInt(message.length)
-            .put(message)
-            .array();
+    byte[] body = framed(message);
     int at = 0;
     while (true) {
-      int size =
-          Math.min(Math.min(body.length - at, MAX_FRAME_BYTES), Math.min(windows[0], windows[1]));
+      int size = Math.min(Math.min(body.length - at, MAX_FRAME_BYTES), window());
       if (size > 0) {
         write(
             DATA,
@@ -84,12 +80,98 @@ public final class RawHttp2 {
     }
   }
 
+  /** Prefixes a message as gRPC requires. */
+  public static byte[] framed(byte[] message) {
+    return ByteBuffer.allocate(5 + message.length)
+        .put((byte) 0)
+        .putInt(message.length)
+        .put(message)
+        .array();
+  }
+
+  /**
+   * Opens a gRPC stream, sends it framed messages for as long as its window allows, and then reads
+   * responses until no more arrive.
+   */
+  public void stream(String path, byte[] messages) throws IOException {
+    write(HEADERS, END_HEADERS, 1, headers("POST", path, "application/grpc"));
+    for (int at = 0; at < messages.length && hasWindow(); ) {
+      int size = Math.min(Math.min(messages.length - at, MAX_FRAME_BYTES), window());
+      write(DATA, 0, 1, Arrays.copyOfRange(messages, at, at + size));
+      at += size;
+      windows[0] -= size;
+      windows[1] -= size;
+    }
+    write(WINDOW_UPDATE, 0, 0, number(1 << 30));
+    write(WINDOW_UPDATE, 0, 1, number(1 << 30));
+    long before;
+    do {
+      before = dataFrames;
+      awaitProcessing();
+      awaitProcessing();
+    } while (dataFrames > before);
+  }
+
+  private int window() {
+    return Math.min(windows[0], windows[1]);
+  }
+
+  private boolean hasWindow() throws IOException {
+    if (window() == 0) {
+      awaitProcessing();
+      awaitProcessing(); // The reply to a ping may overtake a window update.
+    }
+    return window() > 0;
+  }
+
+  /** Sends the same gRPC request on many streams. The responses can never be sent. */
+  public void callMany(String path, byte[] message, int count) throws IOException {
+    byte[] headers = headers("POST", path, "application/grpc");
+    for (int i = 0; i < count; i++) {
+      write(HEADERS, END_HEADERS, 2 * i + 1, headers);
+      write(DATA, END_STREAM_OR_ACK, 2 * i + 1, framed(message));
+    }
+    awaitProcessing();
+  }
+
+  /** Changes the initial window many times. Each change affects every open stream. */
+  public void changeSettings(int count) throws IOException {
+    for (int i = 1; i <= count; i++) {
+      write(
+          SETTINGS,
+          0,
+          0,
+          ByteBuffer.allocate(6).putShort(INITIAL_WINDOW_SIZE).putInt(i % 2).array());
+    }
+    awaitProcessing();
+  }
+
+  /** Opens and resets streams whose few bytes of HPACK expand to kilobytes of headers. */
+  public void resetStreams(int count) throws IOException {
+    String getRoot = "\202\206\204";
+    byte[] first = (getRoot + "@\1x~" + "v".repeat(126)).getBytes(StandardCharsets.ISO_8859_1);
+    byte[] indexed = (getRoot + "\276".repeat(90)).getBytes(StandardCharsets.ISO_8859_1);
+    for (int i = 0; i < count; i++) {
+      write(HEADERS, END_HEADERS, 2 * i + 1, i == 0 ? first : indexed);
+      write(RESET, 0, 2 * i + 1, number(CANCEL));
+    }
+    awaitProcessing();
+  }
+
+  private static byte[] number(int value) {
+    return ByteBuffer.allocate(4).putInt(value).array();
+  }
+
   /** Starts GET requests without finishing them, and returns when the node has read them all. */
   public void openStreams(String path, int count) throws IOException {
     byte[] headers = headers("GET", path, "text/plain");
     for (int i = 0; i < count; i++) {
       write(HEADERS, END_HEADERS, 2 * i + 1, headers);
     }
+    awaitProcessing();
+  }
+
+  private void awaitProcessing() throws IOException {
     write(PING, 0, 0, new byte[8]);
     readUntil(PING);
   }
@@ -138,6 +220,7 @@ public final class RawHttp2 {
     in.readFully(bytes);
     ByteBuffer payload = ByteBuffer.wrap(bytes);
     int type = head & 0xff;
+    dataFrames += type == DATA ? 1 : 0;
     if (type == WINDOW_UPDATE && stream < windows.length) {
       windows[stream] += payload.getInt();
     }

@@ -76,7 +76,7 @@ class TortureCommandTest {
     Path result = directory.resolve("result.json");
     // With this seed, all nodes lose power after the first malicious request has been sent.
     String options =
-        "--interface=etcd --nodes=3 --seed=4096 --duration=25s --faults=power-loss,hostile --clients=8 --rate=100 --at-least=10";
+        "--interface=etcd --nodes=3 --seed=402 --duration=25s --faults=power-loss,hostile --clients=8 --rate=100 --at-least=10";
 
     int exitCode =
         command(new PrintWriter(System.err, true))
