@@ -32,6 +32,14 @@ final class RocksSnapshot implements OrderedStore.Snapshot, Handle.Resource {
   }
 
   @Override
+  public boolean get(byte[] key, byte[] into, int offset, int length) {
+    Handle.Call<Integer> copy =
+        () ->
+            handle.rocks.get(handle.familyOf(key), read, key, 0, key.length, into, offset, length);
+    return handle.call("read", () -> whileOpen(copy)) == length;
+  }
+
+  @Override
   public Cursor scan(byte[] from, byte[] to) {
     return handle.acquire(() -> whileOpen(() -> new RocksCursor(handle, snapshot, from, to)));
   }

@@ -121,6 +121,11 @@ final class WriteQueue {
     }
 
     @Override
+    public boolean get(byte[] key, byte[] into, int offset, int length) {
+      return reader().get(key, into, offset, length);
+    }
+
+    @Override
     public Cursor scan(byte[] from, byte[] to) {
       return reader().scan(from, to);
     }

@@ -6,6 +6,8 @@ import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.DiscardUnknownFieldsParser;
 import com.google.protobuf.Message;
+import com.google.protobuf.Parser;
+import com.google.protobuf.UnsafeByteOperations;
 import com.google.protobuf.WireFormat;
 import io.netty.buffer.ByteBufInputStream;
 import io.netty.buffer.Unpooled;
@@ -22,6 +24,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.zip.GZIPInputStream;
 import synod.model.internal.RequestLimits;
+import synod.server.RequestMemory;
 import synod.server.net.Exchange;
 
 /**
@@ -110,7 +113,6 @@ public final class GrpcFormat implements Format {
   @Override
   @SuppressWarnings("unchecked") // a message's parser creates messages of the same class
   public <Q extends Message> Q read(ByteBuffer arrived, int length, Q example) {
-    // Avoid a copy. The parser copies the fields, so the request does not retain the buffer.
     ByteBuffer message = arrived.slice(PREFIX_BYTES, length - PREFIX_BYTES);
     try {
       ByteBuffer bytes = arrived.get(0) == 0 ? message : inflate(message);
@@ -119,13 +121,31 @@ public final class GrpcFormat implements Format {
           example.getDescriptorForType(),
           new ParseBudget(example, limits),
           0);
-      return (Q) DiscardUnknownFieldsParser.wrap(example.getParserForType()).parseFrom(bytes);
+      return (Q) parse(bytes, example);
     } catch (IOException e) {
       throw new EtcdError(
           EtcdError.Code.INTERNAL,
           "grpc: the request is malformed: "
               + Objects.requireNonNullElse(e.getMessage(), "it ends too early"));
     }
+  }
+
+  /**
+   * A request's memory is counted by the size of its fields. It may therefore refer to the buffer,
+   * instead of copying a large value, only if the buffer's array contains nothing else.
+   */
+  private static Message parse(ByteBuffer bytes, Message example) throws IOException {
+    Parser<? extends Message> parser = DiscardUnknownFieldsParser.wrap(example.getParserForType());
+    int length = bytes.remaining();
+    if (length > RequestMemory.LARGE_BYTES && bytes.array().length <= PREFIX_BYTES + length) {
+      CodedInputStream shared = UnsafeByteOperations.unsafeWrap(bytes).newCodedInput();
+      shared.enableAliasing(true);
+      Message request = parser.parseFrom(shared);
+      if (request.getSerializedSize() == length) {
+        return request;
+      }
+    }
+    return parser.parseFrom(bytes);
   }
 
   private ByteBuffer inflate(ByteBuffer message) throws IOException {

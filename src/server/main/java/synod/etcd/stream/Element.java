@@ -1,6 +1,7 @@
 package synod.etcd.stream;
 
 import com.google.protobuf.CodedOutputStream;
+import com.google.protobuf.WireFormat;
 import java.io.IOException;
 import synod.etcd.messages.KeyValue;
 import synod.store.mvcc.KeySpace;
@@ -46,15 +47,25 @@ public sealed interface Element permits StreamedMessage, Element.Bytes, Element.
       return number == 0 ? 0 : CodedOutputStream.computeInt64Size(field, number);
     }
 
-    void writeTo(CodedOutputStream out) throws IOException {
+    /**
+     * @param out writes to the end of {@code slice}
+     * @return the stream for the rest of the slice, because a stream cannot skip the value
+     */
+    CodedOutputStream writeTo(CodedOutputStream out, byte[] slice) throws IOException {
       out.writeByteArray(KEY, version.key());
       write(out, CREATED, version.createRevision());
       write(out, MODIFIED, version.modRevision());
       write(out, VERSION, version.version());
+      CodedOutputStream rest = out;
       if (hasValue()) {
-        out.writeByteArray(VALUE, keys.value(version));
+        out.writeTag(VALUE, WireFormat.WIRETYPE_LENGTH_DELIMITED);
+        out.writeUInt32NoTag(version.valueBytes());
+        keys.copyValue(version, slice, slice.length - out.spaceLeft());
+        int left = out.spaceLeft() - version.valueBytes();
+        rest = CodedOutputStream.newInstance(slice, slice.length - left, left);
       }
-      write(out, LEASE, version.lease());
+      write(rest, LEASE, version.lease());
+      return rest;
     }
 
     private static void write(CodedOutputStream out, int field, long number) throws IOException {

@@ -100,7 +100,7 @@ final class ProtobufSlices implements Slices<byte[]> {
     CodedOutputStream out = CodedOutputStream.newInstance(slice);
     try {
       for (Walk.Token token : planned) {
-        write(token, out);
+        out = write(token, out, slice);
       }
     } catch (IOException e) {
       throw new UncheckedIOException(e);
@@ -112,7 +112,9 @@ final class ProtobufSlices implements Slices<byte[]> {
     return slice;
   }
 
-  private static void write(Walk.Token token, CodedOutputStream out) throws IOException {
+  /** Returns the stream for the rest of the slice. */
+  private static CodedOutputStream write(Walk.Token token, CodedOutputStream out, byte[] slice)
+      throws IOException {
     Element element = token.element();
     if (token.field() == null) {
       out.writeRawBytes(GrpcFormat.prefix(element.length()));
@@ -123,9 +125,10 @@ final class ProtobufSlices implements Slices<byte[]> {
     if (element instanceof StreamedMessage opened) {
       opened.fixed.writeTo(out);
     } else if (element instanceof Element.Stored stored) {
-      stored.writeTo(out);
+      return stored.writeTo(out, slice);
     } else {
       out.writeRawBytes(((Element.Bytes) element).bytes());
     }
+    return out;
   }
 }

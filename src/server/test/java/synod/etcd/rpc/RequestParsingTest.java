@@ -42,6 +42,22 @@ class RequestParsingTest {
     return parse(format, format.write(request, false), request.getDefaultInstanceForType());
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"", "f00101"})
+  void aLargeValueSharesTheBufferUnlessThatWouldRetainOtherBytes(String unknownField) {
+    PutRequest put =
+        PutRequest.newBuilder().setValue(ByteString.copyFrom(new byte[100_000])).build();
+    byte[] bytes =
+        ByteString.copyFrom(GRPC.write(put, false))
+            .concat(ByteString.fromHex(unknownField))
+            .toByteArray();
+
+    PutRequest parsed = parse(GRPC, bytes, PutRequest.getDefaultInstance());
+    assertThat(parsed).isEqualTo(put);
+    bytes[1_000] = 1;
+    assertThat(parsed.getValue().equals(put.getValue())).isEqualTo(!unknownField.isEmpty());
+  }
+
   @Test
   void unknownFieldsAndGroupsAreDiscarded() {
     String unknown = "7b".repeat(90) + "f00101" + "7c".repeat(90) + "f20101ff";

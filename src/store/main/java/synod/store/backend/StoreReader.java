@@ -14,6 +14,20 @@ public interface StoreReader {
   byte @Nullable [] get(byte[] key);
 
   /**
+   * Copies the value of a key into an array, which saves a copy if the store is outside the heap.
+   *
+   * @return false if the key does not exist or its value does not have the given length
+   */
+  default boolean get(byte[] key, byte[] into, int offset, int length) {
+    byte[] value = get(key);
+    if (value == null || value.length != length) {
+      return false;
+    }
+    System.arraycopy(value, 0, into, offset, length);
+    return true;
+  }
+
+  /**
    * Returns a cursor over the keys in {@code [from, to)}, in order. The cursor does not see later
    * changes, and the caller must close it.
    */

@@ -173,6 +173,16 @@ public final class KeySpace {
     return recent.get(version, () -> stored(version.valueKey()));
   }
 
+  /** Like {@link #value}, but into an existing array, which saves a copy of a large value. */
+  public void copyValue(KeyVersion version, byte[] into, int offset) {
+    int length = version.valueBytes();
+    if (length <= RecentValues.MAX_VALUE_BYTES) {
+      System.arraycopy(value(version), 0, into, offset, length);
+    } else if (!store.get(version.valueKey(), into, offset, length)) {
+      throw lost(version.valueKey());
+    }
+  }
+
   /** Reads the value of a version that was found in this key space, and adds its metadata. */
   public KeyValue keyValue(KeyVersion version) {
     return version.with(value(version));

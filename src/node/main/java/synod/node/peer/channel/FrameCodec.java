@@ -6,6 +6,7 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.ByteToMessageCodec;
 import io.netty.handler.codec.CorruptedFrameException;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 import synod.bytes.ByteWriter;
 
 /** Encodes and decodes frames, each prefixed with a four-byte length. */
@@ -13,7 +14,14 @@ final class FrameCodec extends ByteToMessageCodec<byte[]> {
   private static final int LENGTH_BYTES = 4;
 
   private int maxBytes;
-  private boolean isIncomplete;
+
+  /**
+   * The frame that is being received; null between frames. It is filled as its bytes arrive,
+   * because Netty would copy a large frame each time its buffer grows.
+   */
+  private byte @Nullable [] frame;
+
+  private int received;
 
   /**
    * @param maxBytes maximum length of a received frame; a longer frame closes the connection before
@@ -30,7 +38,7 @@ final class FrameCodec extends ByteToMessageCodec<byte[]> {
 
   /** Whether a frame has been partially received. */
   boolean isIncomplete() {
-    return isIncomplete;
+    return frame != null;
   }
 
   /** Encodes a frame directly into a socket buffer. This codec forwards such buffers unchanged. */
@@ -41,25 +49,31 @@ final class FrameCodec extends ByteToMessageCodec<byte[]> {
   }
 
   @Override
-  protected void encode(ChannelHandlerContext context, byte[] frame, ByteBuf to) {
-    to.ensureWritable(LENGTH_BYTES + frame.length);
-    to.writeInt(frame.length).writeBytes(frame);
+  protected void encode(ChannelHandlerContext context, byte[] bytes, ByteBuf to) {
+    to.ensureWritable(LENGTH_BYTES + bytes.length);
+    to.writeInt(bytes.length).writeBytes(bytes);
   }
 
   @Override
   protected void decode(ChannelHandlerContext context, ByteBuf from, List<Object> frames) {
-    if (from.readableBytes() < LENGTH_BYTES) {
-      return;
+    if (frame == null) {
+      if (from.readableBytes() < LENGTH_BYTES) {
+        return;
+      }
+      int length = from.getInt(from.readerIndex());
+      if (length < 1 || length > maxBytes) {
+        throw new CorruptedFrameException("a frame of " + length + " bytes, not 1 to " + maxBytes);
+      }
+      from.skipBytes(LENGTH_BYTES);
+      frame = new byte[length];
+      received = 0;
     }
-    int length = from.getInt(from.readerIndex());
-    if (length < 1 || length > maxBytes) {
-      throw new CorruptedFrameException("a frame of " + length + " bytes, not 1 to " + maxBytes);
-    }
-    isIncomplete = from.readableBytes() < LENGTH_BYTES + length;
-    if (!isIncomplete) {
-      byte[] frame = new byte[length];
-      from.skipBytes(LENGTH_BYTES).readBytes(frame);
+    int count = Math.min(from.readableBytes(), frame.length - received);
+    from.readBytes(frame, received, count);
+    received += count;
+    if (received == frame.length) {
       frames.add(frame);
+      frame = null;
     }
   }
 }
