@@ -95,6 +95,7 @@ final class NodeProcess {
 
   private static void afterStart() {
     Waiting.pause(SETTLING);
+    runAsDaemon("heap-growth", HeapGrowth::control);
     Archiver.runIfNeeded();
     StartupHeap.releaseWhenIdle();
   }

@@ -18,8 +18,8 @@ final class StartupHeap {
   /** The largest heap whose full collection is far shorter than an election timeout. */
   private static final long MAX_BYTES = 128 << 20;
 
-  private static final String MIN_FREE = "MinHeapFreeRatio";
-  private static final String MAX_FREE = "MaxHeapFreeRatio";
+  static final String MIN_FREE = "MinHeapFreeRatio";
+  static final String MAX_FREE = "MaxHeapFreeRatio";
 
   private StartupHeap() {}
 
@@ -35,7 +35,7 @@ final class StartupHeap {
     }
   }
 
-  private static long collections() {
+  static long collections() {
     return ManagementFactory.getGarbageCollectorMXBeans().stream()
         .mapToLong(GarbageCollectorMXBean::getCollectionCount)
         .sum();

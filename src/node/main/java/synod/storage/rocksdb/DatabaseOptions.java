@@ -59,12 +59,12 @@ final class DatabaseOptions implements AutoCloseable {
   private static final long CACHE_BYTES = 16 << 20;
 
   /**
-   * The size of the cache for values in blob files: an eighth of the heap's size, up to 128 MiB.
-   * The operating system caches the files too, but every read from a file verifies a CRC-32C, which
+   * The size of the cache for values in blob files: an eighth of the heap's size, up to 48 MiB. The
+   * operating system caches the files too, but every read from a file verifies a CRC-32C, which
    * RocksDB's portable library computes in software at about 1 GB/s.
    */
   private static final long BLOB_CACHE_BYTES =
-      Math.min(128 << 20, Runtime.getRuntime().maxMemory() / 8);
+      Math.min(48 << 20, Runtime.getRuntime().maxMemory() / 8);
 
   private static final long LOG_BYTES = 1 << 20;
   private static final int LOG_FILES = 3;

@@ -1,5 +1,8 @@
 package synod.store.mvcc;
 
+import java.util.ArrayDeque;
+import java.util.Arrays;
+import java.util.Deque;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -14,16 +17,26 @@ import org.jspecify.annotations.Nullable;
  * <p>Invariant: a value is cached under the change that stored it, not under its key. A change
  * never gets another value, so a cached value cannot be stale. The arrays are copied on the way in
  * and out, so no caller can modify them.
+ *
+ * <p>A value is stored in blocks of equal size, followed by an array with its remainder. The blocks
+ * are reused, because cached values reach the old generation, where an evicted value would occupy
+ * the heap until the next marking cycle.
  */
 public final class RecentValues {
   /** The size of the largest value that is cached. */
   static final int MAX_VALUE_BYTES = 8 << 10;
 
   /** The estimated heap size of an entry, without its value. */
-  private static final int ENTRY_BYTES = 96;
+  private static final int ENTRY_BYTES = 88;
+
+  /** The heap size of an array's header and of the reference to the array. */
+  private static final int ARRAY_BYTES = 20;
+
+  private static final int BLOCK_BYTES = 512;
+  private static final int MAX_SPARE_BLOCKS = 512;
 
   /** Stands for a value that will be cached when it is next read from the disk. */
-  private static final byte[] WANTED = {};
+  private static final byte[][] WANTED = {};
 
   private record Id(long revision, int position) {
     Id(KeyVersion version) {
@@ -31,21 +44,27 @@ public final class RecentValues {
     }
   }
 
-  private final Map<Id, byte[]> values = new LinkedHashMap<>(16, 0.75f, true);
+  private final Map<Id, byte[][]> values = new LinkedHashMap<>(16, 0.75f, true);
+  private final Deque<byte[]> spareBlocks = new ArrayDeque<>();
+  private final long maxSpareBlocks;
   private long freeBytes;
 
   /**
    * @param maxBytes the heap that the cache may use
    */
   public RecentValues(long maxBytes) {
-    freeBytes = maxBytes;
+    maxSpareBlocks = Math.min(MAX_SPARE_BLOCKS, maxBytes / 16 / BLOCK_BYTES);
+    freeBytes = maxBytes - maxSpareBlocks * (ARRAY_BYTES + BLOCK_BYTES);
   }
 
   /** Returns a version's value, and loads it if it is not cached. */
   byte[] get(KeyVersion version, Supplier<byte[]> load) {
-    byte[] cached = cached(version);
-    if (cached != null && cached != WANTED) {
-      return cached.clone();
+    byte[][] cached;
+    synchronized (this) {
+      cached = values.get(new Id(version));
+      if (cached != null && cached != WANTED) {
+        return joined(cached);
+      }
     }
     byte[] loaded = load.get();
     if (cached != null) {
@@ -54,38 +73,68 @@ public final class RecentValues {
     return loaded;
   }
 
-  private synchronized byte @Nullable [] cached(KeyVersion version) {
-    return values.get(new Id(version));
-  }
-
   /**
    * Makes the next load of a value fill the cache. Other loads do not, so that a scan of a large
    * range evicts nothing.
    */
   synchronized void want(KeyVersion version) {
-    if (version.valueBytes() <= MAX_VALUE_BYTES && cached(version) == null) {
+    if (version.valueBytes() <= MAX_VALUE_BYTES && values.get(new Id(version)) == null) {
       add(version, WANTED);
     }
   }
 
   synchronized void put(KeyVersion version, byte[] value) {
     if (value.length <= MAX_VALUE_BYTES) {
-      add(version, value.clone());
+      add(version, split(value));
     }
   }
 
   synchronized void remove(KeyVersion version) {
-    freeBytes += size(values.remove(new Id(version)));
+    release(values.remove(new Id(version)));
   }
 
-  private void add(KeyVersion version, byte[] value) {
-    freeBytes += size(values.put(new Id(version), value)) - size(value);
-    for (Iterator<byte[]> oldest = values.values().iterator(); freeBytes < 0; oldest.remove()) {
-      freeBytes += size(oldest.next());
+  private void add(KeyVersion version, byte[][] pieces) {
+    freeBytes -= size(pieces);
+    release(values.put(new Id(version), pieces));
+    for (Iterator<byte[][]> oldest = values.values().iterator(); freeBytes < 0; oldest.remove()) {
+      release(oldest.next());
     }
   }
 
-  private static long size(byte @Nullable [] value) {
-    return value == null ? 0 : ENTRY_BYTES + value.length;
+  private byte[][] split(byte[] value) {
+    int blocks = value.length / BLOCK_BYTES;
+    byte[][] pieces = new byte[blocks + 1][];
+    for (int i = 0; i < blocks; i++) {
+      pieces[i] = spareBlocks.isEmpty() ? new byte[BLOCK_BYTES] : spareBlocks.pop();
+      System.arraycopy(value, i * BLOCK_BYTES, pieces[i], 0, BLOCK_BYTES);
+    }
+    pieces[blocks] = Arrays.copyOfRange(value, blocks * BLOCK_BYTES, value.length);
+    return pieces;
+  }
+
+  private static byte[] joined(byte[][] pieces) {
+    byte[] value = new byte[length(pieces)];
+    for (int i = 0; i < pieces.length; i++) {
+      System.arraycopy(pieces[i], 0, value, i * BLOCK_BYTES, pieces[i].length);
+    }
+    return value;
+  }
+
+  private void release(byte @Nullable [][] pieces) {
+    if (pieces != null) {
+      freeBytes += size(pieces);
+      for (int i = 0; i < pieces.length - 1 && spareBlocks.size() < maxSpareBlocks; i++) {
+        spareBlocks.push(pieces[i]);
+      }
+    }
+  }
+
+  private static int size(byte[][] pieces) {
+    return ENTRY_BYTES + pieces.length * ARRAY_BYTES + length(pieces);
+  }
+
+  private static int length(byte[][] pieces) {
+    int last = pieces.length - 1;
+    return last < 0 ? 0 : last * BLOCK_BYTES + pieces[last].length;
   }
 }

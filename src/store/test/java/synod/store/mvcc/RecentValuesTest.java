@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static synod.store.Replica.bytes;
 
 import java.util.Arrays;
+import java.util.Random;
 import org.junit.jupiter.api.Test;
 import synod.model.KeyValue;
 import synod.model.internal.Query;
@@ -16,6 +17,37 @@ import synod.store.backend.NotInMemoryException;
 class RecentValuesTest {
   private final Replica replica = new Replica();
   private final Replica.Client client = replica.client();
+
+  @Test
+  void reusedBlocksNeverMixValuesAndStayWithinTheBudget() {
+    RecentValues cache = new RecentValues(40_000);
+    Random random = new Random(1);
+    byte[][] values = new byte[40][];
+    for (int i = 0; i < values.length; i++) {
+      values[i] = new byte[i < 4 ? 256 * i : random.nextInt(RecentValues.MAX_VALUE_BYTES)];
+      random.nextBytes(values[i]);
+    }
+    for (int step = 0; step < 1_000; step++) {
+      int changed = random.nextInt(values.length);
+      if (random.nextInt(4) == 0) {
+        cache.remove(version(changed));
+      } else {
+        cache.put(version(changed), values[changed]);
+        assertThat(cache.get(version(changed), () -> null)).isEqualTo(values[changed]);
+      }
+      int cachedBytes = 0;
+      for (int i = 0; i < values.length; i++) {
+        byte[] cached = cache.get(version(i), () -> null);
+        assertThat(cached == null || Arrays.equals(cached, values[i])).isTrue();
+        cachedBytes += cached == null ? 0 : cached.length;
+      }
+      assertThat(cachedBytes).isLessThan(40_000);
+    }
+  }
+
+  private static KeyVersion version(long revision) {
+    return new KeyVersion(bytes("k"), 1, revision, 0, 1, 0, 0, revision, 0, 0, new byte[0]);
+  }
 
   @Test
   void eachViewGetsItsOwnValueEvenIfAnOlderViewFillsTheCacheLast() {
