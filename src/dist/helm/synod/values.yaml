@@ -14,7 +14,7 @@ clusterDomain: cluster.local
 # More of etcd's flags, such as --auto-compaction-retention=1h.
 extraArgs: []
 
-# The heap may grow to half of the memory limit, and needs at least 192 MiB.
+# The heap may grow to half of the memory limit, and needs at least 192 MiB. A limit of 1Gi holds about 800,000 keys of 44 bytes.
 resources:
   requests:
     cpu: 250m

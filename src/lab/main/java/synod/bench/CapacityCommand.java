@@ -161,10 +161,10 @@ final class CapacityCommand implements Callable<Integer> {
 
   /** Reports a heap that is too small now, because a node would do so only late in the load. */
   private void checkHeap(long count) {
-    // A node refuses new keys when its index is 90% full.
-    long needed = count * (DataSet.KEY_BYTES + Keys.INDEX_OVERHEAD_BYTES) / 89 * 100;
+    int versionBytes = 28; // the encoded version of a key that has been updated
+    long needed = count * (DataSet.KEY_BYTES + versionBytes + Keys.INDEX_OVERHEAD_BYTES);
     long enough = HeapBudget.MINIMUM_HEAP;
-    while (HeapBudget.KEY_INDEX.of(enough) < needed) {
+    while (HeapBudget.indexLimit(enough) < needed) {
       enough += 64L << 20;
     }
     require(heapBytes >= enough, "--heap: " + count + " keys need " + (enough >> 20) + "MiB");

@@ -27,10 +27,10 @@ class AdmissionClusterTest {
 
   @Test
   void aFullIndexRefusesOnlyNewKeysAndRecoversAfterADelete() throws Exception {
-    // With this heap limit, the key index is full at 4.7 MiB.
+    // With this heap limit, the key index is full at 6.3 MiB.
     try (TestCluster cluster =
         new TestCluster(directory, 1, "synod.limits.heap = 64 MiB").startAll()) {
-      for (int i = 0; i < 5; i++) {
+      for (int i = 0; i < 7; i++) {
         assertThat(cluster.put("n1", i + LONG, "")).isInstanceOf(Outcome.Written.class);
       }
       TestCluster.await(
@@ -38,6 +38,8 @@ class AdmissionClusterTest {
               cluster.put("n1", "new" + System.nanoTime(), "") instanceof Outcome.Refused refused
                   && refused.reason() == Reason.QUOTA_EXCEEDED,
           "new keys are refused");
+      assertThat(((Outcome.Refused) cluster.put("n1", "new", "")).detail())
+          .contains("its limit of 6 MiB", "on n1", "SYNOD_JAVA_OPTS=-Xmx192m");
       assertThat(cluster.put("n1", 0 + LONG, "overwritten")).isInstanceOf(Outcome.Written.class);
 
       Transaction deleteAll =
@@ -100,10 +102,10 @@ class AdmissionClusterTest {
 
   @Test
   void sessionsCountAsHeapAndAreRefusedWhenTheBudgetIsFull() throws Exception {
-    // With this heap limit, the budget is 5.2 MiB.
+    // With this heap limit, the budget is 7.0 MiB.
     try (TestCluster cluster =
         new TestCluster(directory, 1, "synod.limits.heap = 64 MiB").startAll()) {
-      for (int i = 0; i < 4; i++) {
+      for (int i = 0; i < 6; i++) {
         cluster.put("n1", i + LONG, "");
       }
       for (int round = 0; round < 4; round++) {

@@ -167,11 +167,11 @@ class ViewReaderTest {
   @Test
   void theOldestViewsEndWhenPinnedViewsRetainTooMuchHeap() {
     Replica.Client writer = replica.client();
-    writer.putMany(100);
+    writer.putMany(200);
     List<CompletableFuture<Void>> slow = new ArrayList<>();
     for (int i = 0; i < 3; i++) {
       slow.add(onLoop(() -> trickle("a")));
-      writer.putMany(100); // The old view now retains 15,000 unshared bytes.
+      writer.putMany(200); // The old view now retains about 15,000 unshared bytes.
     }
 
     assertThat(slow.get(0))

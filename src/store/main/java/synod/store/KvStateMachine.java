@@ -27,6 +27,7 @@ import synod.store.log.AppliedCommand;
 import synod.store.log.EntryCodec;
 import synod.store.log.LogClock;
 import synod.store.mvcc.History;
+import synod.store.mvcc.IndexTooLargeException;
 import synod.store.mvcc.Keys;
 import synod.store.mvcc.RecentValues;
 
@@ -97,7 +98,7 @@ public final class KvStateMachine {
    *     FormatVersion#LATEST} to act as a newer program
    * @param cacheBytes the heap for {@link RecentValues}
    * @throws CodecException if the stored state is malformed or has an unsupported format
-   * @throws synod.store.mvcc.IndexTooLargeException if the stored keys need more than indexRoom
+   * @throws IndexTooLargeException if the stored keys need more than indexRoom
    */
   public KvStateMachine(
       OrderedStore store, int known, ReadViews views, long indexRoom, long cacheBytes) {
@@ -110,10 +111,13 @@ public final class KvStateMachine {
     records = new ChecksummedStore(changes, scrub, state);
     history = new History(records, state);
     leases = Leases.load(records, state.logTime());
-    keys =
-        new Keys(
-            records, history, leases, new RecentValues(cacheBytes), state.revision(), indexRoom);
     sessions = Sessions.load(records);
+    try {
+      RecentValues recent = new RecentValues(cacheBytes);
+      keys = new Keys(records, history, leases, recent, state.revision(), indexRoom);
+    } catch (IndexTooLargeException e) {
+      throw e.plus(leases.heapBytes() + sessions.heapBytes());
+    }
     restores = Restores.load(store);
     executor = new CommandExecutor(records, keys, history, leases, state.version(), known);
     applier =

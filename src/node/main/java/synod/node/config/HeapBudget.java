@@ -8,8 +8,9 @@ import java.util.function.LongPredicate;
  * the heap.
  *
  * <p>Each budget consists of a fixed part, which is its size at the minimum heap, and a percentage
- * of any additional heap. The remainder is left to the garbage collector. HeapBudgetTest checks
- * that the table in docs/operations.md matches these values.
+ * of any additional heap. A heap beyond 1 GiB is usually chosen to hold more keys, so the index
+ * gets a larger percentage of that part. The remainder is left to the garbage collector.
+ * HeapBudgetTest checks that the table in docs/operations.md matches these values.
  */
 public enum HeapBudget {
   /** The baseline memory of an idle node. */
@@ -19,31 +20,37 @@ public enum HeapBudget {
   REPLICATION(51, 4),
 
   /** The index of the keys, the leases and the sessions. */
-  KEY_INDEX(15, 20),
+  KEY_INDEX(20, 27, 38),
 
-  /** The older copy of the key index that is retained by a large delete or a pinned read view. */
-  KEY_INDEX_COPY(15, 20),
+  /**
+   * The older copy of the key index that is retained by a large delete or a pinned read view. The
+   * copies share their keys, so deleting every key needs less than half the size of the index.
+   */
+  KEY_INDEX_COPY(10, 13, 19),
 
-  /** The cache of small values that were recently written or read. */
-  RECENT_VALUES(1, 1),
+  /**
+   * The cache of small values that were recently written or read. Unlike the other budgets, a cache
+   * fills up, so it must not grow with the size of the machine.
+   */
+  RECENT_VALUES(1, 6, 0),
 
   /** Applied changes that RocksDB has not received yet. */
   WRITE_QUEUE(1, 0),
 
   /** Idle client connections, on all ports. */
-  CONNECTIONS(8, 6),
+  CONNECTIONS(8, 6, 4),
 
   /** Buffers of client connections: incomplete headers, pipelined requests and queued writes. */
   SOCKETS(10, 0),
 
   /** Open gRPC streams and HTTP requests, without their messages. */
-  STREAMS(16, 6),
+  STREAMS(16, 6, 3),
 
   /** Open watches. */
-  WATCHES(12, 15),
+  WATCHES(12, 15, 6),
 
   /** Requests of authenticated clients, until they are answered. */
-  REQUESTS(16, 6),
+  REQUESTS(16, 6, 4),
 
   /** Unauthenticated requests. */
   UNAUTHENTICATED(3, 0),
@@ -69,12 +76,20 @@ public enum HeapBudget {
   /** The part of {@link #MINIMUM_HEAP} that is usable for objects with any garbage collector. */
   static final long MINIMUM_USABLE = 184L << 20;
 
+  private static final long LARGE_HEAP = 1L << 30;
+
   private final long fixed;
   private final int percent;
+  private final int percentOfLarge;
 
   HeapBudget(int fixedMebibytes, int percent) {
+    this(fixedMebibytes, percent, percent);
+  }
+
+  HeapBudget(int fixedMebibytes, int percent, int percentOfLarge) {
     this.fixed = (long) fixedMebibytes << 20;
     this.percent = percent;
+    this.percentOfLarge = percentOfLarge;
   }
 
   /** The usable heap of this JVM in bytes. */
@@ -90,7 +105,22 @@ public enum HeapBudget {
   public long of(long heap) {
     return heap < MINIMUM_USABLE
         ? fixed * heap / MINIMUM_USABLE
-        : fixed + (heap - MINIMUM_USABLE) / 100 * percent;
+        : fixed
+            + (Math.min(heap, LARGE_HEAP) - MINIMUM_USABLE) / 100 * percent
+            + Math.max(0, heap - LARGE_HEAP) / 100 * percentOfLarge;
+  }
+
+  /**
+   * The index size at which a node with this heap refuses new keys. The rest of the index budget is
+   * reserved for writes that have been admitted but not yet applied.
+   */
+  public static long indexLimit(long heap) {
+    return KEY_INDEX.of(heap) / 10 * 9;
+  }
+
+  /** Like {@link #advice}, for a heap in which an index of this size can grow by a quarter. */
+  public static String adviceForIndex(long heap, long indexBytes) {
+    return advice(heap, size -> indexLimit(size) >= indexBytes + indexBytes / 4);
   }
 
   /** The size in bytes of the largest request that a node with this heap can admit or replicate. */

@@ -128,9 +128,7 @@ final class PeerConditions {
     if (heaps.isIndexFull() != wasIndexFull) {
       wasIndexFull = !wasIndexFull;
       if (wasIndexFull) {
-        LOG.warn(
-            "the key index fills the heap of {}: new keys are refused",
-            heaps.smallestReplica().member());
+        LOG.warn("{}", heaps.describeFullIndex());
       } else {
         LOG.info("the key index has room again: new keys are accepted");
       }
@@ -140,7 +138,7 @@ final class PeerConditions {
     LongPredicate isSufficient =
         size ->
             HeapBudget.largestRequest(size) >= memory.maxRequestBytes()
-                && HeapBudget.KEY_INDEX.of(size) >= indexBytes;
+                && HeapBudget.indexLimit(size) > indexBytes;
     if (!hasWarnedOfHeap && !name.equals(node.name()) && !isSufficient.test(heap)) {
       hasWarnedOfHeap = true;
       LOG.warn(

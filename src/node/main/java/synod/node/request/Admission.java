@@ -48,13 +48,7 @@ final class Admission {
     if (command instanceof Command.OpenSession
         ? heaps.indexBytes() >= HeapBudget.KEY_INDEX.of(heaps.smallestReplica().bytes())
         : heaps.isIndexFull() && growsIndex(command)) {
-      return Optional.of(
-          new Outcome.Refused(
-              Reason.QUOTA_EXCEEDED,
-              "the key index fills its share of the heap of "
-                  + heaps.smallestReplica().member()
-                  + ": new keys, leases and sessions are refused until keys are deleted and compacted, or"
-                  + " that node has a larger heap"));
+      return Optional.of(new Outcome.Refused(Reason.QUOTA_EXCEEDED, heaps.describeFullIndex()));
     }
     return config
         .admission()

@@ -187,7 +187,7 @@ public final class LearnerActor extends RoleActor {
           room,
           HeapBudget.RECENT_VALUES.of(heap));
     } catch (IndexTooLargeException e) {
-      String advice = HeapBudget.advice(heap, size -> HeapBudget.KEY_INDEX.of(size) >= e.bytes());
+      String advice = HeapBudget.adviceForIndex(heap, e.bytes());
       throw new StorageFailure("the stored keys don't fit into memory: " + advice, e);
     }
   }

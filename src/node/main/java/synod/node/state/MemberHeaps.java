@@ -19,12 +19,9 @@ public final class MemberHeaps {
   public record Heap(String member, long bytes) {
     private static final Heap UNLIMITED = new Heap("", Long.MAX_VALUE);
 
-    /**
-     * The index size at which new keys are refused. The rest of the index budget is reserved for
-     * writes that have been admitted but not yet applied.
-     */
+    /** The index size at which new keys are refused. */
     public long indexLimit() {
-      return HeapBudget.KEY_INDEX.of(bytes) / 10 * 9;
+      return HeapBudget.indexLimit(bytes);
     }
   }
 
@@ -69,5 +66,16 @@ public final class MemberHeaps {
 
   public boolean isIndexFull() {
     return indexBytes >= smallestReplica.indexLimit();
+  }
+
+  /** Explains to a client or operator which limit a full index has reached, and how to raise it. */
+  public String describeFullIndex() {
+    Heap heap = smallestReplica;
+    return "the key index has reached its limit of "
+        + (heap.indexLimit() >> 20)
+        + " MiB, so new keys and leases are refused. Delete keys and compact the history, or raise the limit on "
+        + heap.member()
+        + ": "
+        + HeapBudget.adviceForIndex(heap.bytes(), indexBytes);
   }
 }

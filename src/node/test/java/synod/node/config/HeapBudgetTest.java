@@ -10,8 +10,26 @@ import java.util.Locale;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import synod.store.mvcc.Keys;
 
 class HeapBudgetTest {
+  @Test
+  void theHeapThatIsAdvisedForAnIndexAcceptsNewKeys() {
+    for (long index = 1 << 20; index < 8L << 30; index += index / 20) {
+      String advice = HeapBudget.adviceForIndex(64 << 20, index);
+      long heap = Long.parseLong(advice.replaceAll(".*-Xmx(\\d+)m", "$1")) << 20;
+      assertThat(HeapBudget.indexLimit(heap)).as(advice).isGreaterThan(index + index / 5);
+    }
+  }
+
+  @Test
+  void tenMillionKeysFitIntoFourGibibytes() {
+    int keyBytes = 44;
+    int versionBytes = 28;
+    assertThat(HeapBudget.indexLimit(4L << 30))
+        .isGreaterThan(10_000_000L * (keyBytes + versionBytes + Keys.INDEX_OVERHEAD_BYTES));
+  }
+
   @Test
   void theBudgetsFitEveryHeap() {
     for (long heap = 16L << 20; heap < 1L << 40; heap += heap / 50) {

@@ -260,7 +260,7 @@ final class StatusMetrics {
     scrape.gauge(
         "synod_index_limit_bytes",
         "Size of the key index at which new keys are refused",
-        heaps.smallest().indexLimit());
+        heaps.smallestReplica().indexLimit());
     scrape.histogram(
         "etcd_disk_backend_commit_duration_seconds",
         "Time to apply a batch of slots and commit it to RocksDB, including any wait for a flush. A commit needs no fsync",

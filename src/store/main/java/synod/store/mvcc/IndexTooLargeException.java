@@ -11,6 +11,11 @@ public final class IndexTooLargeException extends RuntimeException {
     this.bytes = bytes;
   }
 
+  /** Returns this failure for an index that shares its room with other tables of the given size. */
+  public IndexTooLargeException plus(long otherBytes) {
+    return new IndexTooLargeException(bytes + otherBytes);
+  }
+
   /** The heap size that the whole index would need, in bytes. */
   public long bytes() {
     return bytes;

@@ -1,8 +1,6 @@
 package synod.store.mvcc;
 
-import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.List;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -17,6 +15,9 @@ import synod.model.KeyRange;
  * therefore visits only the range's boundaries and the nodes that changed after the revision being
  * read. Scans skip whole subtrees of tombstones.
  *
+ * <p>A leaf holds each version in its stored encoding, which takes half the memory of a {@link
+ * KeyVersion}, and decodes it when it is read.
+ *
  * <p>Invariants: all leaves have the same depth; only the root may be empty; {@code live} is the
  * number of versions below a node that are not tombstones; no version below a node is newer than
  * {@code newest}. Nodes are not merged when they shrink. Their arrays are exactly as long as
@@ -27,7 +28,7 @@ final class KeyIndex {
 
   static final KeyIndex EMPTY = new KeyIndex(new Object[0], new byte[0][], 0, 0);
 
-  /** The node's items in key order: key versions in a leaf, or child nodes in an inner node. */
+  /** The node's items in key order: encoded versions in a leaf, or child nodes in an inner node. */
   private final Object[] items;
 
   /** The lowest key of each item, so that a search need not load the items. */
@@ -50,16 +51,52 @@ final class KeyIndex {
     this.newest = newest;
   }
 
-  /** Builds an index from versions in key order, in linear time. */
-  static KeyIndex of(List<?> sorted) {
-    if (sorted.size() <= FANOUT) {
-      return EMPTY.splice(0, 0, sorted.toArray());
+  /** Builds an index in linear time, and needs no memory beyond the index itself. */
+  static final class Builder {
+    private final Object[] items = new Object[FANOUT];
+    private final byte[][] keys = new byte[FANOUT][];
+    private int size;
+
+    /** Collects the full nodes of this level; null until there is one. */
+    private @Nullable Builder above;
+
+    /** Adds an encoded version. Its key must be greater than all earlier keys. */
+    void add(byte[] key, byte[] version) {
+      append(key, version);
     }
-    List<KeyIndex> nodes = new ArrayList<>();
-    for (int from = 0; from < sorted.size(); from += FANOUT) {
-      nodes.add(of(sorted.subList(from, Math.min(from + FANOUT, sorted.size()))));
+
+    private void append(byte[] key, Object item) {
+      if (size == FANOUT) {
+        above = above == null ? new Builder() : above;
+        above.append(keys[0], node(items, keys, 0, size));
+        size = 0;
+      }
+      keys[size] = key;
+      items[size++] = item;
     }
-    return of(nodes);
+
+    /** Returns the index. May be called only once. */
+    KeyIndex build() {
+      KeyIndex last = node(items, keys, 0, size);
+      if (above == null) {
+        return last;
+      }
+      above.append(keys[0], last);
+      return above.build();
+    }
+  }
+
+  /** Creates a node with the items in {@code [from, to)}. */
+  private static KeyIndex node(Object[] items, byte[][] keys, int from, int to) {
+    int live = 0;
+    long newest = 0;
+    for (int i = from; i < to; i++) {
+      Object item = decoded(keys[i], items[i]);
+      live += live(item);
+      newest = Math.max(newest, newest(item));
+    }
+    return new KeyIndex(
+        Arrays.copyOfRange(items, from, to), Arrays.copyOfRange(keys, from, to), live, newest);
   }
 
   /** Returns the key's latest version, which may be a tombstone; null if there is none. */
@@ -71,7 +108,7 @@ final class KeyIndex {
     if (items[at] instanceof KeyIndex child) {
       return child.get(key);
     }
-    return Arrays.equals(keys[at], key) ? (KeyVersion) items[at] : null;
+    return Arrays.equals(keys[at], key) ? version(at) : null;
   }
 
   /** Returns a copy of this index in which the given version is the latest version of its key. */
@@ -99,9 +136,8 @@ final class KeyIndex {
   }
 
   private Object[] halves() {
-    List<Object> all = Arrays.asList(items);
     int half = items.length / 2;
-    return new Object[] {of(all.subList(0, half)), of(all.subList(half, items.length))};
+    return new Object[] {node(items, keys, 0, half), node(items, keys, half, items.length)};
   }
 
   /**
@@ -119,16 +155,17 @@ final class KeyIndex {
     for (int i = low; i <= high; i++) {
       byte[] lower = i == low ? from : null;
       byte[] upper = i == high ? to : null;
-      Object next = items[i];
+      Object old = item(i);
+      Object next = old;
       if (live(next) > 0 && next instanceof KeyIndex child) {
         next = child.replaceLive(lower, upper, replacement);
-      } else if (live(next) > 0 && isWithin(next, lower, upper)) {
+      } else if (live(next) > 0 && isWithin(i, lower, upper)) {
         next = replacement.apply((KeyVersion) next);
       }
-      if (next != items[i]) {
+      if (next != old) {
         nextItems = nextItems == items ? items.clone() : nextItems;
-        nextItems[i] = next;
-        nextLive += live(next) - live(items[i]);
+        nextItems[i] = encoded(next);
+        nextLive += live(next) - live(old);
         nextNewest = Math.max(nextNewest, newest(next));
       }
     }
@@ -150,15 +187,15 @@ final class KeyIndex {
     return rest.items.length == 0 ? splice(at, 1) : splice(at, 1, rest);
   }
 
-  /** Copies this node, replacing {@code removed} items at an index. */
+  /** Copies this node, replacing {@code removed} items at an index with nodes or versions. */
   private KeyIndex splice(int at, int removed, Object... added) {
     boolean keepsKeys = removed == 1 && added.length == 1 && key(added[0]) == keys[at];
     byte[][] nextKeys = keepsKeys ? keys : withGap(keys, at, removed, added.length);
     Object[] nextItems = withGap(items, at, removed, added.length);
-    int nextLive = live - (removed == 0 ? 0 : live(items[at]));
+    int nextLive = live - (removed == 0 ? 0 : live(item(at)));
     long nextNewest = newest;
     for (int i = 0; i < added.length; i++) {
-      nextItems[at + i] = added[i];
+      nextItems[at + i] = encoded(added[i]);
       if (!keepsKeys) {
         nextKeys[at + i] = key(added[i]);
       }
@@ -201,7 +238,7 @@ final class KeyIndex {
       byte[] upper = i == high ? to : null;
       if (items[i] instanceof KeyIndex child) {
         count += child.count(lower, upper, completed, existed);
-      } else if (isWithin(items[i], lower, upper) && existed.test((KeyVersion) items[i])) {
+      } else if (isWithin(i, lower, upper) && existed.test(version(i))) {
         count++;
       }
     }
@@ -227,8 +264,9 @@ final class KeyIndex {
       byte[] upper = i == high ? to : null;
       if (items[i] instanceof KeyIndex child) {
         found = found.union(child.extremes(lower, upper));
-      } else if (live(items[i]) > 0 && isWithin(items[i], lower, upper)) {
-        found = found.union(Extremes.of((KeyVersion) items[i]));
+      } else if (isWithin(i, lower, upper)) {
+        KeyVersion version = version(i);
+        found = version.isDeleted() ? found : found.union(Extremes.of(version));
       }
     }
     if (isWhole) {
@@ -254,15 +292,16 @@ final class KeyIndex {
     int high = to == null ? items.length - 1 : floor(to);
     for (int step = 0; step <= high - low; step++) {
       int i = descending ? high - step : low + step;
-      if (live(items[i]) == 0 && newest(items[i]) <= completed) {
+      Object item = item(i);
+      if (live(item) == 0 && newest(item) <= completed) {
         continue;
       }
       byte[] lower = i == low ? from : null;
       byte[] upper = i == high ? to : null;
       boolean continues =
-          items[i] instanceof KeyIndex child
+          item instanceof KeyIndex child
               ? child.visit(lower, upper, descending, completed, visitor)
-              : !isWithin(items[i], lower, upper) || visitor.test((KeyVersion) items[i]);
+              : !isWithin(i, lower, upper) || visitor.test((KeyVersion) item);
       if (!continues) {
         return false;
       }
@@ -298,9 +337,26 @@ final class KeyIndex {
     return low - 1;
   }
 
-  private static boolean isWithin(Object item, byte @Nullable [] from, byte @Nullable [] to) {
-    return (from == null || Arrays.compareUnsigned(key(item), from) >= 0)
-        && (to == null || Arrays.compareUnsigned(key(item), to) < 0);
+  private boolean isWithin(int at, byte @Nullable [] from, byte @Nullable [] to) {
+    return (from == null || Arrays.compareUnsigned(keys[at], from) >= 0)
+        && (to == null || Arrays.compareUnsigned(keys[at], to) < 0);
+  }
+
+  private KeyVersion version(int at) {
+    return (KeyVersion) item(at);
+  }
+
+  /** Returns a child node or a version. */
+  private Object item(int at) {
+    return decoded(keys[at], items[at]);
+  }
+
+  private static Object decoded(byte[] key, Object item) {
+    return item instanceof byte[] version ? KeyVersion.decode(key, version) : item;
+  }
+
+  private static Object encoded(Object item) {
+    return item instanceof KeyVersion version ? version.encode() : item;
   }
 
   private static byte[] key(Object item) {

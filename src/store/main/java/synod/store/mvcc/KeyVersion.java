@@ -103,7 +103,7 @@ public record KeyVersion(
     long modRevision = from.varint();
     int position = from.intVarint();
     long createRevision = modRevision - from.varint();
-    byte[] earlier = RevisionSkipList.shared(from.bytes());
+    byte[] earlier = from.bytes();
     long version = from.varint();
     if (version == 0) {
       return tombstone(key, createRevision, modRevision, position, earlier);

@@ -2,8 +2,6 @@ package synod.store.mvcc;
 
 import static java.util.Objects.requireNonNull;
 
-import java.util.ArrayList;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 import synod.model.KeyRange;
 import synod.store.backend.ChecksummedStore;
@@ -20,10 +18,10 @@ import synod.store.expiry.Leases;
  */
 public final class Keys {
   /**
-   * The heap overhead of a key in the index, in addition to the key's length. It covers the version
-   * object and a share of the tree nodes.
+   * The heap overhead of a key in the index, in addition to the lengths of the key and its encoded
+   * version. It covers the headers and padding of both arrays, and a share of the tree nodes.
    */
-  public static final int INDEX_OVERHEAD_BYTES = 150;
+  public static final int INDEX_OVERHEAD_BYTES = 56;
 
   private final ChecksummedStore records;
   private final History history;
@@ -57,21 +55,26 @@ public final class Keys {
     this.leases = leases;
     this.recent = recent;
     this.revision = revision;
-    List<KeyVersion> versions = new ArrayList<>();
+    KeyIndex.Builder loaded = new KeyIndex.Builder();
     try (StoreReader.Cursor cursor =
         records.scan(StoreKeys.start(StoreKeys.KEYS), StoreKeys.end(StoreKeys.KEYS))) {
       while (cursor.next()) {
         byte[] key = StoreKeys.clientKey(cursor.key());
-        indexBytes += key.length + INDEX_OVERHEAD_BYTES;
+        byte[] version = cursor.value();
+        indexBytes += heapBytes(key, version);
         if (indexBytes <= room) {
-          versions.add(KeyVersion.decode(key, cursor.value()));
+          loaded.add(key, version);
         }
       }
     }
     if (indexBytes > room) {
       throw new IndexTooLargeException(indexBytes);
     }
-    index = KeyIndex.of(versions);
+    index = loaded.build();
+  }
+
+  private static long heapBytes(byte[] key, byte[] version) {
+    return key.length + version.length + INDEX_OVERHEAD_BYTES;
   }
 
   /** The revision of the latest complete change. */
@@ -175,15 +178,17 @@ public final class Keys {
   }
 
   private void record(@Nullable KeyVersion latest, KeyVersion next) {
-    records.put(StoreKeys.key(next.key()), latest == null ? null : latest.encode(), next.encode());
+    byte[] old = latest == null ? null : latest.encode();
+    byte[] encoded = next.encode();
+    records.put(StoreKeys.key(next.key()), old, encoded);
     Change change = new Change(next, latest);
     history.add(change);
     KeyVersion ended = change.endedValue();
     if (ended != null) {
       recent.remove(ended); // leaves the room to current values
     }
-    indexBytes += latest == null ? next.key().length + INDEX_OVERHEAD_BYTES : 0;
-    replacedBytes += latest == null ? 0 : INDEX_OVERHEAD_BYTES;
+    indexBytes += old == null ? heapBytes(next.key(), encoded) : encoded.length - old.length;
+    replacedBytes += old == null ? 0 : old.length + INDEX_OVERHEAD_BYTES;
     changes++;
   }
 
@@ -216,10 +221,11 @@ public final class Keys {
   private void dropTombstone(KeyVersion tombstone) {
     byte[] key = tombstone.key();
     if (requireNonNull(index.get(key)).modRevision() == tombstone.modRevision()) {
-      records.delete(StoreKeys.key(key), tombstone.encode());
+      byte[] encoded = tombstone.encode();
+      records.delete(StoreKeys.key(key), encoded);
       index = index.remove(key);
-      indexBytes -= key.length + INDEX_OVERHEAD_BYTES;
-      replacedBytes += key.length + INDEX_OVERHEAD_BYTES;
+      indexBytes -= heapBytes(key, encoded);
+      replacedBytes += heapBytes(key, encoded);
     }
   }
 }

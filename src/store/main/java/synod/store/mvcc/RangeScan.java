@@ -26,6 +26,7 @@ import synod.model.Selection;
 public final class RangeScan implements Iterable<KeyVersion> {
   private static final int PAGE_IN_KEY_ORDER = 1024;
   private static final int SORTED_PAGE = 8192;
+  private static final int MAX_CACHED_PAGE = 64;
 
   /**
    * Number of leading bytes of each value that are kept in memory when sorting by value. The full
@@ -44,8 +45,8 @@ public final class RangeScan implements Iterable<KeyVersion> {
   private final long limit;
 
   /**
-   * The first page, cached for later iterations because most ranges fit in one page. Null until it
-   * is needed.
+   * The first page, cached for later iterations because most ranges are short. Null until it is
+   * needed, and if it is long, because a transaction retains the scans of all its ranges.
    */
   private @Nullable List<KeyVersion> firstPage;
 
@@ -94,10 +95,8 @@ public final class RangeScan implements Iterable<KeyVersion> {
     if (selection.content() == Selection.Content.COUNT) {
       return Collections.emptyIterator();
     }
-    if (firstPage == null) {
-      firstPage = page(null, limit);
-    }
-    List<KeyVersion> first = firstPage;
+    List<KeyVersion> first = firstPage == null ? page(null, limit) : firstPage;
+    firstPage = first.size() <= MAX_CACHED_PAGE ? first : null;
     return new Iterator<>() {
       private List<KeyVersion> page = first;
       private int next;

@@ -20,17 +20,10 @@ import synod.store.backend.StoreKeys;
  * powers of two that divide the change's number.
  */
 final class RevisionSkipList {
-  /**
-   * The skip list of a key's first change. Most keys are changed only once, so they all share this
-   * array.
-   */
+  /** The skip list of a key's first change. */
   private static final byte[] FIRST = {1};
 
   private RevisionSkipList() {}
-
-  static byte[] shared(byte[] list) {
-    return Arrays.equals(list, FIRST) ? FIRST : list;
-  }
 
   /** Whether the given version is the key's first, with no earlier version or tombstone. */
   static boolean isFirst(KeyVersion version) {

@@ -14,8 +14,8 @@ import synod.model.KeyRange;
  * version of each key as of the compacted revision, and then every later change.
  *
  * <p>The store does not order compacted versions by revision, so the cursor sorts them. Those that
- * are still current are in the key index, and sorting them takes one reference per key. Those that
- * have been replaced since are sorted in batches, with one scan of the history for each batch. The
+ * are still current are in the key index, and sorting them takes 36 bytes per key. Those that have
+ * been replaced since are sorted in batches, with one scan of the history for each batch. The
  * cursor holds no resource between calls. Not thread-safe; may block on disk I/O.
  */
 public final class VersionCursor {
@@ -27,11 +27,27 @@ public final class VersionCursor {
 
   private static final int HISTORY_BATCH_BYTES = 256 << 10;
 
+  /** The estimated heap size of a version, without its key. */
+  private static final int VERSION_BYTES = 150;
+
+  /** A key with its latest change. It takes a third of the memory of a decoded version. */
+  private record Current(byte[] key, long revision, int position) {
+    int compare(Current other) {
+      return revision == other.revision
+          ? Integer.compare(position, other.position)
+          : Long.compare(revision, other.revision);
+    }
+
+    boolean isBefore(KeyVersion version) {
+      return compare(new Current(version.key(), version.modRevision(), version.position())) < 0;
+    }
+  }
+
   private final KeySpace keys;
   private final int batchSize;
 
   /** The compacted versions that are still current, in order. Shared with copies of the cursor. */
-  private final List<KeyVersion> current;
+  private final List<Current> current;
 
   private int nextCurrent;
 
@@ -53,24 +69,24 @@ public final class VersionCursor {
     this(keys, batchSize, sortedCurrent(keys));
   }
 
-  private VersionCursor(KeySpace keys, int batchSize, List<KeyVersion> current) {
+  private VersionCursor(KeySpace keys, int batchSize, List<Current> current) {
     this.keys = keys;
     this.batchSize = batchSize;
     this.current = current;
     hasMoreReplaced = keys.compacted() > 0 && keys.compacted() < keys.revision();
   }
 
-  private static List<KeyVersion> sortedCurrent(KeySpace keys) {
-    List<KeyVersion> versions = new ArrayList<>();
+  private static List<Current> sortedCurrent(KeySpace keys) {
+    List<Current> versions = new ArrayList<>();
     keys.visit(
         KeyRange.ALL,
         version -> {
           if (version.modRevision() <= keys.compacted()) {
-            versions.add(version);
+            versions.add(new Current(version.key(), version.modRevision(), version.position()));
           }
           return true;
         });
-    versions.sort(BY_REVISION);
+    versions.sort(Current::compare);
     return versions;
   }
 
@@ -99,9 +115,8 @@ public final class VersionCursor {
       readReplaced();
     }
     KeyVersion old = replaced.peek();
-    return nextCurrent < current.size()
-            && (old == null || BY_REVISION.compare(current.get(nextCurrent), old) < 0)
-        ? current.get(nextCurrent++)
+    return nextCurrent < current.size() && (old == null || current.get(nextCurrent).isBefore(old))
+        ? keys.get(current.get(nextCurrent++).key())
         : replaced.poll();
   }
 
@@ -146,7 +161,7 @@ public final class VersionCursor {
       long bytes = 0;
       for (Change change; bytes < HISTORY_BATCH_BYTES && (change = changes.next()) != null; ) {
         history.add(change.version());
-        bytes += change.version().key().length + Keys.INDEX_OVERHEAD_BYTES;
+        bytes += change.version().key().length + VERSION_BYTES;
       }
     }
   }

@@ -7,6 +7,7 @@ import static synod.store.Replica.keyValue;
 
 import java.util.List;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import synod.model.KeyRange;
 import synod.model.Selection.Content;
@@ -25,6 +26,25 @@ class KeysTest {
 
   private final Replica replica = new Replica();
   private final Replica.Client client = replica.client();
+
+  @Test
+  void anIndexOfAnySizeIsBuiltFromItsKeysInOrder() {
+    for (int size : new int[] {0, 1, 32, 33, 1024, 1025, 1057}) {
+      KeyIndex.Builder builder = new KeyIndex.Builder();
+      List<byte[]> keys = IntStream.range(0, size).mapToObj(i -> bytes("k" + (1000 + i))).toList();
+      for (byte[] key : keys) {
+        builder.add(key, new KeyVersion(key, 2, 2, 0, 1, 0, 0, 2, 0, 0, new byte[1]).encode());
+      }
+      KeyIndex index = builder.build();
+
+      assertThat(index.live()).isEqualTo(size);
+      for (byte[] key : keys) {
+        assertThat(index.get(key).key()).isSameAs(key);
+        index = index.remove(key);
+      }
+      assertThat(index.live()).isZero();
+    }
+  }
 
   @Test
   void aPutMakesTheNextRevisionAndCountsTheVersion() {
