@@ -69,20 +69,40 @@ final class HeapGrowth {
    */
   private void run() {
     while (true) {
-      Object sentinel = new Object();
-      Reference<Object> unmarked = new WeakReference<>(sentinel);
       long began = StartupHeap.collections();
-      liveBytes = adjustUntil(() -> StartupHeap.collections() >= began + AGING_COLLECTIONS);
-      Reference.reachabilityFence(sentinel);
-      sentinel = null; // The interpreter would keep the object alive.
-      adjustUntil(() -> unmarked.refersTo(null));
+      Reference<Object> unmarked = measureUntil(began + AGING_COLLECTIONS);
+      adjustUntil(() -> unmarked.refersTo(null) || isOversized());
       long cycle = StartupHeap.collections() - began;
-      if (cycle < SHORT_CYCLE) {
+      if (!unmarked.refersTo(null)) {
+        spareBytes = Math.max(MIN_SPARE_BYTES, spareBytes / 2);
+        StartupHeap.shrink(Math.max(100 - option(MARKING_OCCUPANCY), freePercent(oldBytes())));
+      } else if (cycle < SHORT_CYCLE) {
         spareBytes = Math.min(MAX_SPARE_BYTES, 2 * spareBytes);
       } else if (cycle > LONG_CYCLE) {
         spareBytes = Math.max(MIN_SPARE_BYTES, spareBytes / 2);
       }
     }
+  }
+
+  /** Measures the live data, and returns a reference to an object that has aged meanwhile. */
+  private Reference<Object> measureUntil(long collections) {
+    Object sentinel = new Object();
+    Reference<Object> unmarked = new WeakReference<>(sentinel);
+    try {
+      liveBytes = adjustUntil(() -> StartupHeap.collections() >= collections);
+    } finally {
+      Reference.reachabilityFence(sentinel);
+    }
+    return unmarked;
+  }
+
+  /**
+   * G1 also adds a region whenever its pauses exceed a share of the time. That share is smaller on
+   * a machine with more memory, and no flag turns this growth off.
+   */
+  private boolean isOversized() {
+    long least = Long.parseLong(jvm.getVMOption("MinHeapSize").getValue());
+    return Runtime.getRuntime().totalMemory() > Math.max(least, target()) / 8 * 9;
   }
 
   /** Returns the smallest size that the old generation had meanwhile. */
@@ -100,7 +120,9 @@ final class HeapGrowth {
   private void adjust(long oldBytes) {
     // StartupHeap changes both ratios for a moment.
     synchronized (StartupHeap.class) {
-      int percent = Math.min(option(StartupHeap.MAX_FREE), freePercent(oldBytes));
+      long threshold = Runtime.getRuntime().totalMemory() / 100 * option(MARKING_OCCUPANCY);
+      int percent =
+          Math.min(option(StartupHeap.MAX_FREE), freePercent(Math.max(oldBytes, threshold)));
       jvm.setVMOption(StartupHeap.MIN_FREE, Integer.toString(percent));
     }
   }
@@ -121,11 +143,13 @@ final class HeapGrowth {
     return liveBytes * 3 / 2 + Math.max(YOUNG_BYTES, liveBytes / 2) + spareBytes;
   }
 
-  /** The percentage of the target size that will be free when the next marking cycle ends. */
+  /**
+   * The percentage of the target size that is free if a marking cycle ends with this old
+   * generation.
+   */
   private int freePercent(long oldBytes) {
     // A cycle ends soon after a collection, so most of the young generation is empty.
-    long threshold = Runtime.getRuntime().totalMemory() / 100 * option(MARKING_OCCUPANCY);
-    long used = Math.max(oldBytes, threshold) + YOUNG_BYTES / 4;
+    long used = oldBytes + YOUNG_BYTES / 4;
     return (int) Math.max(0, 100 - 100 * used / target());
   }
 }

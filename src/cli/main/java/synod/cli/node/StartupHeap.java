@@ -15,7 +15,7 @@ final class StartupHeap {
   /** A node counts as idle if it needs no collection for this long. */
   private static final Duration IDLE = Duration.ofSeconds(20);
 
-  /** The largest heap whose full collection is far shorter than an election timeout. */
+  /** A larger heap has grown under load, and {@link HeapGrowth} adjusts it. */
   private static final long MAX_BYTES = 128 << 20;
 
   static final String MIN_FREE = "MinHeapFreeRatio";
@@ -29,7 +29,7 @@ final class StartupHeap {
       long before = collections();
       Waiting.pause(IDLE);
       if (collections() == before) {
-        release();
+        shrink(0);
         return;
       }
     }
@@ -41,13 +41,18 @@ final class StartupHeap {
         .sum();
   }
 
-  /** Runs one full collection that leaves no free space. The heap grows again under load. */
-  static synchronized void release() {
+  /**
+   * Runs one collection of the whole heap, which node.jvmopts makes concurrent, and waits for it.
+   * The heap grows again under load.
+   *
+   * @param freePercent the part of the heap that may remain free
+   */
+  static synchronized void shrink(int freePercent) {
     var jvm = ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class);
     // The order keeps the minimum below the maximum at every step.
     var configured = List.of(jvm.getVMOption(MAX_FREE), jvm.getVMOption(MIN_FREE));
     jvm.setVMOption(MIN_FREE, "0");
-    jvm.setVMOption(MAX_FREE, "0");
+    jvm.setVMOption(MAX_FREE, Integer.toString(freePercent));
     System.gc();
     configured.forEach(option -> jvm.setVMOption(option.getName(), option.getValue()));
   }

@@ -3,50 +3,43 @@ package synod.cli.node;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.sun.management.HotSpotDiagnosticMXBean;
-import com.sun.management.VMOption;
-import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
-import java.util.Random;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-@Tag("slow")
 class HeapGrowthTest {
+  private static final long SMALL_MEBIBYTES = 200;
+  private static volatile byte[] garbage;
+
   @Test
-  void garbageInTheOldGenerationDoesNotGrowTheHeap() throws Exception {
+  void aBusyHeapThatIsTooLargeForItsLiveDataShrinks() throws Exception {
     Process jvm =
         new ProcessBuilder(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "@scripts/node.jvmopts",
                 "-Xmx2g",
+                "-XX:InitialHeapSize=1g",
                 "-cp",
                 System.getProperty("java.class.path"),
                 getClass().getName())
             .start();
 
     assertThat(Long.parseLong(new String(jvm.getInputStream().readAllBytes(), UTF_8)))
-        .as("the heap, in MiB, for 40 MiB of live data")
-        .isLessThan(600);
+        .isLessThan(SMALL_MEBIBYTES);
   }
 
-  /** Replaces old values. Every 256th value stays for longer, so that no region becomes empty. */
-  public static void main(String[] arguments) {
+  /** Causes only young collections, which never shrink the heap, and prints its size in MiB. */
+  public static void main(String[] arguments) throws InterruptedException {
     Thread control = new Thread(HeapGrowth::control);
     control.setDaemon(true);
     control.start();
-    var jvm = ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class);
-    while (control.isAlive()
-        && jvm.getVMOption(StartupHeap.MIN_FREE).getOrigin() == VMOption.Origin.DEFAULT) {
-      Thread.yield();
+    for (int i = 0; i < 30_000 && mebibytes() >= SMALL_MEBIBYTES; i++) {
+      garbage = new byte[1 << 20];
+      Thread.sleep(1);
     }
-    byte[][] cached = new byte[6_000][];
-    byte[][] kept = new byte[4_000][];
-    Random random = new Random(1);
-    for (int i = 0; i < 2_000_000; i++) {
-      byte[][] values = i % 256 == 0 ? kept : cached;
-      values[random.nextInt(values.length)] = new byte[4_000];
-    }
-    System.out.print(Runtime.getRuntime().totalMemory() >> 20);
+    System.out.print(mebibytes());
+  }
+
+  private static long mebibytes() {
+    return Runtime.getRuntime().totalMemory() >> 20;
   }
 }

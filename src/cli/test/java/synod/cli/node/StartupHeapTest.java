@@ -25,7 +25,7 @@ class StartupHeapTest {
   }
 
   public static void main(String[] arguments) {
-    StartupHeap.release();
+    StartupHeap.shrink(0);
     long after = Runtime.getRuntime().totalMemory() >> 20;
     String free =
         ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class)

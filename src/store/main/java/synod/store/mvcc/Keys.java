@@ -73,7 +73,7 @@ public final class Keys {
     index = loaded.build();
   }
 
-  private static long heapBytes(byte[] key, byte[] version) {
+  private static int heapBytes(byte[] key, byte[] version) {
     return key.length + version.length + INDEX_OVERHEAD_BYTES;
   }
 
