@@ -173,11 +173,13 @@ public final class KeySpace {
     return recent.get(version, () -> stored(version.valueKey()));
   }
 
-  /** Like {@link #value}, but into an existing array, which saves a copy of a large value. */
+  /** Like {@link #value}, but into an existing array, which saves a copy. */
   public void copyValue(KeyVersion version, byte[] into, int offset) {
     int length = version.valueBytes();
     if (length <= RecentValues.MAX_VALUE_BYTES) {
-      System.arraycopy(value(version), 0, into, offset, length);
+      if (!recent.copy(version, into, offset)) {
+        System.arraycopy(value(version), 0, into, offset, length);
+      }
     } else if (!store.get(version.valueKey(), into, offset, length)) {
       throw lost(version.valueKey());
     }

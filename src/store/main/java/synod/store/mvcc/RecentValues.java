@@ -63,7 +63,9 @@ public final class RecentValues {
     synchronized (this) {
       cached = values.get(new Id(version));
       if (cached != null && cached != WANTED) {
-        return joined(cached);
+        byte[] value = new byte[length(cached)];
+        join(cached, value, 0);
+        return value;
       }
     }
     byte[] loaded = load.get();
@@ -71,6 +73,16 @@ public final class RecentValues {
       put(version, loaded);
     }
     return loaded;
+  }
+
+  /** Copies a version's value into an array. Returns false if the value is not cached. */
+  synchronized boolean copy(KeyVersion version, byte[] into, int offset) {
+    byte[][] cached = values.get(new Id(version));
+    if (cached == null || cached == WANTED) {
+      return false;
+    }
+    join(cached, into, offset);
+    return true;
   }
 
   /**
@@ -112,12 +124,10 @@ public final class RecentValues {
     return pieces;
   }
 
-  private static byte[] joined(byte[][] pieces) {
-    byte[] value = new byte[length(pieces)];
+  private static void join(byte[][] pieces, byte[] into, int offset) {
     for (int i = 0; i < pieces.length; i++) {
-      System.arraycopy(pieces[i], 0, value, i * BLOCK_BYTES, pieces[i].length);
+      System.arraycopy(pieces[i], 0, into, offset + i * BLOCK_BYTES, pieces[i].length);
     }
-    return value;
   }
 
   private void release(byte @Nullable [][] pieces) {
