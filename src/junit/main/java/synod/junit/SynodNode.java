@@ -81,8 +81,8 @@ public final class SynodNode {
   /**
    * Delays all messages between this node and its peers until {@link #reconnect}.
    *
-   * @param each the delay per message. If a leader is delayed by about 100 ms or more, its peers
-   *     consider it dead
+   * @param each the delay per message. A delayed leader may stay the leader, because the election
+   *     timeouts adapt to the round-trip time
    * @throws IllegalArgumentException if the delay is negative
    */
   public void slowDown(Duration each) {
