@@ -59,8 +59,7 @@ class SupportedApiTest {
         listed.stream()
             .map(name -> task.getElements().getPackageElement(name))
             .flatMap(each -> ElementFilter.typesIn(each.getEnclosedElements()).stream())
-            .filter(
-                type -> isVisible(type) && !type.getSimpleName().contentEquals("InternalClient"))
+            .filter(SupportedApiTest::isVisible)
             .flatMap(SupportedApiTest::withNested)
             .toList();
   }
@@ -119,21 +118,27 @@ class SupportedApiTest {
     }
   }
 
-  /** A record's components cannot change without breaking its constructor and its patterns. */
+  /**
+   * A record's components cannot change without breaking its constructor and its patterns, so only
+   * arguments may be records.
+   */
   @Test
-  void resultsCanGainFields() {
+  void resultsAndOptionsCanGainFields() {
     assertThat(types)
-        .filteredOn(type -> type.getSimpleName().toString().endsWith("Result"))
-        .isNotEmpty()
-        .allMatch(type -> type.getKind() == ElementKind.CLASS);
+        .filteredOn(type -> type.getKind() == ElementKind.RECORD)
+        .map(TypeElement::toString)
+        .filteredOn(name -> !name.startsWith("synod.akka.") && !name.startsWith("synod.actorkit."))
+        .containsExactlyInAnyOrder(
+            "synod.model.KeyRange",
+            "synod.client.config.ClientSettings.Node",
+            "synod.client.config.ClientSettings.User");
   }
 
   @Test
-  void theContextOfAClientIsOpaque() {
-    assertThat(types)
-        .filteredOn(type -> type.getSimpleName().contentEquals("ClientContext"))
-        .singleElement()
-        .satisfies(type -> assertThat(members(type)).isEmpty());
+  void noTypeIsHiddenFromTheJavadocOrPartOfABinaryFormat() throws IOException {
+    for (Path file : supportedFiles()) {
+      assertThat(file).content().doesNotContain("@hidden", INTERNAL, "ordinals");
+    }
   }
 
   @Test
@@ -182,7 +187,6 @@ class SupportedApiTest {
   static List<Path> supportedFiles() throws IOException {
     List<String> listed = find(TABLE_ROW, "docs/api.md");
     return SourceFile.mainCode().stream()
-        .filter(file -> !file.endsWith("InternalClient.java"))
         .filter(file -> listed.stream().anyMatch(name -> belongsTo(file, name)))
         .toList();
   }

@@ -12,12 +12,8 @@ import synod.concurrent.Worker;
 import synod.model.internal.Command;
 import synod.model.request.Outcome;
 
-/**
- * The connections, clock, threads and leases of a {@link SynodClient}. Recipes and metrics reach
- * them through this handle, so that they also work with a decorator or a proxy of the client.
- * Applications only pass it on. Thread-safe.
- */
-public final class ClientContext {
+/** The connections, clock, threads and leases of a {@link SynodClient}. Thread-safe. */
+final class ClientContext {
   /** The part of the close timeout spent on leases. Unrevoked leases expire later. */
   private static final Duration REVOKING = Duration.ofSeconds(4);
 

@@ -48,7 +48,7 @@ public final class ConnectionMonitor implements AutoCloseable {
 
   private ConnectionMonitor(SynodClient client, Consumer<State> listener) {
     this.client = client;
-    this.scheduler = InternalClient.scheduler(client);
+    this.scheduler = Internals.scheduler(client);
     this.listener = new SerialListener<>(listener, scheduler.callbacks());
   }
 
@@ -73,7 +73,7 @@ public final class ConnectionMonitor implements AutoCloseable {
       close();
       return;
     }
-    InternalClient.operations(client).execute(PROBE, null, this::probed);
+    Internals.operations(client).execute(PROBE, null, this::probed);
   }
 
   private void probed(Outcome outcome) {

@@ -2,7 +2,6 @@ package synod.client;
 
 import java.time.Duration;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
@@ -18,11 +17,11 @@ import synod.model.ClusterMember;
 import synod.model.HealthReport;
 import synod.model.KeyChange;
 import synod.model.KeyRange;
-import synod.model.Transaction;
 import synod.model.internal.Command;
 import synod.model.internal.Query;
 import synod.model.internal.Query.KeyAnswer;
 import synod.model.internal.Result;
+import synod.model.internal.Transaction;
 import synod.model.request.Operation;
 
 /** Translates the calls of a {@link SynodClient} into operations. Thread-safe. */
@@ -88,13 +87,8 @@ final class DefaultClient implements SynodClient {
   }
 
   @Override
-  public Pending<TxnResult> transact(Transaction transaction) {
-    return commit(transaction, null);
-  }
-
-  @Override
-  public Pending<TxnResult> transact(Transaction transaction, Duration timeout) {
-    return commit(transaction, Objects.requireNonNull(timeout, "timeout"));
+  public Pending<TxnResult> transact(Txn transaction) {
+    return commit(transaction.build(), transaction.timeout());
   }
 
   @Override
@@ -167,8 +161,7 @@ final class DefaultClient implements SynodClient {
             .thenApply(answer -> ((Query.HealthAnswer) answer).report()));
   }
 
-  @Override
-  public ClientContext context() {
+  ClientContext context() {
     return context;
   }
 

@@ -73,7 +73,7 @@ public final class EphemeralKey implements AutoCloseable {
   public Pending<Void> registered() {
     return Pending.of(
         registered.whenCompleteAsync(
-            (done, failure) -> {}, InternalClient.scheduler(client).callbacks()));
+            (done, failure) -> {}, Internals.scheduler(client).callbacks()));
   }
 
   /** Returns whether the key had this process's live lease at the last check. Sends no request. */
@@ -159,7 +159,7 @@ public final class EphemeralKey implements AutoCloseable {
       isAttached = isOwn;
       lastWarning = null;
       registered.complete(null);
-      InternalClient.scheduler(client).later(ttl.dividedBy(3), () -> check(owner));
+      Internals.scheduler(client).later(ttl.dividedBy(3), () -> check(owner));
     }
   }
 

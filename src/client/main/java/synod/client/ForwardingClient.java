@@ -7,16 +7,18 @@ import java.util.concurrent.Flow;
 import synod.model.ClusterMember;
 import synod.model.HealthReport;
 import synod.model.KeyChange;
-import synod.model.Transaction;
 
 /**
  * A base class for decorators, which forwards every call to another client. The default methods of
  * {@link SynodClient} call the methods of this class, so overriding one {@code put} intercepts all
  * of them, including the writes of the recipes that the decorator creates. A subclass keeps working
  * when a release adds methods to the interface.
+ *
+ * <p>An override reports a failure through its result, as in {@link Pending#failed}. It must not
+ * throw, because the recipes call it from callbacks.
  */
 public abstract class ForwardingClient implements SynodClient {
-  private final SynodClient delegate;
+  final SynodClient delegate;
 
   protected ForwardingClient(SynodClient delegate) {
     this.delegate = Objects.requireNonNull(delegate, "delegate");
@@ -48,13 +50,8 @@ public abstract class ForwardingClient implements SynodClient {
   }
 
   @Override
-  public Pending<TxnResult> transact(Transaction transaction) {
+  public Pending<TxnResult> transact(Txn transaction) {
     return delegate.transact(transaction);
-  }
-
-  @Override
-  public Pending<TxnResult> transact(Transaction transaction, Duration timeout) {
-    return delegate.transact(transaction, timeout);
   }
 
   @Override
@@ -90,11 +87,6 @@ public abstract class ForwardingClient implements SynodClient {
   @Override
   public Pending<HealthReport> health() {
     return delegate.health();
-  }
-
-  @Override
-  public ClientContext context() {
-    return delegate.context();
   }
 
   @Override

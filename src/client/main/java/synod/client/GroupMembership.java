@@ -148,7 +148,7 @@ public final class GroupMembership implements AutoCloseable {
   private GroupMembership(Builder builder, @Nullable String id) {
     this.id = id;
     client = builder.client;
-    scheduler = InternalClient.scheduler(client);
+    scheduler = Internals.scheduler(client);
     name = builder.name;
     prefix = builder.prefix;
     payload = builder.payload;

@@ -77,7 +77,7 @@ final class KeyUpdates {
               nextRound(target, List.of());
               for (Update update : round) {
                 Throwable problem = rejected.getOrDefault(update, failure);
-                InternalClient.scheduler(target.client())
+                Internals.scheduler(target.client())
                     .completions()
                     .execute(() -> finish(update, problem));
               }

@@ -21,7 +21,6 @@ import synod.client.thread.Scheduler;
 import synod.concurrent.Causes;
 import synod.model.KeyValue;
 import synod.model.Reason;
-import synod.model.Selection.SortTarget;
 
 /**
  * A candidate in the election of one leader among several processes. The leader publishes a value,
@@ -114,7 +113,7 @@ public final class LeaderElection implements AutoCloseable {
     public Pending<Optional<KeyValue>> leader() {
       return Pending.of(
           client
-              .range(RangeQuery.prefix(prefix).orderBy(SortTarget.CREATE_REVISION).limit(1))
+              .range(RangeQuery.prefix(prefix).orderBy(RangeQuery.SortBy.CREATE_REVISION).limit(1))
               .thenApply(read -> read.entries().stream().findFirst()));
     }
 
@@ -171,7 +170,7 @@ public final class LeaderElection implements AutoCloseable {
   private LeaderElection(Builder builder) {
     client = builder.client;
     queue = LockQueue.exclusive(client, builder.name, builder.prefix, builder.ttl);
-    scheduler = InternalClient.scheduler(client);
+    scheduler = Internals.scheduler(client);
     value = builder.value;
     listeners = List.copyOf(builder.listeners);
   }

@@ -36,7 +36,7 @@ public final class Lease implements AutoCloseable {
   private final CompletableFuture<String> lost = new CompletableFuture<>();
 
   /**
-   * The recipe that has borrowed this lease; see {@link InternalClient#setHolder}. Guarded by this
+   * The recipe that has borrowed this lease; see {@link Internals#setHolder}. Guarded by this
    * object's monitor.
    */
   private Function<String, CompletionStage<?>> holder = CompletableFuture::completedStage;
@@ -220,7 +220,7 @@ public final class Lease implements AutoCloseable {
     client.leases().remove(this);
   }
 
-  /** See {@link InternalClient#giveBack}. */
+  /** See {@link Internals#giveBack}. */
   void giveBack() {
     spareSince = scheduler.nanoTime();
     client.leases().addSpare(this);

@@ -7,12 +7,6 @@ import java.util.Arrays;
 import java.util.List;
 import synod.model.KeyRange;
 import synod.model.KeyValue;
-import synod.model.Selection.SortTarget;
-import synod.model.Transaction;
-import synod.model.Transaction.CompareTarget;
-import synod.model.Transaction.Comparison;
-import synod.model.Transaction.Relation;
-import synod.model.Transaction.Step;
 
 /**
  * The queue of a lock, semaphore, election or group, as one kind of request sees it. The queue
@@ -93,19 +87,21 @@ record LockQueue(
    *
    * @param waits whether to join even if the request is certain to wait
    */
-  Transaction join(Lease lease, byte[] value, boolean waits) {
-    List<Step> put = List.of(new Transaction.Put(key(lease), value, lease.id(), false));
+  Txn join(Lease lease, byte[] value, boolean waits) {
+    Txn join =
+        client
+            .transaction()
+            .when(conflicts, Txn.KeyField.CREATE_REVISION, Txn.Operator.EQUAL, 0)
+            .put(key(lease), value, lease);
     boolean mayBeGranted = capacity > 1 || isShared();
-    Comparison isEmpty =
-        new Comparison(conflicts, CompareTarget.CREATE_REVISION, Relation.EQUAL, 0, NO_VALUE);
-    return new Transaction(List.of(isEmpty), put, waits || mayBeGranted ? put : List.of());
+    return waits || mayBeGranted ? join.orElse().put(key(lease), value, lease) : join;
   }
 
   /** Selects up to {@code capacity} conflicting keys that directly precede the given key. */
   RangeQuery predecessors(Ownership place) {
     RangeQuery keys =
         RangeQuery.of(conflicts)
-            .orderBy(SortTarget.CREATE_REVISION)
+            .orderBy(RangeQuery.SortBy.CREATE_REVISION)
             .createdUpTo(place.token() - 1)
             .descending()
             .limit(capacity);

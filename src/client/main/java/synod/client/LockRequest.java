@@ -74,7 +74,7 @@ final class LockRequest {
   }
 
   private void after(long nanos, Runnable task) {
-    Future<?> timer = InternalClient.scheduler(client).later(Duration.ofNanos(nanos), task);
+    Future<?> timer = Internals.scheduler(client).later(Duration.ofNanos(nanos), task);
     granted.whenComplete((result, failure) -> timer.cancel(false));
   }
 
@@ -119,7 +119,7 @@ final class LockRequest {
                   }
                   return converter.apply(ownership);
                 },
-                InternalClient.scheduler(queue.client()).callbacks()));
+                Internals.scheduler(queue.client()).callbacks()));
     result.whenComplete(
         (delivered, failure) -> {
           if (failure != null) {
@@ -155,7 +155,7 @@ final class LockRequest {
     if (client.isClosed()) {
       failed(unavailable("the client is closed"));
     } else if (!granted.isDone()) {
-      InternalClient.borrowLease(client, queue.ttl())
+      Internals.borrowLease(client, queue.ttl())
           .whenComplete(
               (lease, failure) -> {
                 if (failure == null) {
@@ -169,7 +169,7 @@ final class LockRequest {
 
   private void join(Lease lease) {
     if (granted.isDone() || client.isClosed()) {
-      InternalClient.giveBack(lease);
+      Internals.giveBack(lease);
       attempt();
       return;
     }
@@ -189,7 +189,7 @@ final class LockRequest {
                 Ownership own = new Ownership(queue, lease, joined.revision());
                 queued(own, joined.succeeded());
               } else {
-                InternalClient.giveBack(lease);
+                Internals.giveBack(lease);
                 granted.complete(Optional.empty());
               }
             });

@@ -2,7 +2,6 @@ package synod.client;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
@@ -10,10 +9,10 @@ import java.util.concurrent.Flow;
 import synod.model.KeyChange;
 import synod.model.KeyRange;
 import synod.model.KeyValue;
-import synod.model.Selection;
-import synod.model.Transaction;
-import synod.model.Transaction.Comparison;
-import synod.model.Transaction.Step;
+import synod.model.internal.Selection;
+import synod.model.internal.Transaction;
+import synod.model.internal.Transaction.Comparison;
+import synod.model.internal.Transaction.Step;
 
 /** Adds a prefix to the keys of all requests, and removes it from all results. Thread-safe. */
 final class NamespacedClient extends ForwardingClient {
@@ -56,13 +55,8 @@ final class NamespacedClient extends ForwardingClient {
   }
 
   @Override
-  public Pending<TxnResult> transact(Transaction transaction) {
-    return super.transact(stored(transaction)).map(this::shown);
-  }
-
-  @Override
-  public Pending<TxnResult> transact(Transaction transaction, Duration timeout) {
-    return super.transact(stored(transaction), timeout).map(this::shown);
+  public Pending<TxnResult> transact(Txn transaction) {
+    return super.transact(transaction.with(stored(transaction.build()))).map(this::shown);
   }
 
   @Override

@@ -13,7 +13,6 @@ import org.slf4j.LoggerFactory;
 import synod.client.exception.LockLostException;
 import synod.concurrent.Causes;
 import synod.model.KeyRange;
-import synod.model.Transaction;
 
 /**
  * Represents this process's ownership of a {@link SynodLock}, or its leadership in an election.
@@ -65,7 +64,7 @@ public final class Ownership implements AutoCloseable {
     this.lease = lease;
     this.key = queue.key(lease);
     this.token = token;
-    InternalClient.setHolder(lease, this::lose);
+    Internals.setHolder(lease, this::lose);
   }
 
   LockQueue queue() {
@@ -176,7 +175,7 @@ public final class Ownership implements AutoCloseable {
 
   /** Starts watching the owner's key, because an operator can delete it or revoke its lease. */
   void watchKeyLater() {
-    Future<?> timer = InternalClient.scheduler(client).later(WATCH_DELAY, this::checkKey);
+    Future<?> timer = Internals.scheduler(client).later(WATCH_DELAY, this::checkKey);
     ended.thenRun(() -> timer.cancel(false));
   }
 
@@ -222,7 +221,7 @@ public final class Ownership implements AutoCloseable {
     return client
         .transaction()
         .ifCreatedAt(name(), token)
-        .step(new Transaction.Put(key, value, lease.id(), false))
+        .put(key, value, lease)
         .commit()
         .thenApply(TxnResult::succeeded);
   }
@@ -297,7 +296,7 @@ public final class Ownership implements AutoCloseable {
     // A key that is gone although its lease cannot have expired was deleted by someone else.
     boolean wasLost = result != null && !result.isApplied() && lease.isAlive();
     if (result != null && result.isApplied()) {
-      InternalClient.giveBack(lease);
+      Internals.giveBack(lease);
     } else {
       Retries.revoke(client, lease);
     }
@@ -312,7 +311,7 @@ public final class Ownership implements AutoCloseable {
   }
 
   private void reportLoss(String why) {
-    InternalClient.scheduler(client).callbacks().execute(() -> lost.complete(why));
+    Internals.scheduler(client).callbacks().execute(() -> lost.complete(why));
     released.completeExceptionally(lostException(why));
   }
 

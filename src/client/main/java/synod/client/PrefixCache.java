@@ -151,10 +151,10 @@ public final class PrefixCache implements AutoCloseable {
               } else if (client.isClosed()) {
                 close();
               } else if (!ended.isDone()) {
-                InternalClient.scheduler(client).later(PAUSE, this::load);
+                Internals.scheduler(client).later(PAUSE, this::load);
               }
             },
-            InternalClient.scheduler(client).callbacks());
+            Internals.scheduler(client).callbacks());
   }
 
   private void begin(RangeResult read) {

@@ -1,23 +1,54 @@
 package synod.client;
 
 import java.nio.charset.StandardCharsets;
+import org.jspecify.annotations.Nullable;
 import synod.model.KeyRange;
-import synod.model.Selection;
-import synod.model.Selection.Bounds;
-import synod.model.Selection.Content;
-import synod.model.Selection.SortTarget;
+import synod.model.internal.Selection;
+import synod.model.internal.Selection.Bounds;
+import synod.model.internal.Selection.Content;
+import synod.model.internal.Selection.SortTarget;
 
 /**
  * A range of keys to read, with sort order, limit and filters:
  *
  * <pre>{@code
  * client.range(
- *     RangeQuery.prefix("orders/").orderBy(SortTarget.MOD_REVISION).descending().limit(10))
+ *     RangeQuery.prefix("orders/").orderBy(SortBy.MOD_REVISION).descending().limit(10))
  * }</pre>
  *
  * <p>Immutable: each method returns a modified copy. Strings are encoded as UTF-8.
  */
-public record RangeQuery(Selection selection) {
+public final class RangeQuery {
+  /** The field to sort by. Ties are broken by the keys' bytes. */
+  public enum SortBy {
+    KEY(SortTarget.KEY),
+    VERSION(SortTarget.VERSION),
+    CREATE_REVISION(SortTarget.CREATE_REVISION),
+    MOD_REVISION(SortTarget.MOD_REVISION),
+    VALUE(SortTarget.VALUE);
+
+    private final SortTarget target;
+
+    SortBy(SortTarget target) {
+      this.target = target;
+    }
+  }
+
+  private final Selection selection;
+
+  RangeQuery(Selection selection) {
+    this.selection = selection;
+  }
+
+  Selection selection() {
+    return selection;
+  }
+
+  /** Returns the keys that are read. */
+  public KeyRange keys() {
+    return selection.range();
+  }
+
   /** Selects the keys that start with a prefix. The empty prefix selects all keys. */
   public static RangeQuery prefix(String prefix) {
     return of(KeyRange.withPrefix(utf8(prefix)));
@@ -46,8 +77,8 @@ public record RangeQuery(Selection selection) {
   }
 
   /** Sets the field to sort by. By default, keys are sorted by their bytes. */
-  public RangeQuery orderBy(SortTarget target) {
-    return with(selection.limit(), target, selection.descending(), selection.content());
+  public RangeQuery orderBy(SortBy order) {
+    return with(selection.limit(), order.target, selection.descending(), selection.content());
   }
 
   /** Reverses the sort order. */
@@ -91,5 +122,20 @@ public record RangeQuery(Selection selection) {
 
   private static byte[] utf8(String text) {
     return text.getBytes(StandardCharsets.UTF_8);
+  }
+
+  @Override
+  public boolean equals(@Nullable Object other) {
+    return other instanceof RangeQuery that && selection.equals(that.selection);
+  }
+
+  @Override
+  public int hashCode() {
+    return selection.hashCode();
+  }
+
+  @Override
+  public String toString() {
+    return "RangeQuery[" + selection + "]";
   }
 }

@@ -11,8 +11,8 @@ import synod.client.exception.RefusedException;
 import synod.model.KeyRange;
 import synod.model.KeyValue;
 import synod.model.Reason;
-import synod.model.Selection;
 import synod.model.internal.Query;
+import synod.model.internal.Selection;
 import synod.model.request.Operation;
 
 /**

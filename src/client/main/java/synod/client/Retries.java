@@ -29,7 +29,7 @@ final class Retries {
 
   /** Runs the next attempt after a pause. The attempt must not block. */
   static void later(SynodClient client, Runnable attempt) {
-    InternalClient.scheduler(client).later(PAUSE, attempt);
+    Internals.scheduler(client).later(PAUSE, attempt);
   }
 
   /**

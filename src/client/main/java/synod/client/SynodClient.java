@@ -16,7 +16,6 @@ import synod.client.thread.SystemScheduler;
 import synod.model.ClusterMember;
 import synod.model.HealthReport;
 import synod.model.KeyChange;
-import synod.model.Transaction;
 
 /**
  * The Java client. It handles sessions, retries and failover. Create one instance per process. It
@@ -155,11 +154,10 @@ public interface SynodClient extends AutoCloseable {
     return new Txn(this);
   }
 
-  /** Executes a transaction that was built without {@link #transaction}. */
-  Pending<TxnResult> transact(Transaction transaction);
-
-  /** Like {@link #transact(Transaction)}, with a timeout instead of the client's default. */
-  Pending<TxnResult> transact(Transaction transaction, Duration timeout);
+  /**
+   * Executes a transaction. {@link Txn#commit} calls this method, so a decorator can intercept it.
+   */
+  Pending<TxnResult> transact(Txn transaction);
 
   /**
    * Watches a key, a prefix or a range. The listener receives whole revisions, and the watch's
@@ -352,11 +350,6 @@ public interface SynodClient extends AutoCloseable {
   default SynodClient namespace(String prefix) {
     return new NamespacedClient(this, prefix);
   }
-
-  /**
-   * Returns the handle that recipes and metrics need. A decorator returns its delegate's handle.
-   */
-  ClientContext context();
 
   /** Returns whether this client is closed or closing, or its embedded replica has stopped. */
   boolean isClosed();

@@ -49,7 +49,7 @@ public final class SynodLock implements Lock {
 
   SynodLock(LockQueue queue) {
     this.queue = queue;
-    holds = InternalClient.context(queue.client()).holds();
+    holds = Internals.context(queue.client()).holds();
   }
 
   /** Waits for the lock, and returns an ownership that is not tied to the current thread. */

@@ -8,11 +8,11 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import synod.model.KeyRange;
-import synod.model.Transaction;
-import synod.model.Transaction.CompareTarget;
-import synod.model.Transaction.Comparison;
-import synod.model.Transaction.Relation;
-import synod.model.Transaction.Step;
+import synod.model.internal.Transaction;
+import synod.model.internal.Transaction.CompareTarget;
+import synod.model.internal.Transaction.Comparison;
+import synod.model.internal.Transaction.Relation;
+import synod.model.internal.Transaction.Step;
 
 /**
  * Builds a transaction, whose steps execute atomically in one revision. The steps before {@link
@@ -26,10 +26,38 @@ import synod.model.Transaction.Step;
  *     .commit()
  * }</pre>
  *
- * <p>Strings are encoded as UTF-8. Use {@link #when} and {@link #step} for binary keys and for
- * other comparisons and steps. Not thread-safe.
+ * <p>Strings are encoded as UTF-8. A branch must not change a key twice. Not thread-safe.
  */
 public final class Txn {
+  /** A number in a key's metadata. Each is 0 for a key that does not exist. */
+  public enum KeyField {
+    VERSION(CompareTarget.VERSION),
+    CREATE_REVISION(CompareTarget.CREATE_REVISION),
+    MOD_REVISION(CompareTarget.MOD_REVISION),
+    /** The ID of the key's lease; 0 if it has none, or if the lease has expired. */
+    LEASE(CompareTarget.LEASE);
+
+    private final CompareTarget target;
+
+    KeyField(CompareTarget target) {
+      this.target = target;
+    }
+  }
+
+  /** How a key's field or value must compare to an operand. */
+  public enum Operator {
+    EQUAL(Relation.EQUAL),
+    NOT_EQUAL(Relation.NOT_EQUAL),
+    LESS(Relation.LESS),
+    GREATER(Relation.GREATER);
+
+    private final Relation relation;
+
+    Operator(Relation relation) {
+      this.relation = relation;
+    }
+  }
+
   private static final byte[] NO_VALUE = {};
 
   private final SynodClient client;
@@ -45,7 +73,7 @@ public final class Txn {
 
   /** Requires that the key exists. */
   public Txn ifExists(String key) {
-    return when(number(key, CompareTarget.MOD_REVISION, Relation.NOT_EQUAL, 0));
+    return when(only(key), KeyField.MOD_REVISION, Operator.NOT_EQUAL, 0);
   }
 
   /** Requires that the key does not exist. */
@@ -55,13 +83,7 @@ public final class Txn {
 
   /** Requires that the key exists and has this value. */
   public Txn ifValue(String key, String value) {
-    return when(
-        new Comparison(
-            KeyRange.of(key.getBytes(UTF_8)),
-            CompareTarget.VALUE,
-            Relation.EQUAL,
-            0,
-            value.getBytes(UTF_8)));
+    return whenValue(only(key), Operator.EQUAL, value.getBytes(UTF_8));
   }
 
   /**
@@ -69,48 +91,68 @@ public final class Txn {
    * since it was read.
    */
   public Txn ifRevision(String key, long modRevision) {
-    return when(number(key, CompareTarget.MOD_REVISION, Relation.EQUAL, modRevision));
+    return when(only(key), KeyField.MOD_REVISION, Operator.EQUAL, modRevision);
   }
 
   /** Requires that the key was created at this revision, regardless of later updates. */
   public Txn ifCreatedAt(String key, long createRevision) {
-    return when(number(key, CompareTarget.CREATE_REVISION, Relation.EQUAL, createRevision));
+    return when(only(key), KeyField.CREATE_REVISION, Operator.EQUAL, createRevision);
   }
 
-  private static Comparison number(
-      String key, CompareTarget target, Relation relation, long number) {
-    return new Comparison(KeyRange.of(key.getBytes(UTF_8)), target, relation, number, NO_VALUE);
+  private static KeyRange only(String key) {
+    return KeyRange.of(key.getBytes(UTF_8));
   }
 
-  /** Requires that a comparison holds. */
-  public Txn when(Comparison comparison) {
-    conditions.add(Objects.requireNonNull(comparison, "comparison"));
+  /** Requires that a comparison holds for every key in a range. An empty range has the field 0. */
+  public Txn when(KeyRange keys, KeyField field, Operator operator, long operand) {
+    conditions.add(new Comparison(keys, field.target, operator.relation, operand, NO_VALUE));
+    return this;
+  }
+
+  /** Requires that a range has keys, and that a comparison holds for the bytes of each value. */
+  public Txn whenValue(KeyRange keys, Operator operator, byte[] operand) {
+    conditions.add(new Comparison(keys, CompareTarget.VALUE, operator.relation, 0, operand));
     return this;
   }
 
   /** Sets a key and detaches it from its lease, if it has one. */
   public Txn put(String key, String value) {
-    return step(new Transaction.Put(key.getBytes(UTF_8), value.getBytes(UTF_8), 0, false));
+    return put(key.getBytes(UTF_8), value.getBytes(UTF_8));
+  }
+
+  /** Like {@link #put(String, String)}, for bytes. */
+  public Txn put(byte[] key, byte[] value) {
+    return step(new Transaction.Put(key, value, 0, false));
   }
 
   /** Puts a key that is deleted when the lease ends. */
   public Txn put(String key, String value, Lease lease) {
-    return step(new Transaction.Put(key.getBytes(UTF_8), value.getBytes(UTF_8), lease.id(), false));
+    return put(key.getBytes(UTF_8), value.getBytes(UTF_8), lease);
+  }
+
+  /** Like {@link #put(String, String, Lease)}, for bytes. */
+  public Txn put(byte[] key, byte[] value, Lease lease) {
+    return step(new Transaction.Put(key, value, lease.id(), false));
   }
 
   /** Deletes a key if it exists. */
   public Txn delete(String key) {
-    return step(new Transaction.Delete(KeyRange.of(key.getBytes(UTF_8)), false));
+    return delete(only(key));
+  }
+
+  /** Deletes all keys in a range, which may have binary bounds. */
+  public Txn delete(KeyRange keys) {
+    return step(new Transaction.Delete(keys, false));
   }
 
   /** Deletes all keys that begin with a prefix. */
   public Txn deletePrefix(String prefix) {
-    return step(new Transaction.Delete(KeyRange.withPrefix(prefix.getBytes(UTF_8)), false));
+    return delete(KeyRange.withPrefix(prefix.getBytes(UTF_8)));
   }
 
   /** Reads a key, including the effects of earlier steps. */
   public Txn get(String key) {
-    return get(RangeQuery.of(KeyRange.of(key.getBytes(UTF_8))));
+    return get(RangeQuery.of(only(key)));
   }
 
   /** Reads a range, including the effects of earlier steps. */
@@ -118,9 +160,8 @@ public final class Txn {
     return step(new Transaction.Read(range.selection(), 0));
   }
 
-  /** Adds a step to the current branch. A branch must not change a key twice. */
-  public Txn step(Step step) {
-    steps.add(Objects.requireNonNull(step, "step"));
+  private Txn step(Step step) {
+    steps.add(step);
     return this;
   }
 
@@ -132,7 +173,7 @@ public final class Txn {
 
   /** Overrides the client's default timeout. */
   public Txn timeout(Duration value) {
-    timeout = value;
+    timeout = Objects.requireNonNull(value, "timeout");
     return this;
   }
 
@@ -140,7 +181,24 @@ public final class Txn {
    * Executes the transaction. A failed condition is not an error; see {@link TxnResult#succeeded}.
    */
   public Pending<TxnResult> commit() {
-    Transaction built = new Transaction(conditions, success, failure);
-    return timeout == null ? client.transact(built) : client.transact(built, timeout);
+    return client.transact(this);
+  }
+
+  Transaction build() {
+    return new Transaction(conditions, success, failure);
+  }
+
+  @Nullable Duration timeout() {
+    return timeout;
+  }
+
+  /** Returns a transaction with this timeout and other contents. */
+  Txn with(Transaction contents) {
+    Txn other = new Txn(client);
+    other.conditions.addAll(contents.comparisons());
+    other.success.addAll(contents.success());
+    other.failure.addAll(contents.failure());
+    other.timeout = timeout;
+    return other;
   }
 }

@@ -14,11 +14,11 @@ import org.jspecify.annotations.Nullable;
 import synod.client.TxnResult.StepResult;
 import synod.client.internal.Refusals;
 import synod.model.KeyValue;
-import synod.model.Transaction;
-import synod.model.Transaction.Step;
 import synod.model.internal.Query;
 import synod.model.internal.ReadPart;
 import synod.model.internal.Result;
+import synod.model.internal.Transaction;
+import synod.model.internal.Transaction.Step;
 import synod.model.internal.TransactionAnalysis;
 import synod.model.request.Outcome;
 

@@ -11,7 +11,7 @@ public final class TxnResult {
   private final long revision;
   private final List<StepResult> steps;
 
-  /** See {@link InternalClient#slot(TxnResult)}. */
+  /** The log slot, which the demo and the console show. */
   final long slot;
 
   /** Creates a result for a mock of the client. */
@@ -62,10 +62,7 @@ public final class TxnResult {
       this.isComplete = isComplete;
     }
 
-    /**
-     * Returns the entries that the step read or, if requested, the previous values of the keys that
-     * it changed.
-     */
+    /** Returns the entries that the step read; empty for a put or a delete. */
     public List<KeyValue> entries() {
       return entries;
     }

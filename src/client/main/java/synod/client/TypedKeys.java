@@ -77,7 +77,7 @@ public final class TypedKeys<T> {
     String fullKey = prefix + Objects.requireNonNull(key, "key");
     AtomicReference<T> next = new AtomicReference<>();
     CompletableFuture<Void> applied =
-        InternalClient.context(client)
+        Internals.context(client)
             .updates()
             .update(
                 client,

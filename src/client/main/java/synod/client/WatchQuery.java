@@ -3,6 +3,7 @@ package synod.client;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 import synod.model.KeyChange;
 import synod.model.KeyRange;
 
@@ -14,19 +15,16 @@ import synod.model.KeyRange;
  * }</pre>
  *
  * <p>Immutable: each method returns a modified copy. Strings are encoded as UTF-8.
- *
- * @param startRevision the first revision to report; 0 to report only new changes
- * @param wantsPrevious whether each change includes its {@link KeyChange#previous} entry
- * @param wantsProgress whether the listener is also called when only other keys have changed
  */
-public record WatchQuery(
-    KeyRange keys, long startRevision, boolean wantsPrevious, boolean wantsProgress) {
-  /**
-   * Checks the arguments.
-   *
-   * @throws IllegalArgumentException if the range can contain no key, or the revision is negative
-   */
-  public WatchQuery {
+public final class WatchQuery {
+
+  private final KeyRange keys;
+  private final long startRevision;
+  private final boolean wantsPrevious;
+  private final boolean wantsProgress;
+
+  private WatchQuery(
+      KeyRange keys, long startRevision, boolean wantsPrevious, boolean wantsProgress) {
     if (Objects.requireNonNull(keys, "keys").key().length == 0 || keys.isEmpty()) {
       throw new IllegalArgumentException(
           "the watch could never report a change: its key is empty, or its range ends before it starts");
@@ -35,6 +33,28 @@ public record WatchQuery(
       throw new IllegalArgumentException(
           "the start revision is " + startRevision + "; it must be at least 0");
     }
+    this.keys = keys;
+    this.startRevision = startRevision;
+    this.wantsPrevious = wantsPrevious;
+    this.wantsProgress = wantsProgress;
+  }
+
+  /** Returns the keys that are followed. */
+  public KeyRange keys() {
+    return keys;
+  }
+
+  /** Returns the first revision to report; 0 to report only new changes. */
+  public long startRevision() {
+    return startRevision;
+  }
+
+  boolean wantsPrevious() {
+    return wantsPrevious;
+  }
+
+  boolean wantsProgress() {
+    return wantsProgress;
   }
 
   WatchQuery withKeys(KeyRange other) {
@@ -56,15 +76,23 @@ public record WatchQuery(
    * be empty.
    */
   public static WatchQuery between(String from, String to) {
-    return of(RangeQuery.between(from, to).selection().range());
+    return of(RangeQuery.between(from, to).keys());
   }
 
-  /** Follows the keys in a range, which may have binary bounds. */
+  /**
+   * Follows the keys in a range, which may have binary bounds.
+   *
+   * @throws IllegalArgumentException if the range can contain no key
+   */
   public static WatchQuery of(KeyRange keys) {
     return new WatchQuery(keys, 0, false, true);
   }
 
-  /** Starts at a revision in the past or the future, instead of reporting only new changes. */
+  /**
+   * Starts at a revision in the past or the future, instead of reporting only new changes.
+   *
+   * @throws IllegalArgumentException if the revision is negative
+   */
   public WatchQuery from(long revision) {
     return new WatchQuery(keys, revision, wantsPrevious, wantsProgress);
   }
@@ -77,5 +105,32 @@ public record WatchQuery(
   /** Calls the listener only if there are changes, so that an idle watch occupies no thread. */
   public WatchQuery withoutProgress() {
     return new WatchQuery(keys, startRevision, wantsPrevious, false);
+  }
+
+  @Override
+  public boolean equals(@Nullable Object other) {
+    return other instanceof WatchQuery that
+        && keys.equals(that.keys)
+        && startRevision == that.startRevision
+        && wantsPrevious == that.wantsPrevious
+        && wantsProgress == that.wantsProgress;
+  }
+
+  @Override
+  public int hashCode() {
+    return Objects.hash(keys, startRevision, wantsPrevious, wantsProgress);
+  }
+
+  @Override
+  public String toString() {
+    return "WatchQuery[keys="
+        + keys
+        + ", startRevision="
+        + startRevision
+        + ", wantsPrevious="
+        + wantsPrevious
+        + ", wantsProgress="
+        + wantsProgress
+        + "]";
   }
 }

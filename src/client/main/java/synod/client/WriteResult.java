@@ -28,7 +28,7 @@ public final class WriteResult {
   private final long version;
   private final Optional<KeyValue> previous;
 
-  /** See {@link InternalClient#slot(WriteResult)}. */
+  /** The log slot, which the demo and the console show. */
   final long slot;
 
   private WriteResult(

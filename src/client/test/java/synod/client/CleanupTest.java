@@ -31,7 +31,7 @@ class CleanupTest {
   private static final Duration TTL = Duration.ofMinutes(1);
 
   private final Manual store = new Manual();
-  private final SynodClient client = new DefaultClient(store, store);
+  private final DefaultClient client = new DefaultClient(store, store);
 
   private record Sent(Operation operation, Consumer<Outcome> whenDone) {}
 

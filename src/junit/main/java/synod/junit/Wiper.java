@@ -2,14 +2,14 @@ package synod.junit;
 
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import synod.client.InternalClient;
 import synod.client.RangeQuery;
 import synod.client.SynodClient;
+import synod.client.access.InternalClient;
 import synod.model.KeyRange;
-import synod.model.Transaction;
 import synod.model.internal.Command;
 import synod.model.internal.Query;
 import synod.model.internal.Result;
+import synod.model.internal.Transaction;
 import synod.model.request.Operation;
 import synod.model.request.Outcome;
 

@@ -4,6 +4,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Objects;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One change to a key. All changes made by a transaction share one revision, and a key changes at
@@ -11,34 +12,78 @@ import java.util.Optional;
  *
  * <p>As in etcd, a deletion has an empty value and version 0. Use {@link #entry} or {@link
  * #isDelete} to distinguish it from a put of an empty value.
- *
- * @param value the key's value after the change; empty if it was deleted
- * @param createRevision the revision that created the key; 0 if it was deleted
- * @param version the key's version after the change; 0 if it was deleted
- * @param lease the key's lease after the change; 0 for none
- * @param previous the entry that the change replaced; empty if the change created the key, or if
- *     the watch did not request previous entries
  */
-public record KeyChange(
-    long revision,
-    byte[] key,
-    byte[] value,
-    long createRevision,
-    long version,
-    long lease,
-    Optional<KeyValue> previous) {
+public final class KeyChange {
   private static final byte[] NO_VALUE = {};
 
-  public KeyChange {
-    Objects.requireNonNull(key, "key");
-    Objects.requireNonNull(value, "value");
-    Objects.requireNonNull(previous, "previous");
+  private final long revision;
+  private final byte[] key;
+  private final byte[] value;
+  private final long createRevision;
+  private final long version;
+  private final long lease;
+  private final Optional<KeyValue> previous;
+
+  /** Creates a change, for example for a mock of the client. */
+  public KeyChange(
+      long revision,
+      byte[] key,
+      byte[] value,
+      long createRevision,
+      long version,
+      long lease,
+      Optional<KeyValue> previous) {
+    this.revision = revision;
+    this.key = Objects.requireNonNull(key, "key");
+    this.value = Objects.requireNonNull(value, "value");
+    this.createRevision = createRevision;
+    this.version = version;
+    this.lease = lease;
+    this.previous = Objects.requireNonNull(previous, "previous");
   }
 
   /** Creates a change without a previous entry. */
   public KeyChange(
       long revision, byte[] key, byte[] value, long createRevision, long version, long lease) {
     this(revision, key, value, createRevision, version, lease, Optional.empty());
+  }
+
+  /** Returns the revision of the change. */
+  public long revision() {
+    return revision;
+  }
+
+  /** Returns the key that has changed. */
+  public byte[] key() {
+    return key;
+  }
+
+  /** Returns the key's value after the change; empty if it was deleted. */
+  public byte[] value() {
+    return value;
+  }
+
+  /** Returns the revision that created the key; 0 if it was deleted. */
+  public long createRevision() {
+    return createRevision;
+  }
+
+  /** Returns the key's version after the change; 0 if it was deleted. */
+  public long version() {
+    return version;
+  }
+
+  /** Returns the key's lease after the change; 0 for none. */
+  public long lease() {
+    return lease;
+  }
+
+  /**
+   * Returns the entry that the change replaced; empty if the change created the key, or if the
+   * watch did not request previous entries.
+   */
+  public Optional<KeyValue> previous() {
+    return previous;
   }
 
   /** Returns the change that deletes a key. */
@@ -74,7 +119,7 @@ public record KeyChange(
   }
 
   @Override
-  public boolean equals(Object other) {
+  public boolean equals(@Nullable Object other) {
     return other instanceof KeyChange that
         && revision == that.revision
         && createRevision == that.createRevision

@@ -3,20 +3,57 @@ package synod.model;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
-/**
- * A key with its value and metadata, as in etcd.
- *
- * @param createRevision the revision that created the key
- * @param modRevision the revision of the key's latest change
- * @param version 1 when the key is created, and incremented by each change
- * @param lease the id of the key's lease; 0 for none
- */
-public record KeyValue(
-    byte[] key, byte[] value, long createRevision, long modRevision, long version, long lease) {
-  public KeyValue {
-    Objects.requireNonNull(key, "key");
-    Objects.requireNonNull(value, "value");
+/** A key with its value and metadata, as in etcd. */
+public final class KeyValue {
+
+  private final byte[] key;
+  private final byte[] value;
+  private final long createRevision;
+  private final long modRevision;
+  private final long version;
+  private final long lease;
+
+  /** Creates an entry, for example for a mock of the client. */
+  public KeyValue(
+      byte[] key, byte[] value, long createRevision, long modRevision, long version, long lease) {
+    this.key = Objects.requireNonNull(key, "key");
+    this.value = Objects.requireNonNull(value, "value");
+    this.createRevision = createRevision;
+    this.modRevision = modRevision;
+    this.version = version;
+    this.lease = lease;
+  }
+
+  /** Returns the key. The array is shared and must not be modified. */
+  public byte[] key() {
+    return key;
+  }
+
+  /** Returns the value. The array is shared and must not be modified. */
+  public byte[] value() {
+    return value;
+  }
+
+  /** Returns the revision that created the key. */
+  public long createRevision() {
+    return createRevision;
+  }
+
+  /** Returns the revision of the key's latest change. */
+  public long modRevision() {
+    return modRevision;
+  }
+
+  /** Returns 1 when the key is created, and one more after each change. */
+  public long version() {
+    return version;
+  }
+
+  /** Returns the ID of the key's lease; 0 for none. */
+  public long lease() {
+    return lease;
   }
 
   /** Returns the key decoded as UTF-8. */
@@ -30,7 +67,7 @@ public record KeyValue(
   }
 
   @Override
-  public boolean equals(Object other) {
+  public boolean equals(@Nullable Object other) {
     return other instanceof KeyValue that
         && Arrays.equals(key, that.key)
         && Arrays.equals(value, that.value)

@@ -1,6 +1,6 @@
 package synod.model;
 
-/** The reason why a request was refused. The ordinals are part of the binary format. */
+/** The reason why a request was refused. */
 public enum Reason {
   /** The request is invalid, for example because it exceeds a limit. A retry does not help. */
   INVALID,

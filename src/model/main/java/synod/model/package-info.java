@@ -1,4 +1,4 @@
-/** The values that applications exchange with the store: keys, ranges, changes and transactions. */
+/** The values that applications exchange with the store: keys, ranges, changes and reports. */
 @NullMarked
 package synod.model;
 

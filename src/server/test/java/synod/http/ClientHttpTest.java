@@ -33,6 +33,7 @@ import synod.client.RangeQuery;
 import synod.client.ReadOptions;
 import synod.client.SharedCounter;
 import synod.client.SynodClient;
+import synod.client.Txn;
 import synod.client.TxnResult;
 import synod.client.TypedKeys;
 import synod.client.ValueCodec;
@@ -45,8 +46,8 @@ import synod.client.exception.CompactedException;
 import synod.client.exception.LeaseEndedException;
 import synod.client.exception.RefusedException;
 import synod.model.KeyChange;
+import synod.model.KeyRange;
 import synod.model.KeyValue;
-import synod.model.Selection.SortTarget;
 
 /** Tests the Java client against a real node. Each test uses its own keys. */
 class ClientHttpTest {
@@ -83,7 +84,7 @@ class ClientHttpTest {
             client
                 .range(
                     RangeQuery.prefix("fruit/")
-                        .orderBy(SortTarget.MOD_REVISION)
+                        .orderBy(RangeQuery.SortBy.MOD_REVISION)
                         .descending()
                         .limit(1))
                 .block())
@@ -103,6 +104,31 @@ class ClientHttpTest {
     assertThatThrownBy(() -> client.get("a", ReadOptions.LINEARIZABLE.at(1L << 40)).block())
         .isInstanceOf(RefusedException.class)
         .hasMessageContaining("in the future");
+  }
+
+  @Test
+  void aTransactionComparesEveryKeyOfABinaryRange() {
+    SynodClient own = client.namespace("binary/");
+    KeyRange all = KeyRange.withPrefix(new byte[] {-1});
+    own.transaction()
+        .put(new byte[] {-1, 1}, new byte[] {5})
+        .put(new byte[] {-1, 2}, new byte[] {7})
+        .commit()
+        .block();
+
+    assertThat(
+            own.transaction()
+                .whenValue(all, Txn.Operator.LESS, new byte[] {6})
+                .commit()
+                .block()
+                .succeeded())
+        .isFalse();
+    Txn delete =
+        own.transaction()
+            .whenValue(all, Txn.Operator.GREATER, new byte[] {4})
+            .when(all, Txn.KeyField.VERSION, Txn.Operator.EQUAL, 1)
+            .delete(all);
+    assertThat(delete.commit().block().steps().get(0).deleted()).isEqualTo(2);
   }
 
   @Test

@@ -7,6 +7,8 @@ import static synod.client.internal.RecipeKind.GROUP;
 import static synod.client.internal.RecipeKind.LOCK;
 import static synod.client.internal.RecipeKind.SEMAPHORE;
 
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
@@ -37,7 +39,6 @@ import synod.client.ForwardingClient;
 import synod.client.GroupMember;
 import synod.client.GroupMembership;
 import synod.client.GroupView;
-import synod.client.InternalClient;
 import synod.client.LeaderElection;
 import synod.client.Ownership;
 import synod.client.Pending;
@@ -51,6 +52,7 @@ import synod.client.SynodReadWriteLock;
 import synod.client.SynodSemaphore;
 import synod.client.WriteOptions;
 import synod.client.WriteResult;
+import synod.client.access.InternalClient;
 import synod.client.config.ClientSettings;
 import synod.client.exception.LockLostException;
 import synod.client.exception.RefusedException;
@@ -811,5 +813,19 @@ class RecipesHttpTest {
     counting.lock("decorated").acquire().close();
 
     assertThat(deletes).hasValue(1);
+  }
+
+  @Test
+  void recipesWorkThroughADecoratorOfAProxy() throws Exception {
+    InvocationHandler toClient = (proxy, method, arguments) -> method.invoke(client, arguments);
+    Class<?>[] types = {SynodClient.class};
+    var proxy = (SynodClient) Proxy.newProxyInstance(getClass().getClassLoader(), types, toClient);
+    SynodClient decorator = new ForwardingClient(proxy) {};
+
+    assertThat(InternalClient.isMock(decorator)).isFalse();
+    try (Ownership held = decorator.lock("proxied").acquire()) {
+      assertThat(held.isHeld()).isTrue();
+      assertThat(client.lock("proxied").tryAcquire()).isEmpty();
+    }
   }
 }

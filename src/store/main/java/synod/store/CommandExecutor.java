@@ -4,12 +4,12 @@ import static java.util.Objects.requireNonNull;
 
 import java.util.List;
 import org.jspecify.annotations.Nullable;
-import synod.model.Transaction;
 import synod.model.internal.AccessControl;
 import synod.model.internal.Command;
 import synod.model.internal.FormatVersion;
 import synod.model.internal.Principal;
 import synod.model.internal.Result;
+import synod.model.internal.Transaction;
 import synod.store.backend.ChecksummedStore;
 import synod.store.backend.StoreKeys;
 import synod.store.expiry.Leases;

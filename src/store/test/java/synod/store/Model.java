@@ -11,15 +11,15 @@ import java.util.TreeMap;
 import synod.model.KeyChange;
 import synod.model.KeyRange;
 import synod.model.KeyValue;
-import synod.model.Selection;
-import synod.model.Transaction;
 import synod.model.internal.AccessControl;
 import synod.model.internal.Command;
 import synod.model.internal.Command.Condition;
 import synod.model.internal.Principal;
 import synod.model.internal.Query;
 import synod.model.internal.Result;
+import synod.model.internal.Selection;
 import synod.model.internal.SessionId;
+import synod.model.internal.Transaction;
 import synod.store.log.SessionCommand;
 
 /**

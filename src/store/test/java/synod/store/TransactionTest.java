@@ -12,16 +12,16 @@ import org.junit.jupiter.api.Test;
 import synod.model.KeyChange;
 import synod.model.KeyRange;
 import synod.model.KeyValue;
-import synod.model.Selection;
-import synod.model.Transaction;
-import synod.model.Transaction.CompareTarget;
-import synod.model.Transaction.Comparison;
-import synod.model.Transaction.Relation;
-import synod.model.Transaction.Step;
 import synod.model.internal.Command;
 import synod.model.internal.Query;
 import synod.model.internal.RequestLimits;
 import synod.model.internal.Result;
+import synod.model.internal.Selection;
+import synod.model.internal.Transaction;
+import synod.model.internal.Transaction.CompareTarget;
+import synod.model.internal.Transaction.Comparison;
+import synod.model.internal.Transaction.Relation;
+import synod.model.internal.Transaction.Step;
 import synod.model.internal.TransactionAnalysis;
 
 /** Tests that transactions follow etcd's semantics. */

@@ -10,7 +10,6 @@ import net.jqwik.api.Arbitraries;
 import net.jqwik.api.Arbitrary;
 import net.jqwik.api.Combinators;
 import synod.model.KeyRange;
-import synod.model.Transaction;
 import synod.model.internal.AccessControl;
 import synod.model.internal.AccessControl.Grant;
 import synod.model.internal.AccessControl.Role;
@@ -18,6 +17,7 @@ import synod.model.internal.AccessControl.User;
 import synod.model.internal.AccessControl.Verdict;
 import synod.model.internal.Command;
 import synod.model.internal.Principal;
+import synod.model.internal.Transaction;
 
 /**
  * The users and roles of the reference {@link Model}. It checks a range permission by testing every

@@ -14,13 +14,13 @@ import synod.cli.io.Text;
 import synod.cli.io.UsageException;
 import synod.cli.io.Waiting;
 import synod.cli.remote.StoreCommand;
-import synod.client.InternalClient;
+import synod.client.access.InternalClient;
 import synod.model.KeyRange;
 import synod.model.KeyValue;
-import synod.model.Selection.Content;
 import synod.model.internal.KvLimits;
 import synod.model.internal.Query;
 import synod.model.internal.Query.RangeAnswer;
+import synod.model.internal.Selection.Content;
 
 /** {@code list}: prints one line per key, with the key and value separated by a tab. */
 @Command(

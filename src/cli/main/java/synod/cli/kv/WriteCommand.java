@@ -9,9 +9,9 @@ import synod.cli.io.JsonOutput;
 import synod.cli.io.Text;
 import synod.cli.io.Waiting;
 import synod.cli.remote.StoreCommand;
-import synod.client.InternalClient;
 import synod.client.WriteOptions;
 import synod.client.WriteResult;
+import synod.client.access.InternalClient;
 import synod.model.KeyValue;
 
 /** Base class of the commands that change a key. Prints the outcome of the write. */

@@ -37,12 +37,12 @@ import synod.cli.kv.FakeNode.Reply;
 import synod.model.KeyRange;
 import synod.model.KeyValue;
 import synod.model.Reason;
-import synod.model.Selection.Content;
 import synod.model.internal.Command;
 import synod.model.internal.Command.Condition;
 import synod.model.internal.Query;
 import synod.model.internal.RequestLimits;
 import synod.model.internal.Result;
+import synod.model.internal.Selection.Content;
 import synod.model.request.Operation;
 import synod.model.request.Outcome;
 

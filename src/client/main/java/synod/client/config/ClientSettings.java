@@ -13,6 +13,7 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLContext;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Immutable client settings. Use {@link #builder} to start from the defaults. An invalid setting
@@ -97,10 +98,52 @@ public final class ClientSettings {
   /**
    * A failover event, reported after the client has switched to another node and received a
    * response from it.
-   *
-   * @param reason a human-readable explanation
    */
-  public record Failover(String from, String to, String reason) {}
+  public static final class Failover {
+    private final String from;
+    private final String to;
+    private final String reason;
+
+    /** Creates an event, for example for a test of a listener. */
+    public Failover(String from, String to, String reason) {
+      this.from = from;
+      this.to = to;
+      this.reason = reason;
+    }
+
+    /** Returns the name of the node that the client has left. */
+    public String from() {
+      return from;
+    }
+
+    /** Returns the name of the node that the client now uses. */
+    public String to() {
+      return to;
+    }
+
+    /** Returns a human-readable explanation. */
+    public String reason() {
+      return reason;
+    }
+
+    @Override
+    public boolean equals(@Nullable Object other) {
+      return other instanceof Failover that
+          && from.equals(that.from)
+          && to.equals(that.to)
+          && reason.equals(that.reason);
+    }
+
+    @Override
+    public int hashCode() {
+      return Objects.hash(from, to, reason);
+    }
+
+    @Override
+    public String toString() {
+      return "Failover[from=" + from + ", to=" + to + ", reason=" + reason + "]";
+    }
+  }
 
   private ClientSettings(Builder builder) {
     nodes = List.copyOf(builder.nodes);

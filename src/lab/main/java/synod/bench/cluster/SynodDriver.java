@@ -11,7 +11,6 @@ import synod.client.ReadOptions;
 import synod.client.SynodClient;
 import synod.client.config.ClientSettings;
 import synod.model.KeyRange;
-import synod.model.Transaction;
 
 /** Driver that uses Synod's Java client in the same way as an application would. */
 public final class SynodDriver implements Driver {
@@ -44,8 +43,8 @@ public final class SynodDriver implements Driver {
               client
                   .transaction()
                   .ifExists(new String(operation.key(), StandardCharsets.UTF_8))
-                  .step(new Transaction.Put(operation.key(), operation.value(), 0, false))
-                  .step(new Transaction.Put(operation.other(), operation.value(), 0, false))
+                  .put(operation.key(), operation.value())
+                  .put(operation.other(), operation.value())
                   .get(RangeQuery.of(KeyRange.of(operation.key())))
                   .commit();
         };

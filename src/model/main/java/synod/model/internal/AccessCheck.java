@@ -2,7 +2,6 @@ package synod.model.internal;
 
 import java.util.List;
 import synod.model.KeyRange;
-import synod.model.Transaction;
 
 /**
  * Determines which keys a command or query accesses, and whether a user is permitted to access

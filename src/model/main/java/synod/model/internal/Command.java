@@ -2,7 +2,6 @@ package synod.model.internal;
 
 import java.util.List;
 import java.util.Objects;
-import synod.model.Transaction;
 
 /**
  * A command to the replicated state machine. Key and value arrays are shared, not copied, and must

@@ -2,7 +2,6 @@ package synod.model.internal;
 
 import java.util.Locale;
 import java.util.Optional;
-import synod.model.Selection;
 
 /**
  * Request validation rules that are the same on every node. For the configurable limits, see {@link

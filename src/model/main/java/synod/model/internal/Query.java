@@ -9,7 +9,6 @@ import synod.model.HealthReport;
 import synod.model.KeyChange;
 import synod.model.KeyRange;
 import synod.model.KeyValue;
-import synod.model.Selection;
 
 /** A client's read request. Reads are not written to the replicated log. */
 public sealed interface Query {

@@ -2,7 +2,6 @@ package synod.model.internal;
 
 import java.util.Optional;
 import java.util.stream.Stream;
-import synod.model.Transaction;
 
 /**
  * The size limits for requests that a node accepts. Nodes may have different limits, so the limits

@@ -3,7 +3,6 @@ package synod.model.internal;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import synod.model.KeyValue;
-import synod.model.Transaction;
 
 /**
  * The result of a command. The session table stores the result so that every retry receives it too.

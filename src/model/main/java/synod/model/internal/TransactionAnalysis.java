@@ -7,14 +7,12 @@ import java.util.NoSuchElementException;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import synod.model.KeyRange;
-import synod.model.Selection;
-import synod.model.Transaction;
-import synod.model.Transaction.Comparison;
-import synod.model.Transaction.Delete;
-import synod.model.Transaction.NestedTransaction;
-import synod.model.Transaction.Put;
-import synod.model.Transaction.Read;
-import synod.model.Transaction.Step;
+import synod.model.internal.Transaction.Comparison;
+import synod.model.internal.Transaction.Delete;
+import synod.model.internal.Transaction.NestedTransaction;
+import synod.model.internal.Transaction.Put;
+import synod.model.internal.Transaction.Read;
+import synod.model.internal.Transaction.Step;
 
 /** Determines what a {@link Transaction} may do, and what it read once it has been applied. */
 public final class TransactionAnalysis {

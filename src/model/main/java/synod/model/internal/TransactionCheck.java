@@ -10,8 +10,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import synod.model.KeyRange;
-import synod.model.Transaction;
-import synod.model.Transaction.Step;
+import synod.model.internal.Transaction.Step;
 
 /**
  * Validates a transaction independently of the store's contents. The state machine relies on one of

@@ -40,7 +40,16 @@ public final class ClientCodec {
   private static final int UNKNOWN = 4;
   private static final int PARTIAL = 5;
 
-  private static final Reason[] REASONS = Reason.values();
+  /** The index of a reason is its code in the format. */
+  private static final List<Reason> REASONS =
+      List.of(
+          Reason.INVALID,
+          Reason.OVERLOADED,
+          Reason.QUOTA_EXCEEDED,
+          Reason.UNAVAILABLE,
+          Reason.UNAUTHENTICATED,
+          Reason.PERMISSION_DENIED,
+          Reason.CLOSED);
 
   /** Upper bound on the encoded size of the numeric fields in a request or reply. */
   private static final int NUMBERS_BYTES = 96;
@@ -191,7 +200,7 @@ public final class ClientCodec {
       to.oneByte(ANSWERED).varint(answered.appliedSlot());
       QueryCodec.writeAnswer(to, answered.answer());
     } else if (outcome instanceof Outcome.Refused refused) {
-      to.oneByte(REFUSED).oneByte(refused.reason().ordinal()).string(refused.detail());
+      to.oneByte(REFUSED).oneByte(REASONS.indexOf(refused.reason())).string(refused.detail());
     } else if (outcome instanceof Outcome.Unknown unknown) {
       to.oneByte(UNKNOWN).string(unknown.detail());
     } else {

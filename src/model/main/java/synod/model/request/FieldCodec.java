@@ -1,12 +1,14 @@
 package synod.model.request;
 
+import java.util.Arrays;
+import java.util.List;
 import synod.bytes.ByteReader;
 import synod.bytes.ByteWriter;
 import synod.bytes.CodecException;
 import synod.model.KeyRange;
 import synod.model.KeyValue;
-import synod.model.Selection;
 import synod.model.internal.KvLimits;
+import synod.model.internal.Selection;
 import synod.model.internal.SessionId;
 
 /**
@@ -59,11 +61,16 @@ public final class FieldCodec {
 
   /** Reads an enum constant by its ordinal, which is therefore part of the format. */
   static <T> T readOne(ByteReader from, T[] values) {
+    return readOne(from, Arrays.asList(values));
+  }
+
+  /** Reads one of the values by its index. */
+  static <T> T readOne(ByteReader from, List<T> values) {
     int ordinal = from.oneByte();
-    if (ordinal >= values.length) {
+    if (ordinal >= values.size()) {
       throw from.malformed("there is no option " + ordinal + " here");
     }
-    return values[ordinal];
+    return values.get(ordinal);
   }
 
   /** Reads an int, which may be negative; {@link KvLimits} checks its range later. */

@@ -3,12 +3,12 @@ package synod.model.request;
 import synod.bytes.ByteReader;
 import synod.bytes.ByteWriter;
 import synod.bytes.CodecException;
-import synod.model.Transaction;
 import synod.model.internal.AccessControl;
 import synod.model.internal.Command;
 import synod.model.internal.Command.Condition;
 import synod.model.internal.KvLimits;
 import synod.model.internal.Principal;
+import synod.model.internal.Transaction;
 
 /**
  * Encodes and decodes a {@link Command}. The encoding has no version byte; the enclosing record or

@@ -1,5 +1,6 @@
 package synod.model.request;
 
+import java.util.List;
 import java.util.Optional;
 import synod.bytes.ByteReader;
 import synod.bytes.ByteWriter;
@@ -37,6 +38,13 @@ public final class QueryCodec {
   private static final int REVISIONS = 9;
   private static final int MEMBERS = 10;
   private static final int HEALTH = 11;
+
+  /** The index of a verdict is its code in the format. */
+  private static final List<HealthReport.Verdict> VERDICTS =
+      List.of(
+          HealthReport.Verdict.HEALTHY,
+          HealthReport.Verdict.DEGRADED,
+          HealthReport.Verdict.UNAVAILABLE);
 
   private QueryCodec() {}
 
@@ -217,14 +225,14 @@ public final class QueryCodec {
   }
 
   private static void writeHealth(ByteWriter to, HealthReport report) {
-    to.oneByte(report.verdict().ordinal()).string(report.summary());
+    to.oneByte(VERDICTS.indexOf(report.verdict())).string(report.summary());
     to.optional(report.leader().orElse(null), ByteWriter::string);
     to.varint(report.failuresTolerated()).list(report.findings(), QueryCodec::writeFinding);
   }
 
   private static HealthReport readHealth(ByteReader from) {
     return new HealthReport(
-        FieldCodec.readOne(from, HealthReport.Verdict.values()),
+        FieldCodec.readOne(from, VERDICTS),
         from.string(),
         Optional.ofNullable(from.optional(ByteReader::string)),
         FieldCodec.readInt(from),

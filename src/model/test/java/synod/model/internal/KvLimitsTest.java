@@ -6,7 +6,6 @@ import java.util.Collections;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import synod.model.KeyRange;
-import synod.model.Selection;
 import synod.model.internal.Command.Condition;
 
 class KvLimitsTest {

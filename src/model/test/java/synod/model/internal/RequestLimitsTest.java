@@ -11,8 +11,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import synod.model.KeyRange;
-import synod.model.Transaction;
-import synod.model.Transaction.Step;
+import synod.model.internal.Transaction.Step;
 
 class RequestLimitsTest {
   private static final byte[] NOTHING = {};

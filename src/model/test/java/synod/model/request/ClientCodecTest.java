@@ -23,14 +23,14 @@ import synod.bytes.CodecException;
 import synod.model.KeyRange;
 import synod.model.KeyValue;
 import synod.model.Reason;
-import synod.model.Selection;
-import synod.model.Transaction;
 import synod.model.internal.Command;
 import synod.model.internal.Command.Condition;
 import synod.model.internal.Query;
 import synod.model.internal.RequestLimits;
 import synod.model.internal.Result;
+import synod.model.internal.Selection;
 import synod.model.internal.SessionId;
+import synod.model.internal.Transaction;
 
 /**
  * Tests that requests and replies survive an encoding round trip and that malformed input is

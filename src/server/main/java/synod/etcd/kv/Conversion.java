@@ -6,7 +6,7 @@ import synod.etcd.messages.KeyValue;
 import synod.etcd.messages.RangeRequest;
 import synod.etcd.rpc.EtcdError;
 import synod.model.KeyRange;
-import synod.model.Selection;
+import synod.model.internal.Selection;
 
 /** Converts between etcd's key-value messages and the store's types. */
 public final class Conversion {

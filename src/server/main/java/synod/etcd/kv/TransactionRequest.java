@@ -10,11 +10,11 @@ import synod.etcd.messages.RequestOp;
 import synod.etcd.messages.TxnRequest;
 import synod.etcd.rpc.EtcdError;
 import synod.model.KeyRange;
-import synod.model.Transaction;
-import synod.model.Transaction.CompareTarget;
-import synod.model.Transaction.NestedTransaction;
 import synod.model.internal.RequestLimits;
 import synod.model.internal.Result;
+import synod.model.internal.Transaction;
+import synod.model.internal.Transaction.CompareTarget;
+import synod.model.internal.Transaction.NestedTransaction;
 import synod.model.internal.TransactionAnalysis;
 
 /**

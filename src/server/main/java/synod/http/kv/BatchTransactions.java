@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 import synod.concurrent.Causes;
 import synod.http.io.Problem;
 import synod.http.io.ResponseStream.Piece;
-import synod.model.Transaction;
+import synod.model.internal.Transaction;
 import synod.model.internal.TransactionAnalysis;
 import synod.model.request.Outcome;
 import synod.model.request.Reply;

@@ -3,9 +3,9 @@ package synod.http.kv;
 import java.util.Optional;
 import java.util.stream.Stream;
 import synod.model.KeyRange;
-import synod.model.Transaction;
 import synod.model.internal.Command;
 import synod.model.internal.Query;
+import synod.model.internal.Transaction;
 import synod.model.request.Operation;
 import synod.server.SlowRequests;
 

@@ -4,9 +4,9 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.stream.IntStream;
 import synod.model.KeyRange;
-import synod.model.Transaction;
 import synod.model.internal.Command;
 import synod.model.internal.KvLimits;
+import synod.model.internal.Transaction;
 
 /**
  * Generates commands that are applied in several steps: compactions, range deletes and lease

@@ -7,8 +7,8 @@ import java.util.List;
 import java.util.stream.Collectors;
 import synod.checker.history.Bytes;
 import synod.checker.history.Invocation;
-import synod.model.Transaction;
 import synod.model.internal.Command;
+import synod.model.internal.Transaction;
 
 /** Helpers for the keys, values and commands of simulated clients. */
 public final class Payloads {

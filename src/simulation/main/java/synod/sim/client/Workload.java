@@ -4,13 +4,13 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import synod.model.KeyRange;
-import synod.model.Transaction;
-import synod.model.Transaction.Comparison;
-import synod.model.Transaction.Step;
 import synod.model.internal.Command;
 import synod.model.internal.Command.Condition;
 import synod.model.internal.FormatVersion;
 import synod.model.internal.Query;
+import synod.model.internal.Transaction;
+import synod.model.internal.Transaction.Comparison;
+import synod.model.internal.Transaction.Step;
 import synod.model.request.Operation;
 
 /**

@@ -1,10 +1,10 @@
 package synod.sim.mutant;
 
 import java.util.List;
-import synod.client.RangeQuery;
 import synod.model.KeyChange;
 import synod.model.internal.Command;
 import synod.model.internal.Query;
+import synod.model.internal.Selection;
 import synod.model.request.Operation;
 import synod.model.request.Outcome;
 import synod.sim.rule.RecipeRules;
@@ -33,8 +33,17 @@ public enum RecipeMistake {
         && operation instanceof Operation.LinearizableRead read
         && read.query() instanceof Query.Range range
         && range.selection().limit() > 1) {
-      RangeQuery fewer = new RangeQuery(range.selection()).limit(range.selection().limit() - 1);
-      return new Operation.LinearizableRead(new Query.Range(fewer.selection(), range.revision()));
+      Selection all = range.selection();
+      Selection fewer =
+          new Selection(
+              all.range(),
+              all.limit() - 1,
+              all.sortTarget(),
+              all.descending(),
+              all.modified(),
+              all.created(),
+              all.content());
+      return new Operation.LinearizableRead(new Query.Range(fewer, range.revision()));
     }
     if (this == CONDITION_DROPPED
         && operation instanceof Operation.Write write

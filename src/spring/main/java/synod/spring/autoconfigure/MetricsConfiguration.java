@@ -8,6 +8,7 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import synod.client.SynodClient;
+import synod.client.access.InternalClient;
 import synod.client.metrics.SynodClientMetrics;
 import synod.spring.SynodLeadership;
 
@@ -15,11 +16,11 @@ import synod.spring.SynodLeadership;
 @Configuration(proxyBeanMethods = false)
 @ConditionalOnClass(MeterBinder.class)
 class MetricsConfiguration {
-  /** A mock of the client has no context, and therefore no meters. */
+  /** A mock of the client has no meters. */
   @Bean
   @ConditionalOnMissingBean(SynodClientMetrics.class)
   MeterBinder synodClientMetrics(SynodClient client) {
-    return client.context() == null ? registry -> {} : new SynodClientMetrics(client);
+    return InternalClient.isMock(client) ? registry -> {} : new SynodClientMetrics(client);
   }
 
   @Bean

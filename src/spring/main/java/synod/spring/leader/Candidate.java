@@ -9,6 +9,7 @@ import org.springframework.context.SmartLifecycle;
 import synod.client.LeaderElection;
 import synod.client.Ownership;
 import synod.client.SynodClient;
+import synod.client.access.InternalClient;
 import synod.spring.SynodLeadership;
 
 /**
@@ -113,7 +114,7 @@ public final class Candidate implements SynodLeadership, SmartLifecycle {
 
   @Override
   public void start() {
-    if (!stands || client.context() == null) {
+    if (!stands || InternalClient.isMock(client)) {
       // A test may have replaced the client with a mock, which cannot take part in an election.
       return;
     }

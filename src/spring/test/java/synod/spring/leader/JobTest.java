@@ -25,11 +25,11 @@ import synod.client.ForwardingClient;
 import synod.client.Ownership;
 import synod.client.Pending;
 import synod.client.SynodClient;
+import synod.client.Txn;
 import synod.client.TxnResult;
 import synod.client.exception.RefusedException;
 import synod.embedded.SynodReplica;
 import synod.model.Reason;
-import synod.model.Transaction;
 import synod.spring.OneNode;
 import synod.spring.SynodLeadership;
 import synod.spring.leader.JobStore.Progress;
@@ -51,7 +51,7 @@ class JobTest {
       new JobStore(
           new ForwardingClient(client) {
             @Override
-            public Pending<TxnResult> transact(Transaction transaction) {
+            public Pending<TxnResult> transact(Txn transaction) {
               if (refusesWrites) {
                 throw new RefusedException(Reason.UNAVAILABLE, "refused on purpose");
               }

@@ -9,10 +9,10 @@ import org.jspecify.annotations.Nullable;
 import synod.model.KeyChange;
 import synod.model.KeyRange;
 import synod.model.KeyValue;
-import synod.model.Selection;
-import synod.model.Selection.SortTarget;
 import synod.model.internal.KvLimits;
 import synod.model.internal.Query;
+import synod.model.internal.Selection;
+import synod.model.internal.Selection.SortTarget;
 
 /** Answers queries about keys, one page per query. Out-of-range limits are clamped. */
 public final class KeyQueries {

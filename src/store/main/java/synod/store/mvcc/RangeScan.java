@@ -10,7 +10,7 @@ import java.util.NoSuchElementException;
 import java.util.PriorityQueue;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
-import synod.model.Selection;
+import synod.model.internal.Selection;
 
 /**
  * Iterates over the keys that match a {@link Selection} at one point in history, honoring the

@@ -5,8 +5,8 @@ import static java.util.Objects.requireNonNull;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
-import synod.model.Transaction;
 import synod.model.internal.Result;
+import synod.model.internal.Transaction;
 
 /**
  * Executes a transaction. The comparisons are evaluated first, and then all steps of the selected

@@ -5,8 +5,8 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
-import synod.model.Transaction;
 import synod.model.internal.Result;
+import synod.model.internal.Transaction;
 
 /**
  * Determines which branches a transaction takes by evaluating its comparisons against one state of

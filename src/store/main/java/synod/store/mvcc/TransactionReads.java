@@ -6,9 +6,9 @@ import java.util.List;
 import java.util.ListIterator;
 import org.jspecify.annotations.Nullable;
 import synod.model.KeyValue;
-import synod.model.Selection;
 import synod.model.internal.Query;
 import synod.model.internal.ReadPart;
+import synod.model.internal.Selection;
 
 /**
  * Retrieves the data that the steps of an applied transaction read, one page at a time. The

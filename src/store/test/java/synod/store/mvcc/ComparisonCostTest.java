@@ -10,12 +10,12 @@ import java.util.function.ToLongFunction;
 import org.junit.jupiter.api.Test;
 import synod.model.KeyRange;
 import synod.model.KeyValue;
-import synod.model.Transaction;
-import synod.model.Transaction.CompareTarget;
-import synod.model.Transaction.Comparison;
-import synod.model.Transaction.Relation;
 import synod.model.internal.Command;
 import synod.model.internal.Result;
+import synod.model.internal.Transaction;
+import synod.model.internal.Transaction.CompareTarget;
+import synod.model.internal.Transaction.Comparison;
+import synod.model.internal.Transaction.Relation;
 import synod.store.ReadView;
 import synod.store.Replica;
 

@@ -10,12 +10,12 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import synod.model.KeyRange;
-import synod.model.Selection.Content;
 import synod.model.internal.Command;
 import synod.model.internal.Command.Condition;
 import synod.model.internal.KvLimits;
 import synod.model.internal.Query;
 import synod.model.internal.Result;
+import synod.model.internal.Selection.Content;
 import synod.model.internal.SessionId;
 import synod.store.Replica;
 

@@ -8,13 +8,13 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import synod.model.KeyRange;
 import synod.model.KeyValue;
-import synod.model.Selection;
-import synod.model.Selection.Bounds;
-import synod.model.Selection.Content;
-import synod.model.Selection.SortTarget;
 import synod.model.internal.Command;
 import synod.model.internal.KvLimits;
 import synod.model.internal.Query;
+import synod.model.internal.Selection;
+import synod.model.internal.Selection.Bounds;
+import synod.model.internal.Selection.Content;
+import synod.model.internal.Selection.SortTarget;
 import synod.store.Replica;
 
 class RangesTest {

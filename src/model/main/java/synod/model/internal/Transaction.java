@@ -1,8 +1,9 @@
-package synod.model;
+package synod.model.internal;
 
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
+import synod.model.KeyRange;
 
 /**
  * A list of steps that are applied atomically in one revision, as in etcd. Comparisons decide which

@@ -1,8 +1,10 @@
-package synod.model;
+package synod.model.internal;
 
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.Objects;
+import synod.model.KeyRange;
+import synod.model.KeyValue;
 
 /**
  * A selection of keys from a range, with etcd's options.

@@ -1,0 +1,136 @@
+package synod.client;
+
+import java.time.Duration;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import synod.client.internal.ClientAccess;
+import synod.client.internal.Operations;
+import synod.client.thread.Scheduler;
+import synod.concurrent.Worker;
+import synod.model.internal.Query;
+
+/**
+ * Gives the recipes and, through {@link ClientAccess}, Synod's other packages access to the
+ * internals of a client.
+ */
+final class Internals {
+  static {
+    ClientAccess.register(new Access());
+  }
+
+  private Internals() {}
+
+  static ClientContext context(SynodClient client) {
+    ClientContext context = find(client);
+    if (context == null) {
+      throw new IllegalArgumentException(
+          "a recipe cannot run on a mock of the client: let the mock return a mock of the recipe, use a client from synod-junit, or extend ForwardingClient");
+    }
+    return context;
+  }
+
+  /** Looks through decorators and proxies. Returns null for a mock. */
+  @SuppressWarnings("ReferenceEquality")
+  private static @Nullable ClientContext find(SynodClient client) {
+    if (client instanceof DefaultClient own) {
+      return own.context();
+    }
+    // The fields of a generated subclass, such as a proxy or a mock, are not initialized.
+    if (client instanceof ForwardingClient decorator && decorator.delegate != null) {
+      return find(decorator.delegate);
+    }
+    // A proxy passes this call to its target, so the view refers to that target.
+    return client.namespace("/") instanceof NamespacedClient view && view.delegate != client
+        ? find(view.delegate)
+        : null;
+  }
+
+  static Operations operations(SynodClient client) {
+    return context(client).operations();
+  }
+
+  static Scheduler scheduler(SynodClient client) {
+    return context(client).scheduler();
+  }
+
+  /**
+   * Returns an unused lease without keys. Reuses a lease that was {@link #giveBack given back},
+   * which needs no request, or else grants a new lease.
+   */
+  static Pending<Lease> borrowLease(SynodClient client, Duration ttl) {
+    return context(client)
+        .leases()
+        .takeSpare(ttl)
+        .map(Pending::completed)
+        .orElseGet(() -> client.grantLease(ttl));
+  }
+
+  /**
+   * Sets the holder of a borrowed lease.
+   *
+   * @param holder receives the reason for a loss, on a callback thread. A closing client revokes
+   *     the lease only after the returned stage has completed
+   */
+  static void setHolder(Lease lease, Function<String, CompletionStage<?>> holder) {
+    lease.setHolder(holder);
+  }
+
+  /** Returns a lease without keys to the pool. It is revoked if it stays unused for a minute. */
+  static void giveBack(Lease lease) {
+    lease.giveBack();
+  }
+
+  private static final class Access
+      extends ClientAccess<SynodClient, WriteResult, TxnResult, ReadOptions> {
+    @Override
+    public boolean isMock(SynodClient client) {
+      return find(client) == null;
+    }
+
+    @Override
+    public SynodClient create(Worker worker, Scheduler scheduler) {
+      return new DefaultClient(worker, scheduler);
+    }
+
+    @Override
+    public long slotOfWrite(WriteResult result) {
+      return result.slot;
+    }
+
+    @Override
+    public long slotOfTransaction(TxnResult result) {
+      return result.slot;
+    }
+
+    @Override
+    public Pending<Query.RangeAnswer> readPage(
+        SynodClient client, Query.Range query, ReadOptions options) {
+      Function<Query.Answer, Query.RangeAnswer> page =
+          answer -> {
+            if (answer instanceof Query.Unreadable unreadable) {
+              throw RangeReading.unreadable(query.revision(), unreadable);
+            }
+            return (Query.RangeAnswer) answer;
+          };
+      return Pending.delivered(
+          context(client).operations().read(options.operation(query), options.timeout, page),
+          context(client).scheduler().completions());
+    }
+
+    @Override
+    public int openLeases(SynodClient client) {
+      return context(client).leases().size();
+    }
+
+    @Override
+    public long lostLeases(SynodClient client) {
+      return context(client).leases().losses();
+    }
+
+    @Override
+    public Operations operations(SynodClient client) {
+      return Internals.operations(client);
+    }
+  }
+}

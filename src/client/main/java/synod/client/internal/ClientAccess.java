@@ -1,0 +1,52 @@
+package synod.client.internal;
+
+import java.util.Objects;
+import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
+import synod.client.thread.Scheduler;
+import synod.concurrent.Worker;
+import synod.model.internal.Query;
+
+/**
+ * The package-private operations of {@code synod.client} that other packages need. That package
+ * registers the only implementation, so it needs no public accessor. The type parameters stand for
+ * its types, which this package must not depend on. Thread-safe.
+ *
+ * @param <C> the client
+ * @param <W> the result of a write
+ * @param <T> the result of a transaction
+ * @param <O> the options of a read
+ */
+public abstract class ClientAccess<C, W, T, O> {
+  private static volatile @Nullable ClientAccess<?, ?, ?, ?> registered;
+
+  public static void register(ClientAccess<?, ?, ?, ?> access) {
+    registered = access;
+  }
+
+  public static ClientAccess<?, ?, ?, ?> get() {
+    try {
+      Class.forName("synod.client.Internals");
+    } catch (ClassNotFoundException e) {
+      throw new IllegalStateException("the client's jar is incomplete", e);
+    }
+    return Objects.requireNonNull(registered);
+  }
+
+  public abstract C create(Worker worker, Scheduler scheduler);
+
+  public abstract boolean isMock(C client);
+
+  public abstract Operations operations(C client);
+
+  public abstract CompletionStage<Query.RangeAnswer> readPage(
+      C client, Query.Range query, O options);
+
+  public abstract long slotOfWrite(W result);
+
+  public abstract long slotOfTransaction(T result);
+
+  public abstract int openLeases(C client);
+
+  public abstract long lostLeases(C client);
+}
