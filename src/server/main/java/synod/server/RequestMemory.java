@@ -34,7 +34,14 @@ public final class RequestMemory {
    */
   private static final long MAX_RESERVED_BY_CLIENT = 16 << 20;
 
+  /** The size of {@link #spare}. One client's share suffices to renew over 2,000 leases at once. */
+  private static final int SPARE_BYTES = 1 << 20;
+
   private final long size;
+
+  /** The reserve for lease renewals; null until a request may use it. */
+  private @Nullable RequestMemory spare;
+
   private final Map<String, Long> heldBy = new HashMap<>();
   private long held;
 
@@ -120,6 +127,9 @@ public final class RequestMemory {
     private long reservation;
     private long wanted;
 
+    /** Takes the bytes for which there is no room; null unless this request may use the reserve. */
+    private @Nullable Account overflow;
+
     /** The callback of a pending reservation; null unless the account is waiting. */
     private @Nullable Consumer<Boolean> whenDone;
 
@@ -132,13 +142,37 @@ public final class RequestMemory {
       long more = growth(bytes);
       boolean hasRoom = more == 0 || RequestMemory.this.hold(client, more);
       used += hasRoom ? bytes : 0;
-      return hasRoom;
+      return hasRoom || (overflow != null && overflow.hold(bytes));
+    }
+
+    /** Lets a small request use the reserve for lease renewals when there is no other room. */
+    public void allowOverflow() {
+      if (spare == null) {
+        spare = new RequestMemory(SPARE_BYTES);
+      }
+      overflow = spare.account(client);
+    }
+
+    /** Stops using the reserve. Returns the bytes that were held there, and no longer count. */
+    public long endOverflow() {
+      long bytes = 0;
+      if (overflow != null) {
+        bytes = overflow.used;
+        overflow.close();
+        overflow = null;
+      }
+      return bytes;
     }
 
     /** Increases or decreases the number of bytes in use, ignoring the limit. */
     public void count(long bytes) {
-      RequestMemory.this.count(client, growth(bytes));
-      used += bytes;
+      long own = bytes;
+      if (overflow != null && bytes < -used) {
+        own = -used;
+        overflow.count(bytes - own);
+      }
+      RequestMemory.this.count(client, growth(own));
+      used += own;
     }
 
     private long growth(long bytes) {
@@ -201,6 +235,7 @@ public final class RequestMemory {
 
     /** Releases all memory of this account. */
     public void close() {
+      endOverflow();
       count(-used);
       endReservation();
     }

@@ -23,7 +23,7 @@ public final class HttpRequest {
     this.exchange = exchange;
   }
 
-  Exchange exchange() {
+  public Exchange exchange() {
     return exchange;
   }
 

@@ -9,6 +9,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import synod.server.EventLoop;
 import synod.server.MemoryBudget;
+import synod.server.RequestMemory;
 import synod.server.net.Exchange;
 
 /**
@@ -43,6 +44,9 @@ public final class ResponseWriter implements Exchange.Handler {
 
   /** Sends the handler's response, or 503 if there is no memory for the request. */
   public void serve(Function<HttpRequest, CompletionStage<HttpResponse>> handler) {
+    if (mayRenewLeases()) {
+      exchange.account().allowOverflow();
+    }
     // The keys that are decoded from the target are as long as the target at most.
     if (exchange.hold(HANDLER_BYTES + exchange.target().length())) {
       exchange.beginWork();
@@ -51,6 +55,12 @@ public final class ResponseWriter implements Exchange.Handler {
     } else {
       send(Bodies.noRoom().toResponse());
     }
+  }
+
+  private boolean mayRenewLeases() {
+    return exchange.target().equals("/v1/batch")
+        && exchange.contentLength() >= 0
+        && exchange.contentLength() <= RequestMemory.LARGE_BYTES;
   }
 
   /** Waits for the handler's result, and then continues on the event loop. */

@@ -37,6 +37,7 @@ import synod.model.request.Request;
 import synod.node.NodeServices;
 import synod.node.request.NotPermittedException;
 import synod.paxos.Role;
+import synod.server.RequestMemory;
 import synod.server.Requirement;
 import synod.server.SharedResources;
 import synod.server.SlowRequests;
@@ -93,13 +94,23 @@ public final class BatchHandler {
     // 256 KiB only if it consists of a single request.
     RequestLimits limits = shared.limits();
     int largest = bodies.largestValue() + limits.maxSteps() * ClientCodec.STEP_BYTES;
+    // Only renewals may stay in the reserve that a small batch can use until it is decoded.
+    RequestMemory.Account account = request.exchange().account();
     return bodies.read(
         request,
         largest,
         "the batch",
         this::decode,
-        BatchHandler::memory,
+        requests -> memory(requests) + (areRenewals(requests) ? 0 : account.endOverflow()),
         requests -> answer(request, requests));
+  }
+
+  private static boolean areRenewals(List<Request> requests) {
+    return requests.stream()
+        .allMatch(
+            each ->
+                each.operation() instanceof Operation.Write write
+                    && write.command() instanceof Command.RenewLeases);
   }
 
   private static long memory(List<Request> requests) {

@@ -296,7 +296,7 @@ public abstract class Exchange {
 
   // The memory of the request
 
-  RequestMemory.Account account() {
+  public RequestMemory.Account account() {
     return Objects.requireNonNull(account, "the request has not been admitted");
   }
 

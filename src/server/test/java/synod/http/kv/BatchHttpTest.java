@@ -47,6 +47,7 @@ import synod.model.request.Reply;
 import synod.model.request.Request;
 import synod.node.NodeControls;
 import synod.server.MemoryBudget;
+import synod.server.RequestMemory;
 import synod.server.SharedResources;
 
 /** Tests the Java client against a node's HTTP server. */
@@ -209,6 +210,24 @@ class BatchHttpTest {
 
     ServerFixture.await(() -> server.gateway.requests == 1_000);
     assertThat(heldBytes()).isGreaterThan(1_000 * 500);
+  }
+
+  @Test
+  void aNodeWithoutRequestMemoryAcceptsOnlyRenewals() {
+    RequestMemory memory = server.binding.resources().requestMemory();
+    long all = 1L << 50;
+    CompletableFuture.runAsync(() -> memory.count("other", all), server.binding.resources().loop())
+        .join();
+    Request renewal = write(new Command.RenewLeases(Collections.nCopies(1_000, 7L)), null);
+    Request compaction = write(new Command.Compact(1), null);
+
+    // Together, these batches exceed the reserve unless each returns its part.
+    for (int i = 0; i < 5; i++) {
+      assertThat(outcomes(List.of(renewal))).singleElement().isInstanceOf(Outcome.Written.class);
+    }
+    assertThat(post(ClientCodec.encodeRequests(List.of(renewal, compaction))).status())
+        .isEqualTo(503);
+    ServerFixture.await(() -> heldBytes() == all);
   }
 
   @Test
