@@ -159,7 +159,7 @@ public final class EphemeralKey implements AutoCloseable {
       isAttached = isOwn;
       lastWarning = null;
       registered.complete(null);
-      Internals.scheduler(client).later(ttl.dividedBy(3), () -> check(owner));
+      Retries.after(client, ttl.dividedBy(3), () -> check(owner));
     }
   }
 

@@ -329,7 +329,7 @@ public final class GroupMembership implements AutoCloseable {
       }
       publishChange().thenRun(this::leave);
       // A listener that never returns must not keep this member in the group.
-      scheduler.later(ttl, this::leave);
+      Retries.after(client, ttl, this::leave);
     }
     return Pending.of(finished.thenRunAsync(() -> {}, scheduler.callbacks()));
   }

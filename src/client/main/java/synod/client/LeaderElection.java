@@ -209,7 +209,7 @@ public final class LeaderElection implements AutoCloseable {
       Optional<Ownership> leadership = leadership();
       long left = TimeUnit.NANOSECONDS.convert(timeout) - (System.nanoTime() - start);
       if (isClosed) {
-        throw new RefusedException(Reason.UNAVAILABLE, "the election " + name() + " is closed");
+        throw new RefusedException(Reason.CLOSED, "the election " + name() + " is closed");
       } else if (rejection != null) {
         throw LockRequest.refusal(name(), rejection);
       } else if (leadership.isPresent() || left <= 0) {
@@ -235,7 +235,7 @@ public final class LeaderElection implements AutoCloseable {
       Ownership current = term;
       if (current != null) {
         current.stepDown("the election was closed");
-        scheduler.later(queue.ttl(), () -> finishAfter(current.leave()));
+        Retries.after(client, queue.ttl(), () -> finishAfter(current.leave()));
       } else if (request != null) {
         finishAfter(request.withdraw());
       } else {
@@ -354,7 +354,7 @@ public final class LeaderElection implements AutoCloseable {
       notifier.interrupt();
     }
     // A listener that never returns must not block the other candidates.
-    scheduler.later(queue.ttl(), ended::leave);
+    Retries.after(client, queue.ttl(), ended::leave);
   }
 
   private synchronized void setNotifier(@Nullable Thread thread, boolean mayBeInterrupted) {

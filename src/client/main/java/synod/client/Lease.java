@@ -53,6 +53,9 @@ public final class Lease implements AutoCloseable {
   private volatile boolean isReleased;
   private volatile boolean isLost;
 
+  /** Whether the store has reported that the lease no longer exists. */
+  private volatile boolean hasEnded;
+
   /** Whether {@link #handOver} reported the loss, in which case renewals continue. */
   private volatile boolean isHandingOver;
 
@@ -102,7 +105,7 @@ public final class Lease implements AutoCloseable {
    */
   public Duration remaining() {
     long nanos = renewedAt + ttl.toNanos() - scheduler.nanoTime();
-    return isReleased ? Duration.ZERO : Duration.ofNanos(Math.max(0, nanos));
+    return isReleased || hasEnded ? Duration.ZERO : Duration.ofNanos(Math.max(0, nanos));
   }
 
   /** Nanoseconds until the lease is considered lost, unless it is renewed. */
@@ -144,6 +147,16 @@ public final class Lease implements AutoCloseable {
 
   void renewed(long sentAt) {
     renewedAt = sentAt;
+  }
+
+  /** Handles a renewal that found the lease expired or revoked. */
+  void ended() {
+    hasEnded = true;
+    lose("the lease " + name() + " has ended");
+  }
+
+  boolean mayHaveExpired() {
+    return age().compareTo(ttl) >= 0;
   }
 
   /** Marks the lease as lost when its time runs out, even if no node responds. */

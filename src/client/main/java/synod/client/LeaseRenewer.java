@@ -87,7 +87,7 @@ final class LeaseRenewer {
       for (int i = 0; i < leases.size(); i++) {
         Lease lease = leases.get(i);
         if (renewed.ttlsMillis().get(i) == 0) {
-          lease.lose("the lease " + lease.name() + " has ended");
+          lease.ended();
         } else {
           lease.renewed(sentAt);
           alive.add(lease);

@@ -74,7 +74,7 @@ final class LockRequest {
   }
 
   private void after(long nanos, Runnable task) {
-    Future<?> timer = Internals.scheduler(client).later(Duration.ofNanos(nanos), task);
+    Future<?> timer = Retries.after(client, Duration.ofNanos(nanos), task);
     granted.whenComplete((result, failure) -> timer.cancel(false));
   }
 
@@ -153,7 +153,7 @@ final class LockRequest {
 
   private void attempt() {
     if (client.isClosed()) {
-      failed(unavailable("the client is closed"));
+      granted.completeExceptionally(closed());
     } else if (!granted.isDone()) {
       Internals.borrowLease(client, queue.ttl())
           .whenComplete(
@@ -275,7 +275,9 @@ final class LockRequest {
 
   private void failed(Throwable failure) {
     Throwable cause = Causes.unwrap(failure);
-    if (!waits || !Retries.isTransient(client, cause)) {
+    if (client.isClosed()) {
+      granted.completeExceptionally(closed());
+    } else if (!waits || !Retries.isTransient(client, cause)) {
       granted.completeExceptionally(cause);
     } else if (!granted.isDone()) {
       String format = "The request for {} waits until the store is available: {}";
@@ -288,6 +290,10 @@ final class LockRequest {
       blocked.complete(null);
       Retries.later(client, this::attempt);
     }
+  }
+
+  private static RefusedException closed() {
+    return new RefusedException(Reason.CLOSED, "the client is closed");
   }
 
   private static RefusedException unavailable(String why) {

@@ -75,6 +75,19 @@ final class NamespacedClient extends ForwardingClient {
         changes.subscribe(new Shown(Objects.requireNonNull(subscriber, "subscriber")));
   }
 
+  /** Equal views have the same locks, so that a thread can re-enter a lock through either. */
+  @Override
+  public boolean equals(Object other) {
+    return other instanceof NamespacedClient that
+        && delegate.equals(that.delegate)
+        && Arrays.equals(prefix, that.prefix);
+  }
+
+  @Override
+  public int hashCode() {
+    return 31 * delegate.hashCode() + Arrays.hashCode(prefix);
+  }
+
   /** An empty key stays empty, so that it is refused as it is without a namespace. */
   private byte[] stored(byte[] key) {
     if (key.length == 0) {

@@ -41,6 +41,7 @@ public final class Ownership implements AutoCloseable {
   private final AtomicBoolean isClosed = new AtomicBoolean();
   private volatile boolean isKept;
   private volatile boolean isDowngraded;
+  private volatile boolean isKeyGone;
 
   /** Completes with the reason when {@link #isHeld} becomes false. Not exposed to applications. */
   private final CompletableFuture<String> ended = new CompletableFuture<>();
@@ -153,7 +154,7 @@ public final class Ownership implements AutoCloseable {
    * closed.
    */
   public Duration remaining() {
-    return isReleased() ? Duration.ZERO : lease.remaining();
+    return isReleased() || isKeyGone ? Duration.ZERO : lease.remaining();
   }
 
   private synchronized boolean isReleased() {
@@ -175,7 +176,7 @@ public final class Ownership implements AutoCloseable {
 
   /** Starts watching the owner's key, because an operator can delete it or revoke its lease. */
   void watchKeyLater() {
-    Future<?> timer = Internals.scheduler(client).later(WATCH_DELAY, this::checkKey);
+    Future<?> timer = Retries.after(client, WATCH_DELAY, this::checkKey);
     ended.thenRun(() -> timer.cancel(false));
   }
 
@@ -190,10 +191,15 @@ public final class Ownership implements AutoCloseable {
                 } else if (isOwnKey(read)) {
                   watchKey(read.revision() + 1);
                 } else {
-                  lose(whyKeyIsGone());
+                  loseKey();
                 }
               });
     }
+  }
+
+  private void loseKey() {
+    isKeyGone = true;
+    lose(whyKeyIsGone());
   }
 
   private void watchKey(long from) {
@@ -202,7 +208,7 @@ public final class Ownership implements AutoCloseable {
             WatchQuery.of(KeyRange.of(key)).from(from),
             change -> {
               if (change.isDelete()) {
-                lose(whyKeyIsGone());
+                loseKey();
               }
             });
     ended.thenRun(watch::close);
@@ -294,7 +300,8 @@ public final class Ownership implements AutoCloseable {
 
   private void deleted(@Nullable WriteResult result, @Nullable Throwable failure) {
     // A key that is gone although its lease cannot have expired was deleted by someone else.
-    boolean wasLost = result != null && !result.isApplied() && lease.isAlive();
+    boolean wasLost =
+        result != null && !result.isApplied() && !lease.mayHaveExpired() && !client.isClosed();
     if (result != null && result.isApplied()) {
       Internals.giveBack(lease);
     } else {

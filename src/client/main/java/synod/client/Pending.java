@@ -15,6 +15,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import synod.client.exception.CompactedException;
 import synod.client.exception.LeaseEndedException;
+import synod.client.exception.LockLostException;
 import synod.client.exception.RefusedException;
 import synod.client.exception.UnknownOutcomeException;
 import synod.client.thread.SystemScheduler;
@@ -158,13 +159,17 @@ public final class Pending<T> extends CompletableFuture<T> {
    * @throws UnknownOutcomeException if the operation may or may not be applied, or if this thread
    *     is interrupted. An interrupt also {@link #cancel cancels} this result, and the thread's
    *     interrupt status stays set
+   * @throws LockLostException if this is the release of an ownership that had been lost
    */
   public T block() {
     try {
       return get();
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      cancel(false);
+      if (!cancel(false)) {
+        // The result has just arrived. It may be a lock or a lease, which the caller must release.
+        return block();
+      }
       throw new UnknownOutcomeException("the thread was interrupted while it waited", e);
     } catch (ExecutionException e) {
       throw asSeenHere(requireNonNull(e.getCause()));
@@ -180,6 +185,8 @@ public final class Pending<T> extends CompletableFuture<T> {
       return new LeaseEndedException(detail, failure);
     } else if (failure instanceof RefusedException refused) {
       return new RefusedException(refused.reason(), detail, refused);
+    } else if (failure instanceof LockLostException) {
+      return new LockLostException(detail);
     } else if (failure instanceof UnknownOutcomeException) {
       return new UnknownOutcomeException(detail, failure);
     }

@@ -151,7 +151,7 @@ public final class PrefixCache implements AutoCloseable {
               } else if (client.isClosed()) {
                 close();
               } else if (!ended.isDone()) {
-                Internals.scheduler(client).later(PAUSE, this::load);
+                Retries.after(client, PAUSE, this::load);
               }
             },
             Internals.scheduler(client).callbacks());

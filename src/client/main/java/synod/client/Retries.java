@@ -3,9 +3,11 @@ package synod.client;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Future;
 import synod.client.exception.LeaseEndedException;
 import synod.client.exception.RefusedException;
 import synod.client.exception.UnknownOutcomeException;
+import synod.client.thread.Scheduler;
 import synod.concurrent.Causes;
 import synod.model.Reason;
 import synod.model.internal.KvLimits;
@@ -27,9 +29,18 @@ final class Retries {
                     || refused.reason() == Reason.OVERLOADED)));
   }
 
-  /** Runs the next attempt after a pause. The attempt must not block. */
+  /** Runs the next attempt after a pause. */
   static void later(SynodClient client, Runnable attempt) {
-    Internals.scheduler(client).later(PAUSE, attempt);
+    after(client, PAUSE, attempt);
+  }
+
+  /**
+   * Runs a recipe's step after a delay. The step may call a decorator, which may block, so it must
+   * not run on the timer thread that renews the leases.
+   */
+  static Future<?> after(SynodClient client, Duration delay, Runnable step) {
+    Scheduler scheduler = Internals.scheduler(client);
+    return scheduler.later(delay, () -> CompletableFuture.runAsync(step, scheduler.completions()));
   }
 
   /**

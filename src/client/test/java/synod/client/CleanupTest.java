@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
@@ -15,6 +16,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
+import synod.client.exception.LockLostException;
 import synod.client.exception.RefusedException;
 import synod.client.exception.UnknownOutcomeException;
 import synod.client.thread.Scheduler;
@@ -186,5 +188,84 @@ class CleanupTest {
         .failsWithin(Duration.ZERO)
         .withThrowableThat()
         .withCauseInstanceOf(NoClassDefFoundError.class);
+  }
+
+  @Test
+  void aResultThatArrivesWithAnInterruptIsReturnedInsteadOfLeaked() {
+    CompletableFuture<String> response = new CompletableFuture<>();
+    CompletableFuture<Pending<String>> pending = new CompletableFuture<>();
+    List<String> returned = new ArrayList<>();
+    Executor blocksMeanwhile =
+        completion -> {
+          Thread.currentThread().interrupt();
+          returned.add(pending.join().block());
+        };
+    pending.complete(Pending.delivered(response, blocksMeanwhile));
+
+    response.complete("granted");
+
+    assertThat(Thread.interrupted()).isTrue();
+    assertThat(returned).containsExactly("granted");
+  }
+
+  @Test
+  void aReleaseReportsARevocationThatARenewalNoticedFirst() {
+    Ownership held = acquire(client);
+    store.timers.remove().run();
+    Pending<Void> released = held.release();
+
+    store.reply(new Outcome.Written(new Result.LeasesRenewed(List.of(0L)), 3));
+    store.reply(new Outcome.Written(new Result.NotFound(), 4));
+
+    assertThatThrownBy(released::block).isInstanceOf(LockLostException.class);
+    assertThat(held.lost()).isCompleted();
+  }
+
+  @Test
+  void noTimeRemainsOfAnOwnershipWhoseLeaseWasRevoked() {
+    Ownership held = acquire(client);
+    store.timers.remove().run();
+
+    store.reply(new Outcome.Written(new Result.LeasesRenewed(List.of(0L)), 3));
+
+    assertThat(held.remaining()).isZero();
+  }
+
+  /** The timer thread renews the leases of all clients, and a decorator may block. */
+  @Test
+  void aTimerNeverCallsADecorator() {
+    List<String> calls = new ArrayList<>();
+    SynodClient decorator =
+        new ForwardingClient(client) {
+          @Override
+          public Pending<GetResult> get(byte[] key, ReadOptions options) {
+            calls.add("get");
+            return super.get(key, options);
+          }
+
+          @Override
+          public Pending<Lease> grantLease(Duration ttl) {
+            calls.add("grant");
+            return super.grantLease(ttl);
+          }
+        };
+    acquire(decorator);
+    decorator.lock("retried").acquireAsync();
+    store.reply(new Outcome.Unknown("timed out"));
+    calls.clear();
+
+    List.copyOf(store.timers).forEach(Runnable::run);
+    assertThat(calls).isEmpty();
+
+    store.runTasks();
+    assertThat(calls).containsExactly("get", "grant");
+  }
+
+  /** Afterwards, the first timer renews the lock's lease. */
+  private Ownership acquire(SynodClient through) {
+    Pending<Ownership> granted = through.lock("a", TTL).acquireAsync();
+    store.reply(new Outcome.Written(new Result.LeaseGranted(7, TTL.toMillis()), 1));
+    store.reply(new Outcome.Written(new Result.Transacted(2, 1, List.of(true), List.of()), 2));
+    return granted.getNow(null);
   }
 }

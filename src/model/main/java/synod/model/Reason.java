@@ -14,6 +14,9 @@ public enum Reason {
   UNAUTHENTICATED,
   /** The user's roles or the token do not allow the request. */
   PERMISSION_DENIED,
-  /** The client was closed, or its embedded replica has stopped. Use a new client. */
+  /**
+   * The client or the election was closed, or the embedded replica has stopped. A retry does not
+   * help.
+   */
   CLOSED
 }

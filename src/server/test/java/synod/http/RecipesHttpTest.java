@@ -60,6 +60,7 @@ import synod.client.internal.HttpWorker;
 import synod.client.thread.Scheduler;
 import synod.client.thread.SystemScheduler;
 import synod.model.KeyValue;
+import synod.model.Reason;
 import synod.model.internal.Query;
 import synod.model.request.Operation;
 import synod.model.request.Outcome;
@@ -118,6 +119,13 @@ class RecipesHttpTest {
 
   private static <T> T get(Future<T> future) throws Exception {
     return future.get(20, TimeUnit.SECONDS);
+  }
+
+  private static void isClosed(Throwable failure) {
+    assertThat(failure)
+        .isInstanceOfSatisfying(
+            RefusedException.class,
+            refused -> assertThat(refused.reason()).isEqualTo(Reason.CLOSED));
   }
 
   private static boolean onOtherThread(Callable<Boolean> task) throws Exception {
@@ -220,6 +228,7 @@ class RecipesHttpTest {
     client.delete(lock.ownership().key()).block();
     assertThat(get(lock.ownership().lost().toCompletableFuture())).contains("deleted");
     assertThat(lock.isHeldByCurrentThread()).isFalse();
+    assertThat(lock.ownership().remaining()).isZero();
     assertThatThrownBy(lock::lock).isInstanceOf(LockLostException.class);
     assertThatThrownBy(lock::unlock).isInstanceOf(LockLostException.class);
     assertThat(lock.tryLock()).isTrue();
@@ -237,10 +246,12 @@ class RecipesHttpTest {
       awaitKeys(LOCK.prefix("closing"), 2);
       awaitKeys(ELECTION.prefix("closing"), 2);
       closing.close();
-      assertThatThrownBy(() -> get(waiter)).hasCauseInstanceOf(RefusedException.class);
+      assertThatThrownBy(() -> get(waiter)).cause().satisfies(RecipesHttpTest::isClosed);
+      assertThatThrownBy(closing.lock("closing")::tryLock).satisfies(RecipesHttpTest::isClosed);
       assertThatThrownBy(() -> candidate.awaitLeadership(Duration.ofSeconds(20)))
-          .isInstanceOf(RefusedException.class);
+          .satisfies(RecipesHttpTest::isClosed);
       candidate.close();
+      assertThatThrownBy(candidate::awaitLeadership).satisfies(RecipesHttpTest::isClosed);
       awaitKeys(LOCK.prefix("closing"), 1);
       awaitKeys(ELECTION.prefix("closing"), 1);
       assertThat(held.isHeld()).isTrue();
@@ -827,5 +838,16 @@ class RecipesHttpTest {
       assertThat(held.isHeld()).isTrue();
       assertThat(client.lock("proxied").tryAcquire()).isEmpty();
     }
+  }
+
+  @Test
+  void aThreadReentersALockThroughAnEqualNamespace() {
+    client.namespace("tenant/").lock("again").lock();
+
+    assertThat(client.namespace("tenant/").lock("again").tryLock()).isTrue();
+    assertThat(client.namespace("other/").lock("again").getHoldCount()).isZero();
+    client.namespace("tenant/").lock("again").unlock();
+    client.namespace("tenant/").lock("again").unlock();
+    assertThat(keys("tenant/")).isZero();
   }
 }
