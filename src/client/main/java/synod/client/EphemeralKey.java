@@ -11,6 +11,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import synod.concurrent.Causes;
 import synod.model.KeyValue;
+import synod.model.internal.LeaseBudget;
 
 /**
  * A key that exists as long as this process is alive and can reach the store, as for the
@@ -56,7 +57,7 @@ public final class EphemeralKey implements AutoCloseable {
       throw new IllegalArgumentException("the ephemeral key is empty: use at least one character");
     }
     this.value = Objects.requireNonNull(value, "value");
-    this.ttl = Retries.checkTtl(ttl);
+    this.ttl = LeaseBudget.requireValid(ttl);
   }
 
   static EphemeralKey register(SynodClient client, String key, String value, Duration ttl) {

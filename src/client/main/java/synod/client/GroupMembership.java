@@ -20,6 +20,7 @@ import synod.client.thread.Scheduler;
 import synod.client.thread.SerialListener;
 import synod.concurrent.Causes;
 import synod.model.KeyValue;
+import synod.model.internal.LeaseBudget;
 
 /**
  * Shows which processes of a group are alive, and optionally makes this process one of them.
@@ -66,11 +67,11 @@ public final class GroupMembership implements AutoCloseable {
     }
 
     /**
-     * Sets how long this member stays in the group after it dies. At least one second; {@link
-     * SynodLock#DEFAULT_TTL} by default.
+     * Sets how long this member stays in the group after it dies. The default is {@link
+     * SynodLock#DEFAULT_TTL}, and {@link SynodClient} gives the minimum.
      */
     public Builder ttl(Duration duration) {
-      ttl = Retries.checkTtl(duration);
+      ttl = LeaseBudget.requireValid(duration);
       return this;
     }
 

@@ -21,6 +21,7 @@ import synod.client.thread.Scheduler;
 import synod.concurrent.Causes;
 import synod.model.KeyValue;
 import synod.model.Reason;
+import synod.model.internal.LeaseBudget;
 
 /**
  * A candidate in the election of one leader among several processes. The leader publishes a value,
@@ -83,11 +84,11 @@ public final class LeaderElection implements AutoCloseable {
     }
 
     /**
-     * Sets how long the election may be without a leader after the leader dies. At least one
-     * second; {@link SynodLock#DEFAULT_TTL} by default.
+     * Sets how long the election may be without a leader after the leader dies. The default is
+     * {@link SynodLock#DEFAULT_TTL}, and {@link SynodClient} gives the minimum.
      */
     public Builder ttl(Duration duration) {
-      ttl = Retries.checkTtl(duration);
+      ttl = LeaseBudget.requireValid(duration);
       return this;
     }
 

@@ -7,6 +7,7 @@ import java.util.Arrays;
 import java.util.List;
 import synod.model.KeyRange;
 import synod.model.KeyValue;
+import synod.model.internal.LeaseBudget;
 
 /**
  * The queue of a lock, semaphore, election or group, as one kind of request sees it. The queue
@@ -43,7 +44,7 @@ record LockQueue(
   private static final String READER = "read/";
 
   LockQueue {
-    Retries.checkTtl(ttl);
+    LeaseBudget.requireValid(ttl);
   }
 
   /** A request waits for all earlier requests. */

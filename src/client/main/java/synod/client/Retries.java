@@ -10,7 +10,6 @@ import synod.client.exception.UnknownOutcomeException;
 import synod.client.thread.Scheduler;
 import synod.concurrent.Causes;
 import synod.model.Reason;
-import synod.model.internal.KvLimits;
 
 /** How the recipes recover from failed operations. */
 final class Retries {
@@ -62,15 +61,5 @@ final class Retries {
                 later(client, () -> revoke(client, lease));
               }
             });
-  }
-
-  /** Returns the TTL, or throws if the store would never grant it. */
-  static Duration checkTtl(Duration ttl) {
-    if (ttl.compareTo(Duration.ofSeconds(1)) < 0
-        || ttl.compareTo(Duration.ofMillis(KvLimits.MAX_LEASE_TTL_MILLIS)) > 0) {
-      throw new IllegalArgumentException(
-          "the TTL is " + ttl + "; it must be at least one second and at most 285 years");
-    }
-    return ttl;
   }
 }

@@ -33,7 +33,10 @@ import synod.model.KeyChange;
  * <p>The recipes, such as {@link #lock}, use the operations of the client that creates them. Their
  * keys start with {@code _synod/}, which applications must not use. A recipe's name is any text of
  * 1 to 900 bytes in UTF-8, and recipes of different kinds or names are independent. An unusable
- * name or TTL causes an {@link IllegalArgumentException}.
+ * name, or a TTL below one second, causes an {@link IllegalArgumentException}.
+ *
+ * <p>So that a lease survives a failover, the cluster refuses a TTL below four times its {@code
+ * election-timeout-max}, which makes 3.2 s by default.
  *
  * <p>Tests may mock this interface, and decorators extend {@link ForwardingClient}. Do not
  * implement it directly, because later releases may add methods.
@@ -182,9 +185,8 @@ public interface SynodClient extends AutoCloseable {
    * Grants a lease and keeps it alive. If the result is cancelled or times out before the lease
    * arrives, the lease is revoked.
    *
-   * @param ttl at least one second. If this process dies, the lease's keys remain for up to this
-   *     long. The lease survives an outage of half this time. A TTL that cannot survive a failover
-   *     of the cluster is refused
+   * @param ttl if this process dies, the lease's keys remain for up to this long. The lease
+   *     survives an outage of half this time. A TTL below the cluster's minimum is refused
    */
   Pending<Lease> grantLease(Duration ttl);
 
@@ -203,7 +205,7 @@ public interface SynodClient extends AutoCloseable {
   /**
    * Returns the lock with this name. Sends no request.
    *
-   * @param ttl how long waiters may be blocked after a holder dies; at least one second
+   * @param ttl how long waiters may be blocked after a holder dies
    */
   default SynodLock lock(String name, Duration ttl) {
     return new SynodLock(LockQueue.exclusive(this, name, RecipeKind.LOCK.prefix(name), ttl));
@@ -243,7 +245,7 @@ public interface SynodClient extends AutoCloseable {
    * Returns the semaphore with this name. Sends no request.
    *
    * @param permits the maximum number of holders; at least 1
-   * @param ttl how long a permit stays taken after its holder dies; at least one second
+   * @param ttl how long a permit stays taken after its holder dies
    */
   default SynodSemaphore semaphore(String name, int permits, Duration ttl) {
     return new SynodSemaphore(
@@ -282,7 +284,7 @@ public interface SynodClient extends AutoCloseable {
    * Registers an ephemeral key, replacing any existing value. Does not need the store to be
    * available.
    *
-   * @param ttl how long the key remains after this process dies; at least one second
+   * @param ttl how long the key remains after this process dies
    */
   default EphemeralKey ephemeralKey(String key, String value, Duration ttl) {
     return EphemeralKey.register(this, key, value, ttl);

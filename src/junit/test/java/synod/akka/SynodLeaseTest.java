@@ -52,7 +52,7 @@ class SynodLeaseTest {
         settings
             .withFallback(
                 ConfigFactory.parseString(
-                    PATH + " { heartbeat-timeout = 1s, lease-operation-timeout = 15s }"))
+                    PATH + " { heartbeat-timeout = 3200ms, lease-operation-timeout = 15s }"))
             .withFallback(ConfigFactory.defaultReference()));
   }
 

@@ -172,10 +172,10 @@ class ClientHttpTest {
     try (SynodClient remote = slow.connectClient();
         SynodClient local = slow.localClient()) {
       for (SynodClient each : List.of(remote, local)) {
-        assertThatThrownBy(() -> each.grantLease(Duration.ofSeconds(2)).block())
+        assertThatThrownBy(() -> each.lock("short", Duration.ofMillis(11_999)).acquire())
             .isInstanceOf(RefusedException.class)
-            .hasMessageContaining("use a TTL above 6000 ms");
-        each.grantLease(Duration.ofSeconds(7)).block().close();
+            .hasMessageContaining("use at least 12000 ms");
+        each.grantLease(Duration.ofSeconds(12)).block().close();
       }
     } finally {
       slow.close();
@@ -242,7 +242,7 @@ class ClientHttpTest {
 
   @Test
   void aLeaseThatSomebodyElseRevokesIsLost() throws Exception {
-    Lease lease = client.grantLease(Duration.ofSeconds(3)).block();
+    Lease lease = client.grantLease(Duration.ofMillis(3_200)).block();
     try (SynodClient other = node.connectClient()) {
       other.keepLease(lease.id()).block().revoke().block();
     }

@@ -80,7 +80,11 @@ class RecipesHttpTest {
 
   @BeforeAll
   static void start() throws Exception {
-    node = new OneNode(directory);
+    // These timeouts admit the short TTL.
+    node =
+        new OneNode(
+            directory,
+            "synod.timing { election-timeout-min = 480 ms, election-timeout-max = 500 ms }");
     client = connect(node.uri("/").getPort());
   }
 
@@ -209,7 +213,7 @@ class RecipesHttpTest {
   void aPartitionedHolderNoticesItsLostLockBeforeTheNextHolderGetsIt() throws Exception {
     try (Cable cable = new Cable(node.uri("/").getPort());
         SynodClient cutOff = connect(cable.port())) {
-      Ownership first = cutOff.lock("cut", Duration.ofSeconds(1)).acquire();
+      Ownership first = cutOff.lock("cut", SHORT_TTL).acquire();
       cable.cut();
       try (Ownership second = client.lock("cut").acquire()) {
         assertThat(first.isHeld()).isFalse();

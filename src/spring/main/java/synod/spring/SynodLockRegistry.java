@@ -9,6 +9,8 @@ import java.util.concurrent.locks.Lock;
 import org.springframework.integration.support.locks.LockRegistry;
 import synod.client.SynodClient;
 import synod.client.SynodLock;
+import synod.client.internal.RecipeKind;
+import synod.model.internal.LeaseBudget;
 
 /**
  * A Spring Integration {@link LockRegistry} backed by Synod. Its locks behave like {@link
@@ -39,22 +41,24 @@ public final class SynodLockRegistry implements LockRegistry {
    * Creates a registry. Registries with the same prefix share their locks.
    *
    * @param prefix is put before each name to form the name for {@link SynodClient#lock}
-   * @param ttl how long a lock outlasts a crashed or paused holder; at least one second
+   * @param ttl how long a lock outlasts a crashed or paused holder; {@link SynodClient} gives the
+   *     minimum
    */
   public SynodLockRegistry(SynodClient client, String prefix, Duration ttl) {
     this.client = client;
     this.prefix = prefix;
-    this.ttl = ttl;
+    this.ttl = LeaseBudget.requireValid(ttl);
   }
 
   /**
    * Returns the lock with the given name. The results for one name are equal.
    *
-   * @throws IllegalArgumentException if the name is not a string
+   * @throws IllegalArgumentException if the name is not a string, or is not a valid name for a lock
    */
   @Override
   public Lock obtain(Object name) {
     if (name instanceof String text) {
+      RecipeKind.check("the name of the lock with its prefix", prefix + text);
       return new Handle(text);
     }
     throw new IllegalArgumentException("the name of a lock must be a String, but is " + name);

@@ -26,7 +26,7 @@ import synod.testkit.ForeignBuild;
  */
 final class ExampleInstances implements AutoCloseable {
   static final List<String> NAMES = List.of("n1", "n2", "n3");
-  static final Duration TTL = Duration.ofSeconds(3);
+  static final Duration TTL = Duration.ofMillis(3_200);
 
   private static final Duration TIMEOUT = Duration.ofMinutes(2);
   private static final Pattern TERM =

@@ -37,7 +37,7 @@ import synod.spring.autoconfigure.SynodAutoConfiguration;
 /** Boot uses SimpleAsyncTaskScheduler for virtual threads. It behaves the same without them. */
 @Timeout(120)
 class LeaderOnlyTest {
-  private static final Duration TTL = Duration.ofSeconds(3);
+  private static final Duration TTL = Duration.ofMillis(3_200);
 
   private static SynodReplica replica;
   private static SynodClient store;

@@ -56,6 +56,13 @@ class SynodLockRegistryTest {
   }
 
   @Test
+  void anUnusableNameOrTtlFailsBeforeALockIsRequested() {
+    assertThatThrownBy(() -> here.obtain("x".repeat(1_000))).hasMessageContaining("1006 bytes");
+    assertThatThrownBy(() -> new SynodLockRegistry(client, "locks/", Duration.ZERO))
+        .hasMessageContaining("TTL");
+  }
+
+  @Test
   void theLocksOfOneNameAreEqual() {
     assertThat(here.obtain("order"))
         .isEqualTo(here.obtain("order"))

@@ -21,8 +21,8 @@ import synod.client.exception.RefusedException;
 record LockHolder(
     String name, ClientSettings settings, LockTally tally, Random random, BooleanSupplier working)
     implements Runnable {
-  /** The TTL is short so that faults cause holders to lose the lock. */
-  private static final Duration TTL = Duration.ofSeconds(2);
+  /** The shortest TTL that the nodes grant, so that faults cause holders to lose the lock. */
+  private static final Duration TTL = Duration.ofMillis(3_200);
 
   private static final Duration TIMEOUT = Duration.ofSeconds(3);
   private static final int LONGEST_MILLIS = 4_000;

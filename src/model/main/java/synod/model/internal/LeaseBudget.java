@@ -27,25 +27,40 @@ public final class LeaseBudget {
   }
 
   /**
-   * Returns a message if a command grants a lease that would be lost whenever the leader falls
-   * silent, because no election can begin in time.
+   * Returns the shortest TTL that survives the failover from a silent leader. The outage consists
+   * of one election timeout until the failure is noticed, and up to one more for the election.
    */
-  public static Optional<String> check(
-      Command command, Duration electionTimeoutMin, Duration electionTimeoutMax) {
-    if (!(command instanceof Command.GrantLease grant)) {
-      return Optional.empty();
+  private static Duration shortestTtl(Duration electionTimeoutMax) {
+    return electionTimeoutMax.multipliedBy(4);
+  }
+
+  /**
+   * Returns the TTL, or throws an {@link IllegalArgumentException} if no cluster would grant it.
+   */
+  public static Duration requireValid(Duration ttl) {
+    if (ttl.compareTo(Duration.ofMillis(KvLimits.MIN_TTL_MILLIS)) < 0) {
+      throw new IllegalArgumentException(
+          "the TTL "
+              + ttl
+              + " is too short for a failover: use at least four times the cluster's election-timeout-max, and at least one second");
     }
-    Duration ttl = Duration.ofMillis(Math.max(grant.ttlMillis(), KvLimits.MIN_TTL_MILLIS));
-    if (lostAfter(ttl).compareTo(electionTimeoutMin) > 0) {
+    if (ttl.compareTo(Duration.ofMillis(KvLimits.MAX_LEASE_TTL_MILLIS)) > 0) {
+      throw new IllegalArgumentException("the TTL is " + ttl + "; it must be at most 285 years");
+    }
+    return ttl;
+  }
+
+  /** Returns a message if a command grants a lease that a failover could end. */
+  public static Optional<String> check(Command command, Duration electionTimeoutMax) {
+    long shortest = shortestTtl(electionTimeoutMax).toMillis();
+    if (!(command instanceof Command.GrantLease grant) || grant.ttlMillis() >= shortest) {
       return Optional.empty();
     }
     return Optional.of(
         "a TTL of "
-            + ttl.toMillis()
-            + " ms cannot survive a failover, because this cluster waits up to "
-            + electionTimeoutMax.toMillis()
-            + " ms for a silent leader: use a TTL above "
-            + electionTimeoutMax.multipliedBy(2).toMillis()
-            + " ms, or lower synod.timing.election-timeout-min and election-timeout-max");
+            + grant.ttlMillis()
+            + " ms is too short for this cluster's failover: use at least "
+            + shortest
+            + " ms, which is four times synod.timing.election-timeout-max");
   }
 }

@@ -137,9 +137,7 @@ public final class Requests {
     if (!(operation instanceof Operation.Write write)) {
       return Optional.empty();
     }
-    NodeConfig.Timing timing = config.timing();
-    return LeaseBudget.check(
-            write.command(), timing.electionTimeoutMin(), timing.electionTimeoutMax())
+    return LeaseBudget.check(write.command(), config.timing().electionTimeoutMax())
         .map(problem -> new Outcome.Refused(Reason.INVALID, problem));
   }
 

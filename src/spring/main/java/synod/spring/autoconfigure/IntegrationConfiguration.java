@@ -22,7 +22,9 @@ import synod.spring.SynodLockRegistry;
 class IntegrationConfiguration {
   @Bean
   @ConditionalOnMissingBean(LockRegistry.class)
-  SynodLockRegistry synodLockRegistry(SynodClient client, SynodProperties properties) {
+  SynodLockRegistry synodLockRegistry(SynodClient client, SynodProperties properties)
+      throws InterruptedException {
+    TtlCheck.run(client, properties, "synod.locks.ttl", properties.locks().ttl());
     return new SynodLockRegistry(client, properties.keyPrefix(), properties.locks().ttl());
   }
 

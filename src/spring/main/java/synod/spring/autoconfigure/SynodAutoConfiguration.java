@@ -75,7 +75,9 @@ public class SynodAutoConfiguration {
   Candidate synodLeadership(
       SynodClient client,
       SynodProperties properties,
-      ObjectProvider<LeaderElection.Listener> listeners) {
+      ObjectProvider<LeaderElection.Listener> listeners)
+      throws InterruptedException {
+    TtlCheck.run(client, properties, "synod.election.ttl", properties.election().ttl());
     return new Candidate(
         client,
         properties.keyPrefix(),

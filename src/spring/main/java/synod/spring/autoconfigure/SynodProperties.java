@@ -141,30 +141,22 @@ public record SynodProperties(
    *
    * @param name Name of the election, which is also the role in Spring Integration's leader events.
    *     Without this property the application takes part in no election.
-   * @param ttl Time for which leadership outlasts a crashed or paused leader. At least one second.
+   * @param ttl Time for which leadership outlasts a crashed or paused leader. At least four times
+   *     the cluster's maximum election timeout.
    */
   public record Election(@Nullable String name, @DefaultValue("10s") Duration ttl) {
     public Election {
       require(name == null || !name.isBlank(), "synod.election.name must not be empty");
-      requireTtl("synod.election.ttl", ttl);
     }
   }
 
   /**
    * The locks of Spring Integration's lock registry.
    *
-   * @param ttl Time for which a lock outlasts a crashed or paused holder. At least one second.
+   * @param ttl Time for which a lock outlasts a crashed or paused holder. At least four times the
+   *     cluster's maximum election timeout.
    */
-  public record Locks(@DefaultValue("10s") Duration ttl) {
-    public Locks {
-      requireTtl("synod.locks.ttl", ttl);
-    }
-  }
-
-  private static void requireTtl(String property, Duration ttl) {
-    require(
-        ttl.toSeconds() >= 1, property + " must be at least 1s, but is " + ttl.toMillis() + "ms");
-  }
+  public record Locks(@DefaultValue("10s") Duration ttl) {}
 
   private static void require(boolean holds, String message) {
     if (!holds) {

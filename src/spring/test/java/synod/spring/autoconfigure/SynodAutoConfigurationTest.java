@@ -306,7 +306,8 @@ class SynodAutoConfigurationTest {
           synod.client.endpoints=127.0.0.1:1 synod.client.startup-timeout=1s | cluster at 127.0.0.1:1
           synod.client.endpoints=a:1 synod.client.ssl-bundle=none | The SSL bundle "none"
           synod.development-node=false | No Synod cluster is configured
-          synod.election.ttl=5 | synod.election.ttl must be at least 1s, but is 5ms
+          synod.election.name=e synod.election.ttl=5 | synod.election.ttl cannot be used: a TTL of 5 ms is too short
+          synod.locks.ttl=3s | synod.locks.ttl cannot be used: a TTL of 3000 ms is too short for this cluster's failover: use at least 3200 ms
           synod.replica.members.n1=a:1 synod.development-node=false | synod.replica.name must name
           synod.replica.members.n1=a:1 synod.replica.name=n2 | the members are [n1]
           synod.replica.members.n1=a:1 synod.replica.name=n1 | data-directory must name
