@@ -16,6 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import synod.client.Ownership;
 import synod.client.SynodClient;
 import synod.spring.ExampleInstances.Term;
@@ -176,6 +177,31 @@ class SpringExampleTest {
         .contains("granted reports", "locked order", "scheduled under a lock", "revoked reports")
         .containsPattern("health .*\"status\":\"UP\"")
         .containsPattern("metric .*\"value\":1.0")
+        .doesNotContain("ERROR");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {BOOT_3, BOOT_4})
+  @Tag("nightly")
+  void aKotlinApplicationWithCoroutinesRunsAfterAnAheadOfTimeBuild(String boot) throws Exception {
+    ForeignBuild build = ForeignBuild.in(BUILDS);
+    Path project = copy(build, Path.of("src/spring/test/kotlin"), boot);
+    build.maven(project, "-Dmaven.test.skip=true", "package");
+
+    assertThat(
+            ForeignBuild.run(
+                project,
+                ForeignBuild.java(),
+                ForeignBuild.SHORT_LIVED,
+                "-Dspring.aot.enabled=true",
+                "-jar",
+                "target/coroutines-1.jar"))
+        .contains(
+            "(v" + boot + ")",
+            "Starting AOT-processed",
+            "the job ran with token",
+            "the impatient waiter got null",
+            "the next holder has a higher token: true")
         .doesNotContain("ERROR");
   }
 
