@@ -49,6 +49,6 @@ nav:
       - docs/verification.md
       - docs/bug-catalog.md
       - docs/performance.md
-      - docs/scale.md
+      - docs/capacity.md
       - docs/decisions/README.md
   - Contributing: CONTRIBUTING.md

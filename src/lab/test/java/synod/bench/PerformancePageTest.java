@@ -69,7 +69,6 @@ class PerformancePageTest {
             "| PUT, 100 B, 64 in flight | 4,500 | 5,000 | **0.90** | 0.90 to 0.90 | **9.00** | 8.00 |",
             "reached 0.90 times the rate of `direct` for small PUTs and 0.70 times for small GETs",
             "## Tuning");
-    assertThat(read("scale.md")).contains("125 clusters (1,000,000 / 8,000) and 143 cores");
     assertThat(read("performance.svg")).contains(">0.50<", ">not measured<");
   }
 
@@ -84,7 +83,7 @@ class PerformancePageTest {
     assertThat(exitCode).as(read("log")).isZero();
     assertThat(read("performance.md")).contains("trial run").doesNotContain("incomplete:", " nan ");
     // The first cold intervals are so short that they may have no answer, and so no latency.
-    assertThat((read("performance.md") + read("scale.md")).lines())
+    assertThat(read("performance.md").lines())
         .filteredOn(line -> !line.startsWith("| 0"))
         .noneMatch(line -> line.contains("| - "));
     assertThat(read("performance.svg")).doesNotContain("not measured");
