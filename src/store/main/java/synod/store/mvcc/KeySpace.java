@@ -249,7 +249,11 @@ public final class KeySpace {
               ? null
               : Change.decode(stored(RevisionSkipList.earliestAfter(version, moment))).ended();
     }
-    return version == null || version.isDeleted() ? null : version;
+    if (version == null || version.isDeleted()) {
+      return null;
+    }
+    // Readers keep many versions, and only the index's copy of a key is counted.
+    return version == latest ? latest : version.withKey(latest.key());
   }
 
   /**

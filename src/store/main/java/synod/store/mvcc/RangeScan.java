@@ -1,5 +1,8 @@
 package synod.store.mvcc;
 
+import static java.util.Objects.requireNonNull;
+
+import java.util.AbstractList;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
@@ -21,10 +24,13 @@ import synod.model.internal.Selection;
  * a time. In key order, the index yields the next page directly. In any other order, each page
  * requires a pass over the whole range to find the keys that follow the previous page.
  *
+ * <p>Invariant: a page that is long or cached holds only references to the index's keys. No budget
+ * counts the pages, and a transaction has a scan for each of its ranges.
+ *
  * <p>Not thread-safe; may block on disk I/O.
  */
 public final class RangeScan implements Iterable<KeyVersion> {
-  private static final int PAGE_IN_KEY_ORDER = 1024;
+  private static final int PAGE_IN_KEY_ORDER = 64;
   private static final int SORTED_PAGE = 8192;
   private static final int MAX_CACHED_PAGE = 64;
 
@@ -96,7 +102,9 @@ public final class RangeScan implements Iterable<KeyVersion> {
       return Collections.emptyIterator();
     }
     List<KeyVersion> first = firstPage == null ? page(null, limit) : firstPage;
-    firstPage = first.size() <= MAX_CACHED_PAGE ? first : null;
+    if (firstPage == null && first.size() <= MAX_CACHED_PAGE) {
+      firstPage = byKey(first);
+    }
     return new Iterator<>() {
       private List<KeyVersion> page = first;
       private int next;
@@ -166,7 +174,26 @@ public final class RangeScan implements Iterable<KeyVersion> {
           }
           return true;
         });
-    return first.stream().sorted(order).map(Candidate::version).toList();
+    return byKey(first.stream().sorted(order).map(Candidate::version).toList());
+  }
+
+  /** Returns an equal list that retains only the keys, and finds each version again on demand. */
+  private List<KeyVersion> byKey(List<KeyVersion> page) {
+    if (page.size() <= 1) {
+      return page;
+    }
+    byte[][] names = page.stream().map(KeyVersion::key).toArray(byte[][]::new);
+    return new AbstractList<>() {
+      @Override
+      public KeyVersion get(int at) {
+        return requireNonNull(keys.at(requireNonNull(index.get(names[at])), moment));
+      }
+
+      @Override
+      public int size() {
+        return names.length;
+      }
+    };
   }
 
   private Candidate candidate(KeyVersion version) {

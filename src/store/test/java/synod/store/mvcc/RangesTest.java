@@ -15,6 +15,7 @@ import synod.model.internal.Selection;
 import synod.model.internal.Selection.Bounds;
 import synod.model.internal.Selection.Content;
 import synod.model.internal.Selection.SortTarget;
+import synod.store.ReadView;
 import synod.store.Replica;
 
 class RangesTest {
@@ -46,6 +47,24 @@ class RangesTest {
     for (long revision : new long[] {3, 7}) {
       assertThat(replica.machine.read(new Query.Range(Selection.all(ALL), revision)))
           .isEqualTo(new Query.Unreadable(4, 6));
+    }
+  }
+
+  @Test
+  void aScanOfThePastRetainsNeitherItsVersionsNorCopiesOfTheirKeys() {
+    client.put("a", "1");
+    client.put("b", "1");
+    long past = replica.get("b").modRevision();
+    client.put("a", "2");
+
+    try (ReadView view = replica.views.pin()) {
+      RangeScan scan = view.keys().range(new Query.Range(Selection.all(ALL), past));
+      scan.iterator(); // Caches the page.
+      KeyVersion found = scan.iterator().next();
+
+      assertThat(found.version()).isEqualTo(1);
+      assertThat(found.key()).isSameAs(view.keys().get(bytes("a")).key());
+      assertThat(scan.iterator().next()).isNotSameAs(found);
     }
   }
 
