@@ -43,6 +43,9 @@ final class CommandExecutor implements Command.Visitor<Result> {
   /** The remaining budget for transaction comparisons in the current log entry. */
   private ScanBudget scans = new ScanBudget();
 
+  /** Null until the current entry needs it, and again when the permissions change. */
+  private @Nullable LeaseWriters leaseWriters;
+
   private boolean hasWritten;
 
   /** The sender of the command being executed. */
@@ -95,6 +98,7 @@ final class CommandExecutor implements Command.Visitor<Result> {
 
   void beginEntry() {
     scans = new ScanBudget();
+    leaseWriters = null;
     hasWritten = false;
     endExpiredLeases();
   }
@@ -274,7 +278,10 @@ final class CommandExecutor implements Command.Visitor<Result> {
    * client that may not revoke a lease must not renew it or attach keys to it either.
    */
   private @Nullable Result writeRefusal(long lease) {
-    AccessControl.Verdict verdict = access.judgeAll(principal, leases.keys(lease), true);
+    if (leaseWriters == null) {
+      leaseWriters = new LeaseWriters(access, leases::keys, keys::get);
+    }
+    AccessControl.Verdict verdict = leaseWriters.judge(principal, lease);
     return verdict == AccessControl.Verdict.ALLOWED ? null : new Result.NotPermitted(verdict);
   }
 
@@ -296,6 +303,7 @@ final class CommandExecutor implements Command.Visitor<Result> {
     }
     records.put(StoreKeys.access(), records.get(StoreKeys.access()), next.encode());
     access = next;
+    leaseWriters = null;
     return new Result.Done();
   }
 
