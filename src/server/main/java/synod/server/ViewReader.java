@@ -58,6 +58,7 @@ public final class ViewReader {
   private final ReadViews views;
   private final Supplier<@Nullable String> whyNotServing;
   private final ReaderThreads threads;
+  private final LongReads longReads;
   private final MemoryBudget budget;
   private final PinnedViews pinned;
   private final Set<Waiter> waiting = new LinkedHashSet<>();
@@ -86,6 +87,7 @@ public final class ViewReader {
     this.views = views;
     this.whyNotServing = whyNotServing;
     this.threads = threads;
+    longReads = new LongReads(threads.longReads());
     this.budget = budget;
   }
 
@@ -229,7 +231,7 @@ public final class ViewReader {
   private void schedule(Transfer<?> transfer) {
     transfer.state = WaitingFor.READER;
     if (!transfer.isShort) {
-      threads.longReads().execute(() -> step(List.of(transfer)));
+      longReads.execute(transfer.receiver.client(), () -> step(List.of(transfer)));
       return;
     }
     batch.add(transfer);
