@@ -4,6 +4,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import synod.model.request.ClientCodec;
 
 /**
  * Queue of calls to send. When the limit on messages in flight is reached, calls accumulate for the
@@ -15,8 +16,7 @@ final class Outbox {
    * Target size of a message in bytes. A request that exceeds this size is sent in its own message.
    * A smaller target would let only a few multi-kilobyte values reach the leader at a time, causing
    * smaller batches and more disk flushes. Every request and each of its parts counts toward the
-   * size, so that a message stays below the limits of {@link
-   * synod.model.request.ClientCodec#decodeRequests}.
+   * size, so that a message stays below the limits of {@link ClientCodec#decodeRequests}.
    */
   static final int BATCH_BYTES = 256 * 1024;
 
@@ -79,12 +79,12 @@ final class Outbox {
    * @param most the maximum number of calls
    */
   List<Call> take(int most) {
-    return take(ready, most);
+    return take(ready, Math.min(most, ClientCodec.MAX_REQUESTS));
   }
 
   /** The lease renewals of the next message, which is sent regardless of {@link #maySend}. */
   List<Call> takeRenewals() {
-    return take(renewals, Integer.MAX_VALUE);
+    return take(renewals, ClientCodec.MAX_REQUESTS);
   }
 
   private static List<Call> take(Deque<Call> queue, int most) {

@@ -127,21 +127,25 @@ class ClientCoreTest {
 
   @Test
   void atMostAWindowOfWritesIsInFlight() {
-    cluster.client(builder -> builder.inFlightMax(2 * KvLimits.SESSION_WINDOW), "n1");
+    cluster.client(
+        builder -> builder.inFlightMax(2 * KvLimits.SESSION_WINDOW).batchesInFlightMax(3), "n1");
     for (int i = 0; i < KvLimits.SESSION_WINDOW + 1; i++) {
       execute(put("a"));
     }
     cluster.openSession("n1");
-    Message batch = cluster.receive("n1");
-    List<Long> sequences = batch.requests().stream().map(r -> r.session().sequence()).toList();
+    List<Request> window = new ArrayList<>();
+    while (window.size() < KvLimits.SESSION_WINDOW) {
+      window.addAll(cluster.receive("n1").requests());
+    }
+    List<Long> sequences = window.stream().map(r -> r.session().sequence()).toList();
     assertThat(sequences)
         .isEqualTo(LongStream.rangeClosed(1, KvLimits.SESSION_WINDOW).boxed().toList());
 
-    cluster.reply(applied(batch.requests().get(1), 1));
+    cluster.reply(applied(window.get(1), 1));
     execute(get("a"));
     assertThat(cluster.receive("n1").only().session()).isNull();
 
-    cluster.reply(applied(batch.requests().get(0), 2));
+    cluster.reply(applied(window.get(0), 2));
     Request last = cluster.receive("n1").only();
     assertThat(last.session().sequence()).isEqualTo(KvLimits.SESSION_WINDOW + 1);
     assertThat(last.session().acknowledged()).isEqualTo(2);

@@ -18,8 +18,11 @@ import synod.model.internal.RequestLimits;
  * checked by the gateway, not here.
  */
 public final class ClientCodec {
-  /** Maximum number of requests in a list. */
-  public static final int MAX_REQUESTS = 4_096;
+  /**
+   * Maximum number of requests in a list. A node admits a whole list in one step on the thread that
+   * runs Paxos, so a longer list would delay heartbeats and other clients.
+   */
+  public static final int MAX_REQUESTS = 512;
 
   /** Maximum total number of requests and their {@linkplain #parts parts} in a list. */
   public static final int MAX_PARTS = 32_768;

@@ -131,7 +131,7 @@ class ClientCodecTest {
             Collections.nCopies(33, new Request(1, new Operation.Write(renew), null, 1)))) {
       assertThatThrownBy(() -> decodeRequests(ClientCodec.encodeRequests(tooMany)))
           .isInstanceOf(CodecException.class)
-          .hasMessageMatching(".*(at most 4096|more than 32768).*");
+          .hasMessageMatching(".*(at most 512|more than 32768).*");
     }
   }
 

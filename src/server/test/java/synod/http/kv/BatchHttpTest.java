@@ -204,12 +204,12 @@ class BatchHttpTest {
   void theRequestsOfABatchCountAsHeldWithTheMemoryThatTheyTake() {
     server.gateway.silent = true;
     Request tiny = new Request(1, new Operation.Write(new Command.Compact(1)), null, 20_000);
-    byte[] batch = ClientCodec.encodeRequests(Collections.nCopies(1_000, tiny));
+    byte[] batch = ClientCodec.encodeRequests(Collections.nCopies(ClientCodec.MAX_REQUESTS, tiny));
 
     CompletableFuture.runAsync(() -> post(batch));
 
-    ServerFixture.await(() -> server.gateway.requests == 1_000);
-    assertThat(heldBytes()).isGreaterThan(1_000 * 500);
+    ServerFixture.await(() -> server.gateway.requests == ClientCodec.MAX_REQUESTS);
+    assertThat(heldBytes()).isGreaterThan(ClientCodec.MAX_REQUESTS * 500);
   }
 
   @Test
