@@ -1,9 +1,6 @@
 package synod.bench.capacity;
 
 import static com.google.protobuf.UnsafeByteOperations.unsafeWrap;
-import static java.nio.file.StandardOpenOption.CREATE;
-import static java.nio.file.StandardOpenOption.TRUNCATE_EXISTING;
-import static java.nio.file.StandardOpenOption.WRITE;
 
 import com.google.protobuf.ByteString;
 import io.etcd.jetcd.api.CompactionRequest;
@@ -20,8 +17,8 @@ import io.etcd.jetcd.api.TxnRequest;
 import io.grpc.ManagedChannel;
 import io.grpc.StatusRuntimeException;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.security.MessageDigest;
 import java.time.Duration;
@@ -45,6 +42,7 @@ import synod.cli.io.CommandFailedException;
 import synod.cli.io.Text;
 import synod.cli.io.Waiting;
 import synod.model.KeyRange;
+import synod.storage.file.DurableFiles;
 import synod.storage.file.Sha256;
 
 /** Writes and reads a whole data set through one member's etcd API. Calls have no deadline. */
@@ -189,20 +187,21 @@ final class BulkClient implements AutoCloseable {
     store.compact(CompactionRequest.newBuilder().setRevision(revision).setPhysical(true).build());
   }
 
-  /** Saves a snapshot as etcdctl does, and returns its size. */
+  /**
+   * Saves a snapshot, and returns its size. The file shares the members' disk, so it is synced as
+   * it grows. The kernel would otherwise write gigabytes at once, and stall their logs.
+   */
   long backUp(Path file) throws IOException {
-    try (FileChannel out = FileChannel.open(file, CREATE, TRUNCATE_EXISTING, WRITE)) {
+    try (OutputStream out = DurableFiles.create(file)) {
       Iterator<SnapshotResponse> parts =
           MaintenanceGrpc.newBlockingStub(channel).snapshot(SnapshotRequest.getDefaultInstance());
       long bytes = 0;
       while (parts.hasNext()) {
-        ByteBuffer part = parts.next().getBlob().asReadOnlyByteBuffer();
-        while (part.hasRemaining()) {
-          bytes += out.write(part);
-        }
+        ByteString part = parts.next().getBlob();
+        part.writeTo(out);
+        bytes += part.size();
         notes.progress("the backup has " + Text.bytes(bytes));
       }
-      out.force(true);
       return bytes;
     }
   }

@@ -260,7 +260,7 @@ public final class CapacityRun {
         try {
           begin(updates);
           long bytes = client.backUp(part);
-          Files.move(part, backup);
+          DurableFiles.commit(part, backup);
           end("backup", original, Text.bytes(bytes) + " from the leader; " + compared(updates));
         } finally {
           Files.deleteIfExists(part);
