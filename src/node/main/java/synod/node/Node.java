@@ -24,6 +24,7 @@ import synod.model.internal.FormatVersion;
 import synod.node.config.AkkaSettings;
 import synod.node.config.ConfigReader;
 import synod.node.config.NodeConfig;
+import synod.node.health.AkkaStatus;
 import synod.node.health.EventLogger;
 import synod.node.health.NodeEvent;
 import synod.node.health.NodeEvents;
@@ -249,8 +250,13 @@ public final class Node {
             BootstrapSetup.create(akka)
                 .withDefaultExecutionContext(ExecutionContext.fromExecutor(loop)));
     AkkaRoutes routes = peers.akka();
-    if (routes != null && node.config().security().tls().isEmpty()) {
-      setup = PlainEngines.addTo(setup, routes);
+    if (routes != null) {
+      // Otherwise the first reports would look like those of a node without Akka, and the next seed
+      // would found a second Akka cluster.
+      node.status().akka(AkkaStatus.STARTING);
+      if (node.config().security().tls().isEmpty()) {
+        setup = PlainEngines.addTo(setup, routes);
+      }
     }
     return ActorSystem.create(
         NodeGuardian.create(node, roles, core, peers, started), node.config().clusterName(), setup);

@@ -1,5 +1,6 @@
 package synod.node.health;
 
+import java.util.Collections;
 import java.util.List;
 import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
@@ -18,6 +19,10 @@ public record AkkaStatus(
     List<String> joinedThrough,
     SortedMap<String, Route> routes,
     NodeCondition.Akka condition) {
+  /** The status until the actor system has started. */
+  public static final AkkaStatus STARTING =
+      new AkkaStatus("", List.of(), Collections.emptySortedMap(), NodeCondition.Akka.STARTING);
+
   /** What to do about a lasting fallback to the peer channel. */
   public static final String REMEDY =
       "Requests are not affected. Check that all nodes list the same seed-nodes and can reach each other's akka-port."

@@ -76,7 +76,10 @@ public record NodeCondition(
    * @param fallback which peers the node has not reached through Akka for a long time, and why, as
    *     the predicate of a sentence; empty if there are none
    */
-  public record Akka(int port, boolean isPortFixed, boolean hasJoined, String fallback) {}
+  public record Akka(int port, boolean isPortFixed, boolean hasJoined, String fallback) {
+    /** The condition of a node that uses Akka, but has not opened its port yet. */
+    public static final Akka STARTING = new Akka(0, false, false, "");
+  }
 
   public byte[] encode() {
     ByteWriter to = new ByteWriter().string(failure).string(trouble);

@@ -18,10 +18,15 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 import synod.log.Log;
 import synod.membership.Members;
+import synod.membership.PeerReport;
+import synod.node.message.NodeCondition;
 import synod.node.peer.channel.PeerTraffic;
 import synod.node.peer.guard.AkkaListener;
 import synod.node.runtime.LocalRoles;
@@ -156,13 +161,12 @@ public final class AkkaClusterActor extends AbstractBehavior<AkkaClusterActor.Co
       return;
     }
     List<String> seeds = node.config().seedNodes();
-    List<AkkaPeer> peers = AkkaPeer.all(node);
-    List<AkkaPeer> joined = peers.stream().filter(AkkaPeer::hasJoined).toList();
+    List<AkkaPeer> joined = AkkaPeer.all(node).stream().filter(AkkaPeer::hasJoined).toList();
     List<AkkaPeer> joinedSeeds =
         joined.stream().filter(peer -> seeds.contains(peer.name())).toList();
     List<AkkaPeer> through = joinedSeeds.isEmpty() ? joined : joinedSeeds;
     List<Address> addresses = through.stream().map(AkkaPeer::address).toList();
-    if (through.isEmpty() && isFounder(seeds, peers)) {
+    if (founder(seeds, conditions()).equals(Optional.of(node.name()))) {
       joinedThrough = List.of(node.name());
       cluster.manager().tell(Join.create(cluster.selfMember().address()));
     } else if (!through.isEmpty() && !addresses.equals(tried)) {
@@ -172,14 +176,30 @@ public final class AkkaClusterActor extends AbstractBehavior<AkkaClusterActor.Co
     }
   }
 
-  private boolean isFounder(List<String> seeds, List<AkkaPeer> peers) {
-    List<String> present =
-        Stream.concat(Stream.of(node.name()), peers.stream().map(AkkaPeer::name)).sorted().toList();
-    return seeds.stream()
-        .filter(present::contains)
-        .findFirst()
-        .orElse(present.get(0))
-        .equals(node.name());
+  /** The conditions of the members that answer and use Akka, including this node. */
+  private SortedMap<String, NodeCondition.Akka> conditions() {
+    SortedMap<String, NodeCondition.Akka> conditions = new TreeMap<>();
+    for (PeerReport report : node.membership().view().verifiedReports()) {
+      NodeCondition.Akka akka = NodeCondition.of(report).akka();
+      if (akka != null) {
+        conditions.put(report.name(), akka);
+      }
+    }
+    return conditions;
+  }
+
+  /**
+   * Returns the node that must found the Akka cluster; empty if one exists. Members that are still
+   * starting count, because Akka cannot merge two clusters.
+   */
+  static Optional<String> founder(
+      List<String> seeds, SortedMap<String, NodeCondition.Akka> members) {
+    if (members.values().stream().anyMatch(NodeCondition.Akka::hasJoined)) {
+      return Optional.empty();
+    }
+    return Stream.concat(seeds.stream(), members.keySet().stream())
+        .filter(members::containsKey)
+        .findFirst();
   }
 
   /**

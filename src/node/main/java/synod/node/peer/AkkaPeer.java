@@ -27,6 +27,7 @@ record AkkaPeer(String name, Address address, boolean hasJoined, long ticket) {
       MembershipView.Route route = view.peers().get(report.name());
       PeerTraffic channel = node.load().peers().get(report.name());
       if (akka != null
+          && !akka.equals(NodeCondition.Akka.STARTING)
           && route != null
           && channel != null
           && channel.isConnected()
