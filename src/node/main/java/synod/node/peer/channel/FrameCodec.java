@@ -6,7 +6,6 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.ByteToMessageCodec;
 import io.netty.handler.codec.CorruptedFrameException;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 import synod.bytes.ByteWriter;
 
 /** Encodes and decodes frames, each prefixed with a four-byte length. */
@@ -14,14 +13,7 @@ final class FrameCodec extends ByteToMessageCodec<byte[]> {
   private static final int LENGTH_BYTES = 4;
 
   private int maxBytes;
-
-  /**
-   * The frame that is being received; null between frames. It is filled as its bytes arrive,
-   * because Netty would copy a large frame each time its buffer grows.
-   */
-  private byte @Nullable [] frame;
-
-  private int received;
+  private boolean isIncomplete;
 
   /**
    * @param maxBytes maximum length of a received frame; a longer frame closes the connection before
@@ -38,7 +30,7 @@ final class FrameCodec extends ByteToMessageCodec<byte[]> {
 
   /** Whether a frame has been partially received. */
   boolean isIncomplete() {
-    return frame != null;
+    return isIncomplete;
   }
 
   /** Encodes a frame directly into a socket buffer. This codec forwards such buffers unchanged. */
@@ -49,31 +41,25 @@ final class FrameCodec extends ByteToMessageCodec<byte[]> {
   }
 
   @Override
-  protected void encode(ChannelHandlerContext context, byte[] bytes, ByteBuf to) {
-    to.ensureWritable(LENGTH_BYTES + bytes.length);
-    to.writeInt(bytes.length).writeBytes(bytes);
+  protected void encode(ChannelHandlerContext context, byte[] frame, ByteBuf to) {
+    to.ensureWritable(LENGTH_BYTES + frame.length);
+    to.writeInt(frame.length).writeBytes(frame);
   }
 
   @Override
   protected void decode(ChannelHandlerContext context, ByteBuf from, List<Object> frames) {
-    if (frame == null) {
-      if (from.readableBytes() < LENGTH_BYTES) {
-        return;
-      }
-      int length = from.getInt(from.readerIndex());
-      if (length < 1 || length > maxBytes) {
-        throw new CorruptedFrameException("a frame of " + length + " bytes, not 1 to " + maxBytes);
-      }
-      from.skipBytes(LENGTH_BYTES);
-      frame = new byte[length];
-      received = 0;
+    if (from.readableBytes() < LENGTH_BYTES) {
+      return;
     }
-    int count = Math.min(from.readableBytes(), frame.length - received);
-    from.readBytes(frame, received, count);
-    received += count;
-    if (received == frame.length) {
+    int length = from.getInt(from.readerIndex());
+    if (length < 1 || length > maxBytes) {
+      throw new CorruptedFrameException("a frame of " + length + " bytes, not 1 to " + maxBytes);
+    }
+    isIncomplete = from.readableBytes() < LENGTH_BYTES + length;
+    if (!isIncomplete) {
+      byte[] frame = new byte[length];
+      from.skipBytes(LENGTH_BYTES).readBytes(frame);
       frames.add(frame);
-      frame = null;
     }
   }
 }
