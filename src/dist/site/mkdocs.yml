@@ -26,6 +26,9 @@ nav:
       - docs/migration.md
       - docs/security.md
       - docs/operations.md
+      - docs/monitoring.md
+      - docs/recovery.md
+      - docs/capacity.md
       - docs/versions.md
       - docs/embedding.md
       - docs/testing.md
@@ -49,6 +52,5 @@ nav:
       - docs/verification.md
       - docs/bug-catalog.md
       - docs/performance.md
-      - docs/capacity.md
       - docs/decisions/README.md
   - Contributing: CONTRIBUTING.md

@@ -3,7 +3,7 @@ package synod.membership;
 /** Remedies that several states name. They must hold for every launcher. */
 final class Advice {
   static final String LOST_MAJORITY =
-      "Start the other members. If their disks are lost too, see \"Recover from the loss of a majority\" in docs/operations.md";
+      "Start the other members. If their disks are lost too, see \"Recover from the loss of a majority\" in docs/recovery.md";
 
   private Advice() {}
 

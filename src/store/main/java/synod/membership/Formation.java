@@ -344,7 +344,7 @@ final class Formation {
                         + silent
                         + ". A new cluster needs all of its initial members, not only a majority. Start "
                         + silent
-                        + "; docs/operations.md says what to do if that is impossible"));
+                        + "; docs/recovery.md says what to do if that is impossible"));
   }
 
   private static String withoutQuorum(Knowledge known, Members members) {

@@ -105,7 +105,7 @@ final class Recovery {
   private static String repair(Knowledge known) {
     Members members = known.latest();
     if (members.nodes().size() == 1) {
-      return "No other node has a copy. Restore a backup (docs/operations.md)";
+      return "No other node has a copy. Restore a backup (docs/recovery.md)";
     } else if (!known.settings().repairs()) {
       return Advice.repairByHand(known.name());
     } else if (!known.local().cannotDiscard().isEmpty()) {

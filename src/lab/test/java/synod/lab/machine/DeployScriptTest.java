@@ -335,7 +335,7 @@ class DeployScriptTest {
   }
 
   /**
-   * Recovers from the loss of a majority as described in docs/operations.md. The surviving node was
+   * Recovers from the loss of a majority as described in docs/recovery.md. The surviving node was
    * not a founding member of the old cluster. Another old member keeps running, and is ignored.
    */
   private void goOnAfterTheLossOfAMajority() throws IOException {

@@ -10,7 +10,7 @@ import java.util.function.LongPredicate;
  * <p>Each budget consists of a fixed part, which is its size at the minimum heap, and a percentage
  * of any additional heap. A heap beyond 1 GiB is usually chosen to hold more keys, so the index
  * gets a larger percentage of that part. The remainder is left to the garbage collector.
- * HeapBudgetTest checks that the table in docs/operations.md matches these values.
+ * HeapBudgetTest checks that the table in docs/capacity.md matches these values.
  */
 public enum HeapBudget {
   /** The baseline memory of an idle node. */

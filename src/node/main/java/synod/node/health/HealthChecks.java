@@ -38,7 +38,7 @@ final class HealthChecks {
           "quorum",
           null,
           lost + " of " + acceptors + " acceptors have lost their disks, too many for a repair.",
-          "Bring a disk back, or see \"Recover from the loss of a majority\" in docs/operations.md.");
+          "Bring a disk back, or see \"Recover from the loss of a majority\" in docs/recovery.md.");
     } else if (voting < quorum) {
       return new Finding(
           "quorum",
