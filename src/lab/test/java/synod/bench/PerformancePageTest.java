@@ -59,7 +59,7 @@ class PerformancePageTest {
     assertThat(read("log"))
         .contains(
             "the arguments: 10kb 100kb 1mb kubernetes akka-start akka-failover start failover");
-    assertThat(read("performance.md"))
+    assertThat(read("performance.md").replaceAll("\n *", " "))
         .contains(
             "| PUT, 100 B, 64 in flight | 8,000 | 4,000 | 2.00 | 2.00 to 2.00 | **30.0** | 20.0 |",
             "| GET, 100 B, 64 in flight | 3,000 | 6,000 | **0.50** | 0.50 to 0.50 | 1.00 | 2.00 |",

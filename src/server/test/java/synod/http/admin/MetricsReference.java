@@ -24,8 +24,8 @@ final class MetricsReference {
       <!-- Generated from a running node: scripts/test -Dtest=OperationsDocTest -Ddocs.update -->
 
       Every node serves these metrics at `/metrics`, in Prometheus's text format. Counters start at 0 when the process starts.
-      The [monitoring guide](monitoring.md) explains the alerts.
-      Micrometer's standard `jvm_*`, `system_*` and `process_*` metrics are also available. The `jvm_gc_*` counters start at the first scrape.
+      The [monitoring guide](monitoring.md) explains the alerts. Micrometer's standard `jvm_*`, `system_*` and `process_*`
+      metrics are also available. The `jvm_gc_*` counters start at the first scrape.
       """;
 
   /** The types of the metrics, by name. */
