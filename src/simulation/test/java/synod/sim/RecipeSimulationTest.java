@@ -69,18 +69,23 @@ class RecipeSimulationTest {
 
   @Test
   void mistakesAreCaught() {
-    assertCaught(RecipeMistake.PAUSES_NOT_COUNTED, RecipeRules.ONE_HOLDER);
-    assertCaught(RecipeMistake.PAUSES_NOT_COUNTED, RecipeRules.MEMBER_KNOWS);
-    assertCaught(RecipeMistake.PREDECESSOR_MISSED, RecipeRules.PERMITS_SUFFICE);
-    assertCaught(RecipeMistake.PREDECESSOR_MISSED, RecipeRules.FAIR);
-    assertCaught(RecipeMistake.DELETIONS_MISSED, RecipeRules.CACHE_IS_STORE);
-    assertCaught(RecipeMistake.CONDITION_DROPPED, RecipeRules.COUNTED_ONCE);
-    assertCaught(RecipeMistake.REQUEST_ABANDONED, RecipeRules.NOTHING_ABANDONED);
-    assertCaught(RecipeMistake.CANDIDATE_LEAVES, RecipeRules.SOMEONE_LEADS);
+    assertCaught(RecipeMistake.PAUSES_NOT_COUNTED, RecipeRules.ONE_HOLDER, 14);
+    assertCaught(RecipeMistake.PAUSES_NOT_COUNTED, RecipeRules.MEMBER_KNOWS, 10);
+    assertCaught(RecipeMistake.PREDECESSOR_MISSED, RecipeRules.PERMITS_SUFFICE, 1);
+    assertCaught(RecipeMistake.PREDECESSOR_MISSED, RecipeRules.FAIR, 1);
+    assertCaught(RecipeMistake.DELETIONS_MISSED, RecipeRules.CACHE_IS_STORE, 1);
+    assertCaught(RecipeMistake.CONDITION_DROPPED, RecipeRules.COUNTED_ONCE, 1);
+    assertCaught(RecipeMistake.REQUEST_ABANDONED, RecipeRules.NOTHING_ABANDONED, 1);
+    assertCaught(RecipeMistake.CANDIDATE_LEAVES, RecipeRules.SOMEONE_LEADS, 3);
   }
 
-  private static void assertCaught(RecipeMistake mistake, String rule) {
-    assertThat(LongStream.rangeClosed(1, 100).anyMatch(seed -> breaks(seed, mistake, rule)))
+  /**
+   * Searches 100 schedules for one in which a mistake breaks a rule.
+   *
+   * @param first a seed that has shown the mistake before, which usually saves the search
+   */
+  private static void assertCaught(RecipeMistake mistake, String rule, long first) {
+    assertThat(LongStream.range(first, first + 100).anyMatch(seed -> breaks(seed, mistake, rule)))
         .as("%s breaks \"%s\"", mistake, rule)
         .isTrue();
   }

@@ -61,19 +61,8 @@ class SimulationTest {
   }
 
   @Test
-  void theSameSeedGivesTheSameRun() {
-    for (long seed = 1; seed <= 6; seed++) {
-      Simulation.RunStatistics first = Simulation.run(seed, Mutant.NONE, false);
-      Simulation.RunStatistics readable = Simulation.run(seed, Mutant.NONE, true);
-
-      assertThat(readable.hash()).isEqualTo(first.hash());
-      assertThat(readable.events()).isEqualTo(first.events());
-    }
-  }
-
-  @Test
-  void differentSeedsGiveDifferentRuns() {
-    assertThat(hash(1)).isNotEqualTo(hash(2));
+  void theSeedAloneDeterminesTheRun() {
+    assertThat(fingerprint(1)).isNotEqualTo(fingerprint(2));
   }
 
   @Test
@@ -106,13 +95,12 @@ class SimulationTest {
     }
   }
 
-  /** The hash of a run, and the hash of its printed trace. */
+  /** Returns the hashes of a run and of its trace, and checks that tracing changes nothing. */
   private static String fingerprint(long seed) {
-    Simulation.RunStatistics run = Simulation.run(seed, Mutant.NONE, true);
-    return run.hash() + " " + run.trace().hashCode();
-  }
-
-  private static long hash(long seed) {
-    return Simulation.run(seed, Mutant.NONE, false).hash();
+    Simulation.RunStatistics run = Simulation.run(seed, Mutant.NONE, false);
+    Simulation.RunStatistics traced = Simulation.run(seed, Mutant.NONE, true);
+    assertThat(traced.hash()).isEqualTo(run.hash());
+    assertThat(traced.events()).isEqualTo(run.events());
+    return run.hash() + " " + traced.trace().hashCode();
   }
 }

@@ -34,9 +34,16 @@ class FreedSpaceTest {
 
   /** Writes many small values, so that one log entry cannot delete all of their history. */
   private boolean overwrite() {
+    return putHundredKeys(1000);
+  }
+
+  /**
+   * @param first a number of four digits, which is also a valid key in Base64
+   */
+  private boolean putHundredKeys(int first) {
     StringBuilder puts = new StringBuilder();
     for (int i = 0; i < 100; i++) {
-      puts.append(i == 0 ? "" : ",").append(PUT.formatted(1000 + i));
+      puts.append(i == 0 ? "" : ",").append(PUT.formatted(first + i));
     }
     return post("kv/txn", "{'success':[" + puts + "]}").statusCode() == 200;
   }
@@ -85,8 +92,8 @@ class FreedSpaceTest {
     node = new OneNode(directory, settings + compactsItself);
     try {
       int key = 1000;
-      while (post("kv/txn", "{'success':[" + PUT.formatted(key) + "]}").statusCode() == 200) {
-        key++;
+      while (putHundredKeys(key)) {
+        key += 100;
       }
       post("kv/deleterange", "{'key':'AA==','range_end':'AA=='}");
       long revision = status().at("/header/revision").asLong();
