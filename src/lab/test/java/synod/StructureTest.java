@@ -5,8 +5,6 @@ import static java.util.stream.Collectors.groupingBy;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashMap;
@@ -22,7 +20,6 @@ import org.junit.jupiter.api.Test;
 /** Checks the size and shape of the main code of all modules. Generated code is not checked. */
 class StructureTest {
   private static final int MAX_METHOD_LINES = 60;
-  private static final Path EXCEPTIONS = Path.of("src/lab/test/structure-exceptions.txt");
 
   private static List<SourceFile> sources;
 
@@ -70,20 +67,8 @@ class StructureTest {
   }
 
   @Test
-  void methodsAreShortUnlessListed() throws IOException {
-    Map<String, Integer> allowed = exceptions();
-    Map<String, Integer> tooLong = aboveTheLimit();
-    tooLong.entrySet().removeIf(code -> code.getValue() <= allowed.getOrDefault(code.getKey(), 0));
-    assertThat(tooLong)
-        .as("methods above %d lines, or above their limit in %s", MAX_METHOD_LINES, EXCEPTIONS)
-        .isEmpty();
-  }
-
-  @Test
-  void everyExceptionIsStillNeeded() throws IOException {
-    Set<String> stale = exceptions().keySet();
-    stale.removeAll(aboveTheLimit().keySet());
-    assertThat(stale).as("entries to delete from %s", EXCEPTIONS).isEmpty();
+  void methodsAreShort() {
+    assertThat(aboveTheLimit()).as("methods above %d lines", MAX_METHOD_LINES).isEmpty();
   }
 
   private static Stream<SourceFile> all() {
@@ -117,17 +102,5 @@ class StructureTest {
       }
     }
     return lengths;
-  }
-
-  private static Map<String, Integer> exceptions() throws IOException {
-    Map<String, Integer> limits = new TreeMap<>();
-    for (String line : Files.readAllLines(EXCEPTIONS)) {
-      if (!line.isBlank() && !line.startsWith("#")) {
-        String[] columns = line.split(" +", 3);
-        assertThat(columns).as("a name, a limit and a reason").hasSize(3);
-        limits.put(columns[0], Integer.parseInt(columns[1]));
-      }
-    }
-    return limits;
   }
 }
