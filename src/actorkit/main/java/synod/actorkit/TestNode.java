@@ -48,6 +48,7 @@ import synod.node.state.LogTime;
 import synod.paxos.Message;
 import synod.paxos.Role;
 import synod.paxos.VotingRight;
+import synod.storage.MemoryStorage;
 
 /**
  * The four production role actors of one node. The node runs no membership protocol: it starts as a

@@ -1,4 +1,4 @@
-package synod.actorkit;
+package synod.storage;
 
 import java.util.List;
 import java.util.concurrent.Executor;
@@ -6,7 +6,6 @@ import synod.membership.NodeRecord;
 import synod.paxos.DurableRecord;
 import synod.paxos.acceptor.AcceptorLog;
 import synod.paxos.acceptor.MemoryAcceptorLog;
-import synod.storage.NodeStorage;
 import synod.storage.file.DiskUse;
 import synod.storage.log.LearnerLog;
 import synod.storage.snapshot.ImmediateSnapshotStore;
@@ -14,17 +13,20 @@ import synod.storage.snapshot.SnapshotStore;
 import synod.store.backend.MemoryStore;
 import synod.store.backend.OrderedStore;
 
-/** A disk in memory that never fails. It outlives the restarts of roles. Not thread-safe. */
-final class MemoryStorage implements NodeStorage {
+/**
+ * A disk in memory that never fails, for tests of the actors. It outlives the restarts of roles. A
+ * subclass can add delays and faults.
+ */
+public class MemoryStorage implements NodeStorage {
   private final MemoryAcceptorLog log = new MemoryAcceptorLog();
   private final MemoryStore state = new MemoryStore();
   private final SnapshotStore snapshots = new ImmediateSnapshotStore(state);
   private final Executor completions;
   private final LearnerLog learnerLog;
-  private NodeRecord membership;
+  private volatile NodeRecord membership;
 
   /** The executor must run the completions of writes in the order of their submission. */
-  MemoryStorage(NodeRecord membership, Executor completions) {
+  public MemoryStorage(NodeRecord membership, Executor completions) {
     this.membership = membership;
     this.completions = completions;
     learnerLog =
