@@ -56,12 +56,10 @@ abstract class BenchmarkCommand<R extends MeasurementReport> implements Callable
 
   @Option(
       names = "--nodes",
-      split = ",",
       paramLabel = "N",
       defaultValue = "3",
-      description =
-          "Nodes of each cluster; bench without a subcommand accepts several numbers to compare (${DEFAULT-VALUE}).")
-  List<Integer> nodeCounts;
+      description = "Nodes of each cluster (${DEFAULT-VALUE}).")
+  private int nodes;
 
   final R report;
 
@@ -92,14 +90,13 @@ abstract class BenchmarkCommand<R extends MeasurementReport> implements Callable
    */
   abstract void check();
 
-  /** Checks that there is one cluster size, with at least the given number of nodes. */
+  /** Checks that the clusters have at least the given number of nodes. */
   final void checkNodes(int least) {
-    Checks.require(nodeCounts.size() == 1, "--nodes: this benchmark takes only one number");
     Checks.inRange("--nodes", nodes(), least, Checks.NODES_MAX);
   }
 
   final int nodes() {
-    return nodeCounts.get(0);
+    return nodes;
   }
 
   /** Prints a line about the progress of the run. */

@@ -40,6 +40,8 @@ import synod.store.mvcc.Keys;
     exitCodeListHeading = "Exit codes:%n",
     exitCodeList = {"0:all phases are complete", "1:a phase failed", "2:invalid command line"})
 final class CapacityCommand implements Callable<Integer> {
+  private static final int UPDATES_PER_SECOND = 200;
+
   @Spec private CommandSpec spec;
 
   @Option(
@@ -88,13 +90,6 @@ final class CapacityCommand implements Callable<Integer> {
   private Path etcd;
 
   @Option(
-      names = "--rate",
-      paramLabel = "N",
-      defaultValue = "200",
-      description = "Steady updates per second (${DEFAULT-VALUE}).")
-  private int rate;
-
-  @Option(
       names = "--seconds",
       paramLabel = "N",
       defaultValue = "30",
@@ -134,7 +129,6 @@ final class CapacityCommand implements Callable<Integer> {
   private CapacityPlan plan() {
     require((bytes == null) != (keys == null), "give either --bytes or --keys");
     inRange("--value-bytes", valueBytes, DataSet.MIN_VALUE_BYTES, DataSet.MAX_VALUE_BYTES);
-    inRange("--rate", rate, 1, 100_000);
     inRange("--seconds", seconds, 1, 3_600);
     long count = keys == null ? bytes / valueBytes : keys;
     require(count >= 1 && count <= Integer.MAX_VALUE, "the run needs 1 to 2 billion keys");
@@ -155,7 +149,7 @@ final class CapacityCommand implements Callable<Integer> {
         members,
         heapBytes,
         new DataSet(count, valueBytes),
-        rate,
+        UPDATES_PER_SECOND,
         Duration.ofSeconds(seconds));
   }
 

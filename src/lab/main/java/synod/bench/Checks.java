@@ -7,7 +7,6 @@ import java.util.List;
  */
 final class Checks {
   static final int NODES_MAX = 9;
-  static final int CLIENTS_MAX = 1_000;
   static final int OUTSTANDING_MAX = 100_000;
 
   private Checks() {}

@@ -1,7 +1,6 @@
 package synod.bench;
 
 import static synod.bench.Checks.atLeast;
-import static synod.bench.Checks.inRange;
 import static synod.bench.Checks.oneOf;
 import static synod.bench.Checks.require;
 import static synod.bench.cluster.TargetName.SYNOD;
@@ -17,7 +16,6 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import synod.bench.cluster.IsolatedSynodServers;
-import synod.bench.cluster.ReplacementFault;
 import synod.bench.cluster.ServerFault;
 import synod.bench.cluster.Servers;
 import synod.bench.report.FigureReport;
@@ -35,21 +33,12 @@ import synod.cli.io.Durations;
       "Measure how long a cluster is unavailable for writes after its leader fails.",
       "Fails the leader repeatedly while clients write at the other nodes, and prints how long no"
           + " write succeeded.",
-      "Faults: kill (kill -9 of its process), chaos (its proposer is stopped while its node keeps"
-          + " running; Synod only),",
-      "cut (its machine is isolated from all others and the clients, in network namespaces; Synod"
-          + " only; needs root),",
-      "replace and replace-follower (a spare node replaces the leader or a follower as a voter;"
-          + " Synod only).",
-      "The faults other than kill need the target synod.",
+      "Faults: kill (kill -9 of its process), and cut (its machine is isolated from all others and the clients, in network namespaces; needs the target synod and root).",
       ""
     })
 final class FailoverCommand extends BenchmarkCommand<FigureReport> {
   private static final String KILL = "kill";
-  private static final String CHAOS = "chaos";
   private static final String CUT = "cut";
-  private static final String REPLACE = "replace";
-  private static final String REPLACE_FOLLOWER = "replace-follower";
   private final BiFunction<Path, Integer, IsolatedSynodServers> isolated;
 
   @Mixin private StoreOptions stores;
@@ -58,9 +47,8 @@ final class FailoverCommand extends BenchmarkCommand<FigureReport> {
       names = "--how",
       split = ",",
       paramLabel = "WAY",
-      defaultValue = "kill,chaos,cut",
-      description =
-          "Faults: kill, chaos, cut, replace, replace-follower (if not given, ${DEFAULT-VALUE}).")
+      defaultValue = "kill,cut",
+      description = "Faults: kill, cut (${DEFAULT-VALUE}).")
   private List<String> ways;
 
   @Option(
@@ -69,23 +57,6 @@ final class FailoverCommand extends BenchmarkCommand<FigureReport> {
       defaultValue = "20",
       description = "Number of trials for each fault (${DEFAULT-VALUE}).")
   private int trials;
-
-  @Option(
-      names = "--clients",
-      paramLabel = "N",
-      defaultValue = "4",
-      description =
-          "Number of clients. Each writes without a pause, one write at a time (${DEFAULT-VALUE}).")
-  private int clients;
-
-  @Option(
-      names = "--attempt",
-      paramLabel = "TIME",
-      converter = Durations.class,
-      defaultValue = "250ms",
-      description =
-          "Time without an answer after which a client tries another write (${DEFAULT-VALUE}).")
-  private Duration attempt;
 
   @Option(
       names = "--warm-up",
@@ -109,13 +80,11 @@ final class FailoverCommand extends BenchmarkCommand<FigureReport> {
 
   @Override
   void check() {
-    ways.forEach(way -> oneOf("--how", way, KILL, CHAOS, CUT, REPLACE, REPLACE_FOLLOWER));
+    ways.forEach(way -> oneOf("--how", way, KILL, CUT));
     require(
-        stores.names().contains(SYNOD) || ways.contains(KILL),
-        "--how: the faults other than kill need the target synod");
+        stores.names().contains(SYNOD) || ways.contains(KILL), "--how: cut needs the target synod");
     atLeast("--trials", trials, 1);
     checkNodes(3);
-    inRange("--clients", clients, 1, Checks.CLIENTS_MAX);
     stores.check(false);
   }
 
@@ -125,8 +94,7 @@ final class FailoverCommand extends BenchmarkCommand<FigureReport> {
     Optional<IsolatedSynodServers> network = cuts ? network() : Optional.empty();
     for (String way : new LinkedHashSet<>(ways)) {
       for (String target : stores.names()) {
-        if (way.equals(KILL)
-            || (target.equals(SYNOD) && (!way.equals(CUT) || network.isPresent()))) {
+        if (way.equals(KILL) || (target.equals(SYNOD) && network.isPresent())) {
           attempt(target + ", " + way + ": ", () -> measure(target, way, network));
         }
       }
@@ -151,19 +119,12 @@ final class FailoverCommand extends BenchmarkCommand<FigureReport> {
   private void measure(String target, String way, Optional<IsolatedSynodServers> network)
       throws InterruptedException {
     say("%s, %s: %d trials".formatted(target, way, trials));
-    int size = way.startsWith(REPLACE) ? nodes() + 1 : nodes();
     try (Servers servers =
-        way.equals(CUT) ? network.orElseThrow() : stores.servers(target, size, directory)) {
+        way.equals(CUT) ? network.orElseThrow() : stores.servers(target, nodes(), directory)) {
       servers.start();
       report.addVersion(servers.version());
-      ServerFault fault =
-          switch (way) {
-            case KILL -> servers::kill;
-            case CHAOS -> ServerFault.CHAOS;
-            case CUT -> network.orElseThrow();
-            default -> new ReplacementFault(servers, way.equals(REPLACE));
-          };
-      new FailoverRun(clients, attempt, trials, warmUp)
+      ServerFault fault = way.equals(CUT) ? network.orElseThrow() : servers::kill;
+      new FailoverRun(trials, warmUp)
           .run(target, servers, fault, figures -> report.add(way, target, figures));
     }
   }

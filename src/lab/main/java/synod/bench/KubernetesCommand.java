@@ -28,6 +28,7 @@ import synod.bench.scenario.BenchRun;
     })
 final class KubernetesCommand extends BenchmarkCommand<BenchReport> {
   private static final int OBJECTS_MAX = 100_000;
+  private static final int UPDATES_IN_FLIGHT = 32;
 
   @Mixin private StoreOptions stores;
 
@@ -35,7 +36,7 @@ final class KubernetesCommand extends BenchmarkCommand<BenchReport> {
       names = "--loads",
       split = ",",
       paramLabel = "LOAD",
-      defaultValue = "update,update-watched,update-paging,pages,list,count",
+      defaultValue = "update,update-watched,pages,list,count",
       description = "Loads to measure (${DEFAULT-VALUE}).")
   private List<String> loads;
 
@@ -45,14 +46,6 @@ final class KubernetesCommand extends BenchmarkCommand<BenchReport> {
       defaultValue = "10000",
       description = "Number of objects (${DEFAULT-VALUE}).")
   private int objects;
-
-  @Option(
-      names = "--outstanding",
-      split = ",",
-      paramLabel = "N",
-      defaultValue = "32",
-      description = "Updates in flight; each number is a separate load (${DEFAULT-VALUE}).")
-  private List<Integer> outstanding;
 
   @Mixin private WarmRoundOptions rounds;
 
@@ -66,7 +59,6 @@ final class KubernetesCommand extends BenchmarkCommand<BenchReport> {
         Stream.of(KubernetesLoad.values()).map(KubernetesLoad::label).toArray(String[]::new);
     loads.forEach(load -> oneOf("--loads", load, known));
     inRange("--objects", objects, 1, OBJECTS_MAX);
-    outstanding.forEach(count -> inRange("--outstanding", count, 1, Checks.OUTSTANDING_MAX));
     rounds.check();
     checkNodes(1);
     stores.check(true);
@@ -76,7 +68,7 @@ final class KubernetesCommand extends BenchmarkCommand<BenchReport> {
   void play() throws InterruptedException {
     List<Load> all =
         loads.stream()
-            .flatMap(label -> outstanding.stream().map(KubernetesLoad.of(label)::load))
+            .map(label -> KubernetesLoad.of(label).load(UPDATES_IN_FLIGHT))
             .distinct()
             .toList();
     report.compareWith(TargetName.ETCD);
@@ -90,7 +82,6 @@ final class KubernetesCommand extends BenchmarkCommand<BenchReport> {
     return new Target(
         name,
         servers,
-        number ->
-            new KubernetesDriver(servers.members().stream().map(Servers.Member::grpc).toList()));
+        () -> new KubernetesDriver(servers.members().stream().map(Servers.Member::grpc).toList()));
   }
 }

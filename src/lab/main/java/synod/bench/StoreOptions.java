@@ -42,7 +42,7 @@ class StoreOptions {
     for (String name : targets) {
       require(
           TargetName.of(name).usesGrpc() || !grpcOnly,
-          "--targets: grpc, akka, etcd or grpc:FILE.jar, not \"" + name + "\"");
+          "--targets: grpc, akka or etcd, not \"" + name + "\"");
     }
     if (targets.contains(TargetName.ETCD)) {
       EtcdServers.find(etcd);

@@ -51,30 +51,23 @@ class FailoverCommandTest {
     Path file = directory.resolve("r.json");
 
     int exitCode =
-        run(
-            "--how=chaos,kill,cut,replace-follower",
-            "--trials=1",
-            "--warm-up=1s",
-            "--dir=" + directory,
-            "--json=" + file);
+        run("--how=kill,cut", "--trials=1", "--warm-up=1s", "--dir=" + directory, "--json=" + file);
 
     assertThat(exitCode).withFailMessage(() -> out + "\n" + err).isZero();
     JsonNode trials = new ObjectMapper().readTree(file.toFile()).path("rounds");
-    assertThat(trials.findValuesAsText("scenario"))
-        .containsExactly("chaos", "kill", "replace-follower");
+    assertThat(trials.findValuesAsText("scenario")).containsExactly("kill");
     for (JsonNode trial : trials) {
       // A failover takes a minimum amount of time, because the old leader's failure must be
       // detected first.
-      double least = trial.path("scenario").asText().equals("replace-follower") ? 0 : 20;
-      assertThat(trial.path("gapMillis").asDouble()).isBetween(least, 60_000.0);
+      assertThat(trial.path("gapMillis").asDouble()).isBetween(20.0, 60_000.0);
       assertThat(trial.path("clientGapMillis").asDouble())
           .isGreaterThanOrEqualTo(trial.path("gapMillis").asDouble());
     }
-    assertThat(out.toString()).contains("synod", "chaos", "kill", "MEDIAN");
+    assertThat(out.toString()).contains("synod", "kill", "MEDIAN");
     // An unsupported fault is reported before the trials start.
     assertThat(out.toString()).contains("without synod, cut: no machines here");
     assertThat(err.toString())
-        .containsSubsequence("without synod, cut: no machines here", "synod, chaos");
+        .containsSubsequence("without synod, cut: no machines here", "synod, kill");
     try (var files = Files.list(directory)) {
       assertThat(files.filter(Files::isDirectory)).isEmpty();
     }
@@ -95,12 +88,9 @@ class FailoverCommandTest {
       value = {
         "--targets=raft | unknown target \"raft\"",
         "--how=flood | --how",
-        "--targets=etcd --how=chaos | other than kill need the target synod",
+        "--targets=etcd --how=cut | cut needs the target synod",
         "--trials=0 | --trials",
-        "--nodes=2 | --nodes",
-        "--nodes=3,5 | only one number",
-        "--clients=0 | --clients",
-        "--attempt=soon | soon"
+        "--nodes=2 | --nodes"
       })
   void anInvalidOptionIsReportedAndNothingStarts(String options, String named) {
     assertThat(run(options.strip().split(" "))).isEqualTo(CommandLine.ExitCode.USAGE);

@@ -1,7 +1,6 @@
 package synod.bench.capacity;
 
 import java.time.Duration;
-import java.util.List;
 import java.util.Locale;
 import java.util.SplittableRandom;
 import org.HdrHistogram.Histogram;
@@ -53,10 +52,10 @@ final class SteadyUpdates implements AutoCloseable {
     Workload.Source updates =
         () -> {
           byte[] key = DataSet.key(random.nextLong(data.keys()));
-          return new KeyAccess(OperationKind.PUT, key, null, data.value(key, random));
+          return new KeyAccess(OperationKind.PUT, key, data.value(key, random));
         };
-    driver = new EtcdDriver(member.grpc(), false);
-    loop = new OpenLoop(List.of(driver), updates, outcomes, MAX_IN_FLIGHT, plan.rate());
+    driver = new EtcdDriver(member.grpc());
+    loop = new OpenLoop(driver, updates, outcomes, MAX_IN_FLIGHT, plan.rate());
     loop.start();
   }
 

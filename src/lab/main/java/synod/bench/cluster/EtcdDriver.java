@@ -3,13 +3,9 @@ package synod.bench.cluster;
 import static com.google.protobuf.UnsafeByteOperations.unsafeWrap;
 
 import com.google.protobuf.ByteString;
-import io.etcd.jetcd.api.Compare;
-import io.etcd.jetcd.api.DeleteRangeRequest;
 import io.etcd.jetcd.api.KVGrpc;
 import io.etcd.jetcd.api.PutRequest;
 import io.etcd.jetcd.api.RangeRequest;
-import io.etcd.jetcd.api.RequestOp;
-import io.etcd.jetcd.api.TxnRequest;
 import io.etcd.jetcd.api.WatchGrpc;
 import io.etcd.jetcd.api.WatchRequest;
 import io.etcd.jetcd.api.WatchResponse;
@@ -29,16 +25,13 @@ import synod.bench.load.KeyAccess;
 public final class EtcdDriver implements Driver {
   private final ManagedChannel channel;
   private final KVGrpc.KVStub stub;
-  private final boolean stale;
 
   /**
    * @param server the address of the server to use
-   * @param stale whether reads may be stale ("serializable" in etcd's terms)
    */
-  public EtcdDriver(InetSocketAddress server, boolean stale) {
+  public EtcdDriver(InetSocketAddress server) {
     channel = connect(server);
     stub = KVGrpc.newStub(channel);
-    this.stale = stale;
   }
 
   /** Opens a connection that accepts responses of any size. */
@@ -55,29 +48,8 @@ public final class EtcdDriver implements Driver {
     ByteString key = unsafeWrap(operation.key());
     switch (operation.kind()) {
       case PUT -> stub.put(put(operation.key(), operation.value()), observer(reply));
-      case GET ->
-          stub.range(
-              RangeRequest.newBuilder().setKey(key).setSerializable(stale).build(),
-              observer(reply));
-      case DELETE ->
-          stub.deleteRange(DeleteRangeRequest.newBuilder().setKey(key).build(), observer(reply));
-      case TXN -> stub.txn(transaction(operation), observer(reply));
+      case GET -> stub.range(RangeRequest.newBuilder().setKey(key).build(), observer(reply));
     }
-  }
-
-  private static TxnRequest transaction(KeyAccess operation) {
-    ByteString key = unsafeWrap(operation.key());
-    return TxnRequest.newBuilder()
-        .addCompare(
-            Compare.newBuilder()
-                .setKey(key)
-                .setTarget(Compare.CompareTarget.VERSION)
-                .setResult(Compare.CompareResult.GREATER)
-                .setVersion(0))
-        .addSuccess(RequestOp.newBuilder().setRequestPut(put(operation.key(), operation.value())))
-        .addSuccess(RequestOp.newBuilder().setRequestPut(put(operation.other(), operation.value())))
-        .addSuccess(RequestOp.newBuilder().setRequestRange(RangeRequest.newBuilder().setKey(key)))
-        .build();
   }
 
   public static PutRequest put(byte[] key, byte[] value) {

@@ -2,18 +2,22 @@ package synod.bench.cluster;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.OptionalLong;
+import java.util.List;
 import synod.bench.cluster.Servers.Member;
 import synod.cli.io.CommandFailedException;
+import synod.cli.io.Version;
 import synod.cli.local.LocalCluster;
 import synod.cli.local.LocalNode;
 import synod.cli.local.NodeLauncher;
 import synod.node.config.Ports;
 
 /** A Synod cluster whose processes this program starts and stops. */
-public class LocalSynodServers extends SynodServers {
+public class LocalSynodServers implements Servers {
+  private static final Duration ELECTION_TIMEOUT = Duration.ofSeconds(5);
+  private static final String NO_LEADER = "no node reports itself as leader";
   private static final Duration START_TIMEOUT = Duration.ofSeconds(120);
 
   private final LocalCluster cluster;
@@ -21,7 +25,6 @@ public class LocalSynodServers extends SynodServers {
   private boolean closed;
 
   LocalSynodServers(LocalCluster cluster, TargetName target) {
-    super(cluster.nodes().stream().map(LocalNode::config).toList());
     this.cluster = cluster;
     this.target = target;
   }
@@ -30,15 +33,12 @@ public class LocalSynodServers extends SynodServers {
    * Prepares a cluster on free ports, with the usual JVM flags; starts nothing.
    *
    * @param directory the directory to create
-   * @param target selects the build and the transport
-   * @throws CommandFailedException if the target's file is not a Synod build
+   * @param target selects the transport
    */
   public static LocalSynodServers create(Path directory, int nodes, TargetName target) {
-    Path build = target.build();
     String settings = "synod.transport = " + (target.usesAkka() ? "akka" : "direct") + "\n";
-    NodeLauncher launcher = build == null ? NodeLauncher.REAL : NodeLauncher.ofBuild(build);
     return new LocalSynodServers(
-        LocalCluster.create(directory, Ports.free(nodes), settings, launcher), target);
+        LocalCluster.create(directory, Ports.free(nodes), settings, NodeLauncher.REAL), target);
   }
 
   @Override
@@ -93,13 +93,51 @@ public class LocalSynodServers extends SynodServers {
   }
 
   @Override
-  OptionalLong pid(String name) {
-    return cluster.node(name).pid();
+  public List<Member> members() {
+    return cluster.nodes().stream().map(LocalNode::config).map(this::member).toList();
+  }
+
+  private Member member(synod.membership.Member node) {
+    InetSocketAddress grpc = new InetSocketAddress(node.host(), node.etcdPort().number());
+    InetSocketAddress http = new InetSocketAddress(node.host(), node.clientPort());
+    return new Member(node.name(), http, grpc, cluster.node(node.name()).pid());
+  }
+
+  /**
+   * Waits until a node reports itself as leader. During a leader change, there is briefly no
+   * leader.
+   */
+  @Override
+  public Member leader() {
+    return Retry.until(ELECTION_TIMEOUT, NO_LEADER, this::findLeader);
+  }
+
+  private Member findLeader() {
+    Member leader = null;
+    JsonNode highest = null;
+    for (Member member : members()) {
+      try {
+        JsonNode status = member.get("/v1/status");
+        if (status.path("leading").asBoolean()
+            && (highest == null || LocalNode.BY_BALLOT.compare(status, highest) > 0)) {
+          leader = member;
+          highest = status;
+        }
+      } catch (IOException e) {
+        continue; // Treat an unreachable node as not being the leader.
+      }
+    }
+    return leader;
   }
 
   @Override
   public String version() {
-    return target.build() == null ? super.version() : "synod in " + target.build();
+    return new Version().getVersion()[0];
+  }
+
+  @Override
+  public Counters counters() {
+    return Counters.read(members(), "synod_elections_total", Double::sum);
   }
 
   @Override

@@ -54,7 +54,7 @@ public interface Servers extends AutoCloseable {
    *
    * @param http the address of its HTTP API
    * @param grpc its address for etcd clients
-   * @param pid its process id; empty if it isn't running or this program didn't start it
+   * @param pid its process id; empty if it isn't running
    */
   record Member(String name, InetSocketAddress http, InetSocketAddress grpc, OptionalLong pid) {
     /** The base URL of the HTTP API. */
@@ -86,9 +86,7 @@ public interface Servers extends AutoCloseable {
   }
 
   /** Kills a member (SIGKILL) and waits until it has exited. */
-  default void kill(Member member) {
-    throw new CommandFailedException(member.name() + " was not started by this program");
-  }
+  void kill(Member member);
 
   List<Member> members();
 
@@ -105,7 +103,7 @@ public interface Servers extends AutoCloseable {
   /** Returns the counter totals since the servers were started. */
   Counters counters();
 
-  /** Process ids of the running members; empty if this program didn't start them. */
+  /** Process ids of the running members. */
   default List<Long> pids() {
     return members().stream().flatMap(member -> member.pid().stream().boxed()).toList();
   }

@@ -1,32 +1,29 @@
 package synod.bench.cluster;
 
-import java.util.ArrayList;
 import java.util.List;
-import java.util.function.IntFunction;
+import java.util.function.Supplier;
 import synod.bench.load.Driver;
 
-/** A cluster under test, together with the clients that send requests to it. Not thread-safe. */
+/** A cluster under test, together with the client that sends requests to it. Not thread-safe. */
 public final class Target implements AutoCloseable {
   private final String name;
   private final Servers servers;
-  private final IntFunction<Driver> connecting;
-  private final List<Driver> clients = new ArrayList<>();
+  private final Supplier<Driver> connecting;
+  private Driver client;
 
   /**
    * @param servers the cluster, which may be shared with other targets
-   * @param connecting creates the client for a given zero-based number, once the servers are
-   *     running
+   * @param connecting creates the client once the servers are running
    */
-  public Target(String name, Servers servers, IntFunction<Driver> connecting) {
+  public Target(String name, Servers servers, Supplier<Driver> connecting) {
     this.name = name;
     this.servers = servers;
     this.connecting = connecting;
   }
 
-  /** Returns a target whose clients use the leader, and are of the kind that the name selects. */
+  /** Returns a target whose client uses the leader, and is of the kind that the name selects. */
   public static Target atLeader(String name, Servers servers) {
-    return new Target(
-        name, servers, number -> TargetName.of(name).connect(List.of(servers.leader())));
+    return new Target(name, servers, () -> TargetName.of(name).connect(List.of(servers.leader())));
   }
 
   public String name() {
@@ -37,30 +34,27 @@ public final class Target implements AutoCloseable {
     return servers;
   }
 
-  /**
-   * Returns the first {@code count} clients, creating them if necessary. Each client has its own
-   * connections and is prepared for its share of the in-flight operations.
-   */
-  public List<Driver> clients(int count, int outstanding) {
-    while (clients.size() < count) {
-      clients.add(connecting.apply(clients.size()));
+  /** Returns the client, and connects it if necessary. */
+  public Driver client() {
+    if (client == null) {
+      client = connecting.get();
     }
-    List<Driver> first = List.copyOf(clients.subList(0, count));
-    first.forEach(client -> client.prepare((outstanding + count - 1) / count));
-    return first;
+    return client;
   }
 
-  /** Calls {@link Driver#end} on all clients. */
+  /** Calls {@link Driver#end} on the client. */
   public void endLoad() throws InterruptedException {
-    for (Driver client : clients) {
+    if (client != null) {
       client.end();
     }
   }
 
-  /** Closes the clients, not the servers. */
+  /** Closes the client, not the servers. */
   @Override
   public void close() {
-    clients.forEach(Driver::close);
-    clients.clear();
+    if (client != null) {
+      client.close();
+      client = null;
+    }
   }
 }

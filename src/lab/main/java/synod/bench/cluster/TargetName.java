@@ -1,46 +1,25 @@
 package synod.bench.cluster;
 
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.List;
 import synod.bench.cluster.Servers.Member;
 import synod.bench.load.Driver;
 
-/**
- * A parsed target name. {@code synod}, {@code grpc}, {@code akka} and {@code etcd} select a store
- * and a client. {@code FILE.jar} and {@code grpc:FILE.jar} select another build of Synod.
- *
- * @param client the kind of client
- * @param build the synod.jar of another build; null for this build
- */
-public record TargetName(String client, Path build) {
+/** The name of a target, which selects a store and a client. */
+public record TargetName(String client) {
   public static final String SYNOD = "synod";
   public static final String GRPC = "grpc";
   public static final String AKKA = "akka";
   public static final String ETCD = "etcd";
 
-  private static final String JAR = ".jar";
-
   /**
    * @throws IllegalArgumentException if there is no such target
    */
   public static TargetName of(String name) {
-    if (!name.endsWith(JAR)) {
-      if (!List.of(SYNOD, GRPC, AKKA, ETCD).contains(name)) {
-        throw new IllegalArgumentException(
-            "unknown target \""
-                + name
-                + "\": expected synod, grpc, akka, etcd, or another build as FILE.jar or grpc:FILE.jar");
-      }
-      return new TargetName(name, null);
+    if (!List.of(SYNOD, GRPC, AKKA, ETCD).contains(name)) {
+      throw new IllegalArgumentException(
+          "unknown target \"" + name + "\": expected synod, grpc, akka or etcd");
     }
-    String client = name.startsWith(GRPC + ":") ? GRPC : SYNOD;
-    Path build =
-        Path.of(client.equals(SYNOD) ? name : name.substring(client.length() + 1)).toAbsolutePath();
-    if (!Files.isReadable(build)) {
-      throw new IllegalArgumentException("the target " + name + " is not a readable file");
-    }
-    return new TargetName(client, build);
+    return new TargetName(name);
   }
 
   /**
@@ -48,15 +27,13 @@ public record TargetName(String client, Path build) {
    *
    * @param outstanding the maximum number of operations in flight
    */
-  public Driver connect(List<Member> nodes, int outstanding, boolean stale) {
-    return usesGrpc()
-        ? new EtcdDriver(nodes.get(0).grpc(), stale)
-        : new SynodDriver(nodes, outstanding, stale);
+  public Driver connect(List<Member> nodes, int outstanding) {
+    return usesGrpc() ? new EtcdDriver(nodes.get(0).grpc()) : new SynodDriver(nodes, outstanding);
   }
 
-  /** Connects a client with linearizable reads and up to 4,096 operations in flight. */
+  /** Connects a client with up to 4,096 operations in flight. */
   public Driver connect(List<Member> nodes) {
-    return connect(nodes, 4_096, false);
+    return connect(nodes, 4_096);
   }
 
   /** Whether the client uses etcd's gRPC API. */

@@ -40,10 +40,7 @@ public final class KubernetesDriver implements Driver {
 
   private final List<ManagedChannel> channels;
 
-  /**
-   * Separate connections for the watches and the background paginated lists, whose responses are
-   * large.
-   */
+  /** Separate connections for the watches, whose responses are large. */
   private final List<ManagedChannel> background;
 
   private final AtomicInteger turn = new AtomicInteger();
@@ -52,7 +49,6 @@ public final class KubernetesDriver implements Driver {
   private final AtomicLong compacted = new AtomicLong();
   private volatile KubernetesLoad load = KubernetesLoad.UPDATE;
   private volatile ObjectWatches watches;
-  private volatile Completion reader;
 
   public KubernetesDriver(List<InetSocketAddress> nodes) {
     channels = nodes.stream().map(EtcdDriver::connect).toList();
@@ -69,20 +65,6 @@ public final class KubernetesDriver implements Driver {
     load = KubernetesLoad.of(next.operation());
     if (load == KubernetesLoad.UPDATE_WATCHED) {
       watches = new ObjectWatches(background, revision.get(), this::compact);
-    } else if (load == KubernetesLoad.UPDATE_PAGING) {
-      readPages();
-    }
-  }
-
-  /**
-   * Repeatedly lists all objects with pagination, in the background. Stops after a failure, so that
-   * the failure remains visible in {@code reader}.
-   */
-  private synchronized void readPages() {
-    if (load == KubernetesLoad.UPDATE_PAGING) {
-      reader = new Completion();
-      reader.thenRun(this::readPages);
-      list(next(background), all().setLimit(PAGE_OBJECTS), 0, reader);
     }
   }
 
@@ -90,7 +72,7 @@ public final class KubernetesDriver implements Driver {
   public void send(KeyAccess operation, Reply reply) {
     KVGrpc.KVStub node = next(channels);
     switch (load) {
-      case UPDATE, UPDATE_WATCHED, UPDATE_PAGING -> update(node, operation, reply);
+      case UPDATE, UPDATE_WATCHED -> update(node, operation, reply);
       case PAGES -> list(node, all().setLimit(PAGE_OBJECTS), 0, reply);
       case LIST -> list(node, all(), 0, reply);
       case COUNT ->
@@ -193,13 +175,9 @@ public final class KubernetesDriver implements Driver {
   @Override
   public void end() throws InterruptedException {
     KubernetesLoad ended = load;
-    synchronized (this) {
-      load = KubernetesLoad.UPDATE;
-    }
+    load = KubernetesLoad.UPDATE;
     if (ended == KubernetesLoad.UPDATE_WATCHED) {
       watches.end();
-    } else if (ended == KubernetesLoad.UPDATE_PAGING) {
-      reader.await("the paging reader");
     }
     compact(revision.get()).await("a compaction");
   }

@@ -2,7 +2,6 @@ package synod.bench.kubernetes;
 
 import java.util.Locale;
 import synod.bench.load.Load;
-import synod.bench.load.Mix;
 import synod.bench.load.OperationKind;
 
 /** A workload that resembles the requests of Kubernetes API servers for one kind of object. */
@@ -11,8 +10,6 @@ public enum KubernetesLoad {
   UPDATE,
   /** Updates while every node serves a watch and the history is compacted every second. */
   UPDATE_WATCHED,
-  /** Updates while a concurrent reader repeatedly lists all objects with pagination. */
-  UPDATE_PAGING,
   /** Paginated lists of all objects, with all pages read at the same revision. */
   PAGES,
   /** Lists of all objects in one response. */
@@ -36,9 +33,8 @@ public enum KubernetesLoad {
    */
   public Load load(int updates) {
     return switch (this) {
-      case UPDATE, UPDATE_WATCHED, UPDATE_PAGING ->
-          Load.of(label(), Mix.of(OperationKind.PUT), updates, 0);
-      case PAGES, LIST, COUNT -> Load.of(label(), Mix.of(OperationKind.GET), 1, 0);
+      case UPDATE, UPDATE_WATCHED -> new Load(label(), OperationKind.PUT, updates, 0);
+      case PAGES, LIST, COUNT -> new Load(label(), OperationKind.GET, 1, 0);
     };
   }
 }

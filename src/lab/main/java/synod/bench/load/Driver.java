@@ -23,9 +23,6 @@ public interface Driver extends AutoCloseable {
     }
   }
 
-  /** Prepares for the next workload. Called while no operations are in flight. */
-  default void prepare(int outstanding) {}
-
   /** Starts the background activity of a workload, if it has any. */
   default void begin(Load load) {}
 

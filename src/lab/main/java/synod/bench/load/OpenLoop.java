@@ -1,7 +1,6 @@
 package synod.bench.load;
 
 import java.time.Duration;
-import java.util.List;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.HdrHistogram.Histogram;
@@ -14,6 +13,7 @@ import org.HdrHistogram.Histogram;
 public final class OpenLoop implements Generator {
   private static final long POLL_MILLIS = 50;
 
+  private final Driver client;
   private final Workload.Source source;
   private final OutcomeCounts outcomes;
   private final int rate;
@@ -24,22 +24,16 @@ public final class OpenLoop implements Generator {
   private volatile long begun;
   private volatile boolean stopped;
 
-  /**
-   * @param clients the clients, among which the in-flight operations are divided evenly
-   */
   public OpenLoop(
-      List<Driver> clients,
-      Workload.Source source,
-      OutcomeCounts outcomes,
-      int outstandingMax,
-      int rate) {
+      Driver client, Workload.Source source, OutcomeCounts outcomes, int outstandingMax, int rate) {
+    this.client = client;
     this.source = source;
     this.outcomes = outcomes;
     this.rate = rate;
     this.workers = new Worker[outstandingMax];
     this.idle = new ArrayBlockingQueue<>(outstandingMax);
     for (int i = 0; i < outstandingMax; i++) {
-      workers[i] = new Worker(clients.get(i % clients.size()));
+      workers[i] = new Worker();
       idle.add(workers[i]);
     }
     pacer.setDaemon(true);
@@ -108,12 +102,7 @@ public final class OpenLoop implements Generator {
   private final class Worker implements Driver.Reply {
     private static final long IDLE = Long.MIN_VALUE;
 
-    private final Driver client;
     private volatile long dueNanos = IDLE;
-
-    private Worker(Driver client) {
-      this.client = client;
-    }
 
     private void begin(long due) {
       dueNanos = due;

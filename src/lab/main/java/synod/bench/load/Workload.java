@@ -8,8 +8,8 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.stream.Stream;
 
 /**
- * Generates the operations of a benchmark run from its keys, values and key distribution.
- * Generation is cheap, and reproducible for a given seed.
+ * Generates the operations of a benchmark run from its keys and values. Generation is cheap, and
+ * reproducible.
  */
 public final class Workload {
   private static final int VALUES_MAX = 256;
@@ -18,8 +18,7 @@ public final class Workload {
 
   private final KeyGenerator keys;
   private final byte[][] values;
-  private final Distribution distribution;
-  private final SplittableRandom seeds;
+  private final SplittableRandom seeds = new SplittableRandom(1);
   private final LongAdder bytesPut = new LongAdder();
 
   /** A sequence of operations. */
@@ -30,21 +29,14 @@ public final class Workload {
     KeyAccess next();
   }
 
-  public Workload(KeyGenerator keys, int valueBytes, Distribution distribution, long seed) {
-    this(keys, values(valueBytes, valueBytes, seed), distribution, seed);
-  }
-
-  private Workload(KeyGenerator keys, byte[][] values, Distribution distribution, long seed) {
+  private Workload(KeyGenerator keys, byte[][] values) {
     this.keys = keys;
     this.values = values;
-    this.distribution = distribution;
-    this.seeds = new SplittableRandom(seed);
   }
 
-  /** Returns a workload in which all keys are equally likely, with a fixed seed. */
+  /** Returns a workload in which all keys are equally likely. */
   public static Workload uniform(int keys, int keyBytes, int valueBytes) {
-    return new Workload(
-        new KeyGenerator(keys, keyBytes), valueBytes, Distribution.uniform(keys), 1);
+    return new Workload(new KeyGenerator(keys, keyBytes), values(valueBytes, valueBytes));
   }
 
   /** Returns the workload of 10,000 keys of 16 bytes with values of 100 bytes. */
@@ -55,17 +47,14 @@ public final class Workload {
   /** Like {@link #uniform}, for keys with a common prefix and a range of value sizes. */
   public static Workload objects(String prefix, int keys, int minBytes, int maxBytes) {
     return new Workload(
-        new KeyGenerator(prefix, keys, OBJECT_NAME_BYTES),
-        values(minBytes, maxBytes, 1),
-        Distribution.uniform(keys),
-        1);
+        new KeyGenerator(prefix, keys, OBJECT_NAME_BYTES), values(minBytes, maxBytes));
   }
 
   /** Returns incompressible values with evenly spaced sizes, the largest first. */
-  private static byte[][] values(int minBytes, int maxBytes, long seed) {
+  private static byte[][] values(int minBytes, int maxBytes) {
     int count = Math.max(1, Math.min(VALUES_MAX, VALUES_BYTES_MAX / Math.max(1, maxBytes)));
     byte[][] values = new byte[count][];
-    Random random = new Random(seed);
+    Random random = new Random(1);
     for (int i = 0; i < count; i++) {
       values[i] = new byte[maxBytes - (maxBytes - minBytes) * i / count];
       random.nextBytes(values[i]);
@@ -88,17 +77,14 @@ public final class Workload {
   }
 
   /** Returns an endless sequence of operations, which is not thread-safe. */
-  public synchronized Source draw(Mix mix) {
+  public synchronized Source draw(OperationKind kind) {
     SplittableRandom random = seeds.split();
-    return () -> {
-      OperationKind kind = mix.pick(random);
-      return operation(kind, distribution.next(random), random.nextInt(values.length));
-    };
+    return () -> operation(kind, random.nextInt(keys.count()), random.nextInt(values.length));
   }
 
   /** Returns several independent sequences. */
-  public List<Source> draw(Mix mix, int count) {
-    return Stream.generate(() -> draw(mix)).limit(count).toList();
+  public List<Source> draw(OperationKind kind, int count) {
+    return Stream.generate(() -> draw(kind)).limit(count).toList();
   }
 
   /** Returns a thread-safe sequence that puts every key once. */
@@ -114,12 +100,10 @@ public final class Workload {
 
   private KeyAccess operation(OperationKind kind, int key, int value) {
     byte[] name = keys.key(key);
-    int puts = kind == OperationKind.TXN ? 2 : kind == OperationKind.PUT ? 1 : 0;
-    bytesPut.add((long) puts * (name.length + values[value].length));
-    return new KeyAccess(
-        kind,
-        name,
-        puts == 2 ? keys.key((key + 1) % keys.count()) : null,
-        puts > 0 ? values[value] : null);
+    if (kind == OperationKind.GET) {
+      return new KeyAccess(kind, name, null);
+    }
+    bytesPut.add((long) name.length + values[value].length);
+    return new KeyAccess(kind, name, values[value]);
   }
 }

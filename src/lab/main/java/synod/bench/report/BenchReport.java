@@ -31,12 +31,7 @@ public final class BenchReport extends FigureReport {
     Map<String, Object> fields = new LinkedHashMap<>();
     fields.put("target", target);
     fields.put("operation", load.operation());
-    fields.put(
-        load.isOpen() ? "rate" : "outstanding", load.isOpen() ? load.rate() : load.outstanding());
-    fields.put("clients", load.clients());
-    if (load.varied() != null) {
-      fields.put(load.varied().name(), load.varied().value());
-    }
+    fields.put("outstanding", load.outstanding());
     Map<Figure, Double> figures = new EnumMap<>(Figure.class);
     Figure.OF_ROUNDS.forEach(figure -> figures.put(figure, known.getOrDefault(figure, Double.NaN)));
     add(load.label(), target, fields, figures);

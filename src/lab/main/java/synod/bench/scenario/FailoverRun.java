@@ -21,10 +21,15 @@ import synod.cli.io.Waiting;
  * Repeatedly injects a fault into a cluster's leader while clients write to the other nodes, and
  * measures how long no write succeeds.
  *
- * @param attempt the timeout after which a client abandons a write and sends the next one
  * @param warmUp the duration of the load before the first trial
  */
-public record FailoverRun(int clients, Duration attempt, int trials, Duration warmUp) {
+public record FailoverRun(int trials, Duration warmUp) {
+  /** The number of clients. Each writes without a pause, one write at a time. */
+  private static final int CLIENTS = 4;
+
+  /** The timeout after which a client abandons a write and sends the next one. */
+  private static final Duration ATTEMPT = Duration.ofMillis(250);
+
   /** Time limit for the election of a new leader. */
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
@@ -47,9 +52,8 @@ public record FailoverRun(int clients, Duration attempt, int trials, Duration wa
     try (Target target = Target.atLeader(name, servers)) {
       Meter.warmUp(target, warmUp);
     }
-    fault.prepare();
     for (int trial = 1; trial <= trials; trial++) {
-      Member victim = fault.pick(servers);
+      Member victim = servers.leader();
       List<Driver> others =
           servers.without(victim).stream().map(node -> client.connect(List.of(node))).toList();
       try {
@@ -64,9 +68,9 @@ public record FailoverRun(int clients, Duration attempt, int trials, Duration wa
 
   private Map<Figure, Double> trial(List<Driver> others, Runnable strike) {
     List<Driver> drivers =
-        IntStream.range(0, clients).mapToObj(i -> others.get(i % others.size())).toList();
-    Gaps gaps = new Gaps(clients, System.nanoTime());
-    Writers writers = new Writers(drivers, Workload.small(), gaps, attempt);
+        IntStream.range(0, CLIENTS).mapToObj(i -> others.get(i % others.size())).toList();
+    Gaps gaps = new Gaps(CLIENTS, System.nanoTime());
+    Writers writers = new Writers(drivers, Workload.small(), gaps, ATTEMPT);
     try {
       await(gaps, "not all nodes accept writes");
       gaps.restart();

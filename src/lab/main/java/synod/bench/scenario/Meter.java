@@ -52,19 +52,19 @@ final class Meter implements AutoCloseable {
     generator.start();
   }
 
-  /** Connects the clients and starts the workload. */
+  /** Connects the client and starts the workload. */
   static Meter start(Target target, Load load, Workload workload, OutcomeCounts outcomes) {
-    List<Driver> clients = target.clients(load.clients(), load.outstanding());
-    clients.forEach(client -> client.begin(load));
+    Driver client = target.client();
+    client.begin(load);
     if (load.isOpen()) {
-      Workload.Source source = workload.draw(load.mix());
+      Workload.Source source = workload.draw(load.kind());
       return new Meter(
           target,
           outcomes,
-          new OpenLoop(clients, source, outcomes, load.outstanding(), load.rate()));
+          new OpenLoop(client, source, outcomes, load.outstanding(), load.rate()));
     }
-    List<Workload.Source> sources = workload.draw(load.mix(), load.outstanding());
-    return new Meter(target, outcomes, new ClosedLoop(clients, sources, outcomes));
+    List<Workload.Source> sources = workload.draw(load.kind(), load.outstanding());
+    return new Meter(target, outcomes, new ClosedLoop(List.of(client), sources, outcomes));
   }
 
   /** Runs puts without measuring them, so that the JVMs of the client and the servers compile. */
@@ -80,7 +80,7 @@ final class Meter implements AutoCloseable {
     OutcomeCounts outcomes = new OutcomeCounts();
     int fillers = Math.max(1, Math.min(FILLERS, FILL_BYTES / Math.max(1, workload.valueBytes())));
     List<Workload.Source> sources = Collections.nCopies(fillers, workload.fill());
-    ClosedLoop loop = new ClosedLoop(target.clients(1, fillers), sources, outcomes);
+    ClosedLoop loop = new ClosedLoop(List.of(target.client()), sources, outcomes);
     try (Meter meter = new Meter(target, outcomes, loop)) {
       long before = -1;
       long changedAt = System.nanoTime();

@@ -8,7 +8,6 @@ import synod.bench.load.ClosedLoop;
 import synod.bench.load.Completion;
 import synod.bench.load.Driver;
 import synod.bench.load.KeyAccess;
-import synod.bench.load.Mix;
 import synod.bench.load.OperationKind;
 import synod.bench.load.OutcomeCounts;
 import synod.bench.load.Workload;
@@ -26,7 +25,7 @@ final class Writers {
     drivers.forEach(driver -> writers.add(new Writer(writers.size(), driver, gaps, timeout)));
     loop =
         new ClosedLoop(
-            writers, workload.draw(Mix.of(OperationKind.PUT), writers.size()), new OutcomeCounts());
+            writers, workload.draw(OperationKind.PUT, writers.size()), new OutcomeCounts());
     loop.start();
   }
 

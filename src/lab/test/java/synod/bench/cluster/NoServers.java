@@ -28,4 +28,7 @@ public interface NoServers extends Servers {
 
   @Override
   default void close() {}
+
+  @Override
+  default void kill(Member member) {}
 }

@@ -22,7 +22,7 @@ class GeneratorTest {
   }
 
   private Workload.Source puts() {
-    return workload.draw(Mix.of(OperationKind.PUT));
+    return workload.draw(OperationKind.PUT);
   }
 
   @Test
@@ -77,7 +77,7 @@ class GeneratorTest {
   void anOpenLoopCountsTheTimeThatAnOperationHadToWaitForItsTurn() throws Exception {
     // Only one operation may be in flight and the first one is delayed. The following operations
     // therefore have a high latency, although they complete instantly.
-    OpenLoop loop = new OpenLoop(List.of(driver), puts(), outcomes, 1, 1_000);
+    OpenLoop loop = new OpenLoop(driver, puts(), outcomes, 1, 1_000);
     loop.start();
     await(() -> overdue(loop).getTotalCount() >= 100);
     for (int i = 0; i < 50; i++) {
@@ -95,7 +95,7 @@ class GeneratorTest {
 
   @Test
   void overdueOperationsOfAnOpenLoopAreCountedWithTheirDelay() throws Exception {
-    OpenLoop loop = new OpenLoop(List.of(driver), puts(), outcomes, 2, 1_000);
+    OpenLoop loop = new OpenLoop(driver, puts(), outcomes, 2, 1_000);
     loop.start();
     await(() -> driver.inFlight() == 2);
     await(() -> overdue(loop).getTotalCount() >= 100);

@@ -1,7 +1,6 @@
 package synod.bench.report;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.within;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -12,14 +11,12 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import synod.bench.load.Load;
-import synod.bench.load.Mix;
 import synod.bench.load.OperationKind;
-import synod.bench.load.Size;
 
 class BenchReportTest {
   private static final Load PUT_1 = Load.puts(1, 0);
   private static final Load PUT_64 = Load.puts(64, 0);
-  private static final Load PACED = Load.of("a<b", Mix.of(OperationKind.GET), 100, 2_000);
+  private static final Load GET_100 = new Load("a<b", OperationKind.GET, 100, 0);
 
   @TempDir private Path directory;
   private final BenchReport results = Reports.begun(new BenchReport());
@@ -81,16 +78,6 @@ class BenchReportTest {
   }
 
   @Test
-  void loadsWithDifferentClientCountsAreDistinct() {
-    add("synod", PUT_64, 10_000, 500);
-    add("synod", PUT_64.by(16), 5_000, 900);
-
-    assertThat(printed(""))
-        .anyMatch(line -> line.startsWith("put 64  "))
-        .anyMatch(line -> line.startsWith("put 64, 16 clients  "));
-  }
-
-  @Test
   void ratiosAreTakenRoundByRound() throws Exception {
     threeRounds();
 
@@ -112,23 +99,18 @@ class BenchReportTest {
   @Test
   void theJsonHasTheSameResults() throws Exception {
     threeRounds();
-    add("synod", PACED, 2_000, 80);
-    add("synod", PUT_64.by(16), 2_000, 80);
+    add("synod", GET_100, 2_000, 80);
 
     JsonNode json = Reports.json(report("etcd"), directory);
     assertThat(json.path("machine").path("syncMicros").asDouble()).isEqualTo(112);
     assertThat(json.path("partial").asBoolean()).isFalse();
-    assertThat(json.path("rounds")).hasSize(9);
+    assertThat(json.path("rounds")).hasSize(8);
     JsonNode median = json.path("medians").path(0);
     assertThat(median.path("outstanding").asInt()).isEqualTo(64);
     assertThat(median.path("perSecond").asDouble()).isEqualTo(12_000);
     assertThat(median.path("flushesPerOperation").isNull()).isTrue();
     assertThat(json.path("ratios").path(0).path("perSecond").path("median").asDouble())
         .isEqualTo(5);
-    assertThat(json.path("medians").findValues("rate")).hasSize(1);
-    assertThat(json.path("medians").findValuesAsText("clients"))
-        .containsOnlyOnce("16")
-        .contains("1");
   }
 
   @Test
@@ -147,28 +129,5 @@ class BenchReportTest {
     report.markIncomplete("interrupted");
 
     assertThat(Reports.printed(report)).contains("PARTIAL: interrupted");
-  }
-
-  @Test
-  void figuresOfSeveralSizesAreGroupedBySize() throws Exception {
-    List<Size> sizes = Size.of(List.of(3, 5), List.of(10), List.of(100));
-    for (Size size : sizes) {
-      add("synod", PUT_1.at(size.varied()), 3_000 / size.nodes(), 300 * size.nodes());
-      add("synod", PUT_64.at(size.varied()), 30_000 / size.nodes(), 900 * size.nodes());
-    }
-
-    assertThat(printed("")).anyMatch(line -> line.startsWith("put 64, 5 nodes  synod"));
-    JsonNode json = Reports.json(report(""), directory);
-    assertThat(json.path("medians").findValuesAsText("nodes")).containsExactly("3", "3", "5", "5");
-  }
-
-  @Test
-  void onlyOneQuantityMayVaryAndNoValueMayRepeat() {
-    assertThat(Size.of(List.of(3), List.of(10), List.of(100)))
-        .containsExactly(new Size(3, 10, 100, null));
-    assertThatThrownBy(() -> Size.of(List.of(3, 5), List.of(1, 2), List.of(100)))
-        .hasMessageContaining("only one of --nodes, --keys and --value-bytes");
-    assertThatThrownBy(() -> Size.of(List.of(3), List.of(1, 1), List.of(100)))
-        .hasMessageContaining("twice");
   }
 }

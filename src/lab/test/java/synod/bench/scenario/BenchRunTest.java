@@ -22,7 +22,6 @@ import synod.bench.cluster.Target;
 import synod.bench.load.Driver;
 import synod.bench.load.KeyAccess;
 import synod.bench.load.Load;
-import synod.bench.load.Mix;
 import synod.bench.load.OperationKind;
 import synod.bench.load.Workload;
 import synod.bench.report.BenchReport;
@@ -31,7 +30,7 @@ import synod.bench.report.Reports;
 @Timeout(120)
 class BenchRunTest {
   private static final Load PUT = Load.puts(2, 0);
-  private static final Load GET = Load.of("get", Mix.of(OperationKind.GET), 3, 0);
+  private static final Load GET = new Load("get", OperationKind.GET, 3, 0);
 
   private final ExecutorService network = Executors.newSingleThreadExecutor();
   private final BenchReport results = new BenchReport();
@@ -56,8 +55,8 @@ class BenchRunTest {
     }
 
     @Override
-    public void prepare(int outstanding) {
-      lost |= dies && outstanding == GET.outstanding() && gets.incrementAndGet() == 3;
+    public void begin(Load load) {
+      lost |= dies && load.equals(GET) && gets.incrementAndGet() == 3;
     }
 
     @Override
@@ -72,8 +71,8 @@ class BenchRunTest {
   @Test
   void anUnavailableTargetIsSkippedAndItsEarlierResultsAreKept(@TempDir Path directory)
       throws Exception {
-    Target steady = new Target("steady", NoServers.of("a"), number -> new Dying(false));
-    Target dying = new Target("dying", NoServers.of("b"), number -> new Dying(true));
+    Target steady = new Target("steady", NoServers.of("a"), () -> new Dying(false));
+    Target dying = new Target("dying", NoServers.of("b"), () -> new Dying(true));
     new BenchRun(
             List.of(dying, steady),
             List.of(PUT, GET),
@@ -123,7 +122,7 @@ class BenchRunTest {
             return new CpuTime(reading, Math.min(reading, 2 * busyWindows) * 0.5);
           }
         };
-    Target target = new Target("jvm", servers, number -> new Dying(false));
+    Target target = new Target("jvm", servers, () -> new Dying(false));
     List<String> progress = new ArrayList<>();
 
     new BenchRun(

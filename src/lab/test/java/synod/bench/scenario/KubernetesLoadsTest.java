@@ -50,7 +50,7 @@ class KubernetesLoadsTest {
         SYNOD.clientEndpoints().stream()
             .map(node -> new InetSocketAddress(node.getHost(), node.getPort()))
             .toList();
-    return new Target("grpc", NoServers.of("a"), number -> new KubernetesDriver(nodes));
+    return new Target("grpc", NoServers.of("a"), () -> new KubernetesDriver(nodes));
   }
 
   private static OutcomeCounts run(Target target, KubernetesLoad load, Workload workload)

@@ -2,17 +2,13 @@ package synod.bench.scenario;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.util.List;
 import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
 import synod.bench.cluster.NoServers;
 import synod.bench.cluster.Target;
 import synod.bench.load.HeldDriver;
-import synod.bench.load.Load;
-import synod.bench.load.OutcomeCounts;
 import synod.bench.load.Workload;
 
 @Timeout(60)
@@ -26,7 +22,7 @@ class MeterTest {
     HeldDriver driver = new HeldDriver();
 
     Workload workload = Workload.uniform(KEYS, 16, valueBytes);
-    try (Target target = new Target("held", NoServers.of("a"), number -> driver)) {
+    try (Target target = new Target("held", NoServers.of("a"), () -> driver)) {
       FutureTask<Void> filling =
           new FutureTask<>(
               () -> {
@@ -45,36 +41,5 @@ class MeterTest {
       filling.get();
     }
     assertThat(driver.sent()).hasSize(KEYS);
-  }
-
-  @ParameterizedTest
-  @ValueSource(booleans = {false, true})
-  void clientsShareTheOperationsInFlightEvenly(boolean open) throws Exception {
-    Load load = Load.puts(7, open ? 1_000 : 0).by(3);
-    Workload workload = Workload.uniform(KEYS, 16, 10);
-    List<HeldDriver> clients = List.of(new HeldDriver(), new HeldDriver(), new HeldDriver());
-    try (Target target = new Target("held", NoServers.of("a"), clients::get)) {
-      Meter meter = Meter.start(target, load, workload, new OutcomeCounts());
-      awaitInFlight(clients, 3, 2, 2);
-
-      // Each client starts a new operation as soon as one of its operations completes.
-      clients.get(1).succeedOne();
-      clients.get(1).succeedOne();
-      awaitInFlight(clients, 3, 2, 2);
-
-      meter.close();
-      for (HeldDriver client : clients) {
-        while (client.inFlight() > 0) {
-          client.succeedOne();
-        }
-      }
-      assertThat(meter.drain()).isTrue();
-    }
-  }
-
-  private static void awaitInFlight(List<HeldDriver> clients, Integer... counts) {
-    while (!clients.stream().map(HeldDriver::inFlight).toList().equals(List.of(counts))) {
-      Thread.onSpinWait();
-    }
   }
 }
