@@ -19,9 +19,7 @@ import synod.paxos.Quorums;
 /**
  * Stops Paxos roles according to a plan. During a run, the plan stops every role of every node
  * once. It also stops the leader's proposer, and as many acceptors at once as the cluster
- * tolerates. If the demo owns the cluster, each node's chaos scheduler also stops random roles. In
- * a shared cluster, a quorum of acceptors always stays up, and the schedulers remain disabled so
- * that no roles are stopped after this program dies.
+ * tolerates. Each node's chaos scheduler also stops random roles.
  */
 final class DemoChaos {
   /** Selects which roles are stopped. */
@@ -34,7 +32,7 @@ final class DemoChaos {
   private static final List<String> ALL_ROLES =
       List.of("acceptor", "proposer", "learner", "gateway");
   private static final int SHORTEST_MILLIS = 400;
-  static final int LONGEST_MILLIS = 1_500;
+  private static final int LONGEST_MILLIS = 1_500;
 
   /**
    * Fraction of the run during which planned stops occur. The remainder lets the last roles restart
@@ -43,7 +41,6 @@ final class DemoChaos {
   private static final double PLANNED_SHARE = 0.85;
 
   private final Mode mode;
-  private final boolean isShared;
   private final List<? extends HttpNode> nodes;
   private final Quorums quorums;
   private final Http http;
@@ -67,16 +64,9 @@ final class DemoChaos {
    */
   private record Stop(@Nullable HttpNode node, String role) {}
 
-  /** Creates an empty plan. A cluster is shared if other clients also use it. */
-  DemoChaos(
-      Mode mode,
-      boolean isShared,
-      List<? extends HttpNode> nodes,
-      Quorums quorums,
-      Http http,
-      long seed) {
+  /** Creates an empty plan. */
+  DemoChaos(Mode mode, List<? extends HttpNode> nodes, Quorums quorums, Http http, long seed) {
     this.mode = mode;
-    this.isShared = isShared;
     this.nodes = nodes;
     this.quorums = quorums;
     this.http = http;
@@ -119,14 +109,12 @@ final class DemoChaos {
     intervalNanos = (long) (durationNanos * PLANNED_SHARE / (plan.size() + 1));
     dueAt = now + intervalNanos;
     nextAttemptAt = dueAt;
-    if (!isShared) {
-      schedule(roles());
-    }
+    schedule(roles());
   }
 
   /** Disables random role stops. Roles that are down restart automatically. */
   void stop() throws IOException {
-    if (mode != Mode.OFF && !isShared) {
+    if (mode != Mode.OFF) {
       schedule(List.of());
     }
   }
@@ -175,7 +163,7 @@ final class DemoChaos {
 
   private boolean perform(Stop stop, NodeStatuses statuses) {
     if (stop.node() != null) {
-      return (!isShared || canTolerate(1, statuses)) && kill(stop.node(), stop.role(), downtime());
+      return kill(stop.node(), stop.role(), downtime());
     }
     return stop.role().equals("proposer") ? killLeader(statuses) : killMinority(statuses);
   }

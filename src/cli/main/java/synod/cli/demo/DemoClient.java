@@ -51,7 +51,6 @@ final class DemoClient {
 
   private static final List<OperationTally.Kind> MIX = List.of(PUT, PUT, GET, GET, DELETE);
 
-  private final String prefix;
   private final List<? extends HttpNode> nodes;
   private final StoreClient client;
   private final Random random;
@@ -60,12 +59,10 @@ final class DemoClient {
   /**
    * Creates a client.
    *
-   * @param prefix the prefix of all keys
    * @param random used only by this client
    */
-  DemoClient(String prefix, List<? extends HttpNode> nodes, StoreClient client, Random random) {
+  DemoClient(List<? extends HttpNode> nodes, StoreClient client, Random random) {
 
-    this.prefix = prefix;
     this.nodes = nodes;
     this.client = client;
     this.random = random;
@@ -86,14 +83,6 @@ final class DemoClient {
       }
       pace.await();
     }
-  }
-
-  /** Writes the initial value of every key, and returns a description of the data. */
-  String populate() {
-    CAPITALS.forEach((country, capital) -> client.write(put(country, capital), nodes));
-    String first = COUNTRIES.get(0);
-    return "%d capitals; first: %scapital/%s = %s"
-        .formatted(CAPITALS.size(), prefix, first, CAPITALS.get(first));
   }
 
   /** Reads every key through every node. */
@@ -120,7 +109,7 @@ final class DemoClient {
   }
 
   private Bytes key(String country) {
-    return Bytes.utf8(prefix + "capital/" + country);
+    return Bytes.utf8("capital/" + country);
   }
 
   private <T> T any(List<T> choices) {

@@ -68,7 +68,7 @@ public final class DemoCommand implements AddedCommand {
       description = "Roles to stop at random: acceptors, all or off (${DEFAULT-VALUE}).")
   private String chaosMode;
 
-  @Mixin private DemoOptions options = new DemoOptions(16, 200);
+  @Mixin private DemoOptions options = new DemoOptions();
 
   @Option(
       names = "--step",
@@ -80,7 +80,7 @@ public final class DemoCommand implements AddedCommand {
       description = "Keep the cluster's data, logs and configuration even if the demo succeeds.")
   private boolean keep;
 
-  private final Screen screen = Screen.standard();
+  private final Screen screen;
   private final BufferedReader keyboard =
       new BufferedReader(new InputStreamReader(System.in, UTF_8));
 
@@ -89,6 +89,14 @@ public final class DemoCommand implements AddedCommand {
 
   /** Whether the nodes have been ended. Guarded by this object, so that none starts afterwards. */
   private boolean hasEnded;
+
+  public DemoCommand() {
+    this(Screen.standard());
+  }
+
+  DemoCommand(Screen screen) {
+    this.screen = screen;
+  }
 
   @Override
   public Integer call() throws IOException, InterruptedException {
@@ -132,7 +140,7 @@ public final class DemoCommand implements AddedCommand {
     cluster.awaitServing(cluster.nodes(), Stage.TIMEOUT, progress -> {});
     Stage stage = new Stage(cluster, quorums, directory, screen);
     DemoRun run =
-        new DemoRun(options, "", cluster.nodes(), new Http(DemoRun.HTTP_TIMEOUT), mode, screen);
+        new DemoRun(options, cluster.nodes(), new Http(DemoRun.HTTP_TIMEOUT), mode, screen);
     try (Story story = new Story(cluster, stage, run, quorums, screen)) {
       story.firstElection();
       if (waitsForEnter) {

@@ -5,7 +5,7 @@ import picocli.CommandLine.Option;
 import synod.cli.io.Durations;
 import synod.cli.workload.WorkloadOptions;
 
-/** Workload options shared by the demo and exercise commands. */
+/** The options of the demo's workload. */
 final class DemoOptions extends WorkloadOptions {
   @Option(
       names = "--duration",
@@ -14,8 +14,8 @@ final class DemoOptions extends WorkloadOptions {
       description = "Minimum duration of the workload, such as 90s or 2m (${DEFAULT-VALUE}).")
   private Duration duration;
 
-  DemoOptions(int clients, int rate) {
-    super(clients, rate);
+  DemoOptions() {
+    super(16, 200);
   }
 
   Duration duration() {

@@ -39,7 +39,7 @@ import synod.paxos.Quorums;
 
 /**
  * Runs concurrent clients against a cluster while fault injection stops roles. Records every
- * operation for the linearizability check. Used by the {@code demo} and {@code exercise} commands.
+ * operation for the linearizability check.
  */
 final class DemoRun {
   /**
@@ -56,13 +56,12 @@ final class DemoRun {
    * Client timeouts. Fault injection stops roles, not nodes, so a node may respond again
    * immediately after a timeout.
    */
-  static final Failover.Timeouts CLIENT_TIMEOUTS =
+  private static final Failover.Timeouts CLIENT_TIMEOUTS =
       new Failover.Timeouts(
           Duration.ofMillis(1_500), HTTP_TIMEOUT, Duration.ofSeconds(8), Duration.ZERO);
 
   private final Screen screen;
   private final DemoOptions options;
-  private final String prefix;
   private final List<? extends HttpNode> nodes;
   private final List<? extends HttpNode> gateways;
   private final Http http;
@@ -87,13 +86,11 @@ final class DemoRun {
   /**
    * Prepares a run.
    *
-   * @param prefix the prefix of all keys used; empty if no other clients use the cluster
    * @param nodes all nodes of the cluster, which must be available
    * @throws CommandFailedException if no node responds
    */
   DemoRun(
       DemoOptions options,
-      String prefix,
       List<? extends HttpNode> nodes,
       Http http,
       DemoChaos.Mode mode,
@@ -101,24 +98,18 @@ final class DemoRun {
       throws IOException {
     this.screen = screen;
     this.options = options;
-    this.prefix = prefix;
     this.nodes = nodes;
     this.http = http;
     NodeStatuses begin = NodeStatuses.read(nodes, http);
     this.gateways = nodes.stream().filter(node -> begin.runs(node.name(), "gateway")).toList();
     this.quorums = begin.quorums();
-    this.chaos = new DemoChaos(mode, !prefix.isEmpty(), nodes, quorums, http, options.seed());
+    this.chaos = new DemoChaos(mode, nodes, quorums, http, options.seed());
     this.threads = Executors.newFixedThreadPool(options.clients());
     Path directory = Files.createTempDirectory("synod-history-");
     this.historyFile = directory.resolve("history.jsonl");
     directory.toFile().deleteOnExit();
     historyFile.toFile().deleteOnExit();
     this.history = new HistoryWriter(historyFile, System::nanoTime);
-  }
-
-  /** The nodes that serve clients. */
-  List<? extends HttpNode> gateways() {
-    return gateways;
   }
 
   Acknowledged acknowledged() {
@@ -133,18 +124,9 @@ final class DemoRun {
     return http;
   }
 
-  Quorums quorums() {
-    return quorums;
-  }
-
   /** The number of operations that the concurrent clients have finished. */
   long operations() {
     return tally.total();
-  }
-
-  /** Writes the initial value of every key, and returns a description of the data. */
-  String populate() {
-    return client("setup", new OperationTally(), 0).populate();
   }
 
   /**
@@ -225,7 +207,7 @@ final class DemoRun {
   }
 
   /** Interrupts the clients and waits for their last requests. */
-  void end() {
+  private void end() {
     threads.shutdownNow();
     try {
       threads.awaitTermination(CLIENT_TIMEOUTS.attempt().toMillis(), TimeUnit.MILLISECONDS);
@@ -238,7 +220,7 @@ final class DemoRun {
     Random random = new Random(options.seed() + number);
     StoreClient client =
         new StoreClient(name, http, history, acknowledged, counting, CLIENT_TIMEOUTS, random);
-    return new DemoClient(prefix, gateways, client, random);
+    return new DemoClient(gateways, client, random);
   }
 
   /** Checks the clients' success rate, and verifies that all planned role stops were performed. */

@@ -1,6 +1,5 @@
 /**
- * The demo, which shows from the events of five real nodes how Paxos survives failures, and the
- * exercise, which runs the demo's workload against an existing cluster.
+ * The demo, which shows from the events of five real nodes how Paxos survives failures.
  *
  * <p>Internal API: may change in any release.
  */

@@ -2,7 +2,6 @@ package synod.cli.workload;
 
 import java.util.Arrays;
 import java.util.HashMap;
-import java.util.LongSummaryStatistics;
 import java.util.Map;
 import synod.checker.history.Bytes;
 import synod.checker.history.Invocation;
@@ -37,15 +36,6 @@ public final class Acknowledged {
     writes.computeIfPresent(
         new Place(change.revision(), Bytes.of(change.key())),
         (any, write) -> isMadeBy(change, write) ? null : write);
-  }
-
-  /** Removes the writes up to and including the given revision. */
-  synchronized void removeUpTo(long revision) {
-    writes.keySet().removeIf(place -> place.revision() <= revision);
-  }
-
-  synchronized LongSummaryStatistics revisions() {
-    return writes.keySet().stream().mapToLong(Place::revision).summaryStatistics();
   }
 
   private static boolean isMadeBy(KeyChange change, Invocation write) {

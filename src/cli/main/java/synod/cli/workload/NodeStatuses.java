@@ -151,14 +151,6 @@ public record NodeStatuses(Map<String, JsonNode> nodes) {
     return ofRoles("stops", role -> true);
   }
 
-  /** The latest slot that the leader knows to be chosen. */
-  public Optional<JsonNode> latestSlot() {
-    return leader()
-        .map(name -> of(name).path("recentSlots"))
-        .filter(slots -> !slots.isEmpty())
-        .map(slots -> slots.get(slots.size() - 1));
-  }
-
   /** Returns whether the expected number of nodes responded and all their roles are up. */
   public boolean isWhole(int expected) {
     return nodes.size() == expected && down().isEmpty();

@@ -46,12 +46,12 @@ class DemoChaosTest {
     chaos =
         new DemoChaos(
             DemoChaos.Mode.ACCEPTORS,
-            true,
             NAMES.stream().map(name -> new Node(name, url)).toList(),
             FIVE,
             new Http(Duration.ofSeconds(5)),
             1);
     chaos.start(0, 10 * SECOND);
+    orders.set(0);
   }
 
   @AfterEach
@@ -72,17 +72,10 @@ class DemoChaosTest {
   }
 
   @Test
-  void inASharedClusterAQuorumStaysUp() {
-    assertThat(orders).as("no schedule that would go on without this program").hasValue(0);
-
+  void aMinorityIsStoppedAtOnceOnlyWhileAllAcceptorsAreUp() {
     chaos.proceed(5 * SECOND, up(4));
     assertThat(orders).as("two of five at once, with one down").hasValue(0);
     chaos.proceed(6 * SECOND, up(5));
     assertThat(orders).as("two of five at once").hasValue(2);
-
-    chaos.proceed(8 * SECOND, up(3));
-    assertThat(orders).as("one more, with two down").hasValue(2);
-    chaos.proceed(9 * SECOND, up(4));
-    assertThat(orders).as("one more, with one down").hasValue(3);
   }
 }

@@ -1,12 +1,16 @@
 package synod.cli.demo;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import java.io.ByteArrayOutputStream;
+import java.io.PrintStream;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -27,9 +31,11 @@ class DemoCommandTest {
   void aSmallDemoSucceedsAndChaosStopsRoles() throws Exception {
     PackagedNodes.use();
     Path result = directory.resolve("result.json");
+    ByteArrayOutputStream shown = new ByteArrayOutputStream();
 
     int exitCode =
-        new CommandLine(new DemoCommand())
+        new CommandLine(
+                new DemoCommand(new Screen(new PrintStream(shown, true, UTF_8), false, false)))
             .execute(
                 "--nodes",
                 "3",
@@ -49,6 +55,14 @@ class DemoCommandTest {
     assertThat(json.path("acknowledgedWrites").asInt()).isGreaterThan(40);
     assertThat(json.path("stops").path("n3 acceptor").asInt()).isPositive();
     assertThat(json.path("replicas")).hasSize(3);
+    String step = shown.toString(UTF_8).split("(?m)^[23]\\. ", -1)[1];
+    assertThat(step)
+        .containsSubsequence("The client actor pre-populates 16 capitals", "PUT", "GET", "DELETE");
+    for (String kind : List.of("PUT", "GET", "DELETE")) {
+      assertThat(step.lines())
+          .filteredOn(line -> line.contains(kind + " capital/"))
+          .hasSizeGreaterThanOrEqualTo(5);
+    }
   }
 
   @ParameterizedTest
