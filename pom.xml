@@ -125,7 +125,7 @@
     <lint>all</lint>
     <!-- NullAway checks all main code except these packages and their subpackages. -->
     <nullaway.unchecked>synod.bench</nullaway.unchecked>
-    <!-- Flags for the short-lived JVMs of the build, as in scripts/lib.sh. The optimizing compiler and the verification of bytecode take
+    <!-- Flags for the short-lived JVMs of the build, as in scripts/dev/build.sh. The optimizing compiler and the verification of bytecode take
          a large share of their processor time. -->
     <short.lived.flags>-XX:TieredStopAtLevel=1 -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote</short.lived.flags>
     <!-- JVM flags of the test run that only newer JDKs know; see the profiles. -->

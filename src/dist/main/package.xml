@@ -10,6 +10,9 @@
   <baseDirectory>synod-${project.version}</baseDirectory>
   <files>
     <file>
+      <source>${project.basedir}/main/README.md</source>
+    </file>
+    <file>
       <source>${dist.directory}/synod.jar</source>
     </file>
     <file>
@@ -34,10 +37,26 @@
         <include>cluster.conf</include>
         <include>LICENSE</include>
         <include>NOTICE</include>
-        <include>README.md</include>
         <include>CHANGELOG.md</include>
         <include>SECURITY.md</include>
-        <include>docs/**</include>
+        <!-- The guides for operators. The others are about the source tree and the Java libraries. -->
+        <include>docs/alerts.yml</include>
+        <include>docs/grafana-dashboard.json</include>
+        <include>docs/capacity.md</include>
+        <include>docs/commands.md</include>
+        <include>docs/deployment.md</include>
+        <include>docs/etcd.md</include>
+        <include>docs/etcd-flags.md</include>
+        <include>docs/guarantees.md</include>
+        <include>docs/http.md</include>
+        <include>docs/membership.md</include>
+        <include>docs/metrics.md</include>
+        <include>docs/migration.md</include>
+        <include>docs/monitoring.md</include>
+        <include>docs/operations.md</include>
+        <include>docs/recovery.md</include>
+        <include>docs/security.md</include>
+        <include>docs/versions.md</include>
       </includes>
     </fileSet>
     <fileSet>
@@ -51,12 +70,8 @@
       <includes>
         <include>archive</include>
         <include>certs</include>
-        <include>client</include>
-        <include>cluster</include>
-        <include>demo</include>
         <include>deploy</include>
         <include>etcd</include>
-        <include>node</include>
         <include>service</include>
         <include>synod</include>
       </includes>

@@ -38,6 +38,7 @@ class PackageScriptsTest {
           -XX:SharedArchiveFile=*) echo "starts with ${flag#*=}" ;;
           -XX:?Use*GC) [ -z "$SYNOD_JAVA_OPTS" ] || echo "$flag" ;;
           -XshowSettings:properties) printf '    java.home = %s\\n    java.version = 17.0.1\\n' "$JAVA_HOME" ;;
+          name) echo "$SYNOD_COMMAND" ;;
           node) echo "runs a node${SYNOD_ARCHIVER:+ that creates the archive}" ;;
         esac
       done
@@ -47,7 +48,8 @@ class PackageScriptsTest {
 
   /** The scripts that must run on macOS. */
   private static final List<String> PORTABLE =
-      List.of("archive", "client", "cluster", "demo", "etcd", "lib.sh", "node", "synod", "test");
+      Stream.of("archive client cluster demo dev/build.sh etcd lib.sh node synod test".split(" "))
+          .toList();
 
   private static final String POSIX_TOOLS =
       "dirname find grep head mkdir mv realpath rm sed sleep sort touch wc";
@@ -65,7 +67,7 @@ class PackageScriptsTest {
   void unpack() throws Exception {
     unpacked = Files.createDirectories(directory.toRealPath().resolve("synod"));
     Files.createDirectory(unpacked.resolve("scripts"));
-    for (String script : Stream.concat(PORTABLE.stream(), Stream.of("node.jvmopts")).toList()) {
+    for (String script : PackageContentsTest.scripts()) {
       Files.copy(Path.of("scripts", script), unpacked.resolve("scripts").resolve(script));
     }
     Path jar = Files.createFile(unpacked.resolve("synod.jar"));
@@ -173,7 +175,7 @@ class PackageScriptsTest {
 
   @Test
   void theUsersCollectorReplacesTheDefaultOne() throws Exception {
-    assertThat(run("node", home(), "--help", "-Xmx1g -XX:+UseZGC").lines())
+    assertThat(run("etcd", home(), "--help", "-Xmx1g -XX:+UseZGC").lines())
         .containsSubsequence("-XX:+UseG1GC", "-XX:-UseG1GC", "-XX:+UseZGC");
   }
 
@@ -185,10 +187,27 @@ class PackageScriptsTest {
   }
 
   @Test
-  void theOtherScriptsReachJava() throws Exception {
-    for (String script : List.of("client", "cluster", "demo", "etcd")) {
-      assertThat(run(script, home(), "status", "-XX:+UseZGC")).as(script).endsWith("-XX:+UseZGC\n");
-    }
+  void theLauncherPassesANameByWhichTheUserCanCallIt() throws Exception {
+    ProcessBuilder name = command("synod", home(), "");
+    name.command().add("name");
+    Path launcher = unpacked.resolve("scripts/synod");
+
+    assertThat(run(name.directory(unpacked.toFile()))).isEqualTo("scripts/synod\n");
+    assertThat(run(name.directory(launcher.getParent().toFile()))).isEqualTo("./synod\n");
+    name.directory(directory.resolve("jdk").toFile());
+    Path onThePath =
+        Files.createSymbolicLink(directory.resolve("bin/synod"), launcher.resolveSibling("etcd"));
+    assertThat(run(name)).as("another program has the name").isEqualTo(launcher + "\n");
+    Files.delete(onThePath);
+    Files.createSymbolicLink(onThePath, launcher);
+    assertThat(run(name)).isEqualTo("synod\n");
+  }
+
+  @Test
+  void aPackageWithoutItsJarDoesNotTryToBuild() throws Exception {
+    Files.delete(unpacked.resolve("synod.jar"));
+
+    assertThat(run(command("synod", home(), ""), 1)).contains("synod.jar is missing: unpack");
   }
 
   @Test
@@ -218,7 +237,7 @@ class PackageScriptsTest {
   }
 
   private String startNode(Path home) throws Exception {
-    return run("node", home, "n1", "");
+    return run("synod", home, "node", "");
   }
 
   private String run(String script, Path home, String argument, String jvmFlags) throws Exception {

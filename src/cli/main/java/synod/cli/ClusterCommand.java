@@ -65,7 +65,7 @@ final class ClusterCommand {
       description = {
         "Start all nodes that aren't running, and return once the cluster serves writes.",
         "The first start in a directory creates the cluster; later starts keep its data.",
-        "To add nodes, list them in the cluster.conf in --dir, and start again. To remove nodes, run synod member remove, and delete them from that file."
+        "To add nodes, list them in the cluster.conf in --dir, and start again. To remove nodes, run \"synod member remove\", and delete them from that file."
       })
   void start(@Mixin NewClusterOptions options) {
     long begin = System.nanoTime();

@@ -9,7 +9,7 @@ import picocli.CommandLine.Spec;
     name = "completion",
     mixinStandardHelpOptions = true,
     description =
-        "Print a completion script for bash and zsh. Load it with: source <(synod completion)")
+        "Print a completion script for bash and zsh. Load it with: source <(${ROOT-COMMAND-NAME} completion)")
 final class CompletionCommand implements Runnable {
   @Spec private CommandSpec spec;
 

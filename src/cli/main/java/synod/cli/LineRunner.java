@@ -11,6 +11,7 @@ import picocli.CommandLine;
 import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.ParameterException;
 import synod.cli.io.Failures;
+import synod.cli.io.Launcher;
 import synod.cli.io.Spelling;
 import synod.cli.io.Streams;
 import synod.cli.io.Table;
@@ -86,7 +87,7 @@ final class LineRunner {
     StringWriter errors = new StringWriter();
     int exitCode =
         command
-            .setErr(new PrintWriter(errors))
+            .setErr(Launcher.CURRENT.adapting(new PrintWriter(errors)))
             .setExpandAtFiles(false)
             .setParameterExceptionHandler(LineRunner::explain)
             .setExecutionExceptionHandler(new Failures())
@@ -127,7 +128,7 @@ final class LineRunner {
     if (command == null) {
       return noSuch(String.join(" ", path));
     }
-    streams.line(command.getUsageMessage().stripTrailing());
+    streams.line(Launcher.CURRENT.adapt(command.getUsageMessage().stripTrailing()));
     return ExitCode.OK;
   }
 

@@ -21,6 +21,7 @@ import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
 import java.util.List;
 import java.util.Locale;
+import synod.cli.io.Launcher;
 import synod.log.LogQueue;
 
 /**
@@ -104,6 +105,10 @@ public final class Logging extends ContextAwareBase implements Configurator {
     return appender;
   }
 
+  private static String message(ILoggingEvent event) {
+    return Launcher.CURRENT.adapt(String.valueOf(event.getFormattedMessage()));
+  }
+
   /** Passes the lines of libraries through the queue as well, because they log on the loop too. */
   static final class Queued extends UnsynchronizedAppenderBase<ILoggingEvent> {
     private final Appender<ILoggingEvent> target;
@@ -135,7 +140,7 @@ public final class Logging extends ContextAwareBase implements Configurator {
       field(line, "ts", time.format(event.getInstant()));
       field(line, "logger", event.getLoggerName());
       field(line, "node", System.getProperty("synod.node", ""));
-      field(line, "msg", String.valueOf(event.getFormattedMessage()));
+      field(line, "msg", message(event));
       field(line, "stacktrace", ThrowableProxyUtil.asString(event.getThrowableProxy()));
       return line.append("}\n").toString();
     }
@@ -167,7 +172,7 @@ public final class Logging extends ContextAwareBase implements Configurator {
           .append(' ')
           .append(logger.substring(logger.lastIndexOf('.') + 1))
           .append(" - ")
-          .append(event.getFormattedMessage())
+          .append(message(event))
           .append(System.lineSeparator())
           .append(ThrowableProxyUtil.asString(event.getThrowableProxy()))
           .toString();

@@ -19,6 +19,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
 import synod.cli.io.AddedCommand;
 import synod.cli.io.Failures;
 import synod.cli.io.Http;
+import synod.cli.io.Launcher;
 import synod.cli.io.Spelling;
 import synod.cli.io.Streams;
 import synod.cli.io.Version;
@@ -43,7 +44,7 @@ import synod.node.Endpoint;
     versionProvider = Version.class,
     description = "A Paxos key-value store that speaks etcd's API.",
     commandListHeading = "",
-    footer = "%nRun synod COMMAND --help for a command's options.",
+    footer = "%nRun \"synod COMMAND --help\" for a command's options.",
     preprocessor = LeadingOptions.class,
     synopsisSubcommandLabel = "COMMAND")
 public final class Main {
@@ -113,6 +114,9 @@ public final class Main {
    */
   private static CommandLine withHandlers(CommandLine synod) {
     return synod
+        .setCommandName(Launcher.CURRENT.name())
+        .setOut(Launcher.CURRENT.adapting(synod.getOut()))
+        .setErr(Launcher.CURRENT.adapting(synod.getErr()))
         .setExpandAtFiles(false)
         .setExecutionExceptionHandler(new Failures())
         .setParameterExceptionHandler(Main::explain);

@@ -14,7 +14,7 @@ async function load(schedule) {
   const rule = document.querySelector('[name=rule]:checked').value;
   const response = await fetch(`/data?${new URLSearchParams({ rule, schedule })}`).catch(() => null);
   if (!response?.ok) {
-    setText(byId('error'), response ? await response.text() : 'The sandbox does not answer. Start it again: scripts/synod sandbox --page');
+    setText(byId('error'), response ? await response.text() : 'The sandbox does not answer. Start it again with the same command.');
     byId('error').scrollIntoView({ block: 'nearest' });
     return;
   }

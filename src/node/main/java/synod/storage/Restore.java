@@ -91,7 +91,7 @@ public final class Restore {
       throw new StorageRefusedException(
           "data directory "
               + data
-              + " was being restored, and that was interrupted: run synod restore again");
+              + " was being restored, and that was interrupted: run \"synod restore\" again");
     }
   }
 

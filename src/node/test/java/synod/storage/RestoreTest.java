@@ -92,7 +92,7 @@ class RestoreTest {
       assertThatThrownBy(this::open)
           .as(at)
           .isInstanceOf(StorageRefusedException.class)
-          .hasMessageContainingAll(data.toString(), "interrupted", "run synod restore again");
+          .hasMessageContainingAll(data.toString(), "interrupted", "run \"synod restore\" again");
       assertThatThrownBy(() -> DataDirectory.openStateReadOnly(data).close())
           .isInstanceOf(StorageRefusedException.class);
       restore();
@@ -117,7 +117,7 @@ class RestoreTest {
                     }))
         .isInstanceOf(StorageRefusedException.class)
         .hasMessageContainingAll(data.toString(), "add disk space, and restore again");
-    assertThatThrownBy(this::open).hasMessageContaining("run synod restore again");
+    assertThatThrownBy(this::open).hasMessageContaining("run \"synod restore\" again");
   }
 
   private static void stop(String at, String step) {

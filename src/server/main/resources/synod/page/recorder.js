@@ -74,6 +74,6 @@ export class Recorder {
     el('a', { href, download }).click();
     URL.revokeObjectURL(href);
     setText(byId('record'), 'Record');
-    setText(byId('record-note'), `Saved to your downloads. Play it with: scripts/synod playback ~/Downloads/${download}`);
+    setText(byId('record-note'), `Saved to your downloads. Play it with: synod playback ~/Downloads/${download}`);
   }
 }

@@ -36,7 +36,7 @@ import synod.storage.snapshot.SnapshotException;
     name = "backup",
     description = {
       "Back up a running cluster to a file.",
-      "The file is an etcd snapshot with keys, history, leases and users; synod restore or etcdutl creates a new cluster from it.",
+      "The file is an etcd snapshot with keys, history, leases and users; \"synod restore\" or etcdutl creates a new cluster from it.",
       "--timeout limits the wait for each node to start sending."
     },
     defaultValueProvider = BackupCommand.DefaultTimeout.class,

@@ -12,6 +12,7 @@ import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.Option;
 import synod.cli.io.ExitCodes;
 import synod.cli.io.JsonOutput;
+import synod.cli.io.Launcher;
 import synod.cli.io.Table;
 import synod.cli.remote.NodeAnswers;
 import synod.cli.remote.NodeAnswers.NodeAnswer;
@@ -61,7 +62,7 @@ public final class HealthCommand extends StoreCommand {
     if (stopping != null) {
       return canStop(health, stopping);
     }
-    print(health, text(health));
+    print(health, Launcher.CURRENT.adapt(text(health)));
     return switch (health.path("verdict").asText()) {
       case "healthy" -> ExitCode.OK;
       case "degraded" -> ExitCodes.DEGRADED;
@@ -108,7 +109,7 @@ public final class HealthCommand extends StoreCommand {
     }
     List<String> lines = findings(health);
     lines.add(name + " cannot be stopped now: " + obstacle + ".");
-    print(json, String.join(System.lineSeparator(), lines));
+    print(json, Launcher.CURRENT.adapt(String.join(System.lineSeparator(), lines)));
     return ExitCodes.CONDITION_FAILED;
   }
 

@@ -11,6 +11,7 @@ import java.util.Set;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
 import synod.cli.io.JsonOutput;
+import synod.cli.io.Launcher;
 import synod.cli.io.Table;
 import synod.cli.remote.NodeAnswers.NodeAnswer;
 import synod.cli.remote.PresentMembers;
@@ -50,7 +51,7 @@ public final class StatusCommand extends StoreCommand {
               answer ->
                   streams()
                       .line(answer.node().name() + ": " + answer.json().path("notReady").asText()));
-      tolerance(answers).ifPresent(streams()::line);
+      tolerance(answers).map(Launcher.CURRENT::adapt).ifPresent(streams()::line);
     }
     boolean serves =
         answers.stream()
@@ -77,7 +78,7 @@ public final class StatusCommand extends StoreCommand {
     if (up < needed) {
       String outlook =
           answers.stream().anyMatch(StatusCommand::lacksData)
-              ? ". Not every member has usable data: synod health says what to do"
+              ? ". Not every member has usable data: \"synod health\" says what to do"
               : ", and no data is lost";
       return Optional.of(present + "writes are blocked until a quorum is up" + outlook);
     }

@@ -14,7 +14,7 @@ import synod.client.WriteOptions;
     name = "put",
     description = {
       "Set a key. If the value begins with a dash, put -- before it, as in put k -- -1.",
-      "Without VALUE and --file, the value is read from standard input: date | scripts/client put now"
+      "Without VALUE and --file, the value is read from standard input: date | ${ROOT-COMMAND-NAME} put now"
     },
     exitCodeList = {
       "0:stored",

@@ -9,10 +9,10 @@ import picocli.CommandLine.Parameters;
     name = "acknowledge-loss",
     description = {
       "Give up the acknowledged writes that only one member still holds.",
-      "The member moves its data aside and rejoins. Save the writes first, with synod backup --stale at that member."
+      "The member moves its data aside and rejoins. Save the writes first, with \"synod backup --stale\" at that member."
     })
 final class AcknowledgeLoss extends MemberChange {
-  @Parameters(paramLabel = "NODE", description = "The member that synod health names.")
+  @Parameters(paramLabel = "NODE", description = "The member that \"synod health\" names.")
   private String name;
 
   @Override

@@ -6,10 +6,13 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import synod.cli.io.JsonOutput;
+import synod.cli.io.Launcher;
 import synod.membership.Member;
 
 /** One member in a {@link MemberList}. Changes to this entry are reflected in the list. */
 record MemberEntry(ObjectNode json) {
+  private static final String HEALTH = Launcher.CURRENT.adapt("\"synod health\"");
+
   String name() {
     return json.path("name").asText();
   }
@@ -83,11 +86,11 @@ record MemberEntry(ObjectNode json) {
     String name = state.path("name").asText().replace('_', ' ');
     long lag = state.path("slotsBehind").asLong();
     if (isIsolated()) {
-      return name + "; see synod health";
+      return name + "; see " + HEALTH;
     } else if (state.path("failed").asBoolean()) {
-      return name + ", but a role has stopped permanently; see synod health";
+      return name + ", but a role has stopped permanently; see " + HEALTH;
     } else if (otherDisk().isPresent()) {
-      return name + ", without the disk that has its vote; see synod health";
+      return name + ", without the disk that has its vote; see " + HEALTH;
     }
     return lag == 0 ? name : name + ", " + lag + " slots behind";
   }

@@ -16,6 +16,7 @@ import synod.cli.etcd.EtcdFlags;
 import synod.cli.etcd.FlagTable;
 import synod.cli.etcd.LogFlags;
 import synod.cli.io.Failures;
+import synod.cli.io.Launcher;
 import synod.cli.io.Version;
 import synod.endpoint.ClientEndpoint;
 import synod.etcd.admin.EtcdOptions;
@@ -31,7 +32,7 @@ import synod.node.config.NodeConfig;
 public final class EtcdCommand implements Runnable {
   private static final String HELP =
       """
-      Usage: scripts/etcd [FLAGS]
+      Usage: %s etcd [FLAGS]
 
       Runs a node of Synod that serves etcd's v3 interface, until Ctrl-C, SIGTERM or its removal from
       the cluster. Takes etcd's flags, its environment variables (ETCD_NAME for --name), and its
@@ -52,7 +53,8 @@ public final class EtcdCommand implements Runnable {
 
   /** Runs the command without picocli, and returns the exit code. */
   public static int execute(List<String> flags) {
-    PrintWriter err = new PrintWriter(System.err, true, StandardCharsets.UTF_8);
+    PrintWriter err =
+        Launcher.CURRENT.adapting(new PrintWriter(System.err, true, StandardCharsets.UTF_8));
     try {
       run(flags, new PrintWriter(System.out, true, StandardCharsets.UTF_8));
       return 0;
@@ -80,7 +82,7 @@ public final class EtcdCommand implements Runnable {
 
   private static void run(List<String> flags, PrintWriter out) {
     if (flags.contains("--help") || flags.contains("-help") || flags.contains("-h")) {
-      out.print(HELP.replace("%s", FlagTable.help()));
+      out.print(HELP.formatted(Launcher.CURRENT.name(), FlagTable.help()));
       out.flush();
       return;
     }

@@ -14,6 +14,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.slf4j.LoggerFactory;
 import synod.cli.io.CommandFailedException;
+import synod.cli.io.Launcher;
 import synod.node.config.NodeConfig;
 import synod.storage.DataDirectory;
 import synod.storage.Restore;
@@ -49,7 +50,7 @@ record EtcdData(Path directory) {
       Then stop etcd on all members, copy the snapshot to each of them, and run there:
 
         mv %1$s %2$s
-        scripts/synod restore snapshot.db --data-dir %1$s --keep-revisions
+        %3$s restore snapshot.db --data-dir %1$s --keep-revisions
 
       Start all members again with the same --initial-cluster. docs/migration.md has the details.""";
 
@@ -169,7 +170,7 @@ record EtcdData(Path directory) {
     }
     if (restoredFor.isEmpty()) {
       throw new CommandFailedException(
-          IN_USE_BY_ETCD.formatted(absolute, unused(absolute, ".etcd")));
+          IN_USE_BY_ETCD.formatted(absolute, unused(absolute, ".etcd"), Launcher.CURRENT.name()));
     }
     if (!isForced && !restoredFor.keySet().equals(members)) {
       throw new CommandFailedException(

@@ -29,12 +29,12 @@ import synod.storage.backup.BackupFile;
       "Restore a backup on a new node, before its first start.",
       "Restore every node of the new cluster from the same file; the cluster forms once all of them are running.",
       "A witness needs no backup: it starts with an empty data directory.",
-      "Specify NAME if you use scripts/node, or --data-dir if you use scripts/etcd.",
+      "Specify NAME if you use \"synod node\", or --data-dir if you use \"synod etcd\".",
       "If a restore is interrupted, the node refuses to start until you repeat the restore."
     })
 public final class RestoreCommand implements Runnable {
   static final String FILE =
-      "A file created by synod backup or etcdctl snapshot save (etcd 3.4 or later).";
+      "A file created by \"synod backup\" or \"etcdctl snapshot save\" (etcd 3.4 or later).";
 
   @Spec private CommandSpec spec;
 
@@ -53,7 +53,7 @@ public final class RestoreCommand implements Runnable {
   @Option(
       names = "--data-dir",
       paramLabel = "DIR",
-      description = "The --data-dir of scripts/etcd; must be missing or empty.")
+      description = "The --data-dir of \"synod etcd\"; must be missing or empty.")
   private @Nullable Path etcdData;
 
   @Option(

@@ -28,7 +28,7 @@ public final class UnfenceCommand implements Runnable {
   @Parameters(
       paramLabel = "DIR",
       description =
-          "The node's data directory, such as data/n1, or the --data-dir of scripts/etcd.")
+          "The node's data directory, such as data/n1, or the --data-dir of \"synod etcd\".")
   private Path directory;
 
   @Override

@@ -49,7 +49,7 @@ public final class SandboxPage {
             : Step.parse(text.isEmpty() ? example(rule) : text);
     if (steps.size() > STEPS_MAX) {
       throw new IllegalArgumentException(
-          "the page plays up to " + STEPS_MAX + " steps; synod sandbox --steps plays more");
+          "the page plays up to " + STEPS_MAX + " steps; \"synod sandbox --steps\" plays more");
     }
     return new Play(
         rule.text,

@@ -698,7 +698,7 @@ class OneShotTest {
     assertThat(printed())
         .containsPattern("voter +fenced")
         .containsPattern("witness +ready")
-        .contains(": it is claimed", "1 of 2 acceptors are up", "synod health says what to do");
+        .contains(": it is claimed", "1 of 2 acceptors are up", "\"synod health\" says what to do");
   }
 
   @Test

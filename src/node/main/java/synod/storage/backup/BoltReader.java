@@ -74,7 +74,7 @@ final class BoltReader {
     ByteBuffer meta = read(offset, META_BYTES);
     if (offset == 0 && meta.getInt(16) != Bolt.MAGIC) {
       throw new SnapshotException(
-          "it is not a snapshot file; create one with synod backup or etcdctl snapshot save");
+          "it is not a snapshot file; create one with \"synod backup\" or \"etcdctl snapshot save\"");
     }
     require(meta.getLong(Bolt.CHECKSUM_AT) == Bolt.checksum(meta), "a meta page is invalid");
     require(meta.getInt(20) == Bolt.VERSION, "its bbolt version is unknown");

@@ -52,7 +52,7 @@ final class ChecksummedSource implements BoltReader.Source {
     if (end % SECTOR_BYTES != 0) {
       throw new SnapshotException(
           "it does not end with a checksum, so it is truncated or was copied from a data directory;"
-              + " create a snapshot with synod backup or etcdctl snapshot save");
+              + " create a snapshot with \"synod backup\" or \"etcdctl snapshot save\"");
     }
   }
 
