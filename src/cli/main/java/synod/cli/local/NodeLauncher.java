@@ -5,7 +5,6 @@ import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InputStreamReader;
-import java.net.URL;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -13,24 +12,19 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import org.jspecify.annotations.Nullable;
 import synod.cli.io.CommandFailedException;
 
 /**
- * Starts node processes. They run on the same Java runtime as this program, with the class path and
- * JVM flags of the node's build.
+ * Starts node processes. They use the Java runtime and the class path of this program, and the JVM
+ * flags of its build.
  *
  * @param mainClass main class that accepts {@code node NAME ...}
  * @param jvmFlags additional JVM flags
  * @param wrappers a command prefix for each node name. The prefix must exec the command, as env and
  *     nsenter do
- * @param build the {@code synod.jar} of the build to start; null for the running build
  */
 public record NodeLauncher(
-    String mainClass,
-    List<String> jvmFlags,
-    Map<String, List<String>> wrappers,
-    @Nullable Path build) {
+    String mainClass, List<String> jvmFlags, Map<String, List<String>> wrappers) {
   /** A launcher that starts nodes in the same way as {@code scripts/synod node}. */
   public static final NodeLauncher REAL = new NodeLauncher("synod.cli.Main", List.of());
 
@@ -45,10 +39,6 @@ public record NodeLauncher(
   public NodeLauncher {
     jvmFlags = List.copyOf(jvmFlags);
     wrappers = Map.copyOf(wrappers);
-  }
-
-  public NodeLauncher(String mainClass, List<String> jvmFlags, Map<String, List<String>> wrappers) {
-    this(mainClass, jvmFlags, wrappers, null);
   }
 
   public NodeLauncher(String mainClass, List<String> jvmFlags) {
@@ -66,18 +56,6 @@ public record NodeLauncher(
         new ArrayList<>(List.of("-Xmx" + heapMebibytes + "m", "-XX:-UseG1GC", "-XX:+UseSerialGC"));
     flags.addAll(List.of(more));
     return flags;
-  }
-
-  /**
-   * Returns a launcher for nodes of another build.
-   *
-   * @param jar that build's synod.jar, with the libraries beside it
-   * @throws CommandFailedException if the jar is not a build of Synod
-   */
-  public static NodeLauncher ofBuild(Path jar) {
-    NodeLauncher launcher = new NodeLauncher(REAL.mainClass(), List.of(), Map.of(), jar);
-    launcher.flagsFromFile();
-    return launcher;
   }
 
   /**
@@ -122,7 +100,7 @@ public record NodeLauncher(
   }
 
   private String classPath() {
-    return build == null ? System.getProperty("java.class.path") : build.toString();
+    return System.getProperty("java.class.path");
   }
 
   private List<String> standardFlags() {
@@ -156,29 +134,20 @@ public record NodeLauncher(
    */
   private Optional<Path> archive() {
     String ours = System.getenv("SYNOD_ARCHIVE");
-    if (build == null && (ours != null || System.getenv("SYNOD_ARCHIVER") != null)) {
+    if (ours != null || System.getenv("SYNOD_ARCHIVER") != null) {
       return Optional.ofNullable(ours).map(Path::of);
     }
     return Optional.of(
         Path.of(classPath().split(File.pathSeparator)[0]).resolveSibling("synod.jsa"));
   }
 
-  private static InputStream flagsOf(Path build) throws IOException {
-    return new URL("jar:" + build.toUri() + "!/synod/" + FLAGS).openStream();
-  }
-
   private List<String> flagsFromFile() {
-    try (InputStream file =
-            build == null
-                ? NodeLauncher.class.getResourceAsStream("/synod/" + FLAGS)
-                : flagsOf(build);
+    try (InputStream file = NodeLauncher.class.getResourceAsStream("/synod/" + FLAGS);
         BufferedReader reader =
             new BufferedReader(new InputStreamReader(file, StandardCharsets.UTF_8))) {
       return reader.lines().filter(line -> line.startsWith("-")).toList();
     } catch (IOException e) {
-      throw new CommandFailedException(
-          (build == null ? "this program" : build.toString()) + " is not a build of Synod: " + e,
-          e);
+      throw new CommandFailedException("this program is not a build of Synod: " + e, e);
     }
   }
 }
