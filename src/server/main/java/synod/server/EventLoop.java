@@ -12,7 +12,57 @@ import synod.node.peer.channel.NodeLoop;
  * The node's event loop, as the server uses it. The same thread serves all clients and runs the
  * Paxos roles. State that is confined to it needs no lock. Code that runs on it must not block.
  */
-public record EventLoop(io.netty.channel.EventLoop thread) implements Executor {
+public final class EventLoop implements Executor {
+  /** The most that {@link #now} advances between two polls of the network. */
+  private static final Duration TICK = Duration.ofMillis(200);
+
+  private final io.netty.channel.EventLoop thread;
+
+  private boolean isTicking;
+
+  /** The value of {@link #now} at the last tick. */
+  private long counted;
+
+  /** The {@link System#nanoTime} of the last tick. */
+  private long tickedAt;
+
+  public EventLoop(io.netty.channel.EventLoop thread) {
+    this.thread = thread;
+  }
+
+  public io.netty.channel.EventLoop thread() {
+    return thread;
+  }
+
+  /**
+   * The clock for deadlines that clients must meet, in nanoseconds since the first call. It stops
+   * while the loop does not poll the network, so that no client is blamed for a long turn, a
+   * garbage collection or a paused machine. Each such pause counts as at most 200 ms. Must be
+   * called on the event loop.
+   */
+  public long now() {
+    if (!isTicking) {
+      isTicking = true;
+      awaitTick();
+    }
+    return counted + Math.min(System.nanoTime() - tickedAt, TICK.toNanos());
+  }
+
+  /** Whether more than the given time has passed since {@link #now} returned {@code since}. */
+  public boolean hasPassed(Duration time, long since) {
+    return now() - since > time.toNanos();
+  }
+
+  private void awaitTick() {
+    tickedAt = System.nanoTime();
+    after(
+        TICK,
+        () -> {
+          counted += TICK.toNanos();
+          awaitTick();
+        });
+  }
+
   /** A task that is scheduled to run later. */
   public interface Timer {
     /** Prevents the task from running, unless it has run already. */

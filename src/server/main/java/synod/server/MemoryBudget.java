@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -89,14 +89,13 @@ public final class MemoryBudget {
     private final String client;
     private long bytes;
     private boolean isEvictedLast;
-    private long progressAt = System.nanoTime();
 
     /**
      * The eviction task. Null while the data is being read from the store, which prevents eviction.
      */
     private @Nullable Runnable evict;
 
-    private LongSupplier lastProgress = () -> progressAt;
+    private Predicate<Duration> isStalledFor = time -> false;
 
     private Reservation(String client) {
       this.client = client;
@@ -121,11 +120,6 @@ public final class MemoryBudget {
           });
     }
 
-    /** Records that the client has read part of the response. */
-    public void progress() {
-      progressAt = System.nanoTime();
-    }
-
     /**
      * Makes the reservation evictable. Call this method once the response is waiting only for the
      * client to read it.
@@ -134,19 +128,20 @@ public final class MemoryBudget {
      *     reservation non-evictable again
      */
     public void evictBy(@Nullable Runnable task) {
+      long since = loop.now();
       evict = task;
-      progress();
+      isStalledFor = time -> loop.hasPassed(time, since);
     }
 
     /**
      * Makes the reservation evictable, for one of several responses that a client reads in order.
      *
-     * @param progressAt supplies the {@link System#nanoTime} at which the client last read from any
-     *     of those responses
+     * @param isStalledFor tests whether the client has read nothing of those responses for the
+     *     given time
      */
-    public void evictBy(Runnable task, LongSupplier progressAt) {
+    public void evictBy(Runnable task, Predicate<Duration> isStalledFor) {
       evict = task;
-      lastProgress = progressAt;
+      this.isStalledFor = isStalledFor;
     }
 
     /** Allows eviction only for a request that does not fit when all other memory is free. */
@@ -267,12 +262,11 @@ public final class MemoryBudget {
       isTicking = false;
       return;
     }
-    long now = System.nanoTime();
     boolean isLastResort = reservations.stream().allMatch(each -> each.isEvictedLast);
     for (Reservation reservation : List.copyOf(reservations)) {
       if (reservation.evict != null
           && (isLastResort || !reservation.isEvictedLast)
-          && now - reservation.lastProgress.getAsLong() > EVICTABLE_AFTER.toNanos()) {
+          && reservation.isStalledFor.test(EVICTABLE_AFTER)) {
         reservation.evict.run();
         reservation.release();
       }

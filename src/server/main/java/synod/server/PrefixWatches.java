@@ -1,5 +1,6 @@
 package synod.server;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
@@ -76,5 +77,8 @@ public interface PrefixWatches {
 
     /** The client's IP address. */
     String client();
+
+    /** See {@link Receiver#isStalledFor}. */
+    boolean isStalledFor(Duration time);
   }
 }

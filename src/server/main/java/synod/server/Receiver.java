@@ -26,13 +26,17 @@ public interface Receiver<T> {
   /** The client's IP address. */
   String client();
 
-  /** The {@link System#nanoTime} at which the client last read a part of the response. */
-  default long progressAt() {
-    return System.nanoTime();
+  /**
+   * Whether the client has left its response unread for the given time. Time in which the response
+   * was waiting for the node does not count. Callers must ask repeatedly.
+   */
+  default boolean isStalledFor(Duration time) {
+    return false;
   }
 
   /**
-   * The time without {@linkplain #progressAt progress} after which the response is aborted.
+   * The time for which the client may be {@linkplain #isStalledFor stalled} before the response is
+   * aborted.
    *
    * @param isContended whether other responses are waiting to pin a view
    */

@@ -30,7 +30,9 @@ final class Transfer<T> {
   final Receiver<T> receiver;
   final boolean isShort;
   final CompletableFuture<Void> done = new CompletableFuture<>();
-  final long startedAt = System.nanoTime();
+
+  /** The {@link EventLoop#now} at which the transfer was created. */
+  final long startedAt;
 
   /** Pins a new view; null if the response must be read from its original view. */
   final @Nullable Supplier<ReadView> pin;
@@ -63,7 +65,9 @@ final class Transfer<T> {
       @Nullable Supplier<ReadView> pin,
       boolean isShort,
       Function<ReadView, Slices<T>> open,
-      Receiver<T> receiver) {
+      Receiver<T> receiver,
+      long startedAt) {
+    this.startedAt = startedAt;
     this.pin = pin;
     this.isShort = isShort;
     this.open = open;

@@ -141,7 +141,7 @@ public final class ViewReader {
           NotPermittedException.require(permission.apply(view.access()));
           return open.apply(view);
         };
-    Transfer<T> transfer = new Transfer<>(views::pin, isShort, checked, receiver);
+    Transfer<T> transfer = new Transfer<>(views::pin, isShort, checked, receiver, loop.now());
     start(transfer, views.pin(), isOneKey);
     return transfer.done;
   }
@@ -157,7 +157,7 @@ public final class ViewReader {
       Function<ReadView, Slices<T>> open,
       Receiver<T> receiver) {
     boolean isShort = reads.stream().allMatch(ReaderThreads::isShort);
-    Transfer<T> transfer = new Transfer<>(null, isShort, open, receiver);
+    Transfer<T> transfer = new Transfer<>(null, isShort, open, receiver, loop.now());
     start(transfer, view, isShort && reads.size() == 1);
     return transfer.done;
   }
@@ -353,7 +353,7 @@ public final class ViewReader {
     if (pinned.hasPlaceFor(client)) {
       return CompletableFuture.completedFuture(null);
     }
-    Waiter waiter = new Waiter(client, System.nanoTime(), new CompletableFuture<>());
+    Waiter waiter = new Waiter(client, loop.now(), new CompletableFuture<>());
     waiting.add(waiter);
     keepTicking();
     return waiter.place();
@@ -373,7 +373,7 @@ public final class ViewReader {
       if (pinned.hasPlaceFor(waiter.client())) {
         waiting.remove(waiter);
         waiter.place().complete(null);
-      } else if (isOlder(waiter.since(), MAX_WAIT)) {
+      } else if (loop.hasPassed(MAX_WAIT, waiter.since())) {
         waiting.remove(waiter);
         waiter.place().completeExceptionally(new ViewLostException("too many large responses"));
       }
@@ -393,7 +393,7 @@ public final class ViewReader {
       pinned.limitHeap(latest);
     }
     for (Transfer<?> transfer : pinned.holders()) {
-      transfer.isTooOld |= isOlder(transfer.startedAt, transfer.receiver.maxAge());
+      transfer.isTooOld |= loop.hasPassed(transfer.receiver.maxAge(), transfer.startedAt);
       if (transfer.state == WaitingFor.READER || transfer.state == WaitingFor.ENDED) {
         continue;
       }
@@ -401,8 +401,7 @@ public final class ViewReader {
       if (transfer.receiver.isOver()) {
         end(transfer, null);
       } else if (transfer.isTooOld
-          || (transfer.state == WaitingFor.CLIENT
-              && isOlder(transfer.receiver.progressAt(), timeout))) {
+          || (transfer.state == WaitingFor.CLIENT && transfer.receiver.isStalledFor(timeout))) {
         end(transfer, new ViewLostException("the client read its response too slowly"));
       }
     }
@@ -411,9 +410,5 @@ public final class ViewReader {
     if (!pinned.isEmpty() || !waiting.isEmpty()) {
       keepTicking();
     }
-  }
-
-  private static boolean isOlder(long nanoTime, Duration age) {
-    return System.nanoTime() - nanoTime > age.toNanos();
   }
 }

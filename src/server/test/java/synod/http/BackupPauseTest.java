@@ -43,9 +43,9 @@ class BackupPauseTest {
     }
 
     @Override
-    public long progressAt() {
+    public boolean isStalledFor(Duration time) {
       checks.incrementAndGet();
-      return System.nanoTime() - pause.toNanos();
+      return pause.compareTo(time) > 0;
     }
   }
 

@@ -9,7 +9,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
@@ -82,11 +82,11 @@ class MemoryBudgetTest {
     FakeNetwork network = new FakeNetwork(1);
     MemoryBudget shared = new MemoryBudget(network.loop, 100);
     List<String> evicted = new ArrayList<>();
-    LongSupplier longAgo = () -> System.nanoTime() - TimeUnit.MINUTES.toNanos(1);
+    Predicate<Duration> isStalled = time -> true;
     MemoryBudget.Reservation backup = shared.reserve("a", 10).join();
     backup.evictLast();
-    backup.evictBy(() -> evicted.add("backup"), longAgo);
-    shared.reserve("b", 50).join().evictBy(() -> evicted.add("read"), longAgo);
+    backup.evictBy(() -> evicted.add("backup"), isStalled);
+    shared.reserve("b", 50).join().evictBy(() -> evicted.add("read"), isStalled);
 
     CompletableFuture<MemoryBudget.Reservation> next = shared.reserve("c", 50);
     network.advance(Duration.ofSeconds(1));

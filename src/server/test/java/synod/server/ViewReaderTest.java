@@ -247,7 +247,7 @@ class ViewReaderTest {
           @Override
           public CompletionStage<Void> take(
               String slice, MemoryBudget.Reservation memory, boolean isLast) {
-            takenAt = System.nanoTime();
+            takenAt = loop.now();
             begun.incrementAndGet();
             return new CompletableFuture<>();
           }
@@ -263,8 +263,8 @@ class ViewReaderTest {
           }
 
           @Override
-          public long progressAt() {
-            return takenAt;
+          public boolean isStalledFor(Duration time) {
+            return loop.hasPassed(time, takenAt);
           }
         };
     return reader.send(0, Principal.NODE, GET, view -> endless(), receiver).toCompletableFuture();

@@ -38,7 +38,6 @@ final class SnapshotCall implements CallHandler<SnapshotRequest>, Receiver<Snaps
   private final Backups backups;
   private final ResponseHeader header;
   private final Answers<SnapshotResponse> call;
-  private long progressAt;
 
   SnapshotCall(
       SharedResources resources, Backups backups, MemberIds ids, Answers<SnapshotResponse> call) {
@@ -102,7 +101,6 @@ final class SnapshotCall implements CallHandler<SnapshotRequest>, Receiver<Snaps
   @Override
   public CompletionStage<Void> take(
       SnapshotResponse part, MemoryBudget.@Nullable Reservation memory, boolean isLast) {
-    progressAt = System.nanoTime();
     if (!isLast) {
       return call.send(part, memory);
     }
@@ -124,7 +122,7 @@ final class SnapshotCall implements CallHandler<SnapshotRequest>, Receiver<Snaps
   }
 
   @Override
-  public long progressAt() {
-    return progressAt;
+  public boolean isStalledFor(Duration time) {
+    return call.isStalledFor(time);
   }
 }

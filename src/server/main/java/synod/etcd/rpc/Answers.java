@@ -81,6 +81,11 @@ public interface Answers<A extends Message> {
   /** Lets the client stop reading for longer than the clients of ordinary calls. */
   default void allowPause(Duration time) {}
 
+  /** See {@link Receiver#isStalledFor}. */
+  default boolean isStalledFor(Duration time) {
+    return false;
+  }
+
   /** Ends the call after all queued responses have been sent. */
   void end();
 

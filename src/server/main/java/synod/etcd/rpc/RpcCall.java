@@ -268,6 +268,11 @@ public final class RpcCall<Q extends Message, A extends Message>
     exchange.allowPause(time);
   }
 
+  @Override
+  public boolean isStalledFor(Duration time) {
+    return exchange.isStalledFor(time);
+  }
+
   // Responses
 
   @Override
@@ -329,8 +334,8 @@ public final class RpcCall<Q extends Message, A extends Message>
       }
 
       @Override
-      public long progressAt() {
-        return exchange.progressAt();
+      public boolean isStalledFor(Duration time) {
+        return exchange.isStalledFor(time);
       }
     };
   }

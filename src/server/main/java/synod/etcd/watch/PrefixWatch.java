@@ -136,6 +136,11 @@ public final class PrefixWatch implements PrefixWatches.Watch, Answers<WatchResp
   }
 
   @Override
+  public boolean isStalledFor(Duration time) {
+    return subscriber.isStalledFor(time);
+  }
+
+  @Override
   public String client() {
     return subscriber.client();
   }

@@ -1,5 +1,6 @@
 package synod.etcd.watch;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -193,18 +194,15 @@ final class WatchOutbox {
     }
 
     @Override
-    public long progressAt() {
-      return receiver.progressAt();
+    public boolean isStalledFor(Duration time) {
+      return receiver.isStalledFor(time);
     }
   }
 
   private final class Fragments implements Receiver<WatchResponse> {
-    private long progressAt = System.nanoTime();
-
     @Override
     public CompletionStage<Void> take(
         WatchResponse fragment, MemoryBudget.@Nullable Reservation memory, boolean isLast) {
-      progressAt = System.nanoTime();
       return answers.send(fragment, memory);
     }
 
@@ -219,8 +217,8 @@ final class WatchOutbox {
     }
 
     @Override
-    public long progressAt() {
-      return progressAt;
+    public boolean isStalledFor(Duration time) {
+      return answers.isStalledFor(time);
     }
   }
 

@@ -145,7 +145,7 @@ public final class ResponseWriter implements Exchange.Handler {
       // The piece is built again when the client resumes reading.
       piece
           .reservation()
-          .evictBy(() -> resumeAt = length - exchange.withdraw(), exchange::progressAt);
+          .evictBy(() -> resumeAt = length - exchange.withdraw(), exchange::isStalledFor);
     }
   }
 

@@ -151,7 +151,7 @@ public final class BatchHandler {
     Queue<Request> later = new ArrayDeque<>();
     List<Reply> replies = new ArrayList<>();
     List<CompletableFuture<?>> soon = new ArrayList<>();
-    BatchTransactions transactions = new BatchTransactions(shared.reader(), request.client());
+    BatchTransactions transactions = new BatchTransactions(shared.reader(), request.exchange());
     for (Request each : requests) {
       Optional<Outcome> refusal = refusal(each.operation());
       if (refusal.isPresent()) {
@@ -374,7 +374,6 @@ public final class BatchHandler {
       if (!first.isEmpty()) {
         Piece piece = new Piece(encode(first), null);
         first = List.of();
-        transactions.awaitClient();
         return CompletableFuture.completedFuture(piece);
       }
       if (transactions.hasNext()) {

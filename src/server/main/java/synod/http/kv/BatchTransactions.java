@@ -2,6 +2,7 @@ package synod.http.kv;
 
 import static java.util.Objects.requireNonNull;
 
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Queue;
@@ -20,6 +21,7 @@ import synod.model.request.Reply;
 import synod.server.MemoryBudget;
 import synod.server.Receiver;
 import synod.server.ViewReader;
+import synod.server.net.Exchange;
 import synod.server.read.Slices;
 import synod.server.read.ViewLostException;
 import synod.store.mvcc.TransactionReads;
@@ -42,18 +44,13 @@ final class BatchTransactions {
   private static final CompletionStage<Void> DONE = CompletableFuture.completedFuture(null);
 
   private final ViewReader reader;
-  private final String client;
+  private final Exchange exchange;
   private final Queue<Response> streamed = new ArrayDeque<>();
   private boolean isOver;
 
-  /** Whether a piece has been handed out and the client has not read it yet. */
-  private boolean awaitsClient;
-
-  private long awaitsClientSince;
-
-  BatchTransactions(ViewReader reader, String client) {
+  BatchTransactions(ViewReader reader, Exchange exchange) {
     this.reader = reader;
-    this.client = client;
+    this.exchange = exchange;
   }
 
   /** Submits a transaction. Returns its outcome, or a placeholder if the reply will be streamed. */
@@ -85,7 +82,6 @@ final class BatchTransactions {
 
   /** Returns the next piece of a streamed reply. */
   CompletionStage<Piece> next() {
-    awaitsClient = false;
     Response response = streamed.element();
     return response
         .next()
@@ -94,19 +90,9 @@ final class BatchTransactions {
               if (!(slice.outcome() instanceof Outcome.Partial)) {
                 streamed.remove();
               }
-              awaitClient();
               Reply reply = new Reply(response.id, slice.outcome());
               return new Piece(BatchHandler.encode(List.of(reply)), slice.memory());
             });
-  }
-
-  /**
-   * Records that the response is waiting for the client to read, until {@link #next} is called
-   * again.
-   */
-  void awaitClient() {
-    awaitsClient = true;
-    awaitsClientSince = System.nanoTime();
   }
 
   /** Abandons the unfinished replies, which releases their views. */
@@ -178,12 +164,12 @@ final class BatchTransactions {
 
     @Override
     public String client() {
-      return client;
+      return exchange.client();
     }
 
     @Override
-    public long progressAt() {
-      return awaitsClient ? awaitsClientSince : System.nanoTime();
+    public boolean isStalledFor(Duration time) {
+      return exchange.isStalledFor(time);
     }
   }
 

@@ -1,5 +1,6 @@
 package synod.http.kv;
 
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
@@ -8,6 +9,7 @@ import synod.http.io.HttpResponse;
 import synod.http.io.ResponseStream;
 import synod.server.MemoryBudget;
 import synod.server.Receiver;
+import synod.server.net.Exchange;
 
 /**
  * A response that arrives in slices. A single slice becomes an ordinary body; several slices are
@@ -16,7 +18,7 @@ import synod.server.Receiver;
 public final class SlicedResponse implements Receiver<byte[]>, ResponseStream {
   private static final CompletionStage<Void> DONE = CompletableFuture.completedFuture(null);
 
-  private final String client;
+  private final Exchange exchange;
   private final HttpResponse head;
   private final String contentType;
   private final CompletableFuture<HttpResponse> response = new CompletableFuture<>();
@@ -30,14 +32,13 @@ public final class SlicedResponse implements Receiver<byte[]>, ResponseStream {
   private boolean hasBegun;
   private boolean hasAll;
   private boolean isOver;
-  private long progressAt;
 
   /**
    * @param head the status and headers, which must be complete before the first slice arrives
    */
   public SlicedResponse(HttpRequest request, HttpResponse head, String contentType) {
     this.contentType = contentType;
-    client = request.client();
+    exchange = request.exchange();
     this.head = head;
   }
 
@@ -65,7 +66,6 @@ public final class SlicedResponse implements Receiver<byte[]>, ResponseStream {
       return DONE;
     }
     hasAll = isLast;
-    progressAt = System.nanoTime();
     CompletableFuture<Void> ready = new CompletableFuture<>();
     wanted = ready;
     coming.complete(new Piece(slice, memory));
@@ -113,11 +113,11 @@ public final class SlicedResponse implements Receiver<byte[]>, ResponseStream {
 
   @Override
   public String client() {
-    return client;
+    return exchange.client();
   }
 
   @Override
-  public long progressAt() {
-    return progressAt;
+  public boolean isStalledFor(Duration time) {
+    return exchange.isStalledFor(time);
   }
 }

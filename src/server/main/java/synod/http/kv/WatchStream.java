@@ -351,6 +351,11 @@ final class WatchStream implements ResponseStream, PrefixWatches.Subscriber {
   }
 
   @Override
+  public boolean isStalledFor(Duration time) {
+    return request.exchange().isStalledFor(time);
+  }
+
+  @Override
   public String client() {
     return request.client();
   }

@@ -134,8 +134,8 @@ public final class Backups {
     }
 
     @Override
-    public long progressAt() {
-      return receiver.progressAt();
+    public boolean isStalledFor(Duration time) {
+      return receiver.isStalledFor(time);
     }
 
     @Override

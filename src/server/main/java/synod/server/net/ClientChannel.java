@@ -24,4 +24,9 @@ final class ClientChannel extends NioSocketChannel {
       unsafe().read();
     }
   }
+
+  /** Writes the flushed output without waiting until the socket is reported as writable. */
+  void writeNow() {
+    unsafe().forceFlush();
+  }
 }

@@ -68,7 +68,9 @@ final class Connection extends ChannelDuplexHandler {
   final String address;
 
   final boolean isMonitoring;
-  final long acceptedAt = System.nanoTime();
+
+  /** The event loop's time at which the connection was accepted. */
+  final long acceptedAt;
 
   /** The admitted requests, oldest first. */
   final Set<Exchange> exchanges = new LinkedHashSet<>(2);
@@ -107,6 +109,11 @@ final class Connection extends ChannelDuplexHandler {
   /** Whether the protocol wants no input. */
   private boolean isPaused;
 
+  private boolean wantsRetry;
+
+  /** The event loop's time of the last retry; see {@link #hasRetriedAfter}. */
+  private long retriedAt;
+
   private boolean isClosed;
 
   Connection(
@@ -120,6 +127,7 @@ final class Connection extends ChannelDuplexHandler {
     this.dispatcher = dispatcher;
     this.encryption = encryption;
     this.isMonitoring = isMonitoring;
+    acceptedAt = table.loop.now();
     address = ((InetSocketAddress) channel.remoteAddress()).getAddress().getHostAddress();
   }
 
@@ -322,7 +330,29 @@ final class Connection extends ChannelDuplexHandler {
       ready.remove().writeNow();
     }
     channel.flush();
+    if (wantsRetry) {
+      wantsRetry = false;
+      retriedAt = table.loop.now();
+      if (channel instanceof ClientChannel socket) {
+        socket.writeNow();
+      }
+    }
     table.limitBuffers(this);
+  }
+
+  /**
+   * Whether the unwritten output has been offered to the socket again after the given time of the
+   * event loop. If not, that happens in the next time slice. Linux reports a full socket as
+   * writable only when a third of its buffer is free, which can be over a megabyte. Without a
+   * retry, a client that reads slowly would therefore seem to read nothing.
+   */
+  boolean hasRetriedAfter(long time) {
+    if (retriedAt > time) {
+      return true;
+    }
+    wantsRetry = true;
+    flushSoon();
+    return false;
   }
 
   /**

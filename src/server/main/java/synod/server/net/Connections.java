@@ -315,6 +315,8 @@ final class Connections {
         exchanges()
             .filter(other -> other != requester && other.kind() == requester.kind())
             .filter(other -> other.body().length() > 0 && !other.body().isWaiting())
+            // A complete request waits only for the node, unless its responses are unread.
+            .filter(other -> !other.body().isComplete() || other.isWriting())
             .filter(other -> other.isSilentFor(EVICTABLE_AFTER))
             .findFirst();
     stalled.ifPresent(Exchange::abort);
@@ -376,16 +378,15 @@ final class Connections {
     if (isTicking) {
       loop.after(TICK, this::tick);
     }
-    long now = System.nanoTime();
     for (Connection connection : new ArrayList<>(all)) {
       if (!fresh.contains(connection)) {
         connection.checkCertificate();
-      } else if (now - connection.acceptedAt > FIRST_MESSAGE_WITHIN.toNanos()) {
+      } else if (loop.hasPassed(FIRST_MESSAGE_WITHIN, connection.acceptedAt)) {
         connection.abort();
       }
     }
     for (Exchange exchange : exchanges().toList()) {
-      if (exchange.awaitsClient() && exchange.isSilentFor(exchange.maxPause())) {
+      if (exchange.isOverdue()) {
         exchange.abort();
       } else {
         exchange.handler().tick();

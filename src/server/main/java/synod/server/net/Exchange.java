@@ -135,8 +135,8 @@ public abstract class Exchange {
   /** The size of the write in progress; -1 if there is none. */
   private int writing = -1;
 
-  /** When the client last sent or received data. */
-  private long progressAt = System.nanoTime();
+  /** The event loop's time at which the client last sent data, or a write began or completed. */
+  private long progressAt;
 
   private Duration maxPause = STALLED_AFTER;
 
@@ -149,6 +149,7 @@ public abstract class Exchange {
     this.target = target;
     path = path(target);
     queue = new ResponseQueue(connection.table);
+    progressAt = connection.table.loop.now();
   }
 
   // The request
@@ -400,7 +401,7 @@ public abstract class Exchange {
     }
     CompletionStage<Void> done = queue.add(bytes, memory);
     if (memory != null) {
-      memory.evictBy(this::abort, this::progressAt);
+      memory.evictBy(this::abort, this::isStalledFor);
     }
     writeSoon();
     return done;
@@ -504,6 +505,7 @@ public abstract class Exchange {
     List<ResponseQueue.Piece> whole = queue.moveTo(part);
     boolean isLast = isComplete && queue.isEmpty();
     writing = size;
+    markProgress(); // Until now, the response was waiting for the node.
     if (isLast && isBefore(Stage.ENDED)) {
       stage = Stage.ENDED;
       notifyEnd();
@@ -540,8 +542,7 @@ public abstract class Exchange {
 
   // Progress and the end
 
-  /** The {@link System#nanoTime} at which the client last sent or received data. */
-  public long progressAt() {
+  long progressAt() {
     return progressAt;
   }
 
@@ -555,7 +556,7 @@ public abstract class Exchange {
   }
 
   void markProgress() {
-    progressAt = System.nanoTime();
+    progressAt = connection.table.loop.now();
   }
 
   /** A client that keeps sending while it reads nothing makes no progress. */
@@ -567,15 +568,30 @@ public abstract class Exchange {
 
   /** Whether the client has neither sent nor received data for the given time. */
   public boolean isSilentFor(Duration time) {
-    return System.nanoTime() - progressAt > time.toNanos();
+    return connection.table.loop.hasPassed(time, progressAt);
   }
 
   /**
-   * Whether the exchange waits for the client to finish. The client of an open-ended response may
-   * stop reading indefinitely; it is disconnected only when other requests need the memory.
+   * Whether a write has been waiting for the client for the given time. Time in which the response
+   * was waiting for the node does not count. The result is true only after the write has been tried
+   * once more, which an earlier call arranges, so callers must ask repeatedly.
    */
-  boolean awaitsClient() {
-    return stage != Stage.OPEN || (isUnread() && !handler.isOpenEnded());
+  public boolean isStalledFor(Duration time) {
+    return isWriting()
+        && isSilentFor(time)
+        && connection.hasRetriedAfter(progressAt + time.toNanos());
+  }
+
+  /**
+   * Whether the client has taken too long to read the response or to finish its request. The client
+   * of an open-ended response may stop reading indefinitely; it is disconnected only when other
+   * requests need the memory.
+   */
+  boolean isOverdue() {
+    if (isSent()) {
+      return isSilentFor(maxPause);
+    }
+    return (stage != Stage.OPEN || !handler.isOpenEnded()) && isStalledFor(maxPause);
   }
 
   /** Ends the exchange immediately, and drops the response that the client has not read. */

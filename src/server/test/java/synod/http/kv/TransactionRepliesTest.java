@@ -3,6 +3,7 @@ package synod.http.kv;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
@@ -37,6 +38,18 @@ class TransactionRepliesTest {
     node.close();
   }
 
+  /**
+   * A client that gives up on an attempt repeats the transaction, and gets only the result that its
+   * session has kept. The view belongs to the first attempt.
+   */
+  private static ClientSettings withoutFailover() {
+    return ClientSettings.builder()
+        .address("127.0.0.1:" + node.uri("/").getPort())
+        .requestTimeout(Duration.ofMinutes(1))
+        .attemptTimeout(Duration.ofMinutes(1))
+        .build();
+  }
+
   @ParameterizedTest
   @CsvSource({
     "false, 1, 20",
@@ -48,9 +61,7 @@ class TransactionRepliesTest {
   void aCompactionRightAfterATransactionTakesNothingFromItsReply(
       boolean isEmbedded, int valueBytes, int transactions) {
     try (SynodClient client =
-        isEmbedded
-            ? node.localClient()
-            : SynodClient.connect(ClientSettings.of("127.0.0.1:" + node.uri("/").getPort()))) {
+        isEmbedded ? node.localClient() : SynodClient.connect(withoutFailover())) {
       String value = "v".repeat(valueBytes);
       long revision = 0;
       for (int i = 0; i < KEYS; i++) {

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
+import io.netty.channel.ChannelOutboundBuffer;
 import io.netty.channel.embedded.EmbeddedChannel;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
@@ -60,6 +61,13 @@ public final class FakeNetwork implements Dispatcher {
     run();
   }
 
+  /** Lets time pass in steps, between which the event loop runs as it does on a healthy node. */
+  void runFor(Duration time) {
+    for (int i = 0; i < time.toMillis() / 50; i++) {
+      advance(Duration.ofMillis(50));
+    }
+  }
+
   /** Stops the server, and returns a future that completes when all connections are closed. */
   CompletableFuture<Void> stop() {
     return connections.drain(Duration.ofSeconds(1));
@@ -93,6 +101,7 @@ public final class FakeNetwork implements Dispatcher {
   /** One connection. */
   public final class Client {
     private final EmbeddedChannel channel;
+    private boolean isReading = true;
 
     private Client(InetSocketAddress address) {
       channel =
@@ -100,6 +109,13 @@ public final class FakeNetwork implements Dispatcher {
             @Override
             protected SocketAddress remoteAddress0() {
               return address;
+            }
+
+            @Override
+            protected void doWrite(ChannelOutboundBuffer output) throws Exception {
+              if (isReading) {
+                super.doWrite(output);
+              }
             }
           };
       channel
@@ -118,6 +134,13 @@ public final class FakeNetwork implements Dispatcher {
       if (isOpen()) {
         channel.writeInbound(Unpooled.copiedBuffer(bytes, ISO_8859_1));
       }
+    }
+
+    /** Sets whether the client reads. Until it does, no write of the server completes. */
+    Client setReading(boolean isReading) {
+      this.isReading = isReading;
+      channel.flush();
+      return this;
     }
 
     Connection connection() {

@@ -15,6 +15,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -23,6 +24,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import synod.http.ServerFixture;
 import synod.node.peer.channel.NodeLoop;
 import synod.server.EventLoop;
+import synod.server.MemoryBudget;
 import synod.server.RequestMemory;
 
 /** No number of connections can use up the memory or the time of the event loop. */
@@ -36,6 +38,8 @@ class SocketsTest implements Dispatcher {
   private final EventLoop loop = new EventLoop(thread);
   private final List<Socket> sockets = new ArrayList<>();
   private final AtomicInteger slowRequests = new AtomicInteger();
+  private final MemoryBudget budget = new MemoryBudget(loop, 1);
+  private final CompletableFuture<Exchange> large = new CompletableFuture<>();
   private Server server;
   private int port;
 
@@ -68,7 +72,10 @@ class SocketsTest implements Dispatcher {
       }
       slowRequests.incrementAndGet();
     }
-    if (!exchange.path().equals("/wait")) {
+    if (exchange.path().equals("/large")) {
+      exchange.send(new byte[32 << 20], budget.reserve("a", 1).join());
+      large.complete(exchange);
+    } else if (!exchange.path().equals("/wait")) {
       exchange.respond(200, "text/plain", new byte[] {'!'});
     }
   }
@@ -245,6 +252,30 @@ class SocketsTest implements Dispatcher {
       loop.after(
           Duration.ZERO, () -> countPerTurn(now, Math.max(most, now - before), total, result));
     }
+  }
+
+  /** The client reads too little for the kernel to report the server's socket as writable. */
+  @Test
+  void aClientThatReadsSlowlyMakesProgress() throws Exception {
+    Socket socket = send(REQUEST.replace("/ ", "/large "));
+    Exchange exchange = large.get(20, TimeUnit.SECONDS);
+    Duration time = Duration.ofMillis(200);
+    ServerFixture.await(() -> onLoop(() -> exchange.isStalledFor(time)));
+    long before = onLoop(exchange::progressAt);
+
+    socket.getInputStream().skipNBytes(256 << 10);
+
+    ServerFixture.await(
+        () ->
+            onLoop(
+                () -> {
+                  exchange.connection.hasRetriedAfter(loop.now());
+                  return exchange.progressAt() > before;
+                }));
+  }
+
+  private <T> T onLoop(Supplier<T> task) {
+    return CompletableFuture.supplyAsync(task, loop).join();
   }
 
   @Test

@@ -151,7 +151,7 @@ class TurnsTest {
     handled.get(0).allowPause(Duration.ZERO);
     handled.get(1).allowPause(Duration.ofMinutes(5));
 
-    network.advance(Duration.ofSeconds(1));
+    network.runFor(Duration.ofSeconds(3));
 
     assertThat(client.connection().exchanges).containsExactly(handled.get(1));
   }

@@ -1,0 +1,106 @@
+package synod.server.net;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+import synod.server.MemoryBudget;
+
+/** A client loses its exchange only for its own delays, never for those of the node. */
+class StallsTest {
+  private static final String GET = "GET / HTTP/1.1\r\nHost: x\r\n\r\n";
+  private static final Duration PAUSE = Duration.ofMinutes(1);
+
+  private final FakeNetwork network = new FakeNetwork(1_000);
+  private final MemoryBudget budget = new MemoryBudget(network.loop, 100);
+  private final List<Exchange> exchanges = new ArrayList<>();
+
+  /** Connects a client that does not read yet, and whose response holds all memory. */
+  private FakeNetwork.Client withUnreadResponse() {
+    network.serve(
+        exchange -> {
+          exchange.send(new byte[] {'!'}, budget.reserve("a", 100).join());
+          exchange.end();
+        });
+    return network.connect("10.0.0.1").setReading(false).send(GET);
+  }
+
+  @Test
+  void aClientThatReadsNothingLosesItsResponseWhenMemoryIsShort() {
+    FakeNetwork.Client client = withUnreadResponse();
+    CompletableFuture<MemoryBudget.Reservation> other = budget.reserve("b", 100);
+
+    network.runFor(Duration.ofSeconds(2));
+
+    assertThat(client.isOpen()).isFalse();
+    assertThat(other).isDone();
+  }
+
+  @Test
+  void aClientThatReadsNothingLosesItsResponseEventuallyWhenMemoryIsFree() {
+    FakeNetwork.Client client = withUnreadResponse();
+
+    network.runFor(Exchange.STALLED_AFTER.minusSeconds(1));
+    assertThat(client.isOpen()).isTrue();
+    network.runFor(Duration.ofSeconds(5));
+    assertThat(client.isOpen()).isFalse();
+  }
+
+  @Test
+  void pausesOfTheNodeDoNotCountAgainstAClient() {
+    FakeNetwork.Client client = withUnreadResponse();
+    FakeNetwork.Client newcomer = network.connect("10.0.0.2");
+    budget.reserve("b", 100);
+
+    for (int i = 0; i < 3; i++) {
+      network.advance(PAUSE);
+    }
+
+    assertThat(client.setReading(true).received()).endsWith("!");
+    assertThat(newcomer.isOpen()).isTrue();
+  }
+
+  @Test
+  void aClientIsNotStalledWhileItWaitsForTheNextPartOfItsResponse() {
+    network.serve(exchanges::add);
+    network.connect("10.0.0.1").send(GET);
+    Exchange exchange = exchanges.get(0);
+    exchange.send(new byte[1], null);
+
+    for (int i = 0; i < 3; i++) {
+      network.runFor(Duration.ofSeconds(2));
+      assertThat(exchange.isStalledFor(Duration.ofSeconds(1))).isFalse();
+    }
+  }
+
+  @Test
+  void onlyAnIncompleteRequestIsEvictedForAnotherRequest() {
+    network.serve(
+        exchange -> {
+          exchanges.add(exchange);
+          exchange.body().read(100, new Unparsed());
+        });
+    String head = "PUT / HTTP/1.1\r\nHost: x\r\nContent-Length: 2\r\n\r\n";
+    FakeNetwork.Client complete = network.connect("10.0.0.1").send(head + "ab");
+    FakeNetwork.Client incomplete = network.connect("10.0.0.2").send(head + "a");
+    network.connect("10.0.0.3").send(GET);
+    network.runFor(Duration.ofSeconds(2));
+
+    assertThat(exchanges.get(2).hold(1_000)).isFalse();
+
+    assertThat(complete.isOpen()).isTrue();
+    assertThat(incomplete.isOpen()).isFalse();
+  }
+
+  /** Leaves the body in its buffer, as an API does while the request waits for the parser. */
+  private static final class Unparsed implements RequestBody.Reader {
+    @Override
+    public void arrived() {}
+
+    @Override
+    public void failed(RequestBody.Failure failure) {}
+  }
+}
