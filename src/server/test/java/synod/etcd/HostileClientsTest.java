@@ -34,6 +34,7 @@ import synod.endpoint.ClientEndpoint;
 import synod.etcd.messages.AuthenticateRequest;
 import synod.etcd.messages.Compare;
 import synod.etcd.messages.LeaderRequest;
+import synod.etcd.messages.LeaseKeepAliveRequest;
 import synod.etcd.messages.PutRequest;
 import synod.etcd.messages.RangeRequest;
 import synod.etcd.messages.TxnRequest;
@@ -290,6 +291,18 @@ class HostileClientsTest {
     try {
       RawHttp2 client = connect(WINDOW);
       assertThat(client.ending(watch(client))).startsWith("14 ");
+    } finally {
+      undo.run();
+    }
+  }
+
+  @Test
+  void leasesAreRenewedWhenOtherRequestsHaveTakenAllMemory() throws Exception {
+    LeaseKeepAliveRequest renewal = LeaseKeepAliveRequest.newBuilder().setID(7).build();
+    Runnable undo = leaveRequestMemory(0);
+    try {
+      assertThat(read()).isEqualTo("8 etcdserver: too many requests");
+      assertThat(call("Lease/LeaseKeepAlive", TOKEN, renewal)).isEqualTo(OK);
     } finally {
       undo.run();
     }

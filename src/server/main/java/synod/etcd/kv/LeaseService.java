@@ -129,6 +129,11 @@ public final class LeaseService {
       }
 
       @Override
+      public boolean renewsLeases() {
+        return true;
+      }
+
+      @Override
       public CompletionStage<?> background() {
         return last;
       }

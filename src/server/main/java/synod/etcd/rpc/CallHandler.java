@@ -27,6 +27,11 @@ public interface CallHandler<Q> {
     return true;
   }
 
+  /** Whether the call renews leases, and may therefore use the memory that is reserved for that. */
+  default boolean renewsLeases() {
+    return false;
+  }
+
   /**
    * Returns a stage for the work that continues after {@link #take} has completed. A cancelled call
    * counts against the memory limits until the stage completes.

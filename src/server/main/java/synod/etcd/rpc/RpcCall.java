@@ -94,6 +94,9 @@ public final class RpcCall<Q extends Message, A extends Message>
         return;
       }
       access.require(method.least(), exchange);
+      if (requests.renewsLeases()) {
+        exchange.account().allowOverflow();
+      }
       body.read(exchange.isKnown() ? Integer.MAX_VALUE : MAX_UNAUTHENTICATED_BYTES, this);
     } catch (RuntimeException e) {
       fail(e);
