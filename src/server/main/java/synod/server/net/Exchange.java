@@ -49,7 +49,7 @@ public abstract class Exchange {
     OPEN,
     /** The response ends with what has been queued. */
     COMPLETE,
-    /** The last bytes have been passed to the connection, and the handler has been told. */
+    /** The last write has begun, and {@link Handler#ended} has been called. */
     ENDED,
     /** The whole response has been written. The rest of the request may still arrive. */
     SENT,

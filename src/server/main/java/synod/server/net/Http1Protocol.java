@@ -383,7 +383,8 @@ final class Http1Protocol extends ChannelInboundHandlerAdapter implements Connec
         return;
       }
       closed();
-      // A client that was not told about the close may already be sending its next request.
+      // If the response allowed keep-alive, the connection stays open even while the server stops,
+      // because the client may already be sending its next request.
       if (keepsAlive && !isOutOfStep && !isInputClosed) {
         current = null;
         isBetweenRequests = true;
