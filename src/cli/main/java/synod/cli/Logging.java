@@ -6,6 +6,7 @@ import ch.qos.logback.classic.LoggerContext;
 import ch.qos.logback.classic.spi.Configurator;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.classic.spi.ThrowableProxyUtil;
+import ch.qos.logback.classic.turbo.TurboFilter;
 import ch.qos.logback.core.Appender;
 import ch.qos.logback.core.ConsoleAppender;
 import ch.qos.logback.core.FileAppender;
@@ -14,6 +15,7 @@ import ch.qos.logback.core.OutputStreamAppender;
 import ch.qos.logback.core.UnsynchronizedAppenderBase;
 import ch.qos.logback.core.encoder.LayoutWrappingEncoder;
 import ch.qos.logback.core.spi.ContextAwareBase;
+import ch.qos.logback.core.spi.FilterReply;
 import ch.qos.logback.core.status.NopStatusListener;
 import com.fasterxml.jackson.core.io.JsonStringEncoder;
 import java.nio.charset.StandardCharsets;
@@ -21,7 +23,10 @@ import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
 import java.util.List;
 import java.util.Locale;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Marker;
 import synod.cli.io.Launcher;
+import synod.log.Log;
 import synod.log.LogQueue;
 
 /**
@@ -32,7 +37,7 @@ import synod.log.LogQueue;
  * <p>System properties: {@code synod.log.level} (INFO), {@code synod.log.akka} for Akka's loggers
  * (WARN), {@code synod.log.format} (console or json), and {@code synod.log.target} (a
  * comma-separated list of System.out, System.err and files). {@code logback.configurationFile}
- * replaces this configuration.
+ * replaces this configuration, except for the {@link RateLimit}.
  */
 public final class Logging extends ContextAwareBase implements Configurator {
   /**
@@ -55,12 +60,16 @@ public final class Logging extends ContextAwareBase implements Configurator {
    * this method keep their own logging configuration.
    */
   static void enable() {
-    enabled = System.getProperty("logback.configurationFile") == null;
+    enabled = true;
   }
 
   @Override
   public ExecutionStatus configure(LoggerContext logs) {
     if (!enabled) {
+      return ExecutionStatus.INVOKE_NEXT_IF_ANY;
+    }
+    logs.addTurboFilter(new RateLimit());
+    if (System.getProperty("logback.configurationFile") != null) {
       return ExecutionStatus.INVOKE_NEXT_IF_ANY;
     }
     logs.getStatusManager().add(new NopStatusListener());
@@ -76,7 +85,7 @@ public final class Logging extends ContextAwareBase implements Configurator {
     // This logger emits a harmless warning if no MAC address is available for connection IDs.
     logs.getLogger("io.netty.util.internal.MacAddressUtil").setLevel(Level.ERROR);
     logs.getLogger("io.netty.synod.util.internal.MacAddressUtil").setLevel(Level.ERROR);
-    // Any client could make this logger print stack traces by sending a flood of HTTP/2 frames.
+    // At INFO, this logger reports harmless frames, such as those for a stream that was reset.
     logs.getLogger("io.netty.handler.codec.http2").setLevel(Level.WARN);
     return ExecutionStatus.DO_NOT_INVOKE_NEXT_IF_ANY;
   }
@@ -107,6 +116,31 @@ public final class Logging extends ContextAwareBase implements Configurator {
 
   private static String message(ILoggingEvent event) {
     return Launcher.CURRENT.adapt(String.valueOf(event.getFormattedMessage()));
+  }
+
+  /** Applies the limit of {@link Log} to the lines of Akka, Netty and all other libraries. */
+  static final class RateLimit extends TurboFilter {
+    RateLimit() {
+      start();
+    }
+
+    @Override
+    public FilterReply decide(
+        @Nullable Marker marker,
+        Logger logger,
+        Level level,
+        @Nullable String format,
+        Object @Nullable [] arguments,
+        @Nullable Throwable cause) {
+      // Logback also calls this method for disabled lines, and for tests such as isWarnEnabled().
+      boolean isLine =
+          (format != null || cause != null) && level.isGreaterOrEqual(logger.getEffectiveLevel());
+      return !isLine
+              || Log.of(logger.getName())
+                  .admitsDirectLine(org.slf4j.event.Level.valueOf(level.toString()))
+          ? FilterReply.NEUTRAL
+          : FilterReply.DENY;
+    }
   }
 
   /** Passes the lines of libraries through the queue as well, because they log on the loop too. */

@@ -8,6 +8,7 @@ import ch.qos.logback.classic.LoggerContext;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.classic.spi.LoggingEvent;
 import ch.qos.logback.core.AppenderBase;
+import ch.qos.logback.core.read.ListAppender;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
@@ -44,6 +45,28 @@ class LoggingTest {
     assertThat(json.path("stacktrace").asText()).startsWith("java.lang.Error: why");
     assertThat(OffsetDateTime.parse(json.path("ts").asText()))
         .isBeforeOrEqualTo(OffsetDateTime.now(ZoneOffset.UTC));
+  }
+
+  @Test
+  void eachLevelOfALibrarysLoggerHasARateLimit() {
+    LoggerContext logs = new LoggerContext();
+    logs.addTurboFilter(new Logging.RateLimit());
+    ListAppender<ILoggingEvent> written = new ListAppender<>();
+    written.start();
+    Logger library = logs.getLogger("a.library");
+    library.setLevel(Level.WARN);
+    library.addAppender(written);
+
+    for (int i = 0; i < 500; i++) {
+      assertThat(library.isWarnEnabled()).isTrue();
+      library.warn("line " + i);
+    }
+    library.error("rare");
+
+    assertThat(written.list)
+        .map(ILoggingEvent::getMessage)
+        .hasSize(101)
+        .endsWith("line 99", "rare");
   }
 
   @Test

@@ -10,6 +10,7 @@ import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 import org.slf4j.helpers.FormattingTuple;
 import org.slf4j.helpers.MessageFormatter;
 
@@ -56,6 +57,11 @@ public final class Log {
     return new Log(LoggerFactory.getLogger(name), new LineLimit(maxLines, System::nanoTime, timer));
   }
 
+  /** Like {@link #limited(String, int, BiConsumer)}, with a timer that the process shares. */
+  public static Log limited(Class<?> owner, int maxLines) {
+    return limited(owner.getName(), maxLines, Log::after);
+  }
+
   private static void after(Duration delay, Runnable task) {
     CompletableFuture.delayedExecutor(delay.toNanos(), TimeUnit.NANOSECONDS, Runnable::run)
         .execute(task);
@@ -93,6 +99,24 @@ public final class Log {
     if (logger.isErrorEnabled()) {
       queueLimited(logger::error, format, arguments);
     }
+  }
+
+  /**
+   * Counts a line that a library writes directly to the SLF4J logger of this name, and returns
+   * whether it may be written. Such lines may have been formatted already, so all lines of one
+   * level share a limit. The lines of this class have been counted before, and are always admitted.
+   */
+  public boolean admitsDirectLine(Level level) {
+    if (level.toInt() < Level.INFO.toInt() || LogQueue.SHARED.isWriter()) {
+      return true;
+    }
+    LongConsumer report =
+        lines ->
+            queue(
+                (text, cause) -> logger.atLevel(level).log(text),
+                "{} more lines of this logger were suppressed",
+                new Object[] {lines});
+    return limit.admits(level.name(), report);
   }
 
   private void queueLimited(

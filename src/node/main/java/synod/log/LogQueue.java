@@ -64,11 +64,16 @@ public final class LogQueue {
    * @param write writes the line, and may block
    */
   public void add(int length, boolean hasException, Runnable write) {
-    if (Thread.currentThread().equals(writer)) {
+    if (isWriter()) {
       write.run();
     } else {
       add(new Line(LINE_BYTES + 2L * length + (hasException ? EXCEPTION_BYTES : 0), write));
     }
+  }
+
+  /** Whether the calling thread is writing a queued line. */
+  boolean isWriter() {
+    return Thread.currentThread().equals(writer);
   }
 
   private synchronized void add(Line line) {

@@ -5,7 +5,6 @@ import java.net.Socket;
 import java.net.UnknownHostException;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
-import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -21,18 +20,14 @@ import synod.node.security.TlsSettings.AddressCheck;
  * ReloadingSslEngines#createServerSSLEngine}. Thread-safe.
  */
 final class PeerAddresses extends X509ExtendedTrustManager {
-  private static final Log LOG = Log.of(PeerAddresses.class);
-
-  /** A refused peer reconnects many times per second, so warnings are limited. */
-  private static final long WARN_EVERY_NANOS = Duration.ofSeconds(10).toNanos();
+  /** A refused peer reconnects many times per second, so the limit is low. */
+  private final Log log = Log.limited(PeerAddresses.class, 1);
 
   private final X509ExtendedTrustManager cas;
   private final AddressCheck check;
 
   /** The hosts to which this node has tried to connect. */
   private final Set<String> peerHosts;
-
-  private volatile long warnedAt = System.nanoTime() - WARN_EVERY_NANOS;
 
   PeerAddresses(X509ExtendedTrustManager cas, AddressCheck check, Set<String> peerHosts) {
     this.peerHosts = peerHosts;
@@ -111,11 +106,7 @@ final class PeerAddresses extends X509ExtendedTrustManager {
             + host
             + ", "
             + advice;
-    long now = System.nanoTime();
-    if (now - warnedAt >= WARN_EVERY_NANOS) {
-      warnedAt = now;
-      LOG.warn("{}", message);
-    }
+    log.warn("refused a connection: {}", message);
     return new CertificateException(message);
   }
 

@@ -20,11 +20,18 @@ public final class ReloadingSslEngines implements SSLEngineProvider {
   private static final Log LOG = Log.of(ReloadingSslEngines.class);
   private static final long READ_EVERY_NANOS = Duration.ofSeconds(10).toNanos();
 
+  /** A stranger can connect many times per second, so the limit is low. */
+  private final Log refusals = Log.limited(ReloadingSslEngines.class, 1);
+
   private final Tls tls;
   private volatile long readAt = System.nanoTime();
 
   public ReloadingSslEngines(ActorSystem system) throws IOException {
-    tls = new Tls(TlsSettings.ofAkka(system.settings().config()));
+    this(TlsSettings.ofAkka(system.settings().config()));
+  }
+
+  ReloadingSslEngines(TlsSettings settings) throws IOException {
+    tls = new Tls(settings);
   }
 
   /**
@@ -33,7 +40,14 @@ public final class ReloadingSslEngines implements SSLEngineProvider {
    */
   @Override
   public SSLEngine createServerSSLEngine(String hostname, int port) {
-    return latest().acceptingEngine();
+    return new ReportingEngine(latest().acceptingEngine(), this::refused);
+  }
+
+  /** The reason may quote a stranger's bytes, which must not be able to forge a line. */
+  private void refused(Throwable reason) {
+    refusals.warn(
+        "a connection to the akka-port is closed, because TLS failed: {}. Only the other nodes should reach this port",
+        String.valueOf(reason.getMessage()).replaceAll("[^ -~]", "?"));
   }
 
   @Override
@@ -48,7 +62,11 @@ public final class ReloadingSslEngines implements SSLEngineProvider {
 
   @Override
   public Option<Throwable> verifyServerSession(String hostname, SSLSession session) {
-    return problemWith(session);
+    Option<Throwable> problem = problemWith(session);
+    if (problem.isDefined()) {
+      refused(problem.get());
+    }
+    return problem;
   }
 
   private Option<Throwable> problemWith(SSLSession session) {

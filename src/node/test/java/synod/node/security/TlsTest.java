@@ -5,10 +5,15 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
+import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import java.io.IOException;
 import java.io.InputStream;
 import java.lang.reflect.Proxy;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -21,10 +26,13 @@ import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLSession;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.slf4j.LoggerFactory;
+import synod.log.LogQueue;
 import synod.node.security.TlsSettings.AddressCheck;
 import synod.node.security.TlsSettings.Identity;
 import synod.node.security.TlsSettings.Peers;
@@ -83,6 +91,30 @@ class TlsTest {
     assertThat(forAkka.akkaSettings()).isEqualTo(tls.akkaSettings());
 
     assertThat(forAkka.own().chain()).isEqualTo(tls.own().chain());
+  }
+
+  @Test
+  void garbageAtAkkasPortIsLoggedAtALimitedRate() throws IOException {
+    Tls tls = Tls.read(lab.certificate("n1"), lab.key("n1"), lab.ca());
+    Config config = ConfigFactory.parseMap(tls.akkaSettings());
+    ReloadingSslEngines engines = new ReloadingSslEngines(TlsSettings.ofAkka(config));
+    ListAppender<ILoggingEvent> written = new ListAppender<>();
+    written.start();
+    Logger logger = (Logger) LoggerFactory.getLogger(ReloadingSslEngines.class);
+    logger.addAppender(written);
+
+    for (int i = 0; i < 3; i++) {
+      SSLEngine engine = engines.createServerSSLEngine("n1", 0);
+      ByteBuffer garbage = StandardCharsets.US_ASCII.encode("GET / HTTP/1.1");
+      assertThatIOException().isThrownBy(() -> engine.unwrap(garbage, ByteBuffer.allocate(100)));
+    }
+    LogQueue.SHARED.flush();
+    logger.detachAppender(written);
+
+    assertThat(written.list)
+        .map(ILoggingEvent::getFormattedMessage)
+        .filteredOn(line -> line.startsWith("a connection to the akka-port is closed, because TLS"))
+        .hasSize(1);
   }
 
   /** Other CAs may issue RSA keys, although {@code scripts/certs} does not. */

@@ -4,7 +4,6 @@ import akka.actor.setup.ActorSystemSetup;
 import akka.remote.artery.tcp.SSLEngineProvider;
 import akka.remote.artery.tcp.SSLEngineProviderSetup;
 import java.nio.ByteBuffer;
-import java.time.Duration;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLEngineResult;
 import javax.net.ssl.SSLEngineResult.HandshakeStatus;
@@ -24,13 +23,10 @@ import synod.log.Log;
  * recursively, until the stack overflows. Thread-safe.
  */
 public final class PlainEngines implements SSLEngineProvider {
-  private static final Log LOG = Log.of(PlainEngines.class);
-
-  /** A stranger can connect many times per second, so warnings are limited. */
-  private static final long WARN_EVERY_NANOS = Duration.ofMinutes(1).toNanos();
+  /** A stranger can connect many times per second, so the limit is low. */
+  private final Log log = Log.limited(PlainEngines.class, 1);
 
   private final Tickets tickets;
-  private volatile long warnedAt = System.nanoTime() - WARN_EVERY_NANOS;
 
   PlainEngines(Tickets tickets) {
     this.tickets = tickets;
@@ -59,15 +55,6 @@ public final class PlainEngines implements SSLEngineProvider {
   @Override
   public Option<Throwable> verifyServerSession(String hostname, SSLSession session) {
     return Option.empty();
-  }
-
-  private void warn() {
-    long now = System.nanoTime();
-    if (now - warnedAt >= WARN_EVERY_NANOS) {
-      warnedAt = now;
-      LOG.warn(
-          "a connection to the akka-port is closed, because it does not come from a node that is connected to the peer-port. Only the other nodes should reach these ports");
-    }
   }
 
   /** The sending end of a connection. Akka uses each connection in one direction only. */
@@ -120,7 +107,8 @@ public final class PlainEngines implements SSLEngineProvider {
     private void refuse(long presented) {
       closeInbound();
       if (presented != Tickets.NONE) {
-        warn();
+        log.warn(
+            "a connection to the akka-port is closed, because it does not come from a node that is connected to the peer-port. Only the other nodes should reach these ports");
       }
     }
 
