@@ -60,14 +60,19 @@ public final class FairQueue<K, T> {
       if (isReady.test(first)) {
         K key = lane.getKey();
         remove(first);
-        Set<T> rest = lanes.remove(key);
-        if (rest != null) {
-          lanes.put(key, rest);
-        }
+        moveToEnd(key);
         return first;
       }
     }
     return null;
+  }
+
+  /** Lets all other lanes go before the given lane. */
+  public void moveToEnd(K lane) {
+    Set<T> items = lanes.remove(lane);
+    if (items != null) {
+      lanes.put(lane, items);
+    }
   }
 
   public int size() {

@@ -34,8 +34,12 @@ final class Handshakes {
     @Override
     public void execute(Runnable task) {
       Lane lane = new Lane(address, latest != null);
-      latest = task;
-      if (add(lane, task)) {
+      latest =
+          () -> {
+            task.run();
+            endTurn(lane);
+          };
+      if (add(lane, latest)) {
         thread.execute(Handshakes.this::runAll);
       }
     }
@@ -58,6 +62,11 @@ final class Handshakes {
     boolean wasRunning = isRunning;
     isRunning = true;
     return !wasRunning;
+  }
+
+  /** A task that arrived during a lane's turn must not wait for the lane's next task as well. */
+  private synchronized void endTurn(Lane lane) {
+    tasks.moveToEnd(lane);
   }
 
   private synchronized void remove(Runnable task) {

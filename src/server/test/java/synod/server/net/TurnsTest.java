@@ -142,6 +142,19 @@ class TurnsTest {
   }
 
   @Test
+  void aHandshakeWaitsOnlyForTheRunningHandshakeOfAnotherAddress() {
+    List<Runnable> thread = new ArrayList<>();
+    List<String> done = new ArrayList<>();
+    Handshakes handshakes = new Handshakes(thread::add);
+    handshakes.client("a").execute(() -> handshakes.client("b").execute(() -> done.add("other")));
+    handshakes.client("a").execute(() -> done.add("flood"));
+
+    thread.get(0).run();
+
+    assertThat(done).containsExactly("other", "flood");
+  }
+
+  @Test
   void eachExchangeHasItsOwnLimitOnPauses() {
     network.serve(handled::add);
     FakeNetwork.Client client = network.connect("127.0.0.1");
