@@ -73,7 +73,8 @@ public final class TxnResult {
     }
 
     /**
-     * Returns false only if the node that applied the transaction failed to send the entries, and
+     * Returns false only if the node that applied the transaction failed to send the entries within
+     * the {@linkplain synod.client.config.ClientSettings#attemptTimeout timeout of an attempt}, and
      * they were compacted before the client could read them elsewhere. The transaction was still
      * applied.
      */
