@@ -5,12 +5,15 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.net.ConnectException;
+import java.net.http.HttpConnectTimeoutException;
 import java.net.http.HttpTimeoutException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.List;
+import java.util.ArrayDeque;
+import java.util.LinkedHashMap;
 import java.util.Locale;
+import java.util.Map;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -79,8 +82,10 @@ public final class BackupCommand extends StoreCommand {
     }
     long begin = System.nanoTime();
     Path part = file.resolveSibling(file.getFileName() + ".part");
-    List<String> troubles = new ArrayList<>();
-    for (HttpAddress node : access().nodes().gatewaysInTurn()) {
+    Map<HttpAddress, String> troubles = new LinkedHashMap<>();
+    Queue<HttpAddress> nodes = new ArrayDeque<>(access().nodes().gatewaysInTurn());
+    while (!nodes.isEmpty()) {
+      HttpAddress node = nodes.remove();
       try {
         fetch(node, part);
         BackupFile backup = BackupFile.verify(part);
@@ -93,17 +98,23 @@ public final class BackupCommand extends StoreCommand {
         }
         return ExitCode.OK;
       } catch (ConnectException e) {
-        troubles.add(node.name() + ": can't be reached at " + node.url());
+        troubles.put(node, node.name() + ": can't be reached at " + node.url());
+      } catch (HttpConnectTimeoutException e) {
+        troubles.put(node, node.name() + ": accepts no connection at " + node.url());
+        // On a busy machine, the first TLS handshake of a JVM can outlast the connect timeout.
+        if (System.nanoTime() - begin < timeout().toNanos()) {
+          nodes.add(node);
+        }
       } catch (HttpTimeoutException e) {
-        troubles.add(node.name() + ": no answer");
+        troubles.put(node, node.name() + ": no answer");
       } catch (IOException | SnapshotException e) {
-        troubles.add(node.name() + ": " + e.getMessage());
+        troubles.put(node, node.name() + ": " + e.getMessage());
       } finally {
         delete(part);
       }
     }
     throw new RefusedException(
-        Reason.UNAVAILABLE, "no backup was made (" + String.join("; ", troubles) + ")");
+        Reason.UNAVAILABLE, "no backup was made (" + String.join("; ", troubles.values()) + ")");
   }
 
   private void fetch(HttpAddress node, Path to) throws IOException {

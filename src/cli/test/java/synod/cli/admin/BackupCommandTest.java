@@ -6,13 +6,19 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
+import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.io.UncheckedIOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -25,6 +31,7 @@ import synod.cli.io.Streams;
 import synod.cli.kv.FakeNode;
 import synod.cli.kv.FakeNode.Reply;
 import synod.storage.backup.BackupFile;
+import synod.testkit.Certificates;
 
 /** Tests the files that {@code synod backup} writes, using a fake node. */
 class BackupCommandTest {
@@ -88,6 +95,30 @@ class BackupCommandTest {
       assertThat(node.received.get(0).target()).isEqualTo("/v1/snapshot?timeout=300ms");
       assertThat(runAt(silent.address(), "--timeout", "300ms", "--force")).isEqualTo(1);
       assertThat(err.toString()).contains("no backup was made", silent.address() + ": no answer");
+    }
+  }
+
+  @Test
+  void aNodeIsTriedAgainAfterASlowHandshake() throws Exception {
+    Path ca = Certificates.make(directory.resolve("certs"), "n1=127.0.0.1").ca();
+    try (ServerSocket port = new ServerSocket(0, 0, InetAddress.getLoopbackAddress())) {
+      CompletableFuture<Void> secondConnection =
+          CompletableFuture.runAsync(() -> stallOneConnectionAndCloseTheNext(port));
+
+      assertThat(runAt("127.0.0.1:" + port.getLocalPort(), "--ca", ca.toString())).isEqualTo(1);
+
+      assertThat(err.toString()).doesNotContain("no answer", "accepts no connection");
+      secondConnection.join();
+    }
+  }
+
+  private static void stallOneConnectionAndCloseTheNext(ServerSocket port) {
+    try (port;
+        Socket first = port.accept()) {
+      first.getInputStream().readAllBytes();
+      port.accept().close();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
     }
   }
 
