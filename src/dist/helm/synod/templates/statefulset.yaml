@@ -128,6 +128,9 @@ spec:
             - { name: ETCDCTL_CACERT, value: /etc/synod/client/ca.crt }
             - { name: ETCDCTL_CERT, value: /etc/synod/client/tls.crt }
             - { name: ETCDCTL_KEY, value: /etc/synod/client/tls.key }
+            - { name: SYNOD_CA, value: /etc/synod/client/ca.crt }
+            - { name: SYNOD_CERT, value: /etc/synod/client/tls.crt }
+            - { name: SYNOD_KEY, value: /etc/synod/client/tls.key }
             {{- end }}
           ports:
             - { name: client, containerPort: 2379 }
