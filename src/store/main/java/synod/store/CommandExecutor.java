@@ -43,9 +43,6 @@ final class CommandExecutor implements Command.Visitor<Result> {
   /** The remaining budget for transaction comparisons in the current log entry. */
   private ScanBudget scans = new ScanBudget();
 
-  /** Null until the current entry needs it, and again when the permissions change. */
-  private @Nullable LeaseWriters leaseWriters;
-
   private boolean hasWritten;
 
   /** The sender of the command being executed. */
@@ -98,7 +95,6 @@ final class CommandExecutor implements Command.Visitor<Result> {
 
   void beginEntry() {
     scans = new ScanBudget();
-    leaseWriters = null;
     hasWritten = false;
     endExpiredLeases();
   }
@@ -278,10 +274,9 @@ final class CommandExecutor implements Command.Visitor<Result> {
    * client that may not revoke a lease must not renew it or attach keys to it either.
    */
   private @Nullable Result writeRefusal(long lease) {
-    if (leaseWriters == null) {
-      leaseWriters = new LeaseWriters(access, leases::keys, keys::get);
-    }
-    AccessControl.Verdict verdict = leaseWriters.judge(principal, lease);
+    AccessControl.Verdict verdict =
+        access.judgeAll(
+            principal, leases.keys(lease, key -> requireNonNull(keys.get(key)).key()), true);
     return verdict == AccessControl.Verdict.ALLOWED ? null : new Result.NotPermitted(verdict);
   }
 
@@ -303,7 +298,6 @@ final class CommandExecutor implements Command.Visitor<Result> {
     }
     records.put(StoreKeys.access(), records.get(StoreKeys.access()), next.encode());
     access = next;
-    leaseWriters = null;
     return new Result.Done();
   }
 

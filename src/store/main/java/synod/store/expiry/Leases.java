@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import synod.model.internal.AccessControl;
 import synod.model.internal.KvLimits;
@@ -55,6 +56,7 @@ public final class Leases {
   private static final byte[] PRESENT = {1};
 
   private final ChecksummedStore records;
+  private final LeaseKeySearch search = new LeaseKeySearch();
   private final Map<Long, LeaseRecord> open = new HashMap<>();
   private final TreeSet<LeaseRecord> byDeadline =
       new TreeSet<>(
@@ -113,6 +115,7 @@ public final class Leases {
     logTime = time;
     entry = number;
     chosen = 0;
+    search.clear();
   }
 
   /** The id of the lease that expired first and has not been removed; 0 if there is none. */
@@ -245,9 +248,18 @@ public final class Leases {
     }
   }
 
-  /** Returns the keys that are attached to a lease. */
-  public AccessControl.SortedKeys keys(long id) {
-    return keys(records, id);
+  /**
+   * Returns the keys that are attached to a lease.
+   *
+   * @param indexed returns the index's copy of an existing key, which can be retained at no cost
+   */
+  public AccessControl.SortedKeys keys(long id, UnaryOperator<byte[]> indexed) {
+    AccessControl.SortedKeys stored =
+        from -> {
+          byte[] found = keys(records, id).firstFrom(from);
+          return found == null ? null : indexed.apply(found);
+        };
+    return from -> search.firstFrom(id, from, stored);
   }
 
   static AccessControl.SortedKeys keys(StoreReader store, long id) {
@@ -261,6 +273,9 @@ public final class Leases {
 
   /** Moves a key from one lease to another. A lease ID of 0 means no lease. */
   public void move(byte[] key, long from, long to) {
+    if (from != to) {
+      search.moved(key, from, to);
+    }
     if (from != to && from != 0) {
       records.delete(StoreKeys.leased(from, key), PRESENT);
     }

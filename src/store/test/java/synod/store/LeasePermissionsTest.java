@@ -3,7 +3,6 @@ package synod.store;
 import static org.assertj.core.api.Assertions.assertThat;
 import static synod.store.Replica.bytes;
 
-import java.util.Arrays;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -13,45 +12,44 @@ import synod.model.internal.AccessControl;
 import synod.model.internal.AccessControl.Grant;
 import synod.model.internal.AccessControl.Role;
 import synod.model.internal.AccessControl.User;
-import synod.model.internal.AccessControl.Verdict;
 import synod.model.internal.Command;
 import synod.model.internal.Principal;
 import synod.model.internal.Result;
+import synod.store.backend.MemoryStore;
 
-class LeaseWritersTest {
+class LeasePermissionsTest {
   private static final Principal ANN = new Principal("ann", 1);
   private static final long LEASE = 7;
 
-  private final Replica replica = new Replica();
-  private final Replica.Client client = replica.client();
   private int searches;
+  private final Replica replica =
+      new Replica(
+          new MemoryStore() {
+            @Override
+            public synchronized Cursor scan(byte[] from, byte[] to) {
+              searches++;
+              return super.scan(from, to);
+            }
+          });
+  private final Replica.Client client = replica.client();
 
   @Test
-  void aRepeatedQuestionDoesNotSearchTheKeysAgain() {
+  void neitherAlternatingUsersNorMovingKeysRepeatASearchOfTheStore() {
     client.apply(new Command.GrantLease(LEASE, 60_000));
-    client.apply(attach("m"));
-
-    assertThat(searchesFor(access(1, "z"), Verdict.ALLOWED)).isEqualTo(1);
-    assertThat(searchesFor(access(1, "c"), Verdict.DENIED)).isEqualTo(1);
-  }
-
-  private int searchesFor(AccessControl access, Verdict expected) {
+    client.apply(new Command.SetAccess(access(1, "c")));
+    Command renew = new Command.RenewLeases(List.of(LEASE));
+    List<Command> cycle =
+        List.of(
+            new Command.Authorized(ANN, false, renew),
+            new Command.Authorized(new Principal("bob", 1), false, renew),
+            new Command.Authorized(Principal.NODE, false, attach("m")),
+            new Command.Authorized(ANN, false, renew),
+            new Command.Authorized(Principal.NODE, false, Replica.put("m", "detached")));
     searches = 0;
-    byte[] only = bytes("m");
-    try (ReadView view = replica.views.pin()) {
-      LeaseWriters writers =
-          new LeaseWriters(
-              access,
-              lease -> {
-                searches++;
-                return from -> Arrays.compareUnsigned(from, only) <= 0 ? only : null;
-              },
-              view.keys()::get);
-      for (int i = 0; i < 10; i++) {
-        assertThat(writers.judge(ANN, LEASE)).isEqualTo(expected);
-      }
-    }
-    return searches;
+
+    client.applyMany(100, i -> cycle.get(i % cycle.size()));
+
+    assertThat(searches).isLessThan(5);
   }
 
   @Test
@@ -81,6 +79,7 @@ class LeaseWritersTest {
     TreeMap<String, User> users = new TreeMap<>();
     users.put("root", new User("hash", 1, new TreeSet<>(List.of("root"))));
     users.put("ann", new User("hash", 1, new TreeSet<>(List.of("app"))));
+    users.put("bob", new User("hash", 1, new TreeSet<>(List.of("app"))));
     TreeMap<String, Role> roles = new TreeMap<>();
     Grant grant = new Grant(new KeyRange(bytes("a"), bytes(end)), true, true);
     roles.put("app", new Role(List.of(grant)));

@@ -1,0 +1,89 @@
+package synod.store.expiry;
+
+import java.util.Arrays;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.NavigableSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+import synod.model.internal.AccessControl.SortedKeys;
+
+/**
+ * Remembers the searches among the keys of leases during one log entry. Such a search is slow if
+ * the lease has lost many keys, because the store skips each deleted record. What is remembered
+ * does not depend on the user, so no sequence of commands can make the store repeat a search.
+ *
+ * <p>Invariant: within each {@link #searched} interval, {@link #attached} has exactly the keys that
+ * are attached to the lease.
+ */
+final class LeaseKeySearch {
+  private static final byte[] FIRST = {};
+
+  /** Marks an interval without an upper bound. Compared by identity. */
+  private static final byte[] OPEN = {};
+
+  private record Place(long lease, byte[] key) implements Comparable<Place> {
+    @Override
+    public int compareTo(Place other) {
+      return lease == other.lease
+          ? Arrays.compareUnsigned(key, other.key)
+          : Long.compare(lease, other.lease);
+    }
+  }
+
+  /** The last key of each interval, by its first key. Both bounds are inclusive. */
+  private final NavigableMap<Place, byte[]> searched = new TreeMap<>();
+
+  private final NavigableSet<Place> attached = new TreeSet<>();
+
+  /** Forgets all searches. */
+  void clear() {
+    searched.clear();
+    attached.clear();
+  }
+
+  /** Records that a key has moved between leases. A lease ID of 0 means no lease. */
+  void moved(byte[] key, long from, long to) {
+    if (searched.isEmpty()) {
+      return;
+    }
+    attached.remove(new Place(from, key));
+    Place some = searched.ceilingKey(new Place(to, FIRST));
+    if (some != null && some.lease() == to) {
+      attached.add(new Place(to, key));
+    }
+  }
+
+  /**
+   * Returns the first key of a lease that is not less than the given key; null if there is none.
+   *
+   * @param stored searches the lease's keys in the store; its results are retained
+   */
+  byte @Nullable [] firstFrom(long lease, byte[] key, SortedKeys stored) {
+    Place start = new Place(lease, key);
+    Map.Entry<Place, byte[]> interval = searched.floorEntry(start);
+    byte[] unknown = key;
+    if (interval != null && interval.getKey().lease() == lease && reaches(interval, key)) {
+      Place next = attached.ceiling(start);
+      byte[] last = interval.getValue();
+      if (next != null && next.lease() == lease && reaches(interval, next.key())) {
+        return next.key();
+      } else if (last == OPEN) {
+        return null;
+      }
+      start = interval.getKey();
+      unknown = Arrays.copyOf(last, last.length + 1);
+    }
+    byte[] found = stored.firstFrom(unknown);
+    searched.put(start, found == null ? OPEN : found);
+    if (found != null) {
+      attached.add(new Place(lease, found));
+    }
+    return found;
+  }
+
+  private static boolean reaches(Map.Entry<Place, byte[]> interval, byte[] key) {
+    return interval.getValue() == OPEN || Arrays.compareUnsigned(key, interval.getValue()) <= 0;
+  }
+}
