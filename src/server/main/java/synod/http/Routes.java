@@ -151,7 +151,7 @@ final class Routes {
 
   private void addStore(Reads reads, Writes writes, PrefixWatches watches) {
 
-    ListHandler list = new ListHandler(shared, reads, writes, options);
+    ListHandler list = new ListHandler(reads, writes, options);
     at("/v1/kv")
         .onRead(READ_KEYS, list::get, ListHandler.PARAMETERS)
         .on("DELETE", WRITE_KEYS, list::delete, Set.of("prefix", "from", "to", "timeout"));

@@ -10,8 +10,9 @@ import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps one client address from occupying all threads for long reads. A step that sorts or counts
- * large ranges cannot be interrupted, and may take minutes. Thread-safe.
+ * Lets client addresses take turns on the threads for long reads. An address has at most {@link
+ * #PER_CLIENT} steps in the executor's queue, and each step does bounded work, so a step waits for
+ * at most that many steps of every other address. Thread-safe.
  */
 final class LongReads {
   /** One less than the threads of {@code synod.readers.long-reads}. */

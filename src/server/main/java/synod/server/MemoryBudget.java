@@ -84,6 +84,11 @@ public final class MemoryBudget {
     return size;
   }
 
+  /** Whether any request is waiting for memory. */
+  boolean isContended() {
+    return !waiting.isEmpty();
+  }
+
   /** Reserved memory; its owner must release it. */
   public final class Reservation {
     private final String client;

@@ -25,11 +25,10 @@ final class PinnedViews {
   private final Map<String, Integer> byClient = new HashMap<>();
 
   /**
-   * Responses to writes that were applied after their client had reached its limit of pinned views.
-   * These responses cannot be restarted, so they keep their views, but they count only against
-   * their own client's limit.
+   * The holders that have a place. The others are responses to writes, which must keep their views
+   * while they wait for their first step, their turn or a place.
    */
-  private final Set<Transfer<?>> beyondShare = new HashSet<>();
+  private final Set<Transfer<?>> placed = new HashSet<>();
 
   /**
    * @param maxHeapBytes the heap that all pinned views together may retain
@@ -40,31 +39,34 @@ final class PinnedViews {
   }
 
   boolean hasPlaceFor(String client) {
-    int free = places - (holders.size() - beyondShare.size());
-    return byClient.getOrDefault(client, 0) < free;
+    return byClient.getOrDefault(client, 0) < places - placed.size();
   }
 
-  boolean holds(Transfer<?> transfer) {
-    return holders.contains(transfer);
-  }
-
-  void add(Transfer<?> transfer) {
-    String client = transfer.receiver.client();
-    boolean hasPlace = hasPlaceFor(client);
-    if (holders.add(transfer)) {
-      byClient.merge(client, 1, Integer::sum);
-      if (!hasPlace) {
-        beyondShare.add(transfer);
-      }
+  /** Gives the transfer a place if it has none. Returns false if no place is available. */
+  boolean tryPlace(Transfer<?> transfer) {
+    if (placed.contains(transfer)) {
+      return true;
     }
-  }
-
-  /** Stops counting the transfer as holding a pinned view. Returns false if it was not counted. */
-  boolean remove(Transfer<?> transfer) {
-    if (!holders.remove(transfer)) {
+    String client = transfer.receiver.client();
+    if (!hasPlaceFor(client)) {
       return false;
     }
-    beyondShare.remove(transfer);
+    placed.add(transfer);
+    byClient.merge(client, 1, Integer::sum);
+    holders.add(transfer);
+    return true;
+  }
+
+  /** Counts the heap that a transfer's view retains, without giving the transfer a place. */
+  void add(Transfer<?> transfer) {
+    holders.add(transfer);
+  }
+
+  /** Stops counting the transfer as holding a pinned view. Returns whether it had a place. */
+  boolean remove(Transfer<?> transfer) {
+    if (!holders.remove(transfer) || !placed.remove(transfer)) {
+      return false;
+    }
     byClient.computeIfPresent(
         transfer.receiver.client(), (client, held) -> held == 1 ? null : held - 1);
     return true;
@@ -83,7 +85,7 @@ final class PinnedViews {
     long bytes = 0;
     for (Transfer<?> transfer : newestFirst) {
       KeySpace keys = transfer.view().keys();
-      bytes += later == null ? 0 : keys.heapBeyond(later);
+      bytes += transfer.sortBytes() + (later == null ? 0 : keys.heapBeyond(later));
       transfer.isTooOld |= bytes > maxHeapBytes;
       later = keys;
     }

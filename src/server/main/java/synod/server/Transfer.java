@@ -7,8 +7,10 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import synod.server.read.Slices;
+import synod.server.read.ViewLostException;
 import synod.store.ReadView;
 import synod.store.backend.NotInMemoryException;
+import synod.store.mvcc.ReadPace;
 
 /**
  * One response that is being sent from a read view to a client. A transfer is owned by a reader
@@ -38,6 +40,10 @@ final class Transfer<T> {
   final @Nullable Supplier<ReadView> pin;
 
   private final Function<ReadView, Slices<T>> open;
+
+  /** Divides the scans of a long read into steps; null for a short read. */
+  private final @Nullable ReadPace pace;
+
   private @Nullable ReadView view;
   private @Nullable Slices<T> slices;
 
@@ -55,21 +61,33 @@ final class Transfer<T> {
   @Nullable CompletableFuture<MemoryBudget.Reservation> awaitedMemory;
   MemoryBudget.@Nullable Reservation memory;
 
+  /** The memory for sorting, which is kept until the view is released, and its size. */
+  private MemoryBudget.@Nullable Reservation sortMemory;
+
+  private long sortBytes;
+
+  /** Whether the receiver has been given a slice, so that the response cannot start over. */
+  private boolean hasBegun;
+
   // The outcome of the latest step
   private @Nullable T slice;
   boolean hasSlice;
   boolean isComplete;
   @Nullable Throwable failure;
 
+  /**
+   * @param pace null for a short read
+   */
   Transfer(
       @Nullable Supplier<ReadView> pin,
-      boolean isShort,
+      @Nullable ReadPace pace,
       Function<ReadView, Slices<T>> open,
       Receiver<T> receiver,
       long startedAt) {
     this.startedAt = startedAt;
     this.pin = pin;
-    this.isShort = isShort;
+    this.pace = pace;
+    isShort = pace == null;
     this.open = open;
     this.receiver = receiver;
   }
@@ -78,15 +96,55 @@ final class Transfer<T> {
     return requireNonNull(view, "the transfer has no view");
   }
 
-  void use(ReadView pinned) {
-    view = pinned;
+  /**
+   * Takes ownership of a view.
+   *
+   * @param pinned null if the replica is not open, which fails the transfer
+   */
+  void use(@Nullable ReadView pinned) {
+    if (pinned == null) {
+      failure = new ViewLostException("this node's replica is not open");
+    } else if (pace == null) {
+      view = pinned;
+    } else {
+      try (pinned) {
+        view = pinned.paced(pace);
+      }
+    }
   }
 
   /**
    * Reads the planned slice if its memory is reserved or not needed, and then plans the next slice.
+   * Pins the latest view first if the transfer has none.
    */
   void step() {
-    step(view());
+    if (view == null) {
+      use(requireNonNull(pin).get());
+    }
+    if (pace != null) {
+      pace.beginStep(sortBytes);
+    }
+    if (view != null) {
+      step(view);
+    }
+  }
+
+  /** The memory for sorting without which planning cannot continue; 0 if none is missing. */
+  long wantedForSorting() {
+    return pace == null ? 0 : pace.wanted();
+  }
+
+  long sortBytes() {
+    return sortBytes;
+  }
+
+  /** Replaces the memory for sorting. */
+  void sortIn(MemoryBudget.@Nullable Reservation reserved, long bytes) {
+    if (sortMemory != null) {
+      sortMemory.release();
+    }
+    sortMemory = reserved;
+    sortBytes = bytes;
   }
 
   /**
@@ -119,6 +177,9 @@ final class Transfer<T> {
         isComplete = slices.isLast();
         slice = slices.read();
         hasSlice = true;
+        if (pace != null) {
+          pace.beginStep(sortBytes); // The work of reading a slice is bounded by its size.
+        }
         needed = isComplete ? 0 : slices.plan();
       }
     } catch (RuntimeException e) {
@@ -137,6 +198,7 @@ final class Transfer<T> {
    */
   CompletableFuture<Void> deliver() {
     T taken = requireNonNull(slice);
+    hasBegun = true;
     MemoryBudget.Reservation reserved = memory;
     slice = null;
     memory = null;
@@ -154,7 +216,19 @@ final class Transfer<T> {
       view.close();
     }
     view = null;
+    discardPlan();
+  }
+
+  /** Frees the memory of the plan, unless a part of the response has been sent. */
+  void rewind() {
+    if (!hasBegun) {
+      discardPlan();
+    }
+  }
+
+  private void discardPlan() {
     slices = null;
     needed = Slices.UNPLANNED;
+    sortIn(null, 0);
   }
 }

@@ -10,6 +10,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -30,6 +31,7 @@ import synod.storage.file.TransientStorageFailure;
 import synod.store.ReadView;
 import synod.store.ReadViews;
 import synod.store.mvcc.KeySpace;
+import synod.store.mvcc.ReadPace;
 
 /**
  * Sends responses of any length, each from one pinned view. Work on a response alternates between a
@@ -38,9 +40,13 @@ import synod.store.mvcc.KeySpace;
  * and short reads that arrive together share one task. A small response with one key needs no
  * reader thread if its value is in memory. Confined to the event loop.
  *
+ * <p>Each step of a long read does the bounded work of a {@link ReadPace}, and {@link LongReads}
+ * lets client addresses take turns. A read whose client has gone ends after its current step.
+ *
  * <p>{@link PinnedViews} limits the number of responses that take more than one step. At that
  * limit, a read releases its view and restarts when there is capacity. The response to a write
- * cannot be restarted, so a write waits for capacity before it is submitted.
+ * cannot be restarted from another view, so a write waits for capacity before it is submitted. If
+ * other responses have taken that capacity meanwhile, it waits again, and keeps only its view.
  */
 public final class ViewReader {
   /** Maximum size of a response that is read without reserving memory. */
@@ -52,6 +58,9 @@ public final class ViewReader {
   /** Maximum time for which a response waits to pin a view. */
   private static final Duration MAX_WAIT = Duration.ofSeconds(30);
 
+  /** Maximum number of waiting responses that continue in one turn of the loop. */
+  private static final int ADMITTED_PER_TURN = 64;
+
   private static final Duration TICK = Duration.ofMillis(200);
 
   private final EventLoop loop;
@@ -60,6 +69,10 @@ public final class ViewReader {
   private final ReaderThreads threads;
   private final LongReads longReads;
   private final MemoryBudget budget;
+
+  /** The memory of large sorts. It counts as heap that their pinned views retain. */
+  private final MemoryBudget sorts;
+
   private final PinnedViews pinned;
   private final Set<Waiter> waiting = new LinkedHashSet<>();
 
@@ -89,6 +102,7 @@ public final class ViewReader {
     this.threads = threads;
     longReads = new LongReads(threads.longReads());
     this.budget = budget;
+    sorts = new MemoryBudget(loop, viewBytes / 2);
   }
 
   /**
@@ -141,8 +155,12 @@ public final class ViewReader {
           NotPermittedException.require(permission.apply(view.access()));
           return open.apply(view);
         };
-    Transfer<T> transfer = new Transfer<>(views::pin, isShort, checked, receiver, loop.now());
-    start(transfer, views.pin(), isOneKey);
+    Transfer<T> transfer = new Transfer<>(views::pin, pace(isShort), checked, receiver, loop.now());
+    if (isShort) {
+      start(transfer, views.pin(), isOneKey);
+    } else {
+      schedule(transfer); // No limit counts the views of queued reads, so the first step pins one.
+    }
     return transfer.done;
   }
 
@@ -157,9 +175,13 @@ public final class ViewReader {
       Function<ReadView, Slices<T>> open,
       Receiver<T> receiver) {
     boolean isShort = reads.stream().allMatch(ReaderThreads::isShort);
-    Transfer<T> transfer = new Transfer<>(null, isShort, open, receiver, loop.now());
+    Transfer<T> transfer = new Transfer<>(null, pace(isShort), open, receiver, loop.now());
     start(transfer, view, isShort && reads.size() == 1);
     return transfer.done;
+  }
+
+  private @Nullable ReadPace pace(boolean isShort) {
+    return isShort ? null : new ReadPace(sorts.size());
   }
 
   /**
@@ -214,14 +236,13 @@ public final class ViewReader {
   }
 
   private void start(Transfer<?> transfer, @Nullable ReadView view, boolean mayBeInMemory) {
-    if (view == null) {
-      end(transfer, new ViewLostException("this node's replica is not open"));
-      return;
-    }
     transfer.use(view);
-    if (mayBeInMemory && transfer.completeInMemory()) {
+    if (view == null || (mayBeInMemory && transfer.completeInMemory())) {
       stepped(transfer);
     } else {
+      if (!transfer.isShort) {
+        track(transfer);
+      }
       schedule(transfer);
     }
   }
@@ -287,17 +308,36 @@ public final class ViewReader {
       end(transfer, failure);
     } else if (transfer.isTooOld) {
       end(transfer, new ViewLostException("the response took too long"));
+    } else if (!pinned.tryPlace(transfer)) {
+      continueLater(transfer);
+    } else if (transfer.needed == Slices.UNPLANNED && transfer.wantedForSorting() > 0) {
+      reserveForSorting(transfer);
     } else if (transfer.needed == Slices.UNPLANNED) {
       schedule(transfer);
     } else {
-      transfer.state = WaitingFor.MEMORY;
-      transfer.awaitedMemory = budget.reserve(transfer.receiver.client(), transfer.needed);
-      transfer.awaitedMemory.thenAccept(
-          memory -> {
-            transfer.memory = memory;
-            schedule(transfer);
-          });
+      reserve(transfer, budget, transfer.needed, memory -> transfer.memory = memory);
     }
+  }
+
+  private void reserveForSorting(Transfer<?> transfer) {
+    long bytes = transfer.wantedForSorting();
+    transfer.sortIn(null, 0);
+    reserve(transfer, sorts, bytes, memory -> transfer.sortIn(memory, bytes));
+  }
+
+  /** Schedules the next step once the memory has been reserved and passed to the consumer. */
+  private void reserve(
+      Transfer<?> transfer,
+      MemoryBudget from,
+      long bytes,
+      Consumer<MemoryBudget.Reservation> keep) {
+    transfer.state = WaitingFor.MEMORY;
+    transfer.awaitedMemory = from.reserve(transfer.receiver.client(), bytes);
+    transfer.awaitedMemory.thenAccept(
+        memory -> {
+          keep.accept(memory);
+          schedule(transfer);
+        });
   }
 
   /** Ends a transfer and releases its resources. Must not be called during a step. */
@@ -323,14 +363,25 @@ public final class ViewReader {
   // The limit on pinned views
 
   private boolean keepsView(Transfer<?> transfer) {
-    if (transfer.pin != null
-        && !pinned.holds(transfer)
-        && !pinned.hasPlaceFor(transfer.receiver.client())) {
+    if (transfer.pin != null && !pinned.tryPlace(transfer)) {
       return false;
     }
+    track(transfer);
+    return true;
+  }
+
+  /** Subjects the transfer's view to the limits on age and heap. */
+  private void track(Transfer<?> transfer) {
     pinned.add(transfer);
     keepTicking();
-    return true;
+  }
+
+  /** Makes the response to a write wait for a place. */
+  private void continueLater(Transfer<?> transfer) {
+    transfer.state = WaitingFor.PLACE;
+    transfer.rewind();
+    awaitPlace(transfer.receiver.client())
+        .whenComplete((free, failure) -> proceed(transfer, failure));
   }
 
   private void restartLater(Transfer<?> transfer) {
@@ -343,7 +394,7 @@ public final class ViewReader {
               if (failure != null || transfer.receiver.isOver()) {
                 end(transfer, failure);
               } else {
-                pinned.add(transfer);
+                pinned.tryPlace(transfer);
                 start(transfer, pin.get(), false);
               }
             });
@@ -361,16 +412,27 @@ public final class ViewReader {
 
   private void release(Transfer<?> transfer) {
     transfer.unpin();
-    if (pinned.remove(transfer) && !waiting.isEmpty() && !isAdmitting) {
+    if (pinned.remove(transfer) && !waiting.isEmpty()) {
+      admitSoon();
+    }
+  }
+
+  private void admitSoon() {
+    if (!isAdmitting) {
       isAdmitting = true;
-      loop.next(this::admit);
+      loop.after(Duration.ZERO, this::admit);
     }
   }
 
   private void admit() {
     isAdmitting = false;
+    int admitted = 0;
     for (Waiter waiter : List.copyOf(waiting)) {
-      if (pinned.hasPlaceFor(waiter.client())) {
+      if (admitted == ADMITTED_PER_TURN) {
+        admitSoon();
+        return;
+      } else if (pinned.hasPlaceFor(waiter.client())) {
+        admitted++;
         waiting.remove(waiter);
         waiter.place().complete(null);
       } else if (loop.hasPassed(MAX_WAIT, waiter.since())) {
@@ -389,6 +451,7 @@ public final class ViewReader {
 
   private void tick() {
     boolean isContended = !waiting.isEmpty();
+    boolean areSortsWaiting = sorts.isContended();
     try (ReadView latest = views.pin()) {
       pinned.limitHeap(latest);
     }
@@ -397,7 +460,8 @@ public final class ViewReader {
       if (transfer.state == WaitingFor.READER || transfer.state == WaitingFor.ENDED) {
         continue;
       }
-      Duration timeout = transfer.receiver.maxPause(isContended);
+      Duration timeout =
+          transfer.receiver.maxPause(isContended || (areSortsWaiting && transfer.sortBytes() > 0));
       if (transfer.receiver.isOver()) {
         end(transfer, null);
       } else if (transfer.isTooOld

@@ -89,6 +89,7 @@ class ClientWorkTest {
         dimension("overlapping watches and their events", 4_000, ClientWorkTest::watchesAndEvents),
         dimension("watches and progress requests", 1_000, ClientWorkTest::watchesAndProgress),
         dimension("ranges and comparisons", operations, ClientWorkTest::ranges),
+        dimension("keys of a sorted range", 8_000, ClientWorkTest::sorted),
         dimension("operations", operations, size -> put("o", size, 0)),
         dimension("nested operations", 40, ClientWorkTest::nested),
         dimension("requests in a batch", ClientCodec.MAX_REQUESTS, ClientWorkTest::batch),
@@ -212,6 +213,17 @@ class ClientWorkTest {
                       .setLimit(1)));
     }
     start("KV/Txn", txn).get();
+  }
+
+  private static void sorted(int size) throws Exception {
+    put("t", size, 0);
+    start(
+            "KV/Range",
+            RangeRequest.newBuilder()
+                .setKey(copyFromUtf8("t"))
+                .setRangeEnd(copyFromUtf8("u"))
+                .setSortTarget(RangeRequest.SortTarget.MOD))
+        .get();
   }
 
   /** Both the depth and the number of operations at the bottom grow with the size. */

@@ -10,6 +10,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -25,8 +26,11 @@ import synod.node.peer.channel.NodeLoop;
 import synod.node.runtime.ReaderThreads;
 import synod.server.read.Slices;
 import synod.server.read.ViewLostException;
+import synod.store.ReadView;
 import synod.store.ReadViews;
 import synod.store.Replica;
+import synod.store.mvcc.KeyVersion;
+import synod.store.mvcc.PacedIterator;
 
 /** Tests how reads are scheduled, and the limits on the views that reads may pin. */
 class ViewReaderTest {
@@ -162,6 +166,106 @@ class ViewReaderTest {
         });
 
     assertThat(onLoop(() -> read(0, "c", 100_000))).succeedsWithin(SOON);
+  }
+
+  @Test
+  void responsesToWritesThatWereAppliedTogetherProceedOnlyWithAPlace() {
+    replica.client().put("k", "v");
+    CompletableFuture<Outcome> applied = new CompletableFuture<>();
+    Transaction.Step get = new Transaction.Read(Selection.all(KeyRange.ALL), 0);
+    Transaction transaction = new Transaction(List.of(), List.of(get), List.of());
+    Result.Transacted result = new Result.Transacted(1, 0, List.of(true), List.of());
+    AtomicInteger read = new AtomicInteger();
+    Slices<Integer> large = Slices.single(ViewReader.SMALL_BYTES + 1, read::incrementAndGet);
+    AtomicInteger opened = new AtomicInteger();
+    List<CompletableFuture<Void>> responses =
+        onLoop(
+            () ->
+                Stream.generate(
+                        () ->
+                            reader
+                                .transact(
+                                    transaction,
+                                    () -> applied,
+                                    outcome -> result,
+                                    (done, keys) -> {
+                                      opened.incrementAndGet();
+                                      return large;
+                                    },
+                                    releasing())
+                                .toCompletableFuture())
+                    .limit(1_000)
+                    .toList());
+
+    onLoop(() -> applied.complete(new Outcome.Written(result, 0)));
+
+    responses.forEach(response -> assertThat(response).succeedsWithin(SOON));
+    assertThat(read).hasValue(1_000);
+    assertThat(opened).as("responses without a place drop their plans").hasValueGreaterThan(1_000);
+  }
+
+  private static Receiver<Integer> releasing() {
+    return new Receiver<>() {
+      @Override
+      public CompletionStage<Void> take(
+          Integer slice, MemoryBudget.Reservation memory, boolean isLast) {
+        memory.release();
+        return CompletableFuture.completedFuture(null);
+      }
+
+      @Override
+      public boolean isOver() {
+        return false;
+      }
+
+      @Override
+      public String client() {
+        return "a";
+      }
+    };
+  }
+
+  @Test
+  void aSortGetsItsMemoryAndEndsWhenItsClientHasGone() {
+    replica.client().putMany(10_000);
+    Selection.Bounds none = Selection.Bounds.NONE;
+    Query.Range sorted =
+        new Query.Range(
+            new Selection(
+                KeyRange.ALL,
+                0,
+                Selection.SortTarget.VALUE,
+                false,
+                none,
+                none,
+                Selection.Content.ALL),
+            Query.Range.PRESENT);
+    AtomicInteger steps = new AtomicInteger();
+    Function<ReadView, Slices<String>> open =
+        view -> {
+          PacedIterator<KeyVersion> found = view.keys().range(sorted).iterator();
+          return Slices.after(
+              () -> steps.incrementAndGet() > 0 && found.isReady(),
+              () -> Slices.single(0, () -> "sorted"));
+        };
+    ViewReader roomy =
+        new ViewReader(
+            loop,
+            views,
+            () -> null,
+            new ReaderThreads(threads, threads),
+            new MemoryBudget(loop, 1 << 20),
+            1 << 20);
+    Collector<String> patient = new Collector<>("a", () -> false);
+    Collector<String> leaving = new Collector<>("a", () -> steps.get() >= 3);
+
+    assertThat(onLoop(() -> roomy.send(0, Principal.NODE, sorted, open, leaving)))
+        .succeedsWithin(SOON);
+    assertThat(steps).hasValue(3);
+    assertThat(onLoop(() -> roomy.send(0, Principal.NODE, sorted, open, patient)))
+        .succeedsWithin(SOON);
+    assertThat(patient.last()).isEqualTo("sorted");
+    assertThat(steps).hasValueGreaterThan(10);
   }
 
   @Test

@@ -13,6 +13,8 @@ import synod.store.backend.OrderedStore;
 import synod.store.expiry.ExpiryQueries;
 import synod.store.mvcc.KeyQueries;
 import synod.store.mvcc.KeySpace;
+import synod.store.mvcc.RangePage;
+import synod.store.mvcc.ReadPace;
 import synod.store.mvcc.ScanBudget;
 import synod.store.mvcc.TransactionPath;
 
@@ -78,6 +80,20 @@ public final class ReadView implements AutoCloseable {
             new Pins()));
   }
 
+  /** Like {@link #pin}, but the scans of the returned view proceed in the steps of a pace. */
+  public ReadView paced(ReadPace pace) {
+    return new ReadView(
+        new Shared(
+            shared.store(),
+            keys().paced(pace),
+            applied(),
+            shared.logTime(),
+            access(),
+            attributes(),
+            shared.restores(),
+            shared.pins()));
+  }
+
   /** The last slot applied. */
   public long applied() {
     return shared.applied();
@@ -127,7 +143,7 @@ public final class ReadView implements AutoCloseable {
     } else if (query instanceof Query.Get get) {
       return KeyQueries.get(keys(), get);
     } else if (query instanceof Query.Range range) {
-      return KeyQueries.range(keys(), range);
+      return new RangePage(keys(), range).read();
     } else if (query instanceof Query.ListChanges list) {
       return KeyQueries.changes(keys(), list);
     }
@@ -140,10 +156,9 @@ public final class ReadView implements AutoCloseable {
     return expiring.leases((Query.ListLeases) query);
   }
 
-  /** Evaluates a read-only transaction and returns its result. Does not check permissions. */
-  public Result evaluate(Transaction readOnly) {
-    return new TransactionPath(readOnly, keys(), expiring()::isOpen, new ScanBudget())
-        .readOnlyResult();
+  /** Prepares the evaluation of a read-only transaction. Does not check permissions. */
+  public TransactionPath path(Transaction readOnly) {
+    return new TransactionPath(readOnly, keys(), expiring()::isOpen, new ScanBudget());
   }
 
   /** The leases and sessions. Valid until this view is closed. */

@@ -90,11 +90,11 @@ class TransactionTest {
     try (ReadView before = replica.views.pin()) {
       client.apply(new Command.RevokeLease(7));
       client.apply(new Command.Compact(3));
-      assertThat(before.evaluate(look))
+      assertThat(before.path(look).readOnlyResult())
           .isEqualTo(new Result.Transacted(2, 0, List.of(true), List.of()));
     }
     try (ReadView after = replica.views.pin()) {
-      assertThat(after.evaluate(look)).isEqualTo(new Result.Unreadable(9, 3));
+      assertThat(after.path(look).readOnlyResult()).isEqualTo(new Result.Unreadable(9, 3));
     }
   }
 

@@ -185,6 +185,15 @@ public final class Requests {
   }
 
   /**
+   * Returns an answer that the caller has read from a view, if the client may see what it contains.
+   *
+   * @throws NotPermittedException otherwise
+   */
+  public Outcome checked(Principal client, Query query, Outcome outcome) {
+    return permissions.checked(client, query, outcome);
+  }
+
+  /**
    * Waits until this node's latest view is recent enough for a read. The caller then reads from a
    * view that includes the answer's slot, and checks the permissions in that view.
    *

@@ -1,7 +1,6 @@
 package synod.etcd.admin;
 
 import java.util.ArrayList;
-import java.util.Iterator;
 import java.util.List;
 import java.util.zip.CRC32C;
 import synod.etcd.kv.FoundRange;
@@ -9,6 +8,7 @@ import synod.etcd.messages.HashKVResponse;
 import synod.server.read.Slices;
 import synod.store.mvcc.KeySpace;
 import synod.store.mvcc.KeyVersion;
+import synod.store.mvcc.PacedIterator;
 
 /**
  * Hashes the keys of a range in several steps. Each step produces a response with the hash of all
@@ -16,10 +16,11 @@ import synod.store.mvcc.KeyVersion;
  */
 final class KeyHash implements Slices<HashKVResponse> {
   private final KeySpace keys;
-  private final Iterator<KeyVersion> versions;
+  private final PacedIterator<KeyVersion> versions;
   private final HashKVResponse.Builder response;
   private final List<KeyVersion> planned = new ArrayList<>();
   private final CRC32C hash = new CRC32C();
+  private long bytes;
 
   KeyHash(FoundRange range, HashKVResponse.Builder response) {
     keys = range.keys();
@@ -31,13 +32,15 @@ final class KeyHash implements Slices<HashKVResponse> {
 
   @Override
   public long plan() {
-    long bytes = 0;
-    while (bytes < TARGET_BYTES && planned.size() < MAX_ENTRIES && versions.hasNext()) {
+    while (versions.isReady()
+        && bytes < TARGET_BYTES
+        && planned.size() < MAX_ENTRIES
+        && versions.hasNext()) {
       KeyVersion version = versions.next();
       planned.add(version);
       bytes += version.valueBytes();
     }
-    return bytes;
+    return versions.isReady() ? bytes : UNPLANNED;
   }
 
   @Override
@@ -49,6 +52,7 @@ final class KeyHash implements Slices<HashKVResponse> {
   public HashKVResponse read() {
     planned.forEach(this::add);
     planned.clear();
+    bytes = 0;
     return response.setHash((int) hash.getValue()).build();
   }
 

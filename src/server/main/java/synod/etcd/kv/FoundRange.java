@@ -41,10 +41,12 @@ public record FoundRange(KeySpace keys, RangeScan scan, boolean withValues) {
     return of(keys, query);
   }
 
+  /** Like {@link #responseStream}, this requires that the scan has been summarized. */
   StreamedMessage response(ResponseHeader header) {
     return addTo(StreamedMessage.of(summary(header)), RangeResponse.KVS_FIELD_NUMBER);
   }
 
+  /** Requires that {@link RangeScan#summarize} has returned true. */
   RangeStreamSlices responseStream(ResponseHeader header) {
     return new RangeStreamSlices(summary(header), scan, this::element);
   }

@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import synod.etcd.messages.CompactionRequest;
@@ -18,6 +19,7 @@ import synod.etcd.messages.RangeRequest;
 import synod.etcd.messages.RangeResponse;
 import synod.etcd.messages.RangeStreamResponse;
 import synod.etcd.messages.RequestOp;
+import synod.etcd.messages.ResponseHeader;
 import synod.etcd.messages.TxnRequest;
 import synod.etcd.messages.TxnResponse;
 import synod.etcd.rpc.Answers;
@@ -42,6 +44,7 @@ import synod.server.read.CompactRevision;
 import synod.server.read.Slices;
 import synod.store.ReadView;
 import synod.store.mvcc.KeySpace;
+import synod.store.mvcc.TransactionPath;
 
 /**
  * The KV service: reads, writes, transactions and compaction. A write is not applied twice, even if
@@ -64,7 +67,14 @@ public final class KvService {
   public CompletionStage<ReservedResponse<RangeResponse>> range(
       RangeRequest request, Answers<?> call) {
     Query.Range query = query(request);
-    return views.send(read(query, request.getSerializable()), call, view -> range(view, query));
+    Answers.Encoding encoding = call.encoding();
+    return views
+        .read(
+            read(query, request.getSerializable()),
+            call,
+            view -> range(view, query, (found, header) -> found.response(header).slices(encoding)),
+            call.slices())
+        .thenApply(sent -> ReservedResponse.sent());
   }
 
   /**
@@ -77,11 +87,19 @@ public final class KvService {
     return views.collect(
         read(query, request.getSerializable()),
         call,
-        view -> range(view, query).whole(RangeResponse.getDefaultInstance()));
+        view ->
+            range(
+                view,
+                query,
+                (found, header) ->
+                    found.response(header).whole(RangeResponse.getDefaultInstance())));
   }
 
-  private StreamedMessage range(ReadView view, Query.Range query) {
-    return FoundRange.requested(view.keys(), query).response(ids.header(view.revision()));
+  private <T> Slices<T> range(
+      ReadView view, Query.Range query, BiFunction<FoundRange, ResponseHeader, Slices<T>> encode) {
+    FoundRange found = FoundRange.requested(view.keys(), query);
+    return Slices.after(
+        found.scan()::summarize, () -> encode.apply(found, ids.header(view.revision())));
   }
 
   /** Streams the keys of a range in several messages. */
@@ -92,9 +110,7 @@ public final class KvService {
         .read(
             read(query, request.getSerializable()),
             call,
-            view ->
-                FoundRange.requested(view.keys(), query)
-                    .responseStream(ids.header(view.revision())),
+            view -> range(view, query, FoundRange::responseStream),
             call.receiver(true))
         .thenApply(sent -> ReservedResponse.sent());
   }
@@ -285,9 +301,14 @@ public final class KvService {
       return views.read(
           asked,
           call,
-          view ->
-              encode.apply(
-                  response(transaction, asked.outcome(view.evaluate(transaction)), view.keys())),
+          view -> {
+            TransactionPath path = view.path(transaction);
+            return Slices.after(
+                path::advance,
+                () ->
+                    response(
+                        transaction, asked.outcome(path.readOnlyResult()), view.keys(), encode));
+          },
           receiver);
     }
     return resources
@@ -296,13 +317,16 @@ public final class KvService {
             transaction,
             () -> submit(new Command.Transact(transaction), call),
             outcome -> asked.outcome(Outcomes.result(outcome)),
-            (outcome, keys) -> encode.apply(response(transaction, outcome, keys)),
+            (outcome, keys) -> response(transaction, outcome, keys, encode),
             receiver);
   }
 
   /** Builds the response. Permissions were already checked against the state that was read. */
-  private TransactionResponse response(
-      Transaction transaction, Result.Transacted outcome, KeySpace keys) {
+  private <T> Slices<T> response(
+      Transaction transaction,
+      Result.Transacted outcome,
+      KeySpace keys,
+      Function<TransactionResponse, Slices<T>> encode) {
     List<FoundRange> found = new ArrayList<>();
     for (Query.Range read : TransactionAnalysis.reads(transaction, outcome)) {
       if (keys == null || !keys.has(read)) {
@@ -312,7 +336,10 @@ public final class KvService {
       }
       found.add(FoundRange.of(keys, read));
     }
-    return new TransactionResponse(outcome, found, ids.header(outcome.revision()));
+    return Slices.after(
+        () -> found.stream().allMatch(range -> range.scan().summarize()),
+        () ->
+            encode.apply(new TransactionResponse(outcome, found, ids.header(outcome.revision()))));
   }
 
   /**

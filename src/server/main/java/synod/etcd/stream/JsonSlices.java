@@ -33,6 +33,9 @@ final class JsonSlices implements Slices<byte[]> {
   @Override
   public long plan() {
     while (!walk.isDone() && plannedBytes < TARGET_BYTES && planned.size() < MAX_ENTRIES) {
+      if (!walk.isReady()) {
+        return UNPLANNED;
+      }
       Walk.Token token = walk.next();
       planned.add(token);
       if (token.kind() == Walk.Kind.LEAF) {

@@ -18,7 +18,7 @@ final class LengthPass {
 
   /** Visits at most the given number of tokens, and returns whether all lengths are now known. */
   boolean advance(long tokens) {
-    for (long i = 0; i < tokens && !walk.isDone(); i++) {
+    for (long i = 0; i < tokens && !walk.isDone() && walk.isReady(); i++) {
       Walk.Token token = walk.next();
       switch (token.kind()) {
         case OPEN -> {

@@ -37,13 +37,19 @@ final class ProtobufSlices implements Slices<byte[]> {
     walk = new Walk(message);
   }
 
-  /** Encodes a whole message, with its prefix. */
+  /** Encodes a whole message that contains no scan, with its prefix. */
   static byte[] encode(StreamedMessage message) {
     ProtobufSlices slices = new ProtobufSlices(message);
-    while (!slices.walk.isDone()) {
-      slices.planToken();
-    }
+    slices.planAll();
     return slices.read();
+  }
+
+  /** Plans the whole message as one slice. Returns false if a scan needs another step. */
+  boolean planAll() {
+    while (!walk.isDone() && walk.isReady()) {
+      planToken();
+    }
+    return walk.isDone();
   }
 
   @Override
@@ -59,6 +65,9 @@ final class ProtobufSlices implements Slices<byte[]> {
     // Closing tokens take no bytes, so add them even to a full slice. This avoids an empty last
     // slice.
     while (!walk.isDone() && (!isFull() || written + plannedBytes == total())) {
+      if (!walk.isReady()) {
+        return UNPLANNED;
+      }
       planToken();
     }
     return plannedBytes;

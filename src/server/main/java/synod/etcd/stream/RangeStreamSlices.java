@@ -3,7 +3,6 @@ package synod.etcd.stream;
 import static java.util.Objects.requireNonNull;
 
 import java.util.ArrayList;
-import java.util.Iterator;
 import java.util.List;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -11,6 +10,8 @@ import synod.etcd.messages.RangeResponse;
 import synod.etcd.messages.RangeStreamResponse;
 import synod.server.read.Slices;
 import synod.store.mvcc.KeyVersion;
+import synod.store.mvcc.PacedIterator;
+import synod.store.mvcc.RangeScan;
 
 /**
  * The responses of {@code RangeStream}, one gRPC message per slice. Only the last message has the
@@ -19,15 +20,17 @@ import synod.store.mvcc.KeyVersion;
  */
 public final class RangeStreamSlices implements Slices<byte[]> {
   private final RangeResponse summary;
-  private final Iterator<KeyVersion> versions;
+  private final PacedIterator<KeyVersion> versions;
   private final Function<KeyVersion, Element> element;
+  private List<Element> entries = new ArrayList<>();
+  private long bytes;
   private @Nullable StreamedMessage planned;
 
   /**
    * @param summary the fields of the last message other than its keys
    */
   public RangeStreamSlices(
-      RangeResponse summary, Iterable<KeyVersion> versions, Function<KeyVersion, Element> element) {
+      RangeResponse summary, RangeScan versions, Function<KeyVersion, Element> element) {
     this.summary = summary;
     this.versions = versions.iterator();
     this.element = element;
@@ -35,12 +38,16 @@ public final class RangeStreamSlices implements Slices<byte[]> {
 
   @Override
   public long plan() {
-    List<Element> entries = new ArrayList<>();
-    long bytes = 0;
-    while (bytes < TARGET_BYTES && entries.size() < MAX_ENTRIES && versions.hasNext()) {
+    while (versions.isReady()
+        && bytes < TARGET_BYTES
+        && entries.size() < MAX_ENTRIES
+        && versions.hasNext()) {
       Element entry = element.apply(versions.next());
       entries.add(entry);
       bytes += entry.length();
+    }
+    if (!versions.isReady()) {
+      return UNPLANNED;
     }
     StreamedMessage range =
         StreamedMessage.of(isLast() ? summary : RangeResponse.getDefaultInstance())
@@ -48,6 +55,8 @@ public final class RangeStreamSlices implements Slices<byte[]> {
     planned =
         StreamedMessage.of(RangeStreamResponse.getDefaultInstance())
             .with(RangeStreamResponse.RANGE_RESPONSE_FIELD_NUMBER, range);
+    entries = new ArrayList<>();
+    bytes = 0;
     return ProtobufSlices.PREFIX_BYTES + planned.length();
   }
 

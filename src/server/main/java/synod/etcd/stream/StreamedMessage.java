@@ -9,8 +9,10 @@ import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import synod.etcd.rpc.Answers;
 import synod.server.read.Slices;
+import synod.store.mvcc.PacedIterator;
 
 /**
  * The description of a message that need not fit into memory: its small fields as an ordinary
@@ -31,7 +33,7 @@ public final class StreamedMessage implements Element {
   final List<Field> fields = new ArrayList<>(1);
   private long length = UNMEASURED;
 
-  record Field(FieldDescriptor descriptor, Iterable<Element> elements) {}
+  record Field(FieldDescriptor descriptor, Supplier<PacedIterator<Element>> elements) {}
 
   private StreamedMessage(Message fixed) {
     this.fixed = fixed;
@@ -53,10 +55,15 @@ public final class StreamedMessage implements Element {
   /** Adds a repeated field, or an optional field if the source has at most one item. */
   public <E> StreamedMessage with(
       int field, Iterable<E> source, Function<? super E, ? extends Element> element) {
-    Iterable<Element> elements =
+    Supplier<PacedIterator<Element>> elements =
         () ->
-            new Iterator<>() {
+            new PacedIterator<>() {
               private final Iterator<E> items = source.iterator();
+
+              @Override
+              public boolean isReady() {
+                return !(items instanceof PacedIterator<E> paced) || paced.isReady();
+              }
 
               @Override
               public boolean hasNext() {
@@ -79,35 +86,30 @@ public final class StreamedMessage implements Element {
         : new JsonSlices(this, encoding == Answers.Encoding.JSON_LINE);
   }
 
-  /**
-   * Builds the whole message as an object, in one slice. Use only for messages with a bounded
-   * number of keys.
-   */
-  @SuppressWarnings("unchecked") // a message's parser creates messages of the same class
+  /** Builds the whole message as an object, in one slice. Use only for messages with a few keys. */
   public <M extends Message> Slices<M> whole(M example) {
-    return Slices.single(
-        2 * length(),
-        () -> {
-          byte[] bytes = ProtobufSlices.encode(this);
-          try {
-            return (M)
-                example
-                    .getParserForType()
-                    .parseFrom(
-                        bytes,
-                        ProtobufSlices.PREFIX_BYTES,
-                        bytes.length - ProtobufSlices.PREFIX_BYTES);
-          } catch (IOException e) {
-            throw new UncheckedIOException(e);
-          }
-        });
+    LengthPass lengthPass = new LengthPass(this);
+    ProtobufSlices slices = new ProtobufSlices(this);
+    return Slices.after(
+        () -> lengthPass.advance(Long.MAX_VALUE) && slices.planAll(),
+        () -> Slices.single(2 * length(), () -> parse(slices.read(), example)));
+  }
+
+  @SuppressWarnings("unchecked") // a message's parser creates messages of the same class
+  private static <M extends Message> M parse(byte[] prefixed, M example) {
+    int start = ProtobufSlices.PREFIX_BYTES;
+    try {
+      return (M) example.getParserForType().parseFrom(prefixed, start, prefixed.length - start);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 
   /** Returns the message's length, and computes it in a single step if it is not yet known. */
   @Override
   public long length() {
-    if (length == UNMEASURED) {
-      new LengthPass(this).advance(Long.MAX_VALUE);
+    if (length == UNMEASURED && !new LengthPass(this).advance(Long.MAX_VALUE)) {
+      throw new IllegalStateException("the message has a scan that needs another step");
     }
     return length;
   }

@@ -2,10 +2,9 @@ package synod.etcd.stream;
 
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import java.util.ArrayDeque;
-import java.util.Collections;
 import java.util.Deque;
-import java.util.Iterator;
 import org.jspecify.annotations.Nullable;
+import synod.store.mvcc.PacedIterator;
 
 /** Visits a {@link StreamedMessage} depth first, and can be suspended after any token. */
 final class Walk {
@@ -29,7 +28,7 @@ final class Walk {
     final StreamedMessage message;
     int fieldsBegun;
     @Nullable FieldDescriptor field;
-    Iterator<Element> elements = Collections.emptyIterator();
+    @Nullable PacedIterator<Element> elements;
 
     Frame(@Nullable FieldDescriptor container, StreamedMessage message) {
       this.container = container;
@@ -50,6 +49,29 @@ final class Walk {
     return root == null && open.isEmpty();
   }
 
+  /** Searches for the next token. Returns false if a scan needs another step to find it. */
+  boolean isReady() {
+    Frame frame = open.peek();
+    while (frame != null) {
+      if (frame.elements != null) {
+        if (!frame.elements.isReady()) {
+          return false;
+        } else if (frame.elements.hasNext()) {
+          return true;
+        }
+        frame.elements = null;
+      }
+      if (frame.fieldsBegun == frame.message.fields.size()) {
+        return true;
+      }
+      StreamedMessage.Field field = frame.message.fields.get(frame.fieldsBegun++);
+      frame.field = field.descriptor();
+      frame.elements = field.elements().get();
+    }
+    return true;
+  }
+
+  /** Returns the token that {@link #isReady} has found. */
   Token next() {
     if (root != null) {
       StreamedMessage first = root;
@@ -57,14 +79,9 @@ final class Walk {
       return open(null, first);
     }
     Frame frame = open.element();
-    while (!frame.elements.hasNext()) {
-      if (frame.fieldsBegun == frame.message.fields.size()) {
-        open.pop();
-        return new Token(Kind.CLOSE, frame.container, frame.message);
-      }
-      StreamedMessage.Field field = frame.message.fields.get(frame.fieldsBegun++);
-      frame.field = field.descriptor();
-      frame.elements = field.elements().iterator();
+    if (frame.elements == null) {
+      open.pop();
+      return new Token(Kind.CLOSE, frame.container, frame.message);
     }
     Element element = frame.elements.next();
     return element instanceof StreamedMessage message

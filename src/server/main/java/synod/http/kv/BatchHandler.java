@@ -69,6 +69,7 @@ public final class BatchHandler {
   private final Bodies bodies;
   private final Authorization authorization;
   private final Duration maxTimeout;
+  private final BatchQueue queue;
 
   public BatchHandler(
       SharedResources shared,
@@ -82,6 +83,7 @@ public final class BatchHandler {
     this.bodies = bodies;
     this.authorization = authorization;
     services = shared.services();
+    queue = new BatchQueue(task -> shared.loop().after(Duration.ZERO, task));
     maxTimeout = services.config().timing().requestTimeoutMax();
   }
 
@@ -137,13 +139,20 @@ public final class BatchHandler {
     }
     long gets = requests.stream().filter(each -> query(each.operation()) != null).count();
     return gets <= 1
-        ? answerSoon(request, requests)
+        ? answerInTurn(request, requests)
         : HttpResponse.within(
             shared.answers(),
             request,
             gets * ViewReader.SMALL_BYTES,
             maxTimeout,
-            () -> answerSoon(request, requests));
+            () -> answerInTurn(request, requests));
+  }
+
+  private CompletionStage<HttpResponse> answerInTurn(HttpRequest request, List<Request> requests) {
+    long work = requests.stream().mapToLong(each -> 1L + ClientCodec.parts(each.operation())).sum();
+    return queue
+        .awaitTurn(request.client(), work)
+        .thenCompose(turn -> answerSoon(request, requests));
   }
 
   private CompletionStage<HttpResponse> answerSoon(HttpRequest request, List<Request> requests) {
@@ -151,7 +160,8 @@ public final class BatchHandler {
     Queue<Request> later = new ArrayDeque<>();
     List<Reply> replies = new ArrayList<>();
     List<CompletableFuture<?>> soon = new ArrayList<>();
-    BatchTransactions transactions = new BatchTransactions(shared.reader(), request.exchange());
+    BatchTransactions transactions =
+        new BatchTransactions(shared.reader(), request.exchange(), request::isDisconnected);
     for (Request each : requests) {
       Optional<Outcome> refusal = refusal(each.operation());
       if (refusal.isPresent()) {
@@ -416,7 +426,7 @@ public final class BatchHandler {
           operation,
           query(operation) instanceof Query.Get ? bodies.largestValue() : ListHandler.PAGE_MEMORY,
           timeout,
-          outcome -> response(each, outcome).now());
+          outcome -> response(each, outcome));
     }
 
     @Override

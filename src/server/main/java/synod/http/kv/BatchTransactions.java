@@ -9,11 +9,13 @@ import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import synod.concurrent.Causes;
 import synod.http.io.Problem;
 import synod.http.io.ResponseStream.Piece;
+import synod.model.internal.Query;
 import synod.model.internal.Transaction;
 import synod.model.internal.TransactionAnalysis;
 import synod.model.request.Outcome;
@@ -24,6 +26,7 @@ import synod.server.ViewReader;
 import synod.server.net.Exchange;
 import synod.server.read.Slices;
 import synod.server.read.ViewLostException;
+import synod.store.mvcc.KeySpace;
 import synod.store.mvcc.TransactionReads;
 
 /**
@@ -32,8 +35,8 @@ import synod.store.mvcc.TransactionReads;
  * first replies. For a large reply, an empty {@link Outcome.Partial} is sent as a placeholder, and
  * the reply is streamed afterwards. Confined to the event loop.
  *
- * <p>Invariant: a reply holds no memory from the response budget while it waits for its turn, so
- * the replies of a batch cannot block each other.
+ * <p>Invariant: a reply holds no memory from a budget and no planned page while it waits for its
+ * turn, so the replies of a batch cannot block each other.
  */
 final class BatchTransactions {
   /**
@@ -45,12 +48,14 @@ final class BatchTransactions {
 
   private final ViewReader reader;
   private final Exchange exchange;
+  private final BooleanSupplier isDisconnected;
   private final Queue<Response> streamed = new ArrayDeque<>();
   private boolean isOver;
 
-  BatchTransactions(ViewReader reader, Exchange exchange) {
+  BatchTransactions(ViewReader reader, Exchange exchange, BooleanSupplier isDisconnected) {
     this.reader = reader;
     this.exchange = exchange;
+    this.isDisconnected = isDisconnected;
   }
 
   /** Submits a transaction. Returns its outcome, or a placeholder if the reply will be streamed. */
@@ -66,12 +71,10 @@ final class BatchTransactions {
               Outcome.Written written = (Outcome.Written) requireNonNull(response.outcome);
               return keys == null
                   ? Slices.single(0, () -> written)
-                  : new Pages(
-                      written,
-                      new TransactionReads(keys, TransactionAnalysis.reads(transaction, done)));
+                  : new Pages(written, keys, TransactionAnalysis.reads(transaction, done));
             },
             response)
-        .exceptionally(response::failed);
+        .whenComplete((sent, failure) -> response.ended(failure));
     return response.coming.thenApply(Slice::outcome);
   }
 
@@ -146,20 +149,27 @@ final class BatchTransactions {
       return next;
     }
 
-    /** Report the transaction's outcome even if its entries could not be read. */
-    Void failed(Throwable thrown) {
+    void ended(@Nullable Throwable thrown) {
+      if (thrown != null) {
+        failed(thrown);
+      } else if (isOver()) {
+        failed(new ViewLostException("the client has disconnected"));
+      }
+    }
+
+    /** Reports the transaction's outcome even if its entries could not be read. */
+    private void failed(Throwable thrown) {
       failure = Causes.unwrap(thrown);
       if (outcome != null && (failure instanceof Problem || failure instanceof ViewLostException)) {
         coming.complete(new Slice(outcome, null));
       } else {
         coming.completeExceptionally(new CompletionException(failure));
       }
-      return null;
     }
 
     @Override
     public boolean isOver() {
-      return isOver;
+      return isOver || isDisconnected.getAsBoolean();
     }
 
     @Override
@@ -174,35 +184,47 @@ final class BatchTransactions {
   }
 
   /**
-   * Produces a transaction's reply. A small reply is a single slice. A large reply starts with a
-   * placeholder that needs no memory, followed by pages of entries.
+   * Produces a transaction's reply. A small reply that is found in one step is a single slice. Any
+   * other reply starts with a placeholder that needs no memory, followed by pages of entries.
    */
   private static final class Pages implements Slices<Outcome> {
-    private final Outcome.Written written;
-    private final TransactionReads reads;
-    private boolean isFirst = true;
-    private boolean isAnnouncement;
+    private enum Stage {
+      NEW,
+      ANNOUNCING,
+      READING
+    }
 
-    Pages(Outcome.Written written, TransactionReads reads) {
+    private final Outcome.Written written;
+    private final KeySpace keys;
+    private final List<Query.Range> queries;
+    private TransactionReads reads;
+    private Stage stage = Stage.NEW;
+
+    Pages(Outcome.Written written, KeySpace keys, List<Query.Range> queries) {
       this.written = written;
-      this.reads = reads;
+      this.keys = keys;
+      this.queries = queries;
+      reads = new TransactionReads(keys, queries);
     }
 
     @Override
     public long plan() {
-      if (!isFirst) {
-        isAnnouncement = false;
-        // Tripled, to cover the values, the encoded page, and a copy of the encoded page.
-        return 3 * reads.plan(TARGET_BYTES);
+      if (stage == Stage.NEW) {
+        boolean isSmall = reads.plan(SMALL_BYTES) && reads.bytes() < SMALL_BYTES;
+        stage = isSmall ? Stage.READING : Stage.ANNOUNCING;
+        reads = isSmall ? reads : new TransactionReads(keys, queries);
+        return 0;
+      } else if (stage == Stage.ANNOUNCING) {
+        stage = Stage.READING;
+        return UNPLANNED; // The next step runs only when it is this reply's turn.
       }
-      isFirst = false;
-      isAnnouncement = reads.plan(SMALL_BYTES) >= SMALL_BYTES;
-      return 0;
+      // Tripled, to cover the values, the encoded page, and a copy of the encoded page.
+      return reads.plan(TARGET_BYTES) ? 3 * reads.bytes() : UNPLANNED;
     }
 
     @Override
     public boolean isLast() {
-      return !isAnnouncement && reads.isLast();
+      return stage == Stage.READING && reads.isLast();
     }
 
     @Override
@@ -210,7 +232,7 @@ final class BatchTransactions {
       if (isLast()) {
         return written.with(reads.read());
       }
-      return new Outcome.Partial(isAnnouncement ? List.of() : reads.read());
+      return new Outcome.Partial(stage == Stage.READING ? reads.read() : List.of());
     }
   }
 }

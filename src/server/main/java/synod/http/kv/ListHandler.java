@@ -2,9 +2,7 @@ package synod.http.kv;
 
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 import synod.http.io.HttpRequest;
 import synod.http.io.HttpResponse;
@@ -23,8 +21,6 @@ import synod.model.internal.Result;
 import synod.model.internal.Selection;
 import synod.model.internal.Transaction;
 import synod.model.request.Outcome;
-import synod.server.SharedResources;
-import synod.server.read.Slices;
 
 /**
  * Handles requests for the keys that have a prefix or are in a range. {@code GET /v1/kv} counts the
@@ -41,13 +37,11 @@ public final class ListHandler {
   /** Memory needed for a page of entries and for the base64-encoded response. */
   static final long PAGE_MEMORY = 4 * RequestLimits.DEFAULT_BYTES;
 
-  private final SharedResources shared;
   private final Reads reads;
   private final Writes writes;
   private final RequestOptions options;
 
-  public ListHandler(SharedResources shared, Reads reads, Writes writes, RequestOptions options) {
-    this.shared = shared;
+  public ListHandler(Reads reads, Writes writes, RequestOptions options) {
     this.reads = reads;
     this.writes = writes;
     this.options = options;
@@ -84,15 +78,8 @@ public final class ListHandler {
     boolean keysOnly = target.flag("keys-only");
     Selection.Content content = keysOnly ? Selection.Content.KEYS : Selection.Content.ALL;
     Query query = Query.Range.page(range, target.bytes("after"), limit, content, revision);
-    // Large pages are slow to encode, so do that off the event loop.
-    Executor executor = shared.services().system().executionContext();
     return reads.query(
-        request,
-        target,
-        query,
-        PAGE_MEMORY,
-        outcome ->
-            CompletableFuture.supplyAsync(() -> answer(outcome, revision, keysOnly), executor));
+        request, target, query, PAGE_MEMORY, outcome -> answer(outcome, revision, keysOnly));
   }
 
   private static HttpResponse answer(Outcome outcome, long revision, boolean keysOnly) {
@@ -122,11 +109,7 @@ public final class ListHandler {
 
   private CompletionStage<HttpResponse> count(
       HttpRequest request, RequestTarget target, Query.Range query) {
-    return reads.fromView(
-        request,
-        options.read(target, query),
-        options.timeout(request, target),
-        view -> Slices.single(0, () -> counted(Reads.answer(view, query), query)));
+    return reads.query(request, target, query, PAGE_MEMORY, outcome -> counted(outcome, query));
   }
 
   private static HttpResponse counted(Outcome outcome, Query.Range query) {

@@ -27,6 +27,7 @@ import synod.server.ViewReader;
 import synod.server.read.Slices;
 import synod.store.ReadView;
 import synod.store.mvcc.KeyVersion;
+import synod.store.mvcc.RangePage;
 
 /**
  * Executes reads for HTTP clients. A read that needs a future revision waits outside the gateway,
@@ -40,6 +41,9 @@ public final class Reads {
 
   /** Maximum number of reads that wait in the gateway for a revision. */
   private static final int MAX_EARLY_READS = 64;
+
+  /** Covers a page's entries, their encoding as text and in base64, and a copy of the encoding. */
+  private static final int COPIES_OF_A_PAGE = 6;
 
   private final Requests requests;
   private final ViewReader reader;
@@ -66,16 +70,24 @@ public final class Reads {
       Operation.Read read,
       Duration timeout,
       Function<ReadView, Slices<HttpResponse>> open) {
-    Collector<HttpResponse> response = new Collector<>(request.client(), request::isDisconnected);
     return awaitView(request, request.principal(), read, timeout)
         .thenCompose(
             outcome -> {
               if (!(outcome instanceof Outcome.Answered reached)) {
                 throw Problems.of(outcome);
               }
-              return reader.send(
-                  reached.appliedSlot(), request.principal(), read.query(), open, response);
-            })
+              return collect(request, reached, read.query(), open);
+            });
+  }
+
+  private CompletionStage<HttpResponse> collect(
+      HttpRequest request,
+      Outcome.Answered reached,
+      Query query,
+      Function<ReadView, Slices<HttpResponse>> open) {
+    Collector<HttpResponse> response = new Collector<>(request.client(), request::isDisconnected);
+    return reader
+        .send(reached.appliedSlot(), request.principal(), query, open, response)
         .thenApply(done -> response.last().holding(response.memory()));
   }
 
@@ -183,7 +195,7 @@ public final class Reads {
       RequestTarget target,
       Query query,
       long bytes,
-      Function<Outcome, CompletionStage<HttpResponse>> answer) {
+      Function<Outcome, HttpResponse> answer) {
     return large(
         request, options.read(target, query), bytes, options.timeout(request, target), answer);
   }
@@ -192,40 +204,51 @@ public final class Reads {
    * Builds a response that may be large.
    *
    * @param read the read, whose query runs once the replica is recent enough
-   * @param bytes the memory needed for the response and for the data that it is built from
+   * @param bytes the most memory that the response and the data that it is built from can need
+   * @param answer builds the response, on any thread
    */
   CompletionStage<HttpResponse> large(
       HttpRequest request,
       Operation read,
       long bytes,
       Duration timeout,
-      Function<Outcome, CompletionStage<HttpResponse>> answer) {
+      Function<Outcome, HttpResponse> answer) {
     Query query = ((Operation.Read) read).query();
-    return awaitView(request, request.principal(), (Operation.Read) read, timeout)
+    Principal client = request.principal();
+    Function<ReadView, HttpResponse> whole =
+        view -> answer.apply(requests.checked(client, query, answer(view, query)));
+    return awaitView(request, client, (Operation.Read) read, timeout)
         .thenCompose(
-            outcome ->
-                outcome instanceof Outcome.Answered answered
-                    ? from(request, query, answered.answer().revision(), bytes, timeout, answer)
-                    : answer.apply(outcome));
+            outcome -> {
+              if (!(outcome instanceof Outcome.Answered reached)) {
+                return answer.apply(outcome).now();
+              }
+              if (query instanceof Query.Range range) {
+                return collect(request, reached, query, view -> page(view, range, bytes, answer));
+              }
+              return HttpResponse.within(
+                  budget,
+                  request,
+                  bytes,
+                  timeout,
+                  () ->
+                      collect(
+                          request,
+                          reached,
+                          query,
+                          view -> Slices.single(0, () -> whole.apply(view))));
+            });
   }
 
-  /**
-   * Like {@link #large}, for a read that only requires the replica to have applied the given
-   * revision.
-   */
-  private CompletionStage<HttpResponse> from(
-      HttpRequest request,
-      Query query,
-      long revision,
-      long bytes,
-      Duration timeout,
-      Function<Outcome, CompletionStage<HttpResponse>> answer) {
-    Operation read = new Operation.StaleRead(query, revision);
-    return HttpResponse.within(
-        budget,
-        request,
-        bytes,
-        timeout,
-        () -> requests.submit(request.principal(), read, null, timeout).thenCompose(answer));
+  /** Plans a page before it reserves memory, because finding its keys may take many steps. */
+  private static Slices<HttpResponse> page(
+      ReadView view, Query.Range range, long maxBytes, Function<Outcome, HttpResponse> answer) {
+    RangePage page = new RangePage(view.keys(), range);
+    return Slices.after(
+        page::plan,
+        () ->
+            Slices.single(
+                Math.min(maxBytes, COPIES_OF_A_PAGE * page.bytes()),
+                () -> answer.apply(new Outcome.Answered(page.read(), view.applied()))));
   }
 }

@@ -115,8 +115,7 @@ public final class SessionHandler {
         query,
         (long) ENTRY_MEMORY * limit,
         outcome ->
-            Json.response(200, Page.of(Problems.answer(outcome, Query.SessionsAnswer.class)))
-                .now());
+            Json.response(200, Page.of(Problems.answer(outcome, Query.SessionsAnswer.class))));
   }
 
   public CompletionStage<HttpResponse> keepAlive(HttpRequest request, RequestTarget target) {

@@ -1,6 +1,10 @@
 package synod.server.read;
 
+import static java.util.Objects.requireNonNull;
+
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A response that is read from one view, in slices. Each slice is first planned from metadata, so
@@ -32,6 +36,36 @@ public interface Slices<T> {
 
   /** Reads the planned slice. */
   T read();
+
+  /**
+   * Creates a response that needs preparation.
+   *
+   * @param prepare does one step of the preparation, and returns whether it is complete
+   * @param open creates the slices afterwards
+   */
+  static <T> Slices<T> after(BooleanSupplier prepare, Supplier<Slices<T>> open) {
+    return new Slices<>() {
+      private @Nullable Slices<T> opened;
+
+      @Override
+      public long plan() {
+        if (opened == null && prepare.getAsBoolean()) {
+          opened = open.get();
+        }
+        return opened == null ? UNPLANNED : opened.plan();
+      }
+
+      @Override
+      public boolean isLast() {
+        return requireNonNull(opened).isLast();
+      }
+
+      @Override
+      public T read() {
+        return requireNonNull(opened).read();
+      }
+    };
+  }
 
   /** Creates a single-slice response that needs the given amount of memory. */
   static <T> Slices<T> single(long bytes, Supplier<T> read) {

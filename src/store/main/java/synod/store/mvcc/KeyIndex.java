@@ -1,6 +1,7 @@
 package synod.store.mvcc;
 
 import java.util.Arrays;
+import java.util.function.IntConsumer;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -222,27 +223,34 @@ final class KeyIndex {
    * means unbounded.
    *
    * @param completed the latest revision that was complete at that point
-   * @param existed tests whether a key existed, given its latest version; used where the per-node
-   *     counts do not apply
+   * @param counted receives the numbers of keys in the subtrees that have not changed since then
+   * @param visitor receives the latest version of every other key, and returns false to stop
+   * @return false if the visitor stopped; all keys up to its last key have been reported then
    */
-  long count(
-      byte @Nullable [] from, byte @Nullable [] to, long completed, Predicate<KeyVersion> existed) {
+  boolean count(
+      byte @Nullable [] from,
+      byte @Nullable [] to,
+      long completed,
+      IntConsumer counted,
+      Predicate<KeyVersion> visitor) {
     if (from == null && to == null && newest <= completed) {
-      return live;
+      counted.accept(live);
+      return true;
     }
     int low = from == null ? 0 : Math.max(floor(from), 0);
     int high = to == null ? items.length - 1 : floor(to);
-    long count = 0;
     for (int i = low; i <= high; i++) {
       byte[] lower = i == low ? from : null;
       byte[] upper = i == high ? to : null;
-      if (items[i] instanceof KeyIndex child) {
-        count += child.count(lower, upper, completed, existed);
-      } else if (isWithin(i, lower, upper) && existed.test(version(i))) {
-        count++;
+      boolean continues =
+          items[i] instanceof KeyIndex child
+              ? child.count(lower, upper, completed, counted, visitor)
+              : !isWithin(i, lower, upper) || visitor.test(version(i));
+      if (!continues) {
+        return false;
       }
     }
-    return count;
+    return true;
   }
 
   /**

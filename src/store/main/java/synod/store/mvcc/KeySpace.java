@@ -27,6 +27,7 @@ public final class KeySpace {
   private final long compacted;
   private final long swept;
   private final IndexUse use;
+  private final ReadPace pace;
 
   /**
    * The heap usage of a key index.
@@ -48,8 +49,10 @@ public final class KeySpace {
       long revision,
       long compacted,
       long swept,
-      IndexUse use) {
+      IndexUse use,
+      ReadPace pace) {
     this.use = use;
+    this.pace = pace;
     this.store = store;
     this.recent = recent;
     this.index = index;
@@ -60,7 +63,16 @@ public final class KeySpace {
 
   /** Returns the same keys, but throws {@link NotInMemoryException} instead of using the disk. */
   public KeySpace inMemory() {
-    return new KeySpace(NO_DISK, recent, index, revision, compacted, swept, use);
+    return new KeySpace(NO_DISK, recent, index, revision, compacted, swept, use, pace);
+  }
+
+  /** Returns the same keys, whose scans proceed in the steps of a pace and on one thread. */
+  public KeySpace paced(ReadPace steps) {
+    return new KeySpace(store, recent, index, revision, compacted, swept, use, steps);
+  }
+
+  ReadPace pace() {
+    return pace;
   }
 
   public long revision() {
@@ -148,6 +160,12 @@ public final class KeySpace {
   /** Visits the existing keys in a range. Stops and returns false if the visitor returns false. */
   boolean visit(KeyRange range, Predicate<KeyVersion> visitor) {
     return index.visit(range.key(), KeyIndex.end(range), false, Long.MAX_VALUE, visitor);
+  }
+
+  /** Like {@link #visit}, for the keys after the given key of the range. */
+  boolean visitAfter(byte[] key, KeyRange range, Predicate<KeyVersion> visitor) {
+    return index.visit(
+        KeyIndex.successor(key), KeyIndex.end(range), false, Long.MAX_VALUE, visitor);
   }
 
   /** Like {@link #visit}, but also visits the tombstones of deletions that are not compacted. */

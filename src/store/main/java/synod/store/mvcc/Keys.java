@@ -106,7 +106,8 @@ public final class Keys {
         revision,
         history.compacted(),
         history.swept(),
-        new KeySpace.IndexUse(origin, indexBytes, replacedBytes));
+        new KeySpace.IndexUse(origin, indexBytes, replacedBytes),
+        ReadPace.UNLIMITED);
   }
 
   /** Returns the key's current version; null if the key does not exist. */

@@ -2,15 +2,9 @@ package synod.store.mvcc;
 
 import static java.util.Objects.requireNonNull;
 
-import java.util.AbstractList;
 import java.util.ArrayList;
-import java.util.Arrays;
-import java.util.Collections;
-import java.util.Comparator;
-import java.util.Iterator;
 import java.util.List;
 import java.util.NoSuchElementException;
-import java.util.PriorityQueue;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import synod.model.internal.Selection;
@@ -20,228 +14,291 @@ import synod.model.internal.Selection;
  * selection's sort order and limit. Values are read only when sorting by value. The scan may be
  * iterated more than once, for example first to compute the length of a response.
  *
- * <p>Memory use is bounded regardless of the size of the range, because keys are found one page at
- * a time. In key order, the index yields the next page directly. In any other order, each page
- * requires a pass over the whole range to find the keys that follow the previous page.
+ * <p>All work proceeds in the steps of the key space's {@link ReadPace}. In key order, the index
+ * yields one page of keys at a time. Any other order takes one pass over the range and a {@link
+ * KeySort}, whose memory the pace must grant.
  *
- * <p>Invariant: a page that is long or cached holds only references to the index's keys. No budget
- * counts the pages, and a transaction has a scan for each of its ranges.
+ * <p>Invariant: apart from its iterators, a scan retains at most one version, or references to the
+ * index's keys for one page. No budget counts them, and a transaction has a scan for each of its
+ * ranges.
  *
  * <p>Not thread-safe; may block on disk I/O.
  */
 public final class RangeScan implements Iterable<KeyVersion> {
-  private static final int PAGE_IN_KEY_ORDER = 64;
-  private static final int SORTED_PAGE = 8192;
-  private static final int MAX_CACHED_PAGE = 64;
+  private static final int PAGE = 64;
 
-  /**
-   * Number of leading bytes of each value that are kept in memory when sorting by value. The full
-   * values are read again to break ties.
-   */
-  private static final int VALUE_PREFIX_BYTES = 128;
-
-  private static final byte[] NO_PREFIX = {};
+  /** The cost of finding a key in the index, in the units of {@link ScanBudget}. */
+  private static final int LOOKUP_UNITS = 4;
 
   private final KeySpace keys;
   private final KeyIndex index;
   private final Selection selection;
   private final Moment moment;
+  private final ReadPace pace;
   private final byte[] from;
   private final byte @Nullable [] to;
   private final long limit;
 
   /**
-   * The first page, cached for later iterations because most ranges are short. Null until it is
-   * needed, and if it is long, because a transaction retains the scans of all its ranges.
+   * The selected keys, cached for later iterations because most ranges are short. Null until they
+   * are known, and if they exceed one page.
    */
-  private @Nullable List<KeyVersion> firstPage;
+  private byte @Nullable [][] cached;
 
-  private long count = -1;
+  /** The selected version, if {@link #cached} has exactly one key. */
+  private @Nullable KeyVersion only;
+
+  private long count;
+  private boolean isCounted;
+
+  /** The last key that was counted individually; null if there is none. */
+  private byte @Nullable [] countedUpTo;
+
+  /** The pass that counts the keys within the revision bounds; null until it is needed. */
+  private @Nullable Pass matching;
+
+  private long matches;
 
   RangeScan(KeySpace keys, KeyIndex index, Selection selection, Moment moment) {
     this.keys = keys;
     this.index = index;
     this.selection = selection;
     this.moment = moment;
+    this.pace = keys.pace();
     this.from = selection.range().key();
     this.to = KeyIndex.end(selection.range());
     this.limit = selection.limit() == 0 ? Long.MAX_VALUE : selection.limit();
   }
 
-  /** The number of keys in the range, regardless of the limit and the revision bounds. */
-  public long count() {
-    if (count < 0) {
-      count =
-          selection.range().isOneKey()
-              ? countOne()
-              : index.count(from, to, moment.completed(), latest -> keys.existed(latest, moment));
+  /** Computes {@link #count} and {@link #more}. Returns false if that needs another step. */
+  public boolean summarize() {
+    if (!advanceCount()) {
+      return false;
     }
-    return count;
+    if (!exceedsLimit() || !isFiltered() || matches > limit) {
+      return true;
+    }
+    matching = matching == null ? new Pass(false) : matching;
+    return matching.advance(version -> ++matches <= limit) || matches > limit;
   }
 
-  private long countOne() {
-    KeyVersion latest = index.get(from);
-    return latest != null && keys.existed(latest, moment) ? 1 : 0;
+  /** The number of keys in the range, regardless of the limit and the revision bounds. */
+  public long count() {
+    require(advanceCount());
+    return count;
   }
 
   /** Whether the limit excludes any key; always false if only the count is selected. */
   public boolean more() {
-    if (selection.content() == Selection.Content.COUNT || count() <= limit) {
-      return false;
+    require(summarize());
+    return exceedsLimit() && (!isFiltered() || matches > limit);
+  }
+
+  private static void require(boolean isDone) {
+    if (!isDone) {
+      throw new IllegalStateException("the scan needs another step");
     }
-    boolean isFiltered =
-        !selection.modified().equals(Selection.Bounds.NONE)
-            || !selection.created().equals(Selection.Bounds.NONE);
-    long[] matches = {0};
-    return !isFiltered || !visit(from, to, false, version -> ++matches[0] <= limit);
+  }
+
+  private boolean exceedsLimit() {
+    return selection.content() != Selection.Content.COUNT && count > limit;
+  }
+
+  private boolean isFiltered() {
+    return !selection.modified().equals(Selection.Bounds.NONE)
+        || !selection.created().equals(Selection.Bounds.NONE);
+  }
+
+  private boolean advanceCount() {
+    if (isCounted || pace.isStepOver()) {
+      return isCounted;
+    }
+    if (selection.range().isOneKey()) {
+      KeyVersion latest = index.get(from);
+      if (latest != null) {
+        count(latest);
+      }
+      isCounted = true;
+    } else {
+      byte[] low = countedUpTo == null ? from : KeyIndex.successor(countedUpTo);
+      isCounted = index.count(low, to, moment.completed(), live -> count += live, this::count);
+    }
+    return isCounted;
+  }
+
+  private boolean count(KeyVersion latest) {
+    pace.spend(latest.createRevision() <= moment.completed() ? 1 : cost(latest));
+    count += keys.existed(latest, moment) ? 1 : 0;
+    countedUpTo = latest.key();
+    return !pace.isStepOver();
+  }
+
+  /** The cost of finding a key's version at the scan's point in history. */
+  private long cost(KeyVersion latest) {
+    return moment.includes(latest) ? 1 : ScanBudget.ofValue(latest.key().length);
+  }
+
+  /** Returns the version of a key that this scan has selected. */
+  KeyVersion versionOf(byte[] key) {
+    KeyVersion latest = requireNonNull(index.get(key));
+    pace.spend(LOOKUP_UNITS + cost(latest));
+    return requireNonNull(keys.at(latest, moment));
+  }
+
+  private byte[] valueOf(byte[] key) {
+    KeyVersion version = versionOf(key);
+    pace.spend(ScanBudget.ofValue(version.valueBytes()));
+    return keys.value(version);
   }
 
   @Override
-  public Iterator<KeyVersion> iterator() {
-    if (selection.content() == Selection.Content.COUNT) {
-      return Collections.emptyIterator();
-    }
-    List<KeyVersion> first = firstPage == null ? page(null, limit) : firstPage;
-    if (firstPage == null && first.size() <= MAX_CACHED_PAGE) {
-      firstPage = byKey(first);
-    }
-    return new Iterator<>() {
-      private List<KeyVersion> page = first;
-      private int next;
-      private long left = limit;
+  public PacedIterator<KeyVersion> iterator() {
+    return new Cursor();
+  }
 
-      @Override
-      public boolean hasNext() {
-        if (next == pageSize() && left > 0) {
-          page = page(page.get(next - 1), left);
-          next = 0;
+  /** One pass over the range in key order, which can be suspended after any key. */
+  private final class Pass {
+    private final boolean descending;
+
+    /** The last key that was visited; null if there is none. */
+    private byte @Nullable [] last;
+
+    private boolean isDone;
+
+    Pass(boolean descending) {
+      this.descending = descending;
+    }
+
+    /**
+     * Visits the next versions that are within the revision bounds, until the visitor returns false
+     * or the step is over. Returns whether the pass has reached the end of the range.
+     */
+    boolean advance(Predicate<KeyVersion> visitor) {
+      if (!isDone && !pace.isStepOver()) {
+        pace.spend(LOOKUP_UNITS);
+        isDone =
+            index.visit(
+                last == null || descending ? from : KeyIndex.successor(last),
+                last == null || !descending ? to : last,
+                descending,
+                moment.completed(),
+                latest -> visit(latest, visitor) && !pace.isStepOver());
+      }
+      return isDone;
+    }
+
+    private boolean visit(KeyVersion latest, Predicate<KeyVersion> visitor) {
+      last = latest.key();
+      pace.spend(cost(latest));
+      KeyVersion version = keys.at(latest, moment);
+      return version == null
+          || !selection.modified().contains(version.modRevision())
+          || !selection.created().contains(version.createRevision())
+          || visitor.test(version);
+    }
+  }
+
+  private final class Cursor implements PacedIterator<KeyVersion> {
+    private final boolean isInKeyOrder =
+        selection.sortTarget() == Selection.SortTarget.KEY || selection.range().isOneKey();
+    private final Pass pass = new Pass(isInKeyOrder && selection.descending());
+    private final byte @Nullable [][] known = cached;
+    private final List<KeyVersion> page = new ArrayList<>();
+
+    /** Null before the sort has its memory, and again once all of its keys have been found. */
+    private @Nullable KeySort sort;
+
+    /** The position of the next element in the page. */
+    private int next;
+
+    /** The number of keys in this page and all earlier pages. */
+    private int found;
+
+    private boolean isLastPage = selection.content() == Selection.Content.COUNT;
+    private boolean isPageComplete = isLastPage;
+
+    @Override
+    public boolean isReady() {
+      if (isPageComplete && next == page.size() && !isLastPage) {
+        page.clear();
+        next = 0;
+        isPageComplete = false;
+      }
+      if (!isPageComplete) {
+        isLastPage = known != null ? fill(known) : isInKeyOrder ? fillInKeyOrder() : fillSorted();
+        isPageComplete = isLastPage || page.size() == PAGE;
+        if (isLastPage && found == page.size() && known == null) {
+          cached = page.stream().map(KeyVersion::key).toArray(byte[][]::new);
+          only = found == 1 ? page.get(0) : null;
         }
-        return next < page.size();
       }
+      return isPageComplete;
+    }
 
-      @Override
-      public KeyVersion next() {
-        if (!hasNext()) {
-          throw new NoSuchElementException();
+    // Each of these methods adds to the page, and returns whether no keys remain.
+
+    private boolean fill(byte[][] all) {
+      while (found < all.length && !pace.isStepOver()) {
+        add(only == null ? versionOf(all[found]) : only);
+      }
+      return found == all.length;
+    }
+
+    private boolean fillInKeyOrder() {
+      return pass.advance(this::add) || found == limit;
+    }
+
+    private boolean fillSorted() {
+      if (!advanceCount()) {
+        return false;
+      }
+      int capacity = (int) Math.min(limit, count);
+      if (capacity == 0) {
+        return true;
+      }
+      if (sort == null) {
+        if (!pace.tryReserve(KeySort.bytes(selection, capacity, pace))) {
+          return false;
         }
-        left--;
-        return page.get(next++);
+        sort = new KeySort(selection, capacity, RangeScan.this::valueOf, pace);
       }
-    };
-  }
-
-  private int pageSize() {
-    return selection.sortTarget() == Selection.SortTarget.KEY ? PAGE_IN_KEY_ORDER : SORTED_PAGE;
-  }
-
-  /**
-   * Returns the next page of keys.
-   *
-   * @param last the last key of the preceding page; null for the first page
-   */
-  private List<KeyVersion> page(@Nullable KeyVersion last, long left) {
-    int size = (int) Math.min(left, pageSize());
-    if (selection.sortTarget() != Selection.SortTarget.KEY) {
-      return sortedPage(last == null ? null : candidate(last), size);
+      return fillFrom(sort);
     }
-    boolean descending = selection.descending();
-    List<KeyVersion> page = new ArrayList<>();
-    visit(
-        last == null || descending ? from : KeyIndex.successor(last.key()),
-        last == null || !descending ? to : last.key(),
-        descending,
-        version -> page.add(version) && page.size() < size);
-    return page;
-  }
 
-  private record Candidate(KeyVersion version, byte[] valuePrefix) {}
-
-  private List<KeyVersion> sortedPage(@Nullable Candidate last, int size) {
-    Comparator<Candidate> order = this::compare;
-    PriorityQueue<Candidate> first = new PriorityQueue<>(order.reversed());
-    visit(
-        from,
-        to,
-        false,
-        version -> {
-          Candidate next = candidate(version);
-          if ((first.size() < size || compare(next, first.element()) < 0)
-              && (last == null || compare(next, last) > 0)) {
-            first.add(next);
-            if (first.size() > size) {
-              first.remove();
-            }
-          }
-          return true;
-        });
-    return byKey(first.stream().sorted(order).map(Candidate::version).toList());
-  }
-
-  /** Returns an equal list that retains only the keys, and finds each version again on demand. */
-  private List<KeyVersion> byKey(List<KeyVersion> page) {
-    if (page.size() <= 1) {
-      return page;
-    }
-    byte[][] names = page.stream().map(KeyVersion::key).toArray(byte[][]::new);
-    return new AbstractList<>() {
-      @Override
-      public KeyVersion get(int at) {
-        return requireNonNull(keys.at(requireNonNull(index.get(names[at])), moment));
+    private boolean fillFrom(KeySort sorting) {
+      Predicate<KeyVersion> collect =
+          version -> {
+            sorting.add(version);
+            return true;
+          };
+      if (!pass.advance(collect) || !sorting.finish()) {
+        return false;
       }
-
-      @Override
-      public int size() {
-        return names.length;
+      while (found < sorting.size() && page.size() < PAGE && !pace.isStepOver()) {
+        add(versionOf(sorting.key(found)));
       }
-    };
-  }
-
-  private Candidate candidate(KeyVersion version) {
-    if (selection.sortTarget() != Selection.SortTarget.VALUE) {
-      return new Candidate(version, NO_PREFIX);
+      sort = found < sorting.size() ? sorting : null;
+      return sort == null;
     }
-    int length = Math.min(version.valueBytes(), VALUE_PREFIX_BYTES);
-    return new Candidate(version, Arrays.copyOf(keys.value(version), length));
-  }
 
-  /**
-   * Compares keys in the same order as {@link Selection#comparator}. Ties are broken by ascending
-   * key order.
-   */
-  private int compare(Candidate one, Candidate other) {
-    KeyVersion a = one.version();
-    KeyVersion b = other.version();
-    int order =
-        switch (selection.sortTarget()) {
-          case KEY -> Arrays.compareUnsigned(a.key(), b.key());
-          case VERSION -> Long.compare(a.version(), b.version());
-          case CREATE_REVISION -> Long.compare(a.createRevision(), b.createRevision());
-          case MOD_REVISION -> Long.compare(a.modRevision(), b.modRevision());
-          case VALUE -> Arrays.compareUnsigned(one.valuePrefix(), other.valuePrefix());
-        };
-    if (order == 0 && one.valuePrefix().length == VALUE_PREFIX_BYTES) {
-      order = Arrays.compareUnsigned(keys.value(a), keys.value(b));
+    /** Returns whether the page can take another key. */
+    private boolean add(KeyVersion version) {
+      page.add(version);
+      return ++found < limit && page.size() < PAGE;
     }
-    if (order == 0) {
-      return Arrays.compareUnsigned(a.key(), b.key());
-    }
-    return selection.descending() ? -order : order;
-  }
 
-  /** Visits the key versions at the scan's point in history that are within the revision bounds. */
-  private boolean visit(
-      byte[] low, byte @Nullable [] high, boolean descending, Predicate<KeyVersion> visitor) {
-    return index.visit(
-        low,
-        high,
-        descending,
-        moment.completed(),
-        latest -> {
-          KeyVersion version = keys.at(latest, moment);
-          return version == null
-              || !selection.modified().contains(version.modRevision())
-              || !selection.created().contains(version.createRevision())
-              || visitor.test(version);
-        });
+    @Override
+    public boolean hasNext() {
+      require(isReady());
+      return next < page.size();
+    }
+
+    @Override
+    public KeyVersion next() {
+      if (!hasNext()) {
+        throw new NoSuchElementException();
+      }
+      return page.get(next++);
+    }
   }
 }

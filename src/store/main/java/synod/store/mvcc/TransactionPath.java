@@ -1,16 +1,20 @@
 package synod.store.mvcc;
 
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Deque;
+import java.util.Iterator;
 import java.util.List;
 import java.util.function.LongPredicate;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import synod.model.internal.Result;
 import synod.model.internal.Transaction;
 
 /**
  * Determines which branches a transaction takes by evaluating its comparisons against one state of
- * the store. May block on disk I/O.
+ * the store, in the steps of the key space's {@link ReadPace}. May block on disk I/O.
  */
 public final class TransactionPath {
   private final KeySpace keys;
@@ -31,15 +35,41 @@ public final class TransactionPath {
 
   private final List<Transaction.Step> steps = new ArrayList<>();
 
+  /** The steps that remain in the selected branches, innermost branch first. */
+  private final Deque<Iterator<Transaction.Step>> branches = new ArrayDeque<>(2);
+
+  /** The transaction whose comparisons are being evaluated; null if there is none. */
+  private @Nullable Transaction comparing;
+
+  /** The number of its comparisons that are known to hold. */
+  private int held;
+
+  /** The last key for which the current comparison is known to hold; null if there is none. */
+  private byte @Nullable [] heldUpTo;
+
+  private enum Verdict {
+    HOLDS,
+    FAILS,
+    UNFINISHED;
+
+    static Verdict of(boolean holds) {
+      return holds ? HOLDS : FAILS;
+    }
+  }
+
   public TransactionPath(
       Transaction transaction, KeySpace keys, LongPredicate isLeaseOpen, ScanBudget budget) {
     this.budget = budget;
     this.keys = keys;
     this.isLeaseOpen = isLeaseOpen;
-    choose(transaction);
+    comparing = transaction;
   }
 
+  /** Evaluates the remaining comparisons, which must not need another step. */
   boolean isTooExpensive() {
+    if (!advance()) {
+      throw new IllegalStateException("the comparisons need another step");
+    }
     return isTooExpensive;
   }
 
@@ -50,7 +80,7 @@ public final class TransactionPath {
 
   /** Returns the result of a read-only transaction. */
   public Result readOnlyResult() {
-    Result refusal = isTooExpensive ? new Result.TooExpensive() : unreadable();
+    Result refusal = isTooExpensive() ? new Result.TooExpensive() : unreadable();
     return refusal != null ? refusal : result(keys.revision(), 0, List.of());
   }
 
@@ -73,31 +103,59 @@ public final class TransactionPath {
     return null;
   }
 
-  private void choose(Transaction transaction) {
-    boolean holds = true;
-    for (Transaction.Comparison comparison : transaction.comparisons()) {
-      holds = holds && !isTooExpensive && holds(comparison);
-    }
-    succeeded.add(holds);
-    for (Transaction.Step step : holds ? transaction.success() : transaction.failure()) {
-      if (step instanceof Transaction.NestedTransaction nested) {
-        choose(nested.transaction());
+  /** Selects the branches. Returns false if that needs another step. */
+  public boolean advance() {
+    while (comparing != null || !branches.isEmpty()) {
+      if (comparing != null) {
+        Verdict verdict = compareAll(comparing.comparisons());
+        if (verdict == Verdict.UNFINISHED) {
+          return false;
+        }
+        succeeded.add(verdict == Verdict.HOLDS);
+        branches.push(
+            (verdict == Verdict.HOLDS ? comparing.success() : comparing.failure()).iterator());
+        comparing = null;
+        held = 0;
+      } else if (branches.element().hasNext()) {
+        take(branches.element().next());
       } else {
-        steps.add(step);
+        branches.pop();
       }
+    }
+    return true;
+  }
+
+  private void take(Transaction.Step step) {
+    if (step instanceof Transaction.NestedTransaction nested) {
+      comparing = nested.transaction();
+    } else {
+      steps.add(step);
     }
   }
 
-  private boolean holds(Transaction.Comparison comparison) {
+  private Verdict compareAll(List<Transaction.Comparison> comparisons) {
+    for (; held < comparisons.size(); held++) {
+      if (keys.pace().isStepOver()) {
+        return Verdict.UNFINISHED;
+      }
+      Verdict verdict = isTooExpensive ? Verdict.FAILS : judge(comparisons.get(held));
+      if (verdict != Verdict.HOLDS) {
+        return verdict;
+      }
+    }
+    return Verdict.HOLDS;
+  }
+
+  private Verdict judge(Transaction.Comparison comparison) {
     Extremes all = comparison.range().isOneKey() ? null : keys.extremes(comparison.range());
     if (all == null || all.isEmpty()) {
-      return holdsForEach(comparison);
+      return judgeEach(comparison);
     }
     return switch (comparison.target()) {
-      case VERSION -> holdsBetween(all.minVersion(), all.maxVersion(), comparison);
-      case CREATE_REVISION -> holdsBetween(all.minCreated(), all.maxCreated(), comparison);
-      case MOD_REVISION -> holdsBetween(all.minModified(), all.maxModified(), comparison);
-      case LEASE, VALUE -> holdsForEach(comparison);
+      case VERSION -> judgeBetween(all.minVersion(), all.maxVersion(), comparison);
+      case CREATE_REVISION -> judgeBetween(all.minCreated(), all.maxCreated(), comparison);
+      case MOD_REVISION -> judgeBetween(all.minModified(), all.maxModified(), comparison);
+      case LEASE, VALUE -> judgeEach(comparison);
     };
   }
 
@@ -105,30 +163,44 @@ public final class TransactionPath {
    * The minimum and maximum determine the result of a comparison, unless it is a "not equal"
    * comparison whose operand lies strictly between them.
    */
-  private boolean holdsBetween(long min, long max, Transaction.Comparison comparison) {
+  private Verdict judgeBetween(long min, long max, Transaction.Comparison comparison) {
     Transaction.Relation relation = comparison.relation();
     long number = comparison.number();
     return relation == Transaction.Relation.NOT_EQUAL && min < number && number < max
-        ? holdsForEach(comparison)
-        : relation.holds(Long.compare(min, number)) && relation.holds(Long.compare(max, number));
+        ? judgeEach(comparison)
+        : Verdict.of(
+            relation.holds(Long.compare(min, number)) && relation.holds(Long.compare(max, number)));
   }
 
-  private boolean holdsForEach(Transaction.Comparison comparison) {
-    budget.beginComparison(comparison.value().length);
-    boolean[] isEmpty = {true};
-    boolean holdsForAll =
-        keys.visit(
-            comparison.range(),
-            version -> {
-              isEmpty[0] = false;
-              isTooExpensive |= !budget.spend(cost(version, comparison));
-              return !isTooExpensive && comparison.relation().holds(compare(version, comparison));
-            });
+  private Verdict judgeEach(Transaction.Comparison comparison) {
+    boolean[] holds = {true};
+    Predicate<KeyVersion> visitor =
+        version -> {
+          heldUpTo = version.key();
+          long cost = cost(version, comparison);
+          keys.pace().spend(cost);
+          isTooExpensive |= !budget.spend(cost);
+          holds[0] = !isTooExpensive && comparison.relation().holds(compare(version, comparison));
+          return holds[0] && !keys.pace().isStepOver();
+        };
+    boolean isAtEnd;
+    if (heldUpTo == null) {
+      budget.beginComparison(comparison.value().length);
+      isAtEnd = keys.visit(comparison.range(), visitor);
+    } else {
+      isAtEnd = keys.visitAfter(heldUpTo, comparison.range(), visitor);
+    }
+    if (holds[0] && !isAtEnd) {
+      return Verdict.UNFINISHED;
+    }
+    boolean isEmpty = heldUpTo == null;
+    heldUpTo = null;
     // For a missing key, the numeric fields are 0 and comparisons of the value fail.
-    return isEmpty[0]
-        ? comparison.target() != Transaction.CompareTarget.VALUE
-            && comparison.relation().holds(Long.compare(0, comparison.number()))
-        : holdsForAll;
+    return Verdict.of(
+        isEmpty
+            ? comparison.target() != Transaction.CompareTarget.VALUE
+                && comparison.relation().holds(Long.compare(0, comparison.number()))
+            : holds[0]);
   }
 
   private static long cost(KeyVersion version, Transaction.Comparison comparison) {

@@ -1,7 +1,6 @@
 package synod.store.mvcc;
 
 import java.util.ArrayList;
-import java.util.Iterator;
 import java.util.List;
 import java.util.ListIterator;
 import org.jspecify.annotations.Nullable;
@@ -31,8 +30,13 @@ public final class TransactionReads {
   private final List<Planned> page = new ArrayList<>();
   private long pageBytes;
 
+  /** The entries of the current query that are not yet part of the page. */
+  private final List<KeyVersion> part = new ArrayList<>();
+
+  private long partBytes;
+
   /** The remaining keys of the current query; null between queries. */
-  private @Nullable Iterator<KeyVersion> rest;
+  private @Nullable PacedIterator<KeyVersion> rest;
 
   private boolean withValues;
 
@@ -47,32 +51,42 @@ public final class TransactionReads {
   }
 
   /**
-   * Adds entries to the planned page until it reaches the given size or no entries remain, and
-   * returns the page's size.
+   * Adds entries to the planned page until it reaches the given size or no entries remain. Returns
+   * false if that needs another step of the key space's {@link ReadPace}.
    */
-  public long plan(long targetBytes) {
+  public boolean plan(long targetBytes) {
     while (pageBytes < targetBytes && !isLast()) {
-      if (rest != null) {
-        planPart(rest, targetBytes);
-      } else {
+      if (rest == null) {
         Query.Range query = queries.next();
         withValues = query.selection().content() == Selection.Content.ALL;
         rest = keys.has(query) ? keys.range(query).iterator() : null;
+      } else if (!planPart(rest, targetBytes)) {
+        return false;
       }
     }
-    return pageBytes;
+    return true;
   }
 
-  private void planPart(Iterator<KeyVersion> remaining, long targetBytes) {
-    List<KeyVersion> versions = new ArrayList<>();
-    while (pageBytes < targetBytes && remaining.hasNext()) {
+  private boolean planPart(PacedIterator<KeyVersion> remaining, long targetBytes) {
+    while (remaining.isReady()) {
+      if (pageBytes + partBytes >= targetBytes || !remaining.hasNext()) {
+        rest = remaining.hasNext() ? remaining : null;
+        page.add(new Planned(queries.previousIndex(), List.copyOf(part), withValues, rest == null));
+        pageBytes += partBytes + OVERHEAD_BYTES;
+        part.clear();
+        partBytes = 0;
+        return true;
+      }
       KeyVersion next = remaining.next();
-      versions.add(next);
-      pageBytes += OVERHEAD_BYTES + next.key().length + (withValues ? next.valueBytes() : 0L);
+      part.add(next);
+      partBytes += OVERHEAD_BYTES + next.key().length + (withValues ? next.valueBytes() : 0L);
     }
-    pageBytes += OVERHEAD_BYTES;
-    rest = remaining.hasNext() ? remaining : null;
-    page.add(new Planned(queries.previousIndex(), versions, withValues, rest == null));
+    return false;
+  }
+
+  /** The size of the planned page. */
+  public long bytes() {
+    return pageBytes;
   }
 
   /** Whether the planned page is the last one. */
@@ -88,11 +102,11 @@ public final class TransactionReads {
     return parts;
   }
 
-  private ReadPart read(Planned part) {
+  private ReadPart read(Planned planned) {
     List<KeyValue> entries = new ArrayList<>();
-    for (KeyVersion version : part.versions()) {
-      entries.add(part.withValues() ? keys.keyValue(version) : version.with(NO_VALUE));
+    for (KeyVersion version : planned.versions()) {
+      entries.add(planned.withValues() ? keys.keyValue(version) : version.with(NO_VALUE));
     }
-    return new ReadPart(part.read(), entries, part.isLast());
+    return new ReadPart(planned.read(), entries, planned.isLast());
   }
 }

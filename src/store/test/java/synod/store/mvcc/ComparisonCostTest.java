@@ -54,7 +54,7 @@ class ComparisonCostTest {
     assertThat(succeeded(results.get(2))).isTrue();
     assertThat(succeeded(client.apply(expensive))).as("in the next entry").isTrue();
     try (ReadView view = replica.views.pin()) {
-      assertThat(view.evaluate(transaction(80, hasValue("large"))))
+      assertThat(view.path(transaction(80, hasValue("large"))).readOnlyResult())
           .isEqualTo(new Result.TooExpensive());
     }
   }
@@ -96,7 +96,8 @@ class ComparisonCostTest {
           expected &= relation.holds(Long.compare(each, number));
         }
         Comparison comparison = compare(range, target, relation, number);
-        assertThat(succeeded(view.evaluate(transaction(1, comparison)))).isEqualTo(expected);
+        assertThat(succeeded(view.path(transaction(1, comparison)).readOnlyResult()))
+            .isEqualTo(expected);
       }
     }
   }

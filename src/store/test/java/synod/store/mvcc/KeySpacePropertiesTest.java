@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
 import net.jqwik.api.EdgeCasesMode;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
@@ -219,13 +220,26 @@ class KeySpacePropertiesTest {
             .sorted(selection.comparator())
             .toList();
     int limit = selection.limit() == 0 ? Integer.MAX_VALUE : selection.limit();
-    RangeScan scan = view.range(query);
+    ReadPace pace = new ReadPace(oneOf(0, 1 << 20));
+    RangeScan scan = view.paced(pace).range(query);
+    finish(pace, scan::summarize);
     assertThat(scan.count()).as("count of %s", query).isEqualTo(inRange.size());
     assertThat(scan.more()).as("more of %s", query).isEqualTo(matching.size() > limit);
     for (int pass = 0; pass < 2; pass++) {
       List<KeyValue> read = new ArrayList<>();
-      scan.forEach(version -> read.add(view.keyValue(version)));
+      PacedIterator<KeyVersion> found = scan.iterator();
+      for (finish(pace, found::isReady); found.hasNext(); finish(pace, found::isReady)) {
+        read.add(view.keyValue(found.next()));
+      }
       assertThat(read).as("%s", query).isEqualTo(matching.stream().limit(limit).toList());
+    }
+  }
+
+  /** Takes tiny steps, so that a scan is suspended at every possible point. */
+  private void finish(ReadPace pace, BooleanSupplier step) {
+    while (!step.getAsBoolean()) {
+      pace.beginStep(Long.MAX_VALUE);
+      pace.spend(ReadPace.STEP_UNITS - 1 - random.nextInt(40));
     }
   }
 

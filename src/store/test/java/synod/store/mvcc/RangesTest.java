@@ -59,7 +59,7 @@ class RangesTest {
 
     try (ReadView view = replica.views.pin()) {
       RangeScan scan = view.keys().range(new Query.Range(Selection.all(ALL), past));
-      scan.iterator(); // Caches the page.
+      scan.iterator().next(); // Caches the page.
       KeyVersion found = scan.iterator().next();
 
       assertThat(found.version()).isEqualTo(1);
