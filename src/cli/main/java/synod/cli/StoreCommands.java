@@ -12,6 +12,7 @@ import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import synod.cli.admin.BackupCommand;
 import synod.cli.admin.ChaosCommand;
+import synod.cli.admin.FinalizeCommand;
 import synod.cli.admin.HealthCommand;
 import synod.cli.admin.LogLevelCommand;
 import synod.cli.admin.MoveLeaderCommand;
@@ -43,6 +44,7 @@ final class StoreCommands {
           SessionsCommand.class,
           LogLevelCommand.class,
           MoveLeaderCommand.class,
+          FinalizeCommand.class,
           BackupCommand.class,
           HealthCommand.class,
           StatusCommand.class,

@@ -13,6 +13,8 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 import synod.client.SynodClient;
+import synod.client.exception.RefusedException;
+import synod.client.exception.UnknownOutcomeException;
 import synod.embedded.internal.Launchers;
 import synod.embedded.internal.NodeHandle;
 import synod.embedded.internal.NodeSpec;
@@ -88,6 +90,21 @@ public final class SynodReplica implements AutoCloseable {
    */
   public boolean awaitReady(Duration timeout) throws InterruptedException {
     return node.awaitReady(timeout);
+  }
+
+  /**
+   * Finalizes an upgrade of the whole cluster, like {@code synod finalize}: raises the cluster's
+   * format to the latest one that its members support. The members then cannot return to a release
+   * that lacks this format, so call this method on an operator's request, and not at startup.
+   * Blocks for up to a few seconds, and is safe to retry.
+   *
+   * @return the cluster's format version, which is unchanged if no member supports a later one
+   * @throws RefusedException if a member does not answer or runs an older release, or if this
+   *     replica cannot write; the message names each such member
+   * @throws UnknownOutcomeException if the format may or may not have been raised
+   */
+  public int finalizeUpgrade() {
+    return node.finalizeUpgrade();
   }
 
   /**

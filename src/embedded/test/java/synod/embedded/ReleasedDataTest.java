@@ -41,7 +41,7 @@ class ReleasedDataTest {
         copy(current.resolve("n1"), zip.getPath("n1"));
       }
     }
-    run(current, ReleasedDataTest::check);
+    reopen(current);
 
     List<Path> releases;
     try (Stream<Path> files = Files.exists(RELEASES) ? Files.list(RELEASES) : Stream.empty()) {
@@ -52,8 +52,17 @@ class ReleasedDataTest {
       try (FileSystem zip = FileSystems.newFileSystem(release)) {
         copy(zip.getPath("n1"), data.resolve("n1"));
       }
-      run(data, ReleasedDataTest::check);
+      reopen(data);
     }
+  }
+
+  private static void reopen(Path data) throws IOException, InterruptedException {
+    Path identity = data.resolve("n1/identity");
+    String format = Files.readAllLines(identity).get(0);
+    run(data, ReleasedDataTest::check);
+    assertThat(Files.readAllLines(identity))
+        .as("the format stays, so that the upgrade can be rolled back")
+        .startsWith(format);
   }
 
   /** Writes revisions 2 to 7. */

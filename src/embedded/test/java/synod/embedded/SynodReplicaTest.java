@@ -14,6 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 import synod.client.RangeQuery;
 import synod.client.SynodClient;
 import synod.client.WriteOptions;
+import synod.client.exception.RefusedException;
 import synod.node.config.FreePorts;
 
 class SynodReplicaTest {
@@ -29,12 +30,14 @@ class SynodReplicaTest {
           SynodClient client = replica.client()) {
         assertThat(replica.awaitReady(TIMEOUT)).isTrue();
         assertThat(replica.status().leader()).contains("n1");
+        assertThat(replica.finalizeUpgrade()).isOne();
         assertThat(client.range(RangeQuery.prefix("start/")).block().entries()).hasSize(start - 1);
         WriteOptions endless = WriteOptions.DEFAULT.withTimeout(ChronoUnit.FOREVER.getDuration());
         client.put("start/" + start, "done", endless).block();
         assertThatThrownBy(builder()::start).isInstanceOf(ReplicaStartException.class);
       }
       assertThat(replica.whenStopped()).isCompleted();
+      assertThatThrownBy(replica::finalizeUpgrade).isInstanceOf(RefusedException.class);
       assertThat(replica.status().notReadyReason()).contains("the replica has stopped");
       assertThat(replica.status().failure()).as("closing is no failure").isEmpty();
       assertThat(replica.awaitReady(Duration.ofDays(1))).isFalse();

@@ -52,7 +52,7 @@ record ClusterQueries(NodeContext node, ActorRef<MembersMessage> membership, Sch
   }
 
   private Outcome health(PollResult seen) {
-    ClusterHealth health = ClusterHealth.of(node.membership().members(), seen.reports());
+    ClusterHealth health = node.status().health(node.membership().members(), seen.reports());
     HealthReport report =
         new HealthReport(
             HealthReport.Verdict.valueOf(health.verdict().name()),

@@ -104,7 +104,7 @@ class NodeClusterTest {
   void commandsThatNoReplicaCouldApplyNeverReachTheLog() throws Exception {
     SessionCommand raise =
         new SessionCommand(
-            1, new SessionId(1, 0), 1, 0, new Command.RaiseVersion(FormatVersion.LATEST + 1));
+            1, new SessionId(1, 0), 1, 0, new Command.RaiseVersion(FormatVersion.LATEST + 1, 0));
     try (TestCluster cluster = new TestCluster(directory, 3, "").startAll()) {
       assertApplied(cluster.put("n1", "a", "before"));
       ActorSelection leader =

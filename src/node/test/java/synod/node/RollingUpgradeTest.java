@@ -3,19 +3,21 @@ package synod.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import synod.model.internal.Command;
 import synod.model.internal.FormatVersion;
 import synod.model.internal.Query;
-import synod.model.internal.Result;
 import synod.model.request.Operation;
 import synod.model.request.Outcome;
+import synod.node.Finalization.Status;
 import synod.paxos.Role;
 
-/** Tests a cluster whose nodes support different format versions. */
+/**
+ * Tests raising the format, which {@code scripts/dev/upgrade} cannot do while there is only one.
+ */
 @Tag("slow")
 class RollingUpgradeTest {
   private static final List<String> NAMES = List.of("n1", "n2", "n3");
@@ -26,73 +28,31 @@ class RollingUpgradeTest {
   @TempDir Path directory;
 
   @Test
-  void theVersionIsRaisedOnceEveryNodeSupportsItAndNotBefore() throws Exception {
+  void anUpgradeCanBeRolledBackUntilItIsFinalized() throws Exception {
     try (TestCluster cluster = new TestCluster(directory, 3, "")) {
-      NAMES.forEach(name -> cluster.start(name));
-      NAMES.forEach(
-          name -> TestCluster.await(() -> cluster.status(name).ready(), name + " serves"));
-      write(cluster, "n1", "a");
-
-      // Upgrade one node at a time while the other nodes keep serving.
-      for (String name : List.of("n3", "n1")) {
-        cluster.stop(name);
-        write(cluster, "n2", "while " + name + " is away");
-        cluster.start(name, NEXT);
-        TestCluster.await(() -> cluster.status(name).ready(), name + " serves again");
-        write(cluster, name, "after " + name + " is back");
-      }
-      TestCluster.await(
-          () -> {
-            String leader = cluster.leader();
-            return leader.equals("n2")
-                || NAMES.stream()
-                    .allMatch(
-                        cluster.node(leader).services().status().announcedVersions()::containsKey);
-          },
-          "a leader that knows more has asked all");
-      NAMES.forEach(name -> assertThat(cluster.replica(name).clusterVersion()).isEqualTo(1));
-
-      cluster.stop("n2");
+      cluster.start("n1", NEXT);
       cluster.start("n2", NEXT);
-      for (String name : NAMES) {
-        TestCluster.await(
-            () -> cluster.replica(name).clusterVersion() == NEXT, name + " has the version raised");
-      }
-      TestCluster.await(() -> cluster.status("n1").ready(), "n1 serves");
-      write(cluster, "n1", "after the upgrade");
-    }
-  }
-
-  @Test
-  void aNewClusterHasEveryFeatureAlthoughALearnerNeverStarts() throws Exception {
-    try (TestCluster cluster = new TestCluster(directory, 2, 1, "")) {
-      cluster.start("n1");
-      assertThat(cluster.status("n1").revision()).isEqualTo(1);
-      TestCluster.await(() -> cluster.status("n1").ready(), "n1 serves");
-      byte[] key = {1};
-      var put = cluster.send("n1", new Command.Put(key, key, Command.Condition.NONE, false));
-      var grant = cluster.send("n1", new Command.GrantLease(7, 60_000));
-
-      assertThat(((Outcome.Written) put.join()).result())
-          .isInstanceOfSatisfying(
-              Result.Applied.class, applied -> assertThat(applied.revision()).isEqualTo(2));
-      assertThat(((Outcome.Written) grant.join()).result()).isInstanceOf(Result.LeaseGranted.class);
-    }
-  }
-
-  @Test
-  void aNodeThatIsTooOldForTheLogStopsServingAndReportsWhy() throws Exception {
-    try (TestCluster cluster = new TestCluster(directory, 3, "")) {
-      NAMES.forEach(name -> cluster.start(name, NEXT));
-      TestCluster.await(
-          () ->
-              NAMES.stream()
-                  .allMatch(
-                      name ->
-                          cluster.status(name).ready()
-                              && cluster.replica(name).clusterVersion() == NEXT),
-          "all serve at the raised version");
+      cluster.start("n3", NEXT);
+      awaitDue(cluster);
       write(cluster, "n1", "a");
+
+      cluster.stop("n3");
+      assertThat(finish(cluster).problem()).contains("the voter n3 does not answer");
+      cluster.start("n3");
+      TestCluster.await(() -> cluster.status("n3").ready(), "n3 serves after the rollback");
+      write(cluster, "n3", "b");
+      assertThat(finish(cluster).problem()).contains("the voter n3 supports format 1, but not 2");
+
+      cluster.stop("n3");
+      cluster.start("n3", NEXT);
+      awaitDue(cluster);
+      NAMES.forEach(name -> assertThat(cluster.replica(name).clusterVersion()).isOne());
+      assertThat(finish(cluster)).isEqualTo(new Finalization(Status.RAISED, NEXT, ""));
+      TestCluster.await(
+          () -> NAMES.stream().allMatch(name -> cluster.replica(name).clusterVersion() == NEXT),
+          "all have the raised format");
+      assertThat(finish(cluster)).isEqualTo(new Finalization(Status.UNCHANGED, NEXT, ""));
+
       cluster.stop("n3");
       cluster.start("n3");
       // A role that isn't up yet drops its messages.
@@ -105,13 +65,27 @@ class RollingUpgradeTest {
           .isInstanceOfSatisfying(
               Outcome.Refused.class,
               refused -> assertThat(refused.detail()).contains("has stopped permanently"));
-      write(cluster, "n1", "b");
+      write(cluster, "n1", "c");
 
       cluster.stop("n3");
       cluster.start("n3", NEXT);
       TestCluster.await(() -> cluster.status("n3").ready(), "n3 serves with a new program");
-      assertThat(cluster.get("n3", "b")).isEqualTo("value");
+      assertThat(cluster.get("n3", "c")).isEqualTo("value");
     }
+  }
+
+  private static void awaitDue(TestCluster cluster) {
+    NAMES.forEach(name -> TestCluster.await(() -> cluster.status(name).ready(), name + " serves"));
+    TestCluster.await(
+        () ->
+            cluster.health("n1").findings().isEmpty() && !cluster.health("n1").notices().isEmpty(),
+        "finalizing is due");
+  }
+
+  private static Finalization finish(TestCluster cluster) {
+    return Finalization.run(cluster.node("n1").services(), Duration.ofSeconds(30))
+        .toCompletableFuture()
+        .join();
   }
 
   private static void write(TestCluster cluster, String name, String key) {

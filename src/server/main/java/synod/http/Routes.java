@@ -18,6 +18,7 @@ import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import org.slf4j.LoggerFactory;
 import synod.http.admin.ChaosHandler;
+import synod.http.admin.FinalizeHandler;
 import synod.http.admin.LeaderHandler;
 import synod.http.admin.LogLevelHandler;
 import synod.http.admin.MembersHandler;
@@ -181,6 +182,7 @@ final class Routes {
     at("/v1/members")
         .onRead(DISCOVER, members::get, TIMEOUT)
         .on("PUT", MEMBERS, members::put, TIMEOUT);
+    at("/v1/finalize").on("POST", MEMBERS, new FinalizeHandler(services, options)::handle, TIMEOUT);
     at("/v1/health").onRead(METRICS, members::health, TIMEOUT);
     SnapshotHandler snapshot = new SnapshotHandler(shared, options);
     at("/v1/snapshot").on("GET", BACKUP, snapshot::handle, Set.of("consistency", "timeout"));

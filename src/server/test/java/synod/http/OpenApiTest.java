@@ -111,6 +111,7 @@ class OpenApiTest {
     check("DELETE /v1/kv", "?prefix=", "");
     check("POST /v1/sessions", "", "");
     check("POST /v1/leader", "?node=n1", "");
+    check("POST /v1/finalize", "", "");
     for (String read : "sessions members log-level chaos digest".split(" ")) {
       check("GET /v1/" + read, "", "");
     }

@@ -111,30 +111,28 @@ public record PeerReport(
   }
 
   /**
-   * @throws CodecException if the bytes are not the result of {@link #encode}
+   * Decodes a report, and ignores any fields that a later release has appended.
+   *
+   * @throws CodecException if the bytes do not begin with the result of {@link #encode}
    */
   public static PeerReport decode(byte[] bytes) {
     ByteReader from = new ByteReader(bytes, MAX_ELEMENTS);
-    PeerReport report =
-        new PeerReport(
-            Member.read(from),
-            from.varint(),
-            Fields.readEnum(from, NodeRecord.Stage.values()),
-            from.string(),
-            from.optional(Members::read),
-            from.string(),
-            from.string(),
-            Fields.readEnum(from, MemberState.Kind.values()),
-            from.string(),
-            Progress.read(from),
-            from.bool(),
-            from.list(ByteReader::string),
-            from.varint(),
-            from.list(
-                in ->
-                    new Echo(in.varint(), in.varint(), in.bool(), in.optional(ByteReader::varint))),
-            from.bytes());
-    from.end();
-    return report;
+    return new PeerReport(
+        Member.read(from),
+        from.varint(),
+        Fields.readEnum(from, NodeRecord.Stage.values()),
+        from.string(),
+        from.optional(Members::read),
+        from.string(),
+        from.string(),
+        Fields.readEnum(from, MemberState.Kind.values()),
+        from.string(),
+        Progress.read(from),
+        from.bool(),
+        from.list(ByteReader::string),
+        from.varint(),
+        from.list(
+            in -> new Echo(in.varint(), in.varint(), in.bool(), in.optional(ByteReader::varint))),
+        from.bytes());
   }
 }

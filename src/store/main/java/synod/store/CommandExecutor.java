@@ -313,6 +313,10 @@ final class CommandExecutor implements Command.Visitor<Result> {
 
   @Override
   public Result raiseVersion(Command.RaiseVersion raise) {
+    // This check comes first, so that a member that was rolled back meanwhile keeps running.
+    if (isEpochOver || raise.epoch() != epoch.number()) {
+      return new Result.ConditionFailed(epoch.number());
+    }
     FormatVersion.requireKnown(raise.version(), knownVersion);
     version = Math.max(version, raise.version());
     return new Result.Done();

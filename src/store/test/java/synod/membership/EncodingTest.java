@@ -125,6 +125,21 @@ class EncodingTest {
     assertThat(Members.of(LATER.toEpoch())).isEqualTo(LATER);
   }
 
+  @Test
+  void onlyAReportMayHaveSurplusBytes() {
+    assertThat(PeerReport.decode(extended(REPORT.encode())))
+        .usingRecursiveComparison()
+        .isEqualTo(REPORT);
+    assertThatThrownBy(() -> NodeRecord.decode(extended(RECORD.encode())))
+        .isInstanceOf(CodecException.class);
+    assertThatThrownBy(() -> Members.of(new Epoch(4, 17, extended(LATER.toEpoch().members()))))
+        .isInstanceOf(CodecException.class);
+  }
+
+  private static byte[] extended(byte[] whole) {
+    return Arrays.copyOf(whole, whole.length + 1);
+  }
+
   static Stream<Arguments> encodings() {
     return Stream.of(
         encoding("report", REPORT.encode(), PeerReport::decode),
@@ -139,9 +154,8 @@ class EncodingTest {
 
   @ParameterizedTest
   @MethodSource("encodings")
-  void missingOrSurplusBytesAreRefused(byte[] whole, Consumer<byte[]> decode) {
-    IntStream.rangeClosed(0, whole.length + 1)
-        .filter(length -> length != whole.length)
+  void missingBytesAreRefused(byte[] whole, Consumer<byte[]> decode) {
+    IntStream.range(0, whole.length)
         .forEach(
             length ->
                 assertThatThrownBy(() -> decode.accept(Arrays.copyOf(whole, length)))

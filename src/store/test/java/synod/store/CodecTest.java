@@ -418,7 +418,9 @@ class CodecTest {
         Arbitraries.of(new Command.KeepAlive(), new Command.CloseSession()),
         transactions(2).map(Command.Transact::new),
         longs().map(Command.Compact::new),
-        Arbitraries.integers().between(0, Integer.MAX_VALUE).map(Command.RaiseVersion::new),
+        Arbitraries.integers()
+            .between(0, Integer.MAX_VALUE)
+            .map(n -> new Command.RaiseVersion(n, n / 2)),
         Combinators.combine(longs(), longs()).as(Command.ReportState::new),
         longs().map(from -> new Command.Publish(from, new byte[] {1})),
         Combinators.combine(longs(), longs()).as(Command.GrantLease::new),

@@ -27,17 +27,29 @@ class FormatVersionTest {
   }
 
   @Test
+  void aRaiseThatWasCheckedInAnEarlierEpochHasNoEffectEvenOnAnOldReplica() {
+    SessionCommand change =
+        new SessionCommand(1, null, 0, 0, new Command.Configure(0, new byte[1]));
+    SessionCommand raise = Replica.sent(client.session, 1, 0, new Command.RaiseVersion(NEXT, 0));
+    SessionCommand later = Replica.sent(client.session, 2, 0, new Command.RaiseVersion(NEXT, 0));
+
+    assertThat(replica.apply(change, raise)).endsWith(new Result.ConditionFailed(0));
+    assertThat(replica.apply(later)).containsExactly(new Result.ConditionFailed(1));
+    assertThat(replica.machine.version()).isEqualTo(FormatVersion.INITIAL);
+  }
+
+  @Test
   void aRaisedVersionIsStoredAndNeverGoesBack() {
     upgrade();
-    assertThat(client.apply(new Command.RaiseVersion(NEXT))).isEqualTo(new Result.Done());
-    client.apply(new Command.RaiseVersion(FormatVersion.INITIAL));
+    assertThat(client.apply(new Command.RaiseVersion(NEXT, 0))).isEqualTo(new Result.Done());
+    client.apply(new Command.RaiseVersion(FormatVersion.INITIAL, 0));
     upgrade();
     assertThat(replica.machine.version()).isEqualTo(NEXT);
   }
 
   @Test
   void aReplicaStopsAtAVersionThatItDoesNotKnowAndLeavesItsStoreAsItWas() {
-    SessionCommand raise = Replica.sent(client.session, 1, 0, new Command.RaiseVersion(NEXT));
+    SessionCommand raise = Replica.sent(client.session, 1, 0, new Command.RaiseVersion(NEXT, 0));
     byte[] entry = Replica.entry(1_000_000, raise);
     assertThatThrownBy(() -> replica.apply(entry))
         .isInstanceOf(CodecException.class)
@@ -54,7 +66,7 @@ class FormatVersionTest {
   @Test
   void aStateOfAHigherVersionIsNotOpened() {
     upgrade();
-    client.apply(new Command.RaiseVersion(NEXT));
+    client.apply(new Command.RaiseVersion(NEXT, 0));
     assertThatThrownBy(replica::restart)
         .isInstanceOf(CodecException.class)
         .hasMessageContaining("this program knows versions up to 1");

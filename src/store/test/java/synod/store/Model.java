@@ -239,6 +239,9 @@ final class Model {
       return run(transact.transaction());
     }
     if (command instanceof Command.RaiseVersion raise) {
+      if (raise.epoch() != epoch || nextMembers != null) {
+        return new Result.ConditionFailed(epoch);
+      }
       version = Math.max(version, raise.version());
     }
     if (command instanceof Command.GrantLease

@@ -343,7 +343,7 @@ final class Script {
         Tuple.of(1, ttls.map(ttl -> new Command.OpenSession(ttl, "10.0.0.1"))),
         Tuple.of(2, Arbitraries.just(new Command.KeepAlive())),
         Tuple.of(8, Arbitraries.of(1L, 1L, 3L, 3L, 10L, 30L, 1_000L).map(Command.Compact::new)),
-        Tuple.of(1, Arbitraries.just(new Command.RaiseVersion(1))),
+        Tuple.of(1, Arbitraries.just(new Command.RaiseVersion(1, 0))),
         Tuple.of(1, Arbitraries.just(new Command.ReportState(1, 1))),
         Tuple.of(9, Combinators.combine(leases, ttls).as(Command.GrantLease::new)),
         Tuple.of(

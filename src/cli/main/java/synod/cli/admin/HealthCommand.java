@@ -107,7 +107,7 @@ public final class HealthCommand extends StoreCommand {
     if (obstacle == null) {
       return print(json, name + " can be stopped now.");
     }
-    List<String> lines = findings(health);
+    List<String> lines = findings(health.path("findings"));
     lines.add(name + " cannot be stopped now: " + obstacle + ".");
     print(json, Launcher.CURRENT.adapt(String.join(System.lineSeparator(), lines)));
     return ExitCodes.CONDITION_FAILED;
@@ -129,14 +129,15 @@ public final class HealthCommand extends StoreCommand {
               member.hasNonNull("cannotStop") ? "no" : "yes"));
     }
     List<String> lines = new ArrayList<>(List.of(health.path("summary").asText()));
-    lines.addAll(findings(health));
+    lines.addAll(findings(health.path("findings")));
+    lines.addAll(findings(health.path("notices")));
     lines.addAll(List.of("", Table.render(table)));
     return String.join(System.lineSeparator(), lines);
   }
 
-  private static List<String> findings(JsonNode health) {
+  private static List<String> findings(JsonNode listed) {
     List<String> lines = new ArrayList<>();
-    for (JsonNode finding : health.path("findings")) {
+    for (JsonNode finding : listed) {
       lines.add("- " + finding.path("problem").asText());
       lines.add("  " + finding.path("action").asText());
     }

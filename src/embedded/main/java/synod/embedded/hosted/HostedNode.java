@@ -9,10 +9,14 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.BiConsumer;
 import synod.client.SynodClient;
 import synod.client.access.InternalClient;
+import synod.client.exception.RefusedException;
+import synod.client.exception.UnknownOutcomeException;
 import synod.embedded.internal.NodeHandle;
 import synod.log.LogQueue;
 import synod.membership.Members;
+import synod.model.Reason;
 import synod.model.internal.AccessControl;
+import synod.node.Finalization;
 import synod.node.LocalWorker;
 import synod.node.NodeServices;
 import synod.node.Synod;
@@ -106,6 +110,23 @@ final class HostedNode implements NodeHandle {
   @Override
   public Optional<Instant> lastBackup() {
     return node.services().status().lastBackup();
+  }
+
+  @Override
+  public int finalizeUpgrade() {
+    if (isStopRequested || node.hasEnded()) {
+      throw new RefusedException(Reason.CLOSED, "the replica has stopped");
+    }
+    NodeServices services = node.services();
+    Finalization done =
+        Finalization.run(services, services.config().timing().requestTimeout())
+            .toCompletableFuture()
+            .join();
+    return switch (done.status()) {
+      case RAISED, UNCHANGED -> done.format();
+      case REFUSED, UNAVAILABLE -> throw new RefusedException(Reason.UNAVAILABLE, done.problem());
+      case UNKNOWN -> throw new UnknownOutcomeException(done.problem());
+    };
   }
 
   @Override

@@ -44,6 +44,9 @@ public interface NodeHandle {
   /** Returns the time of the last successful scheduled backup. */
   Optional<Instant> lastBackup();
 
+  /** Finalizes an upgrade, and returns the cluster's format version. Blocks. */
+  int finalizeUpgrade();
+
   /** Returns a new client that calls the node directly. */
   SynodClient client();
 

@@ -231,8 +231,11 @@ public sealed interface Command {
 
   /**
    * Raises the cluster's {@link FormatVersion}. A lower version than the current one has no effect.
+   *
+   * @param epoch the epoch whose members are known to support the version. In any other epoch the
+   *     command has no effect, and its result is {@link Result.ConditionFailed}
    */
-  record RaiseVersion(int version) implements Internal {
+  record RaiseVersion(int version, long epoch) implements Internal {
     @Override
     public <R> R accept(Visitor<R> visitor) {
       return visitor.raiseVersion(this);

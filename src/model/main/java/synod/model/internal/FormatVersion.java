@@ -3,14 +3,14 @@ package synod.model.internal;
 import synod.bytes.CodecException;
 
 /**
- * The cluster's format version, which determines the commands that the log may contain and their
- * effects. The version is part of the replicated state. It starts at {@link #INITIAL} and is raised
- * by {@link Command.RaiseVersion} once every node runs a release that supports the new version. A
- * replica stops when it encounters an unsupported version or command, because skipping it would
- * make the replicas diverge.
+ * The cluster's format version, which determines the commands that the log may contain, their
+ * effects, and everything that a node may write to its disk or to a backup. The version is part of
+ * the replicated state. It starts at {@link #INITIAL} and is raised by {@link Command.RaiseVersion}
+ * when an operator finalizes an upgrade. A replica stops when it encounters an unsupported version
+ * or command, because skipping it would make the replicas diverge.
  */
 public final class FormatVersion {
-  /** The version of a new cluster. */
+  /** The version of a new or restored cluster, whose founders may run different releases. */
   public static final int INITIAL = 1;
 
   /** The highest format version that this release supports. */

@@ -112,7 +112,7 @@ public final class KvCommandCodec {
 
     @Override
     public ByteWriter raiseVersion(Command.RaiseVersion raise) {
-      return to.oneByte(RAISE_VERSION).varint(raise.version());
+      return to.oneByte(RAISE_VERSION).varint(raise.version()).varint(raise.epoch());
     }
 
     @Override
@@ -160,7 +160,7 @@ public final class KvCommandCodec {
       case OPEN_SESSION -> new Command.OpenSession(from.varint(), from.string());
       case KEEP_ALIVE -> new Command.KeepAlive();
       case CLOSE_SESSION -> new Command.CloseSession();
-      case RAISE_VERSION -> new Command.RaiseVersion(from.intVarint());
+      case RAISE_VERSION -> new Command.RaiseVersion(from.intVarint(), from.varint());
       case COMPACT -> new Command.Compact(from.varint());
       case REPORT_STATE -> new Command.ReportState(from.varint(), from.varint());
       case TRANSACT -> new Command.Transact(readTransaction(from, 1));

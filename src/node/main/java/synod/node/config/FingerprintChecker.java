@@ -28,12 +28,7 @@ public final class FingerprintChecker extends JoinConfigCompatChecker {
       return Valid$.MODULE$;
     }
     return new Invalid(
-        seq(
-            "synod.cluster differs in name or format (fingerprint "
-                + theirs
-                + ", here "
-                + ours
-                + ")"));
+        seq("synod.cluster differs in name (fingerprint " + theirs + ", here " + ours + ")"));
   }
 
   private static String fingerprint(Config config) {

@@ -57,9 +57,6 @@ public record NodeConfig(
   /** Timeout of each shutdown step that waits for a role. */
   public static final Duration SHUTDOWN_STEP_TIMEOUT = Duration.ofSeconds(1);
 
-  /** The format version of the nodes' messages and files. */
-  private static final int FORMAT = 3;
-
   /**
    * How nodes become members.
    *
@@ -244,13 +241,14 @@ public record NodeConfig(
 
   /**
    * Returns the hash, in 16 hexadecimal digits, by which the nodes of a cluster recognize each
-   * other. The hash covers the cluster's name and the format of messages and files.
+   * other. The hash covers only the cluster's name. It must be the same in every release, because
+   * nodes with different fingerprints refuse each other.
    */
   public String fingerprint() {
-    String agreed = clusterName + "\n" + FORMAT;
+
     try {
       byte[] digest =
-          MessageDigest.getInstance("SHA-256").digest(agreed.getBytes(StandardCharsets.UTF_8));
+          MessageDigest.getInstance("SHA-256").digest(clusterName.getBytes(StandardCharsets.UTF_8));
       return HexFormat.of().formatHex(digest, 0, 8);
     } catch (NoSuchAlgorithmException e) {
       throw new IllegalStateException("every Java platform has SHA-256", e);

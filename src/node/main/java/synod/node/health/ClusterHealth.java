@@ -8,6 +8,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
+import synod.membership.Address;
 import synod.membership.Member;
 import synod.membership.MemberState;
 import synod.membership.Members;
@@ -27,6 +28,7 @@ import synod.paxos.Role;
  * @param quorum the number of acceptors that elections and writes need
  * @param failuresTolerated how many more acceptors may fail without an outage
  * @param findings the problems; empty exactly if the cluster is healthy
+ * @param notices what is left for an operator to do, but does not affect the verdict
  */
 public record ClusterHealth(
     Verdict verdict,
@@ -37,7 +39,8 @@ public record ClusterHealth(
     int quorum,
     int failuresTolerated,
     List<MemberHealth> members,
-    List<Finding> findings) {
+    List<Finding> findings,
+    List<Finding> notices) {
 
   /** The state of a member that does not answer. */
   public static final String SILENT = "silent";
@@ -152,8 +155,10 @@ public record ClusterHealth(
    * Computes the verdict.
    *
    * @param reports the reports of the members that answer, by name
+   * @param refusals why the nodes at some addresses refuse this node's connections
    */
-  public static ClusterHealth of(Members members, Map<String, PeerReport> reports) {
+  public static ClusterHealth of(
+      Members members, Map<String, PeerReport> reports, Map<Address, String> refusals) {
     List<Polled> all = polled(members, reports);
     Quorums quorums = members.quorums();
     int quorum = members.quorum();
@@ -166,7 +171,8 @@ public record ClusterHealth(
       findings.add(HealthChecks.outage(all, quorums.size(), voting, quorum));
     }
     findings.addAll(HealthChecks.losses(members));
-    findings.addAll(HealthChecks.of(all, isAvailable));
+    findings.addAll(HealthChecks.of(all, isAvailable, refusals));
+    List<Finding> notices = HealthChecks.notices(FormatSupport.of(members, reports));
     Verdict verdict =
         !isAvailable
             ? Verdict.UNAVAILABLE
@@ -179,14 +185,16 @@ public record ClusterHealth(
             + verdict.label()
             + ": "
             + votes
-            + (isAvailable ? ", and " + leader + " leads. " + tolerance(tolerated) : "."),
+            + (isAvailable ? ", and " + leader + " leads. " + tolerance(tolerated) : ".")
+            + (notices.isEmpty() ? "" : " The upgrade is not finalized yet."),
         leader,
         quorums.size(),
         voting,
         quorum,
         tolerated,
         all.stream().map(member -> member(member, all, quorum, isAvailable)).toList(),
-        List.copyOf(findings));
+        List.copyOf(findings),
+        notices);
   }
 
   private static List<Polled> polled(Members members, Map<String, PeerReport> reports) {

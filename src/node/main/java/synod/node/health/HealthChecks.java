@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import synod.membership.Address;
 import synod.membership.MemberState;
 import synod.membership.Members;
 import synod.node.health.ClusterHealth.Finding;
@@ -74,16 +75,37 @@ final class HealthChecks {
   }
 
   /** Returns the problems of the members, in the order of the members. */
-  static List<Finding> of(List<Polled> all, boolean isAvailable) {
+  static List<Finding> of(List<Polled> all, boolean isAvailable, Map<Address, String> refusals) {
     List<Finding> findings = new ArrayList<>();
-    all.forEach(member -> new HealthChecks(member, findings).check(isAvailable));
+    all.forEach(member -> new HealthChecks(member, findings).check(isAvailable, refusals));
     checkVersions(all, findings);
     return findings;
   }
 
-  private void check(boolean isAvailable) {
+  /** Returns the reminder to finalize an upgrade, if that is due. */
+  static List<Finding> notices(FormatSupport formats) {
+    if (!formats.isDue()) {
+      return List.of();
+    }
+    return List.of(
+        new Finding(
+            "finalize",
+            null,
+            "All members support format "
+                + formats.target()
+                + ", but the cluster uses format "
+                + formats.current()
+                + ".",
+            "Finalize the upgrade once you no longer need to roll it back; see docs/versions.md."));
+  }
+
+  private void check(boolean isAvailable, Map<Address, String> refusals) {
     NodeCondition condition = member.condition();
-    if (condition == null) {
+    String refusal = refusals.get(member.node().address());
+    if (condition == null && refusal != null) {
+      add("refused", "refuses connections: " + refusal, "Check its release and its configuration.");
+      return;
+    } else if (condition == null) {
       add("silent", "does not answer", "Check its process, its machine and the network.");
       return;
     }
@@ -192,7 +214,7 @@ final class HealthChecks {
               "version",
               null,
               "The members run different versions (" + versions + ").",
-              "Finish the upgrade, one member at a time."));
+              "Finish the upgrade or roll it back, one member at a time."));
     }
   }
 

@@ -46,7 +46,7 @@ public final class NodeConditions {
             config.admission().heap(),
             state.heaps().indexBytes(),
             config.admission().requests().maxBytes()),
-        new NodeCondition.Software(RELEASE, replica.programVersion()),
+        new NodeCondition.Software(RELEASE, replica.programVersion(), replica.clusterVersion()),
         replica.differing().stream().sorted().toList(),
         knowsUsers ? new NodeCondition.Users(access.revision(), access.isEnabled()) : null,
         config

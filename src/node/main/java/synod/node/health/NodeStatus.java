@@ -8,9 +8,11 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
+import synod.membership.Address;
 import synod.membership.Member;
 import synod.membership.Members;
 import synod.membership.MembershipView;
+import synod.membership.PeerReport;
 import synod.node.message.NodeCondition;
 import synod.node.state.MembershipFacts;
 import synod.node.state.NodeFacts;
@@ -31,6 +33,7 @@ public final class NodeStatus {
 
   private volatile @Nullable Instant lastBackup;
   private volatile @Nullable String backupProblem;
+  private volatile Map<Address, String> refusals = Map.of();
 
   public NodeStatus(NodeState state) {
     this.state = state;
@@ -125,8 +128,17 @@ public final class NodeStatus {
   /** The cluster's health according to the latest reports; empty while this node has no cluster. */
   public Optional<ClusterHealth> health() {
     MembershipView view = state.membership().view();
-    return Optional.ofNullable(view.members())
-        .map(members -> ClusterHealth.of(members, view.reports()));
+    return Optional.ofNullable(view.members()).map(members -> health(members, view.reports()));
+  }
+
+  /** The cluster's health according to these reports, which are keyed by name. */
+  public ClusterHealth health(Members members, Map<String, PeerReport> reports) {
+    return ClusterHealth.of(members, reports, refusals);
+  }
+
+  /** Sets the thread-safe view of why the nodes at some addresses refuse this node. */
+  public void refusals(Map<Address, String> view) {
+    refusals = view;
   }
 
   /**

@@ -13,14 +13,12 @@ import java.time.Duration;
 import java.util.List;
 import java.util.function.Supplier;
 import synod.log.Log;
-import synod.membership.PeerReport;
 import synod.model.internal.Command;
 import synod.model.internal.Query;
 import synod.model.request.Operation;
 import synod.model.request.Outcome;
 import synod.node.health.NodeEvent;
 import synod.node.message.LearnerMessage;
-import synod.node.message.NodeCondition;
 import synod.node.request.Requests;
 import synod.node.role.RoleEnvironment;
 import synod.node.runtime.LocalRoles;
@@ -36,8 +34,8 @@ import synod.paxos.Role;
  * <ul>
  *   <li>Every node verifies its stored records, and reports its replica's state through the log for
  *       the other nodes to compare.
- *   <li>The leader's node raises the format version, compacts the history ({@link
- *       SpaceMaintenance}), and advances the log's time while there are leases but no writes.
+ *   <li>The leader's node compacts the history ({@link SpaceMaintenance}), and advances the log's
+ *       time while there are leases but no writes.
  *   <li>Every node reclaims the disk space of removed data.
  * </ul>
  */
@@ -190,9 +188,6 @@ public final class HousekeepingActor extends AbstractBehavior<HousekeepingActor.
       timers.startSingleTimer(Internal.TICK, Duration.ofNanos(Math.max(0, untilTick)));
     }
     catchUp();
-    if (isCoordinator && node.now() >= busyUntil) {
-      raiseVersion(replica);
-    }
     if (node.now() >= reportAt) {
       reportAt = node.now() + node.config().housekeeping().compareInterval().toNanos();
       roles.learner().send(new LearnerMessage.ReportQuery(reports));
@@ -239,23 +234,6 @@ public final class HousekeepingActor extends AbstractBehavior<HousekeepingActor.
     String leader = view.leader().proposer();
     List<String> gateways = node.membership().members().nodesWith(Role.GATEWAY);
     return !leader.isEmpty() && !gateways.contains(leader) && gateways.indexOf(node.name()) == 0;
-  }
-
-  /** Raises the format version if all members answer, and all of them support a higher one. */
-  private void raiseVersion(ReplicaView replica) {
-    if (replica.clusterVersion() >= node.formatVersion()) {
-      return;
-    }
-    List<PeerReport> reports = node.membership().view().verifiedReports();
-    int common =
-        reports.stream()
-            .mapToInt(report -> NodeCondition.of(report).software().format())
-            .min()
-            .orElse(0);
-    if (reports.size() == node.membership().members().nodes().size()
-        && common > replica.clusterVersion()) {
-      send(new Command.RaiseVersion(common));
-    }
   }
 
   /** Brings the replica up to date with a linearizable read, so that its users can be trusted. */

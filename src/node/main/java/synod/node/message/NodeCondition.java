@@ -53,8 +53,9 @@ public record NodeCondition(
    *
    * @param release such as 1.2.0; empty if the classes are not in a jar
    * @param format the highest format version that the software supports
+   * @param clusterFormat the cluster's format version, as far as the node has applied the log
    */
-  public record Software(String release, int format) {}
+  public record Software(String release, int format, int clusterFormat) {}
 
   /** Whether users are enabled, as of a revision of the users and roles. */
   public record Users(long revision, boolean areEnabled) {}
@@ -91,6 +92,7 @@ public record NodeCondition(
     to.varint(memory.heap).varint(memory.indexBytes).varint(memory.maxRequestBytes);
     return to.string(software.release)
         .varint(software.format)
+        .varint(software.clusterFormat)
         .list(differing, ByteWriter::string)
         .optional(users, (out, each) -> out.varint(each.revision).bool(each.areEnabled))
         .optional(certificateSeconds, ByteWriter::varint)
@@ -122,7 +124,7 @@ public record NodeCondition(
         from.string(),
         new Space(from.bool(), from.bool(), from.varint(), from.varint(), from.varint()),
         new Memory(from.varint(), from.varint(), from.intVarint()),
-        new Software(from.string(), from.intVarint()),
+        new Software(from.string(), from.intVarint(), from.intVarint()),
         from.list(ByteReader::string),
         from.optional(in -> new Users(in.varint(), in.bool())),
         from.optional(ByteReader::varint),

@@ -95,6 +95,7 @@ public final class ChannelTransport implements PeerTransport, PeerChannels.Local
             node.config().membership().silence(),
             received);
     node.load().peers(channels.traffic());
+    node.status().refusals(reports.refusals());
   }
 
   /** Creates the routes through Akka, which rely on the handshakes of these channels. */

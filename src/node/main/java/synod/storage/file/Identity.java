@@ -26,8 +26,10 @@ import synod.paxos.Invariant;
  */
 public final class Identity {
   /**
-   * The format version of the data directory and of everything stored in it. Earlier versions were
-   * used by unreleased builds, whose data cannot be read.
+   * The format version of the data directory and of everything stored in it. Every start rewrites
+   * the file with this number, so raising it would prevent a rollback. What a node may write
+   * depends on the cluster's {@link synod.model.internal.FormatVersion} instead. Earlier versions
+   * were used by unreleased builds, whose data cannot be read.
    */
   public static final int FORMAT = 8;
 

@@ -30,6 +30,9 @@ import org.rocksdb.WriteOptions;
  * This object owns native resources, and must be closed after the database.
  */
 final class DatabaseOptions implements AutoCloseable {
+  /** The layout of RocksDB's table files. */
+  private static final int TABLE_FORMAT = 7;
+
   /**
    * The codec for new values and for blobs. LZ4 costs little even for data that does not compress.
    * Keys and history are not compressed, because they are rewritten more often and are read at
@@ -214,6 +217,8 @@ final class DatabaseOptions implements AutoCloseable {
 
   private BlockBasedTableConfig tables(Cache blocks) {
     return new BlockBasedTableConfig()
+        // A later RocksDB may default to files that the previous release of Synod cannot read.
+        .setFormatVersion(TABLE_FORMAT)
         .setBlockCache(blocks)
         .setCacheIndexAndFilterBlocks(true)
         // With a two-level index, a cache miss reads one block, not a whole index and filter.

@@ -2,6 +2,7 @@ package synod.node.health;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -9,6 +10,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import synod.membership.Address;
 import synod.membership.Member;
 import synod.membership.MemberState.Kind;
 import synod.membership.Members;
@@ -43,6 +45,8 @@ class ClusterHealthTest {
     String trouble = "";
     Space space = new Space(false, false, 1L << 40, 0, 0);
     String release = "1.0.0";
+    int format = 1;
+    int clusterFormat = 1;
     List<String> differing = List.of();
     Long certificateSeconds;
     Backup backup;
@@ -55,7 +59,7 @@ class ClusterHealthTest {
               trouble,
               space,
               new NodeCondition.Memory(0, 0, 0),
-              new Software(release, 1),
+              new Software(release, format, clusterFormat),
               differing,
               null,
               certificateSeconds,
@@ -84,6 +88,7 @@ class ClusterHealthTest {
   }
 
   private final Map<String, Reporter> answering = new TreeMap<>();
+  private final Map<Address, String> refusals = new HashMap<>();
   private Members members = FIVE;
 
   @BeforeEach
@@ -111,6 +116,46 @@ class ClusterHealthTest {
     assertThat(health().verdict()).isEqualTo(Verdict.UNAVAILABLE);
     assertThat(findings()).containsExactly("quorum null", "silent n3", "silent n4", "silent n5");
     assertThat(stoppable()).isEmpty();
+  }
+
+  @Test
+  void finalizingIsDueOnceEveryMemberSupportsALaterFormatAndLeavesTheClusterHealthy() {
+    assertThat(health().notices()).isEmpty();
+    answering.values().forEach(node -> node.format = 2);
+
+    assertThat(health().notices())
+        .extracting(ClusterHealth.Finding::check)
+        .containsExactly("finalize");
+    assertThat(health().summary()).endsWith("The upgrade is not finalized yet.");
+    assertThat(health().verdict()).isEqualTo(Verdict.HEALTHY);
+    assertThat(stoppable()).hasSize(5);
+
+    node("n1").clusterFormat = 2;
+    assertThat(health().notices()).isEmpty();
+  }
+
+  @Test
+  void everyMemberThatPreventsFinalizingIsNamed() {
+    node("n1").format = 2;
+    node("n2").format = 2;
+    node("n4").state = Kind.FENCED;
+    answering.remove("n5");
+
+    assertThat(FormatSupport.of(members, reports()).obstacles())
+        .containsExactly(
+            "the voter n3 supports format 1, but not 2",
+            "the voter n4 does not take part in the cluster",
+            "the voter n5 does not answer");
+    assertThat(health().notices()).isEmpty();
+  }
+
+  @Test
+  void aMemberThatRefusesConnectionsIsReportedWithItsReason() {
+    answering.remove("n5");
+    refusals.put(FIVE.node("n5").orElseThrow().address(), "too old");
+
+    assertThat(findings()).containsExactly("refused n5");
+    assertThat(health().findings().get(0).problem()).isEqualTo("n5 refuses connections: too old.");
   }
 
   @Test
@@ -249,10 +294,14 @@ class ClusterHealthTest {
   }
 
   private ClusterHealth health() {
+    return ClusterHealth.of(members, reports(), refusals);
+  }
+
+  private Map<String, PeerReport> reports() {
     Map<String, PeerReport> reports = new TreeMap<>();
     answering.forEach(
         (name, node) -> reports.put(name, node.report(FIVE.node(name).orElseThrow())));
-    return ClusterHealth.of(members, reports);
+    return reports;
   }
 
   private List<String> findings() {

@@ -71,7 +71,7 @@ class PeerConditionsTest {
             "",
             new NodeCondition.Space(nearlyFull, overQuota, 0, 0, 0),
             new NodeCondition.Memory(0, 0, 0),
-            new NodeCondition.Software("", 1),
+            new NodeCondition.Software("", 1, 1),
             List.of(),
             null,
             null,

@@ -18,7 +18,7 @@ class NodeConditionTest {
       new NodeCondition.Space(true, false, Long.MAX_VALUE, 2, 3);
   private static final NodeCondition.Memory MEMORY =
       new NodeCondition.Memory(4, 5, Integer.MAX_VALUE);
-  private static final NodeCondition.Software SOFTWARE = new NodeCondition.Software("1.2.3", 6);
+  private static final NodeCondition.Software SOFTWARE = new NodeCondition.Software("1.2.3", 6, 5);
 
   /** An expired certificate and a backup from before a clock step have negative durations. */
   private static final NodeCondition FULL =

@@ -149,7 +149,7 @@ class LearnerReplicaTest {
   }
 
   private static byte[] raiseTo(int version) {
-    return firstEntry(List.of(new Command.RaiseVersion(version)));
+    return firstEntry(List.of(new Command.RaiseVersion(version, 0)));
   }
 
   /** Returns a log entry that opens a session and runs these commands in it. */

@@ -34,7 +34,6 @@ import synod.membership.PeerReport;
 import synod.membership.PollResult;
 import synod.node.NodeServices;
 import synod.node.config.NodeConfig;
-import synod.node.health.ClusterHealth;
 import synod.node.message.MembersMessage;
 import synod.node.message.NodeCondition;
 import synod.paxos.Role;
@@ -128,7 +127,8 @@ public final class MembersHandler {
                 Json.response(
                     200,
                     HealthJson.of(
-                        services, ClusterHealth.of(services.members().get(), seen.reports()))));
+                        services,
+                        services.status().health(services.members().get(), seen.reports()))));
   }
 
   private CompletionStage<PollResult> poll() {

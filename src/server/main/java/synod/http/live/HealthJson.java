@@ -20,7 +20,8 @@ public record HealthJson(
     int quorum,
     int failuresTolerated,
     List<ClusterHealth.MemberHealth> members,
-    List<ClusterHealth.Finding> findings) {
+    List<ClusterHealth.Finding> findings,
+    List<ClusterHealth.Finding> notices) {
 
   public static HealthJson of(NodeServices services, ClusterHealth health) {
     return new HealthJson(
@@ -33,6 +34,7 @@ public record HealthJson(
         health.quorum(),
         health.failuresTolerated(),
         health.members(),
-        health.findings());
+        health.findings(),
+        health.notices());
   }
 }

@@ -99,8 +99,8 @@ public record StatusJson(
    * @param release such as 1.2.0; null if the classes are not in a jar
    * @param program the highest version that this node's software supports
    * @param cluster the version that the cluster uses
-   * @param announced the version that each node supports, by node name. Empty unless this node is
-   *     the leader and supports a higher version than the cluster uses
+   * @param announced the version that each node supports, by node name. Omits the members that do
+   *     not answer
    */
   record Version(
       @Nullable String release, int program, int cluster, SortedMap<String, Integer> announced) {}

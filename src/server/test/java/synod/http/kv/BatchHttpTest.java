@@ -175,7 +175,7 @@ class BatchHttpTest {
   @Test
   void commandsOfNodesAreRefusedFromClients() {
     Command forged = new Command.Authorized(Principal.NODE, false, new Command.Compact(1));
-    for (Command command : List.of(new Command.RaiseVersion(2), forged)) {
+    for (Command command : List.of(new Command.RaiseVersion(2, 0), forged)) {
       assertThat(outcomes(List.of(write(command, null))))
           .containsExactly(
               new Outcome.Refused(

@@ -69,7 +69,7 @@ public final class Workload {
     } else if (choice < 95) {
       return write(transaction(client));
     } else if (choice == 99 && raisesVersion) {
-      return write(new Command.RaiseVersion(FormatVersion.LATEST));
+      return write(new Command.RaiseVersion(FormatVersion.LATEST, 0));
     }
     long atLeast = random.nextBoolean() ? client.highestRevision() : 0;
     return Optional.of(new Operation.StaleRead(new Query.Get(key), atLeast));

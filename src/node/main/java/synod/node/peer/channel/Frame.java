@@ -2,12 +2,16 @@ package synod.node.peer.channel;
 
 import synod.bytes.ByteWriter;
 
-/** Frame kinds, stored in a frame's first byte. The numbers are part of the wire format. */
+/**
+ * Frame kinds, stored in a frame's first byte. The numbers are part of the wire format. After the
+ * handshake, frames of unknown kinds are ignored.
+ */
 final class Frame {
   static final int HELLO = 1;
 
   /**
-   * Accepts a {@link #HELLO}, with the receiver's incarnation and a ticket; messages may follow.
+   * Accepts a {@link #HELLO}, with the agreed protocol version, the receiver's incarnation and a
+   * ticket; messages may follow.
    */
   static final int WELCOME = 2;
 

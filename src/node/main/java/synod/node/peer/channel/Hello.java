@@ -14,13 +14,9 @@ import synod.bytes.ByteWriter;
  * @param cluster the ID of the sender's cluster
  */
 record Hello(String fingerprint, String from, String to, long incarnation, String cluster) {
-  /** Incremented for incompatible changes to the wire format. */
-  static final int VERSION = 7;
-
   byte[] toBytes() {
-    return new ByteWriter()
-        .oneByte(Frame.HELLO)
-        .oneByte(VERSION)
+    return ProtocolRange.SUPPORTED
+        .write(new ByteWriter().oneByte(Frame.HELLO))
         .string(fingerprint)
         .string(from)
         .string(to)
@@ -29,7 +25,7 @@ record Hello(String fingerprint, String from, String to, long incarnation, Strin
         .toBytes();
   }
 
-  /** Reads a hello whose frame kind and version have already been consumed. */
+  /** Reads a hello whose frame kind and protocol range have already been consumed. */
   static Hello read(ByteReader from) {
     return new Hello(from.string(), from.string(), from.string(), from.varint(), from.string());
   }

@@ -5,6 +5,7 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.handler.timeout.ReadTimeoutHandler;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import synod.bytes.ByteReader;
@@ -127,14 +128,15 @@ final class InboundConnection extends SimpleChannelInboundHandler<byte[]> {
     if (kind != Frame.INQUIRY && (kind != Frame.HELLO || isForReports)) {
       throw reader.malformed("a connection begins with a hello, not with a frame of kind " + kind);
     }
-    int version = reader.oneByte();
-    if (version != Hello.VERSION) {
+    ProtocolRange offered = ProtocolRange.read(reader);
+    OptionalInt version = ProtocolRange.SUPPORTED.agree(offered);
+    if (version.isEmpty()) {
       refuse(
           context,
-          "the channel has protocol version "
-              + version
-              + ", and the receiver supports only version "
-              + Hello.VERSION);
+          "the releases are too far apart: the caller speaks "
+              + offered
+              + " of the peer protocol, and the receiver "
+              + ProtocolRange.SUPPORTED);
       return;
     } else if (kind == Frame.INQUIRY) {
       onInquiry(context, Inquiry.read(reader));
@@ -155,7 +157,8 @@ final class InboundConnection extends SimpleChannelInboundHandler<byte[]> {
     long ticket = channels.known(hello, context.channel());
     traffic = channels.traffic(from);
     frames.maxBytes(PeerChannels.MAX_FRAME_BYTES);
-    ByteWriter welcome = new ByteWriter().oneByte(Frame.WELCOME).varint(channels.incarnation());
+    ByteWriter welcome = new ByteWriter().oneByte(Frame.WELCOME).oneByte(version.getAsInt());
+    welcome.varint(channels.incarnation());
     channels.loop().write(context.channel(), welcome.varint(ticket).toBytes());
   }
 

@@ -14,12 +14,12 @@ import synod.membership.Address;
  */
 record Inquiry(String fingerprint, Address from, boolean callsBack) {
   byte[] toBytes() {
-    ByteWriter to = new ByteWriter().oneByte(Frame.INQUIRY).oneByte(Hello.VERSION);
+    ByteWriter to = ProtocolRange.SUPPORTED.write(new ByteWriter().oneByte(Frame.INQUIRY));
     from.write(to.string(fingerprint));
     return to.bool(callsBack).toBytes();
   }
 
-  /** Reads an inquiry whose frame kind and version have already been consumed. */
+  /** Reads an inquiry whose frame kind and protocol range have already been consumed. */
   static Inquiry read(ByteReader from) {
     return new Inquiry(from.string(), Address.read(from), from.bool());
   }

@@ -283,7 +283,8 @@ final class OutboundConnection {
       ByteReader reader = new ByteReader(frame);
       int kind = reader.oneByte();
       if (kind == Frame.WELCOME) {
-        LOG.debug("the channel to {} is up", name);
+        int version = reader.oneByte();
+        LOG.debug("the channel to {} is up, with protocol version {}", name, version);
         peerIncarnation = reader.varint();
         traffic.process = peerIncarnation;
         traffic.ticket = reader.varint();

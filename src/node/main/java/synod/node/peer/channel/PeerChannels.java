@@ -272,7 +272,7 @@ public final class PeerChannels {
                 + self
                 + " ("
                 + fingerprint
-                + "): all nodes need the same cluster name and message format");
+                + "): all nodes need the same cluster name");
   }
 
   /**

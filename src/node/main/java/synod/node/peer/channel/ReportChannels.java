@@ -3,6 +3,7 @@ package synod.node.peer.channel;
 import static java.util.Objects.requireNonNull;
 
 import io.netty.channel.Channel;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -10,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 import synod.bytes.ByteWriter;
 import synod.membership.Address;
@@ -51,6 +53,7 @@ public final class ReportChannels {
   final PeerPort port;
   final Listener listener;
   final long silenceNanos;
+  final Map<Address, String> refusals = new ConcurrentHashMap<>();
   private final Address self;
   private final String fingerprint;
 
@@ -72,6 +75,11 @@ public final class ReportChannels {
     this.fingerprint = fingerprint;
     this.silenceNanos = silenceNanos;
     this.listener = listener;
+  }
+
+  /** A read-only, thread-safe view of why the nodes at some addresses refuse this node. */
+  public Map<Address, String> refusals() {
+    return Collections.unmodifiableMap(refusals);
   }
 
   /** Sets the addresses from which this node needs reports. */

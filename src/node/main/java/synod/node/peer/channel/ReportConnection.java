@@ -32,7 +32,6 @@ final class ReportConnection {
   private @Nullable Channel channel;
   private @Nullable Future<?> retry;
   private boolean isClosed;
-  private String lastRefusal = "";
 
   ReportConnection(ReportChannels channels, Address address, Inquiry inquiry) {
     this.channels = channels;
@@ -57,6 +56,7 @@ final class ReportConnection {
 
   void close() {
     isClosed = true;
+    channels.refusals.remove(address);
     if (channel != null) {
       channel.close();
     }
@@ -71,7 +71,7 @@ final class ReportConnection {
     if (isClosed) {
       return;
     } else if (resolved.isUnresolved()) {
-      retryLater();
+      unreachable();
       return;
     }
     int maxBytes = ReportChannels.MAX_REPORT_BYTES;
@@ -88,7 +88,7 @@ final class ReportConnection {
           if (done.isSuccess()) {
             dialed.channel().closeFuture().addListener(closed -> ended());
           } else if (!channels.port.loop().isShuttingDown()) {
-            channels.port.loop().execute(this::retryLater);
+            channels.port.loop().execute(this::unreachable);
           }
         });
   }
@@ -98,6 +98,11 @@ final class ReportConnection {
       channel = null;
       channels.listener.disconnected(address);
     }
+    retryLater();
+  }
+
+  private void unreachable() {
+    channels.refusals.remove(address);
     retryLater();
   }
 
@@ -124,12 +129,12 @@ final class ReportConnection {
       ByteReader reader = new ByteReader(frame);
       int kind = reader.oneByte();
       if (kind == Frame.REPORT && !isClosed) {
+        channels.refusals.remove(address);
         channels.listener.reported(address, reader.rest());
-      } else if (kind == Frame.REFUSED) {
+      } else if (kind == Frame.REFUSED && !isClosed) {
         String reason = reader.string();
-        if (!reason.equals(lastRefusal)) {
+        if (!reason.equals(channels.refusals.put(address, reason))) {
           LOG.warn("the node at {} refuses this node: {}", address, reason);
-          lastRefusal = reason;
         }
       }
     }

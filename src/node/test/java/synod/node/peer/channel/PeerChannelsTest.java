@@ -18,6 +18,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import synod.bytes.ByteWriter;
 import synod.node.security.Tls;
 import synod.paxos.Ballot;
 import synod.paxos.Message;
@@ -173,13 +174,33 @@ class PeerChannelsTest {
   }
 
   @Test
-  void aPeerWithAnEarlierProtocolVersionIsRefusedWithBothVersions() throws IOException {
+  void aPeerWithoutACommonProtocolVersionIsRefusedWithBothRanges() throws IOException {
     TestPeer b = peer("b");
-    try (Socket socket = b.call(new byte[] {Frame.HELLO, Hello.VERSION - 1})) {
-      assertThat(TestPeer.refusal(socket))
-          .isEqualTo(
-              "the channel has protocol version %d, and the receiver supports only version %d",
-              Hello.VERSION - 1, Hello.VERSION);
+    for (ProtocolRange range : List.of(new ProtocolRange(1, 7), new ProtocolRange(100, 101))) {
+      try (Socket socket = b.call(range.write(new ByteWriter().oneByte(Frame.HELLO)).toBytes())) {
+        assertThat(TestPeer.refusal(socket))
+            .endsWith(
+                "the caller speaks %s of the peer protocol, and the receiver %s"
+                    .formatted(range, ProtocolRange.SUPPORTED));
+      }
+    }
+  }
+
+  @Test
+  void aLaterReleaseWithALongerHelloIsWelcomedWithTheHighestCommonVersion() throws IOException {
+    TestPeer b = peer("b");
+    ByteWriter hello = new ProtocolRange(1, 100).write(new ByteWriter().oneByte(Frame.HELLO));
+    hello.string("fingerprint").string("a").string("b").varint(1).string(b.cluster);
+
+    try (Socket socket = b.call(hello.string("a later field").toBytes())) {
+      assertThat(TestPeer.frame(socket, Frame.WELCOME).oneByte())
+          .isEqualTo(ProtocolRange.SUPPORTED.highest());
+      TestPeer.send(socket, Frame.of(99, "a later kind of frame"));
+      TestPeer.send(socket, new byte[] {Frame.MESSAGE, 0, 99});
+      TestPeer.send(
+          socket,
+          new ByteWriter().oneByte(Frame.ACTOR_MESSAGE).string("probe").string("").toBytes());
+      await(() -> b.probes.contains("probe"));
     }
   }
 

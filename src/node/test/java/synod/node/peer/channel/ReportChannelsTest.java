@@ -111,6 +111,21 @@ class ReportChannelsTest {
   }
 
   @Test
+  void aRefusalIsKnownUntilTheRefusingNodeHasGone() throws IOException {
+    TestPeer a = peer("a");
+    TestPeer b = peer("b");
+    ReportChannels other =
+        new ReportChannels(a.listener, a.address, "other", Long.MAX_VALUE / 2, a);
+
+    other.contact(List.of(b.address));
+    await(() -> other.refusals().containsKey(b.address), "b refuses");
+    assertThat(other.refusals().get(b.address)).contains("same cluster name");
+
+    b.loop.stop();
+    await(() -> other.refusals().isEmpty(), "the refusal is forgotten");
+  }
+
+  @Test
   void aConnectionForReportsCannotBecomeAChannel() throws IOException {
     TestPeer b = peer("b");
     Socket socket = inquire(b, new Address("127.0.0.1", 1));

@@ -99,10 +99,15 @@ final class TestPeer implements PeerChannels.Local, ReportChannels.Listener {
 
   /** Reads a frame, which must be of the given kind, and returns the string in it. */
   static String read(Socket socket, int kind) throws IOException {
+    return frame(socket, kind).string();
+  }
+
+  /** Reads a frame, which must be of the given kind, and returns its content. */
+  static ByteReader frame(Socket socket, int kind) throws IOException {
     DataInputStream in = new DataInputStream(socket.getInputStream());
     ByteReader frame = new ByteReader(in.readNBytes(in.readInt()));
     assertThat(frame.oneByte()).isEqualTo(kind);
-    return frame.string();
+    return frame;
   }
 
   /** Reads a refusal, after which the connection must end. */

@@ -40,10 +40,10 @@ public final class ChannelFuzzTargets {
     ByteReader from = new ByteReader(frame);
     int kind = from.oneByte();
     if (kind == Frame.INQUIRY) {
-      from.version(Hello.VERSION, "the inquiry");
+      ProtocolRange.read(from);
       Inquiry.read(from);
     } else if (kind == Frame.HELLO) {
-      from.version(Hello.VERSION, "the hello");
+      ProtocolRange.read(from);
       Hello.read(from);
     } else {
       MessageCodec.read(from);

@@ -1,0 +1,105 @@
+package synod.node;
+
+import akka.actor.typed.javadsl.AskPattern;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import synod.membership.Members;
+import synod.membership.PollResult;
+import synod.model.internal.Command;
+import synod.model.internal.Result;
+import synod.model.request.Operation;
+import synod.model.request.Outcome;
+import synod.node.health.FormatSupport;
+import synod.node.message.MembersMessage;
+
+/**
+ * The outcome of an operator's request to finalize an upgrade, which is the only way to raise the
+ * cluster's format version.
+ *
+ * <p>Invariant: the version is raised only in an epoch all of whose members have reported that they
+ * support it. The command names that epoch, so it has no effect if a member has been added since,
+ * or if an acceptor has been confirmed after a restart, possibly with an older release.
+ *
+ * @param format the cluster's format version; 0 if the request has failed
+ * @param problem why the request has failed, and what to do; empty if it has not
+ */
+public record Finalization(Status status, int format, String problem) {
+  /** Longer than the one second for which a node waits for the other members' reports. */
+  private static final Duration POLL_TIMEOUT = Duration.ofSeconds(3);
+
+  /** What has happened to the format version. */
+  public enum Status {
+    RAISED,
+    /** No member supports a later version. */
+    UNCHANGED,
+    /** The members are not ready for the later version. */
+    REFUSED,
+    /** This node cannot write now, but another node may. */
+    UNAVAILABLE,
+    /** The version may still be raised. */
+    UNKNOWN
+  }
+
+  /**
+   * Polls the members, and raises the version to the highest one that they support. Does not block
+   * or check permissions. The result never fails, and completes on any thread.
+   *
+   * @param timeout the timeout of the write, which follows the poll
+   */
+  public static CompletionStage<Finalization> run(NodeServices node, Duration timeout) {
+    String notServing = node.requests().whyNotServing();
+    if (notServing != null) {
+      return CompletableFuture.completedFuture(failed(Status.UNAVAILABLE, notServing));
+    }
+    return AskPattern.<MembersMessage, PollResult>ask(
+            node.membership(), MembersMessage.Poll::new, POLL_TIMEOUT, node.system().scheduler())
+        .thenCompose(seen -> raise(node, seen, timeout))
+        .exceptionally(
+            failure -> failed(Status.UNAVAILABLE, "polling the members failed: " + failure));
+  }
+
+  private static CompletionStage<Finalization> raise(
+      NodeServices node, PollResult seen, Duration timeout) {
+    Members members = seen.members();
+    if (members == null) {
+      return CompletableFuture.completedFuture(
+          failed(Status.UNAVAILABLE, "this node has not joined a cluster yet"));
+    }
+    FormatSupport support = FormatSupport.of(members, seen.reports());
+    if (!support.obstacles().isEmpty()) {
+      return CompletableFuture.completedFuture(
+          refused(
+              String.join("; ", support.obstacles())
+                  + ". Run the new release on each of these members, or remove it"));
+    } else if (!support.isDue()) {
+      return CompletableFuture.completedFuture(
+          new Finalization(Status.UNCHANGED, support.current(), ""));
+    }
+    Command raise = new Command.RaiseVersion(support.target(), members.epoch());
+    return node.requests()
+        .submitAsNode(new Operation.Write(raise), null, timeout)
+        .thenApply(outcome -> of(outcome, support.target()));
+  }
+
+  private static Finalization of(Outcome outcome, int format) {
+    if (outcome instanceof Outcome.Written written) {
+      return written.result() instanceof Result.Done
+          ? new Finalization(Status.RAISED, format, "")
+          : refused("a member has just been added, removed or restarted. Try again");
+    }
+    return outcome instanceof Outcome.Refused refusal
+        ? failed(Status.UNAVAILABLE, refusal.detail())
+        : failed(
+            Status.UNKNOWN,
+            "the upgrade may or may not be finalized. Do not roll back, and finalize again");
+  }
+
+  private static Finalization refused(String why) {
+    return failed(Status.REFUSED, "the upgrade was not finalized: " + why);
+  }
+
+  private static Finalization failed(Status status, String problem) {
+    return new Finalization(status, 0, problem);
+  }
+}

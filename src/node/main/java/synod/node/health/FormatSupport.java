@@ -1,0 +1,56 @@
+package synod.node.health;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import synod.membership.Member;
+import synod.membership.Members;
+import synod.membership.PeerReport;
+import synod.model.internal.FormatVersion;
+import synod.node.message.NodeCondition;
+
+/**
+ * Whether an upgrade can be finalized, as a pure function of the members' reports. Every member
+ * counts, including replicas and witnesses.
+ *
+ * @param current the cluster's {@link FormatVersion}
+ * @param target the highest version that any member supports; at least {@code current}
+ * @param obstacles a clause for each member that is not known to support {@code target}
+ */
+public record FormatSupport(int current, int target, List<String> obstacles) {
+  /**
+   * @param reports the reports of the members that answer, by name
+   */
+  public static FormatSupport of(Members members, Map<String, PeerReport> reports) {
+    Map<String, NodeCondition.Software> running = new TreeMap<>();
+    int current = FormatVersion.INITIAL;
+    int target = FormatVersion.INITIAL;
+    for (Member member : members.nodes()) {
+      PeerReport report = reports.get(member.name());
+      if (report != null && report.isOf(members.cluster()) && !report.state().isIsolated()) {
+        NodeCondition.Software software = NodeCondition.of(report).software();
+        running.put(member.name(), software);
+        current = Math.max(current, software.clusterFormat());
+        target = Math.max(target, Math.max(current, software.format()));
+      }
+    }
+    List<String> obstacles = new ArrayList<>();
+    for (Member member : members.nodes()) {
+      String who = "the " + member.kind().label() + " " + member.name();
+      NodeCondition.Software software = running.get(member.name());
+      if (software == null) {
+        boolean answers = reports.containsKey(member.name());
+        obstacles.add(who + (answers ? " does not take part in the cluster" : " does not answer"));
+      } else if (software.format() < target) {
+        obstacles.add(who + " supports format " + software.format() + ", but not " + target);
+      }
+    }
+    return new FormatSupport(current, target, List.copyOf(obstacles));
+  }
+
+  /** Whether all members support a later format than the cluster uses. */
+  public boolean isDue() {
+    return target > current && obstacles.isEmpty();
+  }
+}

@@ -1,0 +1,42 @@
+package synod.http.admin;
+
+import java.util.concurrent.CompletionStage;
+import synod.http.io.HttpRequest;
+import synod.http.io.HttpResponse;
+import synod.http.io.Json;
+import synod.http.io.Problem;
+import synod.http.io.RequestOptions;
+import synod.http.io.RequestTarget;
+import synod.node.Finalization;
+import synod.node.NodeServices;
+
+/** Finalizes an upgrade: {@code POST /v1/finalize}. */
+public final class FinalizeHandler {
+  private final NodeServices services;
+  private final RequestOptions options;
+
+  public FinalizeHandler(NodeServices services, RequestOptions options) {
+    this.services = services;
+    this.options = options;
+  }
+
+  /**
+   * @param raised false if the cluster had this format already
+   */
+  record Finalized(int format, boolean raised) {}
+
+  public CompletionStage<HttpResponse> handle(HttpRequest request, RequestTarget target) {
+    return Finalization.run(services, options.timeout(request, target))
+        .thenApply(FinalizeHandler::answer);
+  }
+
+  private static HttpResponse answer(Finalization done) {
+    return switch (done.status()) {
+      case RAISED -> Json.response(200, new Finalized(done.format(), true));
+      case UNCHANGED -> Json.response(200, new Finalized(done.format(), false));
+      case REFUSED -> throw new Problem(Problem.Type.CONFLICT, done.problem());
+      case UNAVAILABLE -> throw new Problem(Problem.Type.UNAVAILABLE, done.problem());
+      case UNKNOWN -> throw new Problem(Problem.Type.OUTCOME_UNKNOWN, done.problem());
+    };
+  }
+}
