@@ -5,8 +5,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HexFormat;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.stream.Stream;
 import synod.cli.local.LocalNode;
 import synod.model.internal.Query;
@@ -38,13 +40,22 @@ public record DiskAudit(String node, long slot, long revision, String sha256, in
    */
   public static List<DiskAudit> of(List<LocalNode> nodes, Acknowledged acknowledged)
       throws IOException {
+    Map<String, Path> directories = new LinkedHashMap<>();
+    nodes.forEach(node -> directories.put(node.name(), node.dataDirectory()));
+    return of(directories, acknowledged);
+  }
+
+  /** Like {@link #of(List, Acknowledged)}, for data directories by the names of their nodes. */
+  public static List<DiskAudit> of(Map<String, Path> directories, Acknowledged acknowledged)
+      throws IOException {
+    List<String> names = List.copyOf(directories.keySet());
     List<StateStorage> states = new ArrayList<>();
     List<AcceptorStorage> logs = new ArrayList<>();
     Path copies = Files.createTempDirectory("synod-audit");
     try {
       List<KvStateMachine> machines = new ArrayList<>();
-      for (LocalNode node : nodes) {
-        Path copy = copy(node.dataDirectory(), copies.resolve(node.name()));
+      for (Map.Entry<String, Path> node : directories.entrySet()) {
+        Path copy = copy(node.getValue(), copies.resolve(node.getKey()));
         StateStorage state = StateStorage.openBriefly(copy.resolve(StateStorage.DIRECTORY));
         states.add(state);
         AcceptorStorage log = AcceptorStorage.open(copy.resolve(DataDirectory.ACCEPTOR));
@@ -55,8 +66,8 @@ public record DiskAudit(String node, long slot, long revision, String sha256, in
       }
       long last = machines.stream().mapToLong(KvStateMachine::applied).max().orElseThrow();
       List<DiskAudit> audits = new ArrayList<>();
-      for (int i = 0; i < nodes.size(); i++) {
-        audits.add(of(nodes.get(i).name(), machines.get(i), last, logs, acknowledged));
+      for (int i = 0; i < names.size(); i++) {
+        audits.add(of(names.get(i), machines.get(i), last, logs, acknowledged));
       }
       return audits;
     } finally {

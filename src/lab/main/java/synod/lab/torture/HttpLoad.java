@@ -59,7 +59,7 @@ final class HttpLoad implements TortureLoad {
     List<Runnable> clients = new ArrayList<>();
     for (int i = 1; i <= count; i++) {
       TortureClient client = client(i);
-      clients.add(() -> client.run(new Pace(intervalNanos)));
+      clients.add(() -> client.run(new Pace(intervalNanos), shared.working()));
     }
     for (int i = 1; i <= LOCK_HOLDERS; i++) {
       Random random = new Random(seed - i);
@@ -77,7 +77,8 @@ final class HttpLoad implements TortureLoad {
     StoreClient client =
         new StoreClient(
             name, newHttp(), history, shared.acknowledged(), shared.tally(), timeouts, random);
-    return new TortureClient(client, shared, registers, random);
+    return new TortureClient(
+        client, shared.lab()::replicas, shared.availability(), registers, random);
   }
 
   /** Creates a separate HTTP client, so that each test client has its own connections. */

@@ -18,7 +18,7 @@ import synod.client.exception.RefusedException;
  *
  * @param working whether the client should continue
  */
-record LockHolder(
+public record LockHolder(
     String name, ClientSettings settings, LockTally tally, Random random, BooleanSupplier working)
     implements Runnable {
   /** The shortest TTL that the nodes grant, so that faults cause holders to lose the lock. */

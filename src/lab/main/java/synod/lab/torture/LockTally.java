@@ -6,7 +6,7 @@ import java.util.List;
 import synod.cli.workload.RunReport;
 
 /** Checks that a lock had at most one holder at a time. Thread-safe. */
-final class LockTally {
+public final class LockTally {
   private final List<Term> terms = new ArrayList<>();
   private long lost;
   private long failed;
@@ -32,7 +32,7 @@ final class LockTally {
     failed++;
   }
 
-  synchronized void addTo(RunReport report) {
+  public synchronized void addTo(RunReport report) {
     report.line(
         "lock: acquired %d times, lost %d times, %d attempts failed", terms.size(), lost, failed);
     report.field("lock", counts());

@@ -11,7 +11,7 @@ import synod.checker.history.Bytes;
  * linearizability check. That cost grows with the number of operations on a key, and grows much
  * faster with the number of unknown outcomes. Thread-safe.
  */
-final class Registers {
+public final class Registers {
   static final int KEYS = 8;
 
   /** Number of operations after which a key is replaced. */

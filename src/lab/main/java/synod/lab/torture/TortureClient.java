@@ -1,22 +1,27 @@
 package synod.lab.torture;
 
+import java.util.List;
 import java.util.Random;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import synod.checker.history.Bytes;
 import synod.checker.history.Invocation;
 import synod.checker.history.Invocation.Condition;
 import synod.checker.history.Response;
+import synod.cli.io.HttpNode;
+import synod.cli.workload.Availability;
 import synod.cli.workload.Pace;
 import synod.cli.workload.StoreClient;
-import synod.lab.load.TortureLoad;
 
 /**
  * A client that accesses the shared keys through all nodes. It performs linearizable and stale
  * reads, puts, compare-and-set operations and deletes.
  */
-final class TortureClient {
+public final class TortureClient {
 
   private final StoreClient client;
-  private final TortureLoad.Shared shared;
+  private final Supplier<List<? extends HttpNode>> nodes;
+  private final Availability availability;
   private final Registers keys;
   private final Random random;
   private long writes;
@@ -27,16 +32,25 @@ final class TortureClient {
 
   private long knownRevision;
 
-  TortureClient(StoreClient client, TortureLoad.Shared shared, Registers keys, Random random) {
+  /**
+   * @param nodes supplies the nodes that store keys, for each operation
+   */
+  public TortureClient(
+      StoreClient client,
+      Supplier<List<? extends HttpNode>> nodes,
+      Availability availability,
+      Registers keys,
+      Random random) {
 
     this.client = client;
-    this.shared = shared;
+    this.nodes = nodes;
+    this.availability = availability;
     this.keys = keys;
     this.random = random;
   }
 
-  void run(Pace pace) {
-    while (shared.working().getAsBoolean()) {
+  public void run(Pace pace, BooleanSupplier working) {
+    while (working.getAsBoolean()) {
       act();
       pace.await();
     }
@@ -57,11 +71,9 @@ final class TortureClient {
     } else if (dice < 47) {
       write(register, new Invocation.Delete(key, Condition.NONE));
     } else if (dice < 90) {
-      seen(register, client.read(new Invocation.Get(key), shared.lab().replicas()));
+      seen(register, client.read(new Invocation.Get(key), nodes.get()));
     } else {
-      seen(
-          register,
-          client.read(new Invocation.StaleGet(key, lastRevision), shared.lab().replicas()));
+      seen(register, client.read(new Invocation.StaleGet(key, lastRevision), nodes.get()));
     }
   }
 
@@ -70,10 +82,10 @@ final class TortureClient {
   }
 
   private void write(Registers.Register register, Invocation write) {
-    StoreClient.Done done = client.write(write, shared.lab().replicas());
+    StoreClient.Done done = client.write(write, nodes.get());
     know(register, 0);
     if (done.outcome() instanceof Response.Applied applied) {
-      shared.availability().acknowledged(done.endNanos());
+      availability.acknowledged(done.endNanos());
       lastRevision = Math.max(lastRevision, applied.revision());
       if (write instanceof Invocation.Put) {
         know(register, applied.revision());
@@ -91,9 +103,8 @@ final class TortureClient {
   }
 
   /** Reads every key that is in use from every node. */
-  void readEverywhere() {
-    keys.current()
-        .forEach(register -> client.readEverywhere(register.key(), shared.lab().replicas()));
+  public void readEverywhere() {
+    keys.current().forEach(register -> client.readEverywhere(register.key(), nodes.get()));
   }
 
   private void know(Registers.Register register, long modRevision) {
