@@ -18,7 +18,7 @@
     <dependency>
       <groupId>synod</groupId>
       <artifactId>synod-actorkit</artifactId>
-      <version>0.10.0</version>
+      <version>0.11.0</version>
       <scope>test</scope>
     </dependency>
     <dependency>
