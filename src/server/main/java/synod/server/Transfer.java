@@ -69,6 +69,9 @@ final class Transfer<T> {
   /** Whether the receiver has been given a slice, so that the response cannot start over. */
   private boolean hasBegun;
 
+  /** Tells the reader thread that the receiver is over, which only the event loop may ask. */
+  private volatile boolean isAbandoned;
+
   // The outcome of the latest step
   private @Nullable T slice;
   boolean hasSlice;
@@ -118,6 +121,9 @@ final class Transfer<T> {
    * Pins the latest view first if the transfer has none.
    */
   void step() {
+    if (isAbandoned) {
+      return;
+    }
     if (view == null) {
       use(requireNonNull(pin).get());
     }
@@ -127,6 +133,14 @@ final class Transfer<T> {
     if (view != null) {
       step(view);
     }
+  }
+
+  /**
+   * Turns further steps into no-ops if the receiver is over. A cancelled call counts against the
+   * memory of all requests until its transfer ends, so it must pass through the queue quickly.
+   */
+  void abandonIfOver() {
+    isAbandoned = receiver.isOver();
   }
 
   /** The memory for sorting without which planning cannot continue; 0 if none is missing. */

@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -41,7 +42,8 @@ import synod.store.mvcc.ReadPace;
  * reader thread if its value is in memory. Confined to the event loop.
  *
  * <p>Each step of a long read does the bounded work of a {@link ReadPace}, and {@link LongReads}
- * lets client addresses take turns. A read whose client has gone ends after its current step.
+ * lets client addresses take turns. A read whose client has gone ends after its current step, and
+ * does no more work if it is still queued at the next tick.
  *
  * <p>{@link PinnedViews} limits the number of responses that take more than one step. At that
  * limit, a read releases its view and restarts when there is capacity. The response to a write
@@ -75,6 +77,9 @@ public final class ViewReader {
 
   private final PinnedViews pinned;
   private final Set<Waiter> waiting = new LinkedHashSet<>();
+
+  /** The long reads whose step is queued or running. */
+  private final Set<Transfer<?>> stepping = new HashSet<>();
 
   /** Short reads whose next steps will run together in one task. */
   private List<Transfer<?>> batch = new ArrayList<>();
@@ -252,6 +257,8 @@ public final class ViewReader {
   private void schedule(Transfer<?> transfer) {
     transfer.state = WaitingFor.READER;
     if (!transfer.isShort) {
+      stepping.add(transfer);
+      keepTicking();
       longReads.execute(transfer.receiver.client(), () -> step(List.of(transfer)));
       return;
     }
@@ -280,6 +287,9 @@ public final class ViewReader {
   }
 
   private void stepped(Transfer<?> transfer) {
+    if (!transfer.isShort) {
+      stepping.remove(transfer);
+    }
     // The response to a write is always delivered, because the write has been applied.
     String obstacle =
         transfer.pin == null || transfer.receiver.isSalvage() ? null : whyNotServing.get();
@@ -450,6 +460,7 @@ public final class ViewReader {
   }
 
   private void tick() {
+    stepping.forEach(Transfer::abandonIfOver);
     boolean isContended = !waiting.isEmpty();
     boolean areSortsWaiting = sorts.isContended();
     try (ReadView latest = views.pin()) {
@@ -471,7 +482,7 @@ public final class ViewReader {
     }
     admit();
     isTicking = false;
-    if (!pinned.isEmpty() || !waiting.isEmpty()) {
+    if (!pinned.isEmpty() || !waiting.isEmpty() || !stepping.isEmpty()) {
       keepTicking();
     }
   }

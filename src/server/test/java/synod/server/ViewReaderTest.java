@@ -5,9 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
@@ -223,6 +225,44 @@ class ViewReaderTest {
         return "a";
       }
     };
+  }
+
+  @Test
+  void queuedReadsWhoseClientHasGoneEndWithoutReading() throws InterruptedException {
+    BlockingQueue<Runnable> queued = new LinkedBlockingQueue<>();
+    ViewReader busy =
+        new ViewReader(
+            loop,
+            views,
+            () -> null,
+            new ReaderThreads(threads, queued::add),
+            new MemoryBudget(loop, 1 << 20),
+            40_000);
+    CompletableFuture<Void> noticed = new CompletableFuture<>();
+    Collector<String> gone = new Collector<>("a", () -> noticed.complete(null) || noticed.isDone());
+    AtomicInteger opened = new AtomicInteger();
+    Function<ReadView, Slices<String>> open =
+        view -> {
+          opened.incrementAndGet();
+          return endless();
+        };
+    Query all = new Query.ListLeases(0, 1);
+    List<CompletableFuture<Void>> reads =
+        onLoop(
+            () ->
+                Stream.generate(() -> busy.send(0, Principal.NODE, all, open, gone))
+                    .map(CompletionStage::toCompletableFuture)
+                    .limit(10)
+                    .toList());
+
+    assertThat(noticed).succeedsWithin(SOON);
+    onLoop(() -> null); // The turn that noticed it has ended.
+    for (int i = 0; i < reads.size(); i++) {
+      queued.take().run();
+    }
+
+    reads.forEach(read -> assertThat(read).succeedsWithin(SOON));
+    assertThat(opened).hasValue(0);
   }
 
   @Test

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import synod.etcd.messages.CompactionRequest;
@@ -272,7 +273,16 @@ public final class KvService {
   public CompletionStage<ReservedResponse<TxnResponse>> transactWhole(
       TxnRequest request, Answers<?> call) {
     // Collect the outcome even if the client disconnects: the caller needs it to clean up.
-    Collector<TxnResponse> collector = new Collector<>(call.client(), () -> false);
+    return transactWhole(request, call, () -> false);
+  }
+
+  /**
+   * Like {@link #transactWhole(TxnRequest, Answers)}, but stops reading and fails once the response
+   * is no longer needed.
+   */
+  public CompletionStage<ReservedResponse<TxnResponse>> transactWhole(
+      TxnRequest request, Answers<?> call, BooleanSupplier isUnneeded) {
+    Collector<TxnResponse> collector = new Collector<>(call.client(), isUnneeded);
     return transact(
             request,
             call,

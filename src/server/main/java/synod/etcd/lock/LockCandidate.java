@@ -53,6 +53,9 @@ final class LockCandidate {
 
   private boolean isGone;
 
+  /** Whether the key's deletion has been submitted, so that no read of the queue matters. */
+  private boolean hasLeft;
+
   /** Completes when the predecessor's key is deleted; null before the first wait. */
   private @Nullable CompletableFuture<Void> awaited;
 
@@ -189,7 +192,7 @@ final class LockCandidate {
   }
 
   private CompletionStage<TxnResponse> transact(TxnRequest request) {
-    return keys.transactWhole(request, call).thenApply(ReservedResponse::release);
+    return keys.transactWhole(request, call, () -> hasLeft).thenApply(ReservedResponse::release);
   }
 
   private CompletionStage<ResponseHeader> awaitFirst() {
@@ -248,6 +251,7 @@ final class LockCandidate {
   private void leaveIfGone() {
     if (isGone && isWaiting) {
       isWaiting = false;
+      hasLeft = true;
       keys.transactAlone(deleteIfCreated(key, revision));
     }
   }
