@@ -1,5 +1,7 @@
 package synod.etcd.kv;
 
+import static java.util.Objects.requireNonNull;
+
 import java.util.Iterator;
 import java.util.List;
 import java.util.NoSuchElementException;
@@ -66,12 +68,16 @@ record LeaseResponses(ReadView view, Principal client, ResponseHeader header) {
     return page;
   }
 
-  private List<byte[]> readableKeys(long id, byte[] after) {
+  /**
+   * Reads a page of a lease's keys. Returns the index's copies of the keys, because a response
+   * keeps its page while it waits, and no budget counts that memory.
+   */
+  List<byte[]> readableKeys(long id, byte[] after) {
     List<byte[]> keys = lease(id, after, PAGE).keys();
     for (byte[] key : keys) {
       NotPermittedException.require(view.access().judge(client, KeyRange.of(key), false));
     }
-    return keys;
+    return keys.stream().map(key -> requireNonNull(view.keys().get(key)).key()).toList();
   }
 
   private Query.LeaseAnswer lease(long id, byte[] after, int limit) {
