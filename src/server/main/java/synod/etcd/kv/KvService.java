@@ -54,11 +54,13 @@ import synod.store.mvcc.TransactionPath;
 public final class KvService {
 
   private final SharedResources resources;
+  private final Cleanups cleanups;
   private final ViewResponses views;
   private final MemberIds ids;
 
   public KvService(SharedResources resources, ViewResponses views, MemberIds ids) {
     this.resources = resources;
+    cleanups = new Cleanups(resources.loop()::after);
     this.views = views;
     this.ids = ids;
   }
@@ -355,12 +357,14 @@ public final class KvService {
   /**
    * Runs a cleanup transaction for a client that has disconnected. The transaction uses the maximum
    * timeout. It runs with the node's own permissions, because it only cleans up after the client.
+   *
+   * @return a stage that completes normally once the transaction has an outcome
    */
-  public void transactAlone(TxnRequest request) {
-    write(
-        new Command.Transact(new TransactionRequest(request, RequestLimits.DEFAULT).transaction()),
-        Principal.NODE,
-        resources.services().config().timing().requestTimeoutMax());
+  public CompletionStage<Void> transactAlone(TxnRequest request) {
+    Transaction transaction = new TransactionRequest(request, RequestLimits.DEFAULT).transaction();
+    Operation write = new Operation.Write(new Command.Transact(transaction));
+    Duration timeout = resources.services().config().timing().requestTimeoutMax();
+    return cleanups.run(() -> resources.requests().submit(Principal.NODE, write, null, timeout));
   }
 
   /** The permission that a transaction needs. */

@@ -56,6 +56,9 @@ final class LockCandidate {
   /** Whether the key's deletion has been submitted, so that no read of the queue matters. */
   private boolean hasLeft;
 
+  /** The deletion of the key. The call counts against the memory limits until it completes. */
+  private CompletionStage<Void> leaving = CallHandler.DONE;
+
   /** Completes when the predecessor's key is deleted; null before the first wait. */
   private @Nullable CompletableFuture<Void> awaited;
 
@@ -103,7 +106,16 @@ final class LockCandidate {
     return new CallHandler<>() {
       @Override
       public CompletionStage<Void> take(Q request) {
-        return handler.apply(request);
+        CompletionStage<Void> handled = handler.apply(request);
+        return handled
+            .exceptionally(failure -> null)
+            .thenCompose(over -> leaving)
+            .thenCompose(left -> handled);
+      }
+
+      @Override
+      public CompletionStage<?> background() {
+        return leaving;
       }
 
       @Override
@@ -252,7 +264,7 @@ final class LockCandidate {
     if (isGone && isWaiting) {
       isWaiting = false;
       hasLeft = true;
-      keys.transactAlone(deleteIfCreated(key, revision));
+      leaving = keys.transactAlone(deleteIfCreated(key, revision));
     }
   }
 }
