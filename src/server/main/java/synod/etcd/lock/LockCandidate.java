@@ -204,7 +204,7 @@ final class LockCandidate {
   }
 
   private CompletionStage<TxnResponse> transact(TxnRequest request) {
-    return keys.transactWhole(request, call, () -> hasLeft).thenApply(ReservedResponse::release);
+    return keys.transactWhole(request, call).thenApply(ReservedResponse::release);
   }
 
   private CompletionStage<ResponseHeader> awaitFirst() {
@@ -214,31 +214,37 @@ final class LockCandidate {
             .setSortOrder(RangeRequest.SortOrder.DESCEND);
     TxnRequest look =
         ifCreated(key, revision, RequestOp.newBuilder().setRequestRange(before).build());
-    return transact(look)
-        .thenCompose(
-            seen -> {
-              if (!seen.getSucceeded()) {
-                throw expired;
-              }
-              if (seen.getResponses(0).getResponseRange().getKvsCount() == 0) {
-                isWaiting = false;
-                return CompletableFuture.completedFuture(seen.getHeader());
-              }
-              isWaiting = true;
-              leaveIfGone();
-              ByteString other = seen.getResponses(0).getResponseRange().getKvs(0).getKey();
-              return awaitDelete(other, seen.getHeader().getRevision() + 1)
-                  .thenCompose(gone -> awaitFirst());
-            });
+    return keys.transactWhole(look, call, () -> hasLeft).thenCompose(this::awaitPredecessor);
+  }
+
+  private CompletionStage<ResponseHeader> awaitPredecessor(ReservedResponse<TxnResponse> found) {
+    TxnResponse seen = found.message();
+    if (!seen.getSucceeded()) {
+      found.release();
+      throw expired;
+    }
+    if (seen.getResponses(0).getResponseRange().getKvsCount() == 0) {
+      isWaiting = false;
+      return CompletableFuture.completedFuture(found.release().getHeader());
+    }
+    isWaiting = true;
+    leaveIfGone();
+    return awaitDelete(found).thenCompose(gone -> awaitFirst());
   }
 
   /**
    * Waits until a key is deleted. The stage also completes if the watch ends, so the caller must
    * check the queue again.
+   *
+   * @param found has the key, which may be long. Its memory is released only when the limit on
+   *     watches has counted the key or refused it
    */
-  private CompletionStage<Void> awaitDelete(ByteString other, long from) {
+  private CompletionStage<Void> awaitDelete(ReservedResponse<TxnResponse> found) {
+    ByteString other = found.message().getResponses(0).getResponseRange().getKvs(0).getKey();
+    long from = found.message().getHeader().getRevision() + 1;
     CompletableFuture<Void> deleted = new CompletableFuture<>();
     if (isGone) {
+      found.release();
       return CompletableFuture.failedFuture(EtcdError.STOPPED);
     }
     awaited = deleted;
@@ -253,6 +259,7 @@ final class LockCandidate {
                 .addFilters(FilterType.NOPUT))
         .whenComplete(
             (begun, failure) -> {
+              found.release();
               if (failure != null) {
                 deleted.completeExceptionally(failure);
               }
