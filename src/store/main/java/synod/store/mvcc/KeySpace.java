@@ -252,7 +252,7 @@ public final class KeySpace {
       throw new IllegalArgumentException("revision " + from + " is not stored");
     }
     return new ChangeCursor(
-        store.scan(StoreKeys.history(from, position), StoreKeys.end(StoreKeys.HISTORY)));
+        store.scan(StoreKeys.history(from, position), StoreKeys.end(StoreKeys.HISTORY)), index);
   }
 
   /**
