@@ -7,6 +7,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
 import synod.membership.Members;
+import synod.membership.MembershipView;
 import synod.paxos.Ballot;
 import synod.paxos.Effect;
 import synod.paxos.Message;
@@ -148,6 +149,18 @@ final class LogPlot extends Plot {
     script.reconnect(c);
     script.pass(1_000 * MILLI);
     script.write(a, "paid");
+  }
+
+  /** The voter b may hold the slots only in its state, so the witness must not wait for them. */
+  void onlyTheWitnessHasTrimmed() {
+    stop(b, Role.ACCEPTOR, Role.PROPOSER);
+    stop(c, Role.LEARNER);
+    write(a, 20);
+    script.await("c trims its log", () -> c.disk().acceptorLog().trimmedBelow() > 15);
+    script.restart(a, SimDisk::replace);
+    script.pass(1_500 * MILLI);
+    MembershipView.VoterAhead ahead = c.membership().view().ahead();
+    script.require("c may skip the trimmed slots", ahead != null && ahead.trimmedUpTo() >= 15);
   }
 
   private void write(SimNode gateway, int count) {

@@ -43,7 +43,9 @@ public enum Story {
   A_READ_FOLLOWS_A_SLOW_READ(Start.FOUNDED, LogPlot::new, LogPlot::readAfterASlowRead),
   A_HANDOVER_MEETS_THE_END_OF_AN_EPOCH(
       Start.FOUNDED, LogPlot::new, LogPlot::handoverAtTheEndOfAnEpoch),
-  A_WITNESS_MISSES_A_CHANGE(Start.WITNESSED, LogPlot::new, LogPlot::witnessMissesAChange);
+  A_WITNESS_MISSES_A_CHANGE(Start.WITNESSED, LogPlot::new, LogPlot::witnessMissesAChange),
+  A_WITNESS_SKIPS_WHAT_NO_VOTER_HAS_TRIMMED(
+      Start.WITNESSED, LogPlot::new, LogPlot::onlyTheWitnessHasTrimmed);
 
   /** How the cluster of a, b and c came about. */
   private enum Start {

@@ -505,7 +505,6 @@ public final class Membership {
         .toList();
   }
 
-  /** Every slot below a trim point is stored by enough replicas, so a witness need not hold it. */
   private static MembershipView.@Nullable VoterAhead voterAhead(Knowledge known) {
     return known.latest().nodes().stream()
         .filter(node -> node.kind() == Member.Kind.VOTER)
@@ -518,10 +517,25 @@ public final class Membership {
         .map(
             peer ->
                 new MembershipView.VoterAhead(
-                    peer.progress().trimmedBelow() - 1,
+                    skippable(known, peer.progress()),
                     peer.report.cluster().orElseThrow().toEpoch(),
                     requireNonNullElse(peer.progress().lineage(), Lineage.EMPTY)))
         .orElse(null);
+  }
+
+  /**
+   * Returns the last slot that a witness may skip when it follows a voter. Every slot below a trim
+   * point is stored by enough replicas, so a witness need not hold it. The trim points of all
+   * acceptors count, because the voters that have trimmed a slot may since have lost their disks.
+   */
+  private static long skippable(Knowledge known, Progress voter) {
+    long trimmedBelow =
+        known.latest().nodes().stream()
+            .flatMap(node -> known.verified(node).stream())
+            .mapToLong(peer -> peer.progress().trimmedBelow())
+            .reduce(known.progress().trimmedBelow(), Math::max);
+    // The witness takes the voter's epoch, which says nothing about later slots.
+    return Math.max(voter.trimmedBelow() - 1, Math.min(trimmedBelow - 1, voter.applied()));
   }
 
   /** A witness that lags needs the whole lineage of a voter. Other peers need only its end. */

@@ -47,7 +47,7 @@ public record MembershipView(
   /**
    * The position of a voter that a witness follows.
    *
-   * @param trimmedUpTo the last slot that the voter has trimmed, up to which the witness may skip
+   * @param trimmedUpTo a slot that an acceptor has trimmed, up to which the witness may skip
    * @param epoch the voter's epoch, which the witness works towards
    * @param lineage the voter's lineage, by which the witness recognizes chosen values
    */

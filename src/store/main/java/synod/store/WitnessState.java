@@ -131,11 +131,11 @@ public final class WitnessState {
   }
 
   /**
-   * Durably skips entries that the voters have trimmed. A slot or an epoch that is not ahead of
+   * Durably skips entries that an acceptor has trimmed. A slot or an epoch that is not ahead of
    * this state is ignored, so a late or repeated call is harmless.
    *
-   * @param slot a voter's durable trim point minus one
-   * @param epoch that voter's epoch, read at the same time as the trim point or later
+   * @param slot a slot below an acceptor's trim point
+   * @param epoch a voter's epoch, read when that voter had trimmed or applied the slot
    * @return whether the state has changed, in which case the caller needs a new learner
    */
   public boolean skipTo(long slot, Epoch epoch) {
