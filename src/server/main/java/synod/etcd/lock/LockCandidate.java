@@ -208,16 +208,39 @@ final class LockCandidate {
   }
 
   private CompletionStage<ResponseHeader> awaitFirst() {
+    CompletableFuture<ResponseHeader> first = new CompletableFuture<>();
+    awaitFirst(first);
+    return first;
+  }
+
+  /** Does not chain the rounds, because a chain would grow with every predecessor that leaves. */
+  private void awaitFirst(CompletableFuture<ResponseHeader> first) {
+    CallHandler.DONE
+        .thenCompose(now -> findPredecessor())
+        .thenCompose(found -> awaitPredecessor(found, first))
+        .whenComplete(
+            (gone, failure) -> {
+              if (failure != null) {
+                first.completeExceptionally(failure);
+              } else if (!first.isDone()) {
+                awaitFirst(first);
+              }
+            });
+  }
+
+  private CompletionStage<ReservedResponse<TxnResponse>> findPredecessor() {
     RangeRequest.Builder before =
         firstOf(name)
             .setMaxCreateRevision(revision - 1)
             .setSortOrder(RangeRequest.SortOrder.DESCEND);
     TxnRequest look =
         ifCreated(key, revision, RequestOp.newBuilder().setRequestRange(before).build());
-    return keys.transactWhole(look, call, () -> hasLeft).thenCompose(this::awaitPredecessor);
+    return keys.transactWhole(look, call, () -> hasLeft);
   }
 
-  private CompletionStage<ResponseHeader> awaitPredecessor(ReservedResponse<TxnResponse> found) {
+  /** Waits for the predecessor to leave, or completes {@code first} if there is none. */
+  private CompletionStage<Void> awaitPredecessor(
+      ReservedResponse<TxnResponse> found, CompletableFuture<ResponseHeader> first) {
     TxnResponse seen = found.message();
     if (!seen.getSucceeded()) {
       found.release();
@@ -225,11 +248,12 @@ final class LockCandidate {
     }
     if (seen.getResponses(0).getResponseRange().getKvsCount() == 0) {
       isWaiting = false;
-      return CompletableFuture.completedFuture(found.release().getHeader());
+      first.complete(found.release().getHeader());
+      return CallHandler.DONE;
     }
     isWaiting = true;
     leaveIfGone();
-    return awaitDelete(found).thenCompose(gone -> awaitFirst());
+    return awaitDelete(found);
   }
 
   /**

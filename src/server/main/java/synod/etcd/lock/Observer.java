@@ -2,6 +2,7 @@ package synod.etcd.lock;
 
 import static java.util.Objects.requireNonNull;
 
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 import synod.etcd.messages.LeaderRequest;
@@ -23,6 +24,7 @@ final class Observer implements CallHandler<LeaderRequest> {
   private final ElectionService elections;
   private final QueueWatch watch;
   private final Answers<LeaderResponse> answers;
+  private final CompletableFuture<Void> closed = new CompletableFuture<>();
   private @Nullable LeaderRequest election;
 
   /** The latest read of the election's leader. */
@@ -40,27 +42,23 @@ final class Observer implements CallHandler<LeaderRequest> {
     watch = new QueueWatch(locks, answers, this::onChange, answers::fail);
   }
 
+  /** Completes only after the call and its last read, so that the name counts until then. */
   @Override
   public CompletionStage<Void> take(LeaderRequest request) {
-    if (election != null) {
-      return DONE; // Ignore any request after the first.
-    }
     election = request;
     RangeRequest.Builder queue = LockCandidate.firstOf(request.getName());
     return watch
         .start(
             WatchCreateRequest.newBuilder().setKey(queue.getKey()).setRangeEnd(queue.getRangeEnd()))
-        .thenRun(this::look);
-  }
-
-  @Override
-  public CompletionStage<?> background() {
-    return reading;
+        .thenRun(this::look)
+        .thenCompose(looking -> closed)
+        .thenCompose(over -> reading);
   }
 
   @Override
   public void close() {
     watch.close();
+    closed.complete(null);
   }
 
   private void look() {

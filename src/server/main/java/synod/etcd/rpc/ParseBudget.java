@@ -1,6 +1,10 @@
 package synod.etcd.rpc;
 
+import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
+import synod.etcd.messages.CampaignRequest;
+import synod.etcd.messages.LeaderRequest;
+import synod.etcd.messages.LockRequest;
 import synod.etcd.messages.RequestOp;
 import synod.etcd.messages.TxnRequest;
 import synod.model.internal.RequestLimits;
@@ -18,6 +22,9 @@ final class ParseBudget {
    * Heap size of the messages and the command for one transaction step, excluding keys and values.
    */
   private static final int STEP_BYTES = 400;
+
+  /** The keys and range ends that are derived from a lock's name while its queue is read. */
+  private static final long COPIES_OF_A_NAME = 6;
 
   private final EtcdError exceeded;
   private int left;
@@ -52,7 +59,17 @@ final class ParseBudget {
     // log.
     return request instanceof TxnRequest transaction
         ? 2L * request.getSerializedSize() + (long) STEP_BYTES * steps(transaction)
-        : request.getSerializedSize();
+        : request.getSerializedSize() + COPIES_OF_A_NAME * queueName(request).size();
+  }
+
+  /** The name of the lock or election whose queue a request reads; empty if there is none. */
+  private static ByteString queueName(Message request) {
+    if (request instanceof LockRequest lock) {
+      return lock.getName();
+    } else if (request instanceof CampaignRequest campaign) {
+      return campaign.getName();
+    }
+    return request instanceof LeaderRequest leader ? leader.getName() : ByteString.EMPTY;
   }
 
   private static int steps(TxnRequest request) {

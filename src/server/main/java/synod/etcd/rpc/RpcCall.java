@@ -461,6 +461,7 @@ public final class RpcCall<Q extends Message, A extends Message>
       return;
     }
     isOver = true;
+    exchange.removeHandler();
     body.discard();
     requests.close();
     CompletableFuture<?> background = requests.background().toCompletableFuture();

@@ -269,6 +269,14 @@ public abstract class Exchange {
     this.handler = handler;
   }
 
+  /**
+   * Makes the handler unreachable from this exchange, and stops calling it. A client can keep an
+   * exchange open after its response, when the request's memory no longer counts.
+   */
+  public void removeHandler() {
+    handler = NO_HANDLER;
+  }
+
   Handler handler() {
     return handler;
   }

@@ -12,10 +12,14 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Collections;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import synod.etcd.messages.CampaignRequest;
+import synod.etcd.messages.LeaderRequest;
+import synod.etcd.messages.LockRequest;
 import synod.etcd.messages.MemberAddRequest;
 import synod.etcd.messages.PutRequest;
 import synod.etcd.messages.RangeRequest;
@@ -141,5 +145,17 @@ class RequestParsingTest {
         catchThrowable(
             () -> format.read(frame.flip(), 5 + length, PutRequest.getDefaultInstance()));
     assertThat(failure instanceof StackOverflowError).isFalse();
+  }
+
+  @Test
+  void theNameOfAQueueCountsWithTheKeysThatAreDerivedFromIt() {
+    ByteString name = ByteString.copyFrom(new byte[1_000]);
+
+    assertThat(
+            List.of(
+                ParseBudget.retainedBy(LockRequest.newBuilder().setName(name).build()),
+                ParseBudget.retainedBy(CampaignRequest.newBuilder().setName(name).build()),
+                ParseBudget.retainedBy(LeaderRequest.newBuilder().setName(name).build())))
+        .allMatch(bytes -> bytes > 7_000);
   }
 }

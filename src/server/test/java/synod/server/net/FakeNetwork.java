@@ -47,6 +47,10 @@ public final class FakeNetwork implements Dispatcher {
     return admitted[0];
   }
 
+  public static Exchange.Handler handlerOf(Exchange exchange) {
+    return exchange.handler();
+  }
+
   public void serve(Consumer<Exchange> api) {
     this.api = api;
   }
