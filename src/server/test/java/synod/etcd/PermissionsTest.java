@@ -58,6 +58,7 @@ import synod.model.request.Operation;
 import synod.node.Synod;
 import synod.node.config.ConfigFiles;
 import synod.node.config.Ports;
+import synod.server.MemoryBudget;
 import synod.server.SharedResources;
 
 /**
@@ -368,6 +369,29 @@ class PermissionsTest {
     for (Iterator<String> lines : streams) {
       assertThat(rest(lines)).doesNotContain(base64("app/later"));
     }
+  }
+
+  @Test
+  void aLargeRoleIsSentOnlyWhenThereIsMemoryForIt() throws Exception {
+    String key = base64("k".repeat(10_000));
+    operate("auth/role/add", "{'name':'large'}");
+    operate("auth/role/grant", "{'name':'large','perm':{'key':'%s'}}".formatted(key));
+    String token = login(addUser("owner", "large"));
+    MemoryBudget answers = resources.answers();
+    MemoryBudget.Reservation all = answers.reserve("a", answers.size()).get();
+    CompletableFuture<JsonNode> role;
+    try {
+      role = CompletableFuture.supplyAsync(() -> ask("auth/role/get", "{'role':'large'}", token));
+      EtcdServerTest.await(
+          () ->
+              CompletableFuture.supplyAsync(() -> answers.tryReserve(0), resources.loop()).join()
+                  == null);
+      assertThat(role).isNotDone();
+    } finally {
+      all.release();
+    }
+
+    assertThat(role.get().findPath("key").asText()).isEqualTo(key);
   }
 
   private static void setTokens(String text) throws IOException {

@@ -46,10 +46,10 @@ public final class AuthMethods {
     table.unary(
         "auth/authenticate", AuthenticateRequest.getDefaultInstance(), NONE, auth::authenticate);
     table.unary("auth/status", AuthStatusRequest.getDefaultInstance(), INSPECT, auth::status);
-    table.unary("auth/user/get", AuthUserGetRequest.getDefaultInstance(), DISCOVER, auth::user);
-    table.unary("auth/user/list", AuthUserListRequest.getDefaultInstance(), ADMIN, auth::users);
-    table.unary("auth/role/get", AuthRoleGetRequest.getDefaultInstance(), DISCOVER, auth::role);
-    table.unary("auth/role/list", AuthRoleListRequest.getDefaultInstance(), ADMIN, auth::roles);
+    table.large("auth/user/get", AuthUserGetRequest.getDefaultInstance(), DISCOVER, auth::user);
+    table.large("auth/user/list", AuthUserListRequest.getDefaultInstance(), ADMIN, auth::users);
+    table.large("auth/role/get", AuthRoleGetRequest.getDefaultInstance(), DISCOVER, auth::role);
+    table.large("auth/role/list", AuthRoleListRequest.getDefaultInstance(), ADMIN, auth::roles);
     new AuthMethods(table, auth).addChanges();
   }
 

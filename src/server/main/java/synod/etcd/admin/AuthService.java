@@ -5,9 +5,12 @@ import static java.util.Objects.requireNonNull;
 
 import com.google.protobuf.ByteString;
 import java.util.Base64;
+import java.util.Collection;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import synod.etcd.kv.Conversion;
 import synod.etcd.kv.MemberIds;
 import synod.etcd.kv.Outcomes;
@@ -31,6 +34,7 @@ import synod.etcd.messages.Permission;
 import synod.etcd.messages.ResponseHeader;
 import synod.etcd.rpc.Answers;
 import synod.etcd.rpc.EtcdError;
+import synod.etcd.rpc.Method.ReservedResponse;
 import synod.model.KeyRange;
 import synod.model.internal.AccessControl;
 import synod.model.internal.AccessControl.Grant;
@@ -43,8 +47,10 @@ import synod.model.request.Operation;
 import synod.model.request.Outcome;
 import synod.server.AuditLog;
 import synod.server.Authenticator;
+import synod.server.Collector;
 import synod.server.Passwords;
 import synod.server.SharedResources;
+import synod.server.read.Slices;
 
 /**
  * The Auth service, which manages users and roles. Only callers with full access may change users
@@ -54,6 +60,9 @@ public final class AuthService {
   private static final EtcdError WRONG_PASSWORD =
       EtcdError.of(
           EtcdError.Code.INVALID_ARGUMENT, "authentication failed, invalid user ID or password");
+
+  /** The memory for one entry of a response and for its encoding, without its name or keys. */
+  private static final long ENTRY_BYTES = 256;
 
   private final SharedResources resources;
   private final MemberIds ids;
@@ -87,15 +96,43 @@ public final class AuthService {
     return present(call)
         .thenApply(
             access -> {
-              requireAll(access, call);
+              requireAll(access, call.principal());
               return access;
             });
   }
 
+  /**
+   * Builds a response that grows with the users and roles, once its memory has been reserved.
+   *
+   * @param plan checks the caller's permission and sizes the response, on a reader thread
+   */
+  private <A> CompletionStage<ReservedResponse<A>> describe(
+      Answers<?> call, BiFunction<AccessControl, Principal, Slices<A>> plan) {
+    Collector<A> response = new Collector<>(call.client(), call::isOver);
+    return present(call)
+        .thenApply(current -> call.principal())
+        .thenCompose(
+            caller ->
+                resources
+                    .reader()
+                    .send(
+                        0,
+                        access -> AccessControl.Verdict.ALLOWED,
+                        false,
+                        view -> plan.apply(view.access(), caller),
+                        response))
+        .thenApply(done -> new ReservedResponse<>(response.last(), response.memory()));
+  }
+
+  private static <A> Slices<A> withNames(Collection<String> names, Supplier<A> response) {
+    return Slices.single(
+        names.stream().mapToLong(name -> ENTRY_BYTES + 3L * name.length()).sum(), response);
+  }
+
   /** Throws an {@link EtcdError} unless the caller has full access. */
-  static void requireAll(AccessControl access, Answers<?> call) {
-    if (!access.isUnrestricted(call.principal())) {
-      AccessControl.Verdict verdict = access.judge(call.principal());
+  private static void requireAll(AccessControl access, Principal caller) {
+    if (!access.isUnrestricted(caller)) {
+      AccessControl.Verdict verdict = access.judge(caller);
       throw verdict == AccessControl.Verdict.ALLOWED
           ? EtcdError.PERMISSION_DENIED
           : EtcdError.of(verdict);
@@ -236,67 +273,92 @@ public final class AuthService {
   }
 
   /** Any user may look up their own account. */
-  CompletionStage<AuthUserGetResponse> user(AuthUserGetRequest request, Answers<?> call) {
-    return present(call)
-        .thenApply(
-            access -> {
-              if (access.judge(call.principal()) != AccessControl.Verdict.ALLOWED
-                  || !request.getName().equals(call.principal().user())) {
-                requireAll(access, call);
-              }
-              User user = access.users().get(request.getName());
-              if (user == null) {
-                throw AuthDraft.NO_SUCH_USER;
-              }
-              return AuthUserGetResponse.newBuilder()
-                  .setHeader(ids.header())
-                  .addAllRoles(user.roles())
-                  .build();
-            });
+  CompletionStage<ReservedResponse<AuthUserGetResponse>> user(
+      AuthUserGetRequest request, Answers<?> call) {
+    return describe(
+        call,
+        (access, caller) -> {
+          if (access.judge(caller) != AccessControl.Verdict.ALLOWED
+              || !request.getName().equals(caller.user())) {
+            requireAll(access, caller);
+          }
+          User user = access.users().get(request.getName());
+          if (user == null) {
+            throw AuthDraft.NO_SUCH_USER;
+          }
+          return withNames(
+              user.roles(),
+              () ->
+                  AuthUserGetResponse.newBuilder()
+                      .setHeader(ids.header())
+                      .addAllRoles(user.roles())
+                      .build());
+        });
   }
 
-  CompletionStage<AuthUserListResponse> users(AuthUserListRequest request, Answers<?> call) {
-    return administered(call)
-        .thenApply(
-            access ->
-                AuthUserListResponse.newBuilder()
-                    .setHeader(ids.header())
-                    .addAllUsers(access.users().keySet())
-                    .build());
+  CompletionStage<ReservedResponse<AuthUserListResponse>> users(
+      AuthUserListRequest request, Answers<?> call) {
+    return describe(
+        call,
+        (access, caller) -> {
+          requireAll(access, caller);
+          Collection<String> names = access.users().keySet();
+          return withNames(
+              names,
+              () ->
+                  AuthUserListResponse.newBuilder()
+                      .setHeader(ids.header())
+                      .addAllUsers(names)
+                      .build());
+        });
   }
 
   // Roles
 
   /** Any user may look up the roles granted to them. */
-  CompletionStage<AuthRoleGetResponse> role(AuthRoleGetRequest request, Answers<?> call) {
-    return present(call)
-        .thenApply(
-            access -> {
-              User caller = access.users().get(call.principal().user());
-              if (access.judge(call.principal()) != AccessControl.Verdict.ALLOWED
-                  || caller == null
-                  || !caller.roles().contains(request.getRole())) {
-                requireAll(access, call);
-              }
-              AccessControl.Role role = access.roles().get(request.getRole());
-              if (role == null) {
-                throw AuthDraft.NO_SUCH_ROLE;
-              }
-              return AuthRoleGetResponse.newBuilder()
-                  .setHeader(ids.header())
-                  .addAllPerm(role.grants().stream().map(AuthService::permission).toList())
-                  .build();
-            });
+  CompletionStage<ReservedResponse<AuthRoleGetResponse>> role(
+      AuthRoleGetRequest request, Answers<?> call) {
+    return describe(
+        call,
+        (access, caller) -> {
+          User user = access.users().get(caller.user());
+          if (access.judge(caller) != AccessControl.Verdict.ALLOWED
+              || user == null
+              || !user.roles().contains(request.getRole())) {
+            requireAll(access, caller);
+          }
+          AccessControl.Role role = access.roles().get(request.getRole());
+          if (role == null) {
+            throw AuthDraft.NO_SUCH_ROLE;
+          }
+          return Slices.single(
+              role.grants().stream()
+                  .map(Grant::range)
+                  .mapToLong(range -> ENTRY_BYTES + 3L * (range.key().length + range.end().length))
+                  .sum(),
+              () ->
+                  AuthRoleGetResponse.newBuilder()
+                      .setHeader(ids.header())
+                      .addAllPerm(role.grants().stream().map(AuthService::permission).toList())
+                      .build());
+        });
   }
 
-  CompletionStage<AuthRoleListResponse> roles(AuthRoleListRequest request, Answers<?> call) {
-    return administered(call)
-        .thenApply(
-            access ->
-                AuthRoleListResponse.newBuilder()
-                    .setHeader(ids.header())
-                    .addAllRoles(access.roles().keySet())
-                    .build());
+  CompletionStage<ReservedResponse<AuthRoleListResponse>> roles(
+      AuthRoleListRequest request, Answers<?> call) {
+    return describe(
+        call,
+        (access, caller) -> {
+          requireAll(access, caller);
+          Collection<String> names = access.roles().keySet();
+          return withNames(
+              names,
+              () ->
+                  AuthRoleListResponse.newBuilder()
+                      .setHeader(ids.header())
+                      .addAllRoles(names)
+                      .build());
+        });
   }
 
   private static Permission permission(Grant grant) {
