@@ -34,8 +34,10 @@ public final class Caller {
   private final Principal owner;
   private final Supplier<String> certificateName;
 
-  /** The users and roles at the time the request arrived. */
-  private final AccessControl initial;
+  // Only these two facts from the time the request arrived are kept. Otherwise, every stream could
+  // retain its own version of all users and roles.
+  private final boolean wasEnabled;
+  private final byte[] initialTokenKey;
 
   /**
    * @param token empty if the caller has presented none
@@ -54,7 +56,8 @@ public final class Caller {
     this.token = token;
     this.owner = owner;
     this.certificateName = certificateName;
-    this.initial = initial;
+    wasEnabled = initial.isEnabled();
+    initialTokenKey = initial.tokenKey();
   }
 
   /** The identity used to check key permissions against users and roles. */
@@ -108,15 +111,14 @@ public final class Caller {
   /** Whether a stream that was admitted earlier may continue. */
   public boolean mayContinue(Requirement needed) {
     boolean hasBecomeStranger =
-        !initial.isEnabled()
-            && knowledge.control().judge(principal()) != AccessControl.Verdict.ALLOWED;
+        !wasEnabled && knowledge.control().judge(principal()) != AccessControl.Verdict.ALLOWED;
     return !hasBecomeStranger && check(needed) == Decision.ALLOWED;
   }
 
   private Decision checkUser(Requirement.Level level, AccessControl access) {
     Principal user = principal();
     boolean isUser = access.judge(user) == AccessControl.Verdict.ALLOWED;
-    if (!token.isEmpty() && !(isUser && Arrays.equals(initial.tokenKey(), access.tokenKey()))) {
+    if (!token.isEmpty() && !(isUser && Arrays.equals(initialTokenKey, access.tokenKey()))) {
       return Decision.INVALID_TOKEN;
     }
     if (!isUser) {

@@ -10,7 +10,6 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import synod.store.ReadView;
-import synod.store.mvcc.KeySpace;
 
 /**
  * Limits the number of responses that keep a read view pinned after their first read step. A pinned
@@ -81,13 +80,13 @@ final class PinnedViews {
   void limitHeap(@Nullable ReadView latest) {
     List<Transfer<?>> newestFirst = new ArrayList<>(holders);
     newestFirst.sort(Comparator.comparingLong(transfer -> -transfer.view().applied()));
-    KeySpace later = latest == null ? null : latest.keys();
+    ReadView later = latest;
     long bytes = 0;
     for (Transfer<?> transfer : newestFirst) {
-      KeySpace keys = transfer.view().keys();
-      bytes += transfer.sortBytes() + (later == null ? 0 : keys.heapBeyond(later));
+      ReadView view = transfer.view();
+      bytes += transfer.sortBytes() + (later == null ? 0 : view.heapBeyond(later));
       transfer.isTooOld |= bytes > maxHeapBytes;
-      later = keys;
+      later = view;
     }
   }
 

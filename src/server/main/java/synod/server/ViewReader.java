@@ -55,7 +55,15 @@ public final class ViewReader {
   public static final int SMALL_BYTES = 8 << 10;
 
   /** Maximum number of responses that may keep a view pinned beyond their first step. */
-  static final int PLACES = 256;
+  private static final int MAX_PLACES = 256;
+
+  /**
+   * A waiting response keeps the plan of its next slice, which can take about 350 KiB. A small heap
+   * therefore has fewer places: one for this many bytes of the limit on pinned views.
+   */
+  private static final long VIEW_BYTES_PER_PLACE = 160 << 10;
+
+  private static final int MIN_PLACES = 64;
 
   /** Maximum time for which a response waits to pin a view. */
   private static final Duration MAX_WAIT = Duration.ofSeconds(30);
@@ -100,7 +108,7 @@ public final class ViewReader {
       ReaderThreads threads,
       MemoryBudget budget,
       long viewBytes) {
-    pinned = new PinnedViews(PLACES, viewBytes);
+    pinned = new PinnedViews(places(viewBytes), viewBytes);
     this.loop = loop;
     this.views = views;
     this.whyNotServing = whyNotServing;
@@ -108,6 +116,11 @@ public final class ViewReader {
     longReads = new LongReads(threads.longReads());
     this.budget = budget;
     sorts = new MemoryBudget(loop, viewBytes / 2);
+  }
+
+  /** The number of responses that may keep a view pinned beyond their first step. */
+  static int places(long viewBytes) {
+    return (int) Math.max(MIN_PLACES, Math.min(MAX_PLACES, viewBytes / VIEW_BYTES_PER_PLACE));
   }
 
   /**

@@ -5,6 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -18,12 +21,15 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import synod.model.KeyRange;
+import synod.model.internal.AccessControl;
+import synod.model.internal.Command;
 import synod.model.internal.Principal;
 import synod.model.internal.Query;
 import synod.model.internal.Result;
 import synod.model.internal.Selection;
 import synod.model.internal.Transaction;
 import synod.model.request.Outcome;
+import synod.node.config.HeapBudget;
 import synod.node.peer.channel.NodeLoop;
 import synod.node.runtime.ReaderThreads;
 import synod.server.read.Slices;
@@ -37,6 +43,7 @@ import synod.store.mvcc.PacedIterator;
 /** Tests how reads are scheduled, and the limits on the views that reads may pin. */
 class ViewReaderTest {
   private static final Duration SOON = Duration.ofSeconds(10);
+  private static final int PLACES = ViewReader.places(40_000);
   private static final Query GET = new Query.Get(new byte[] {1});
 
   private final EventLoop loop = new EventLoop(new NodeLoop("test"));
@@ -117,6 +124,12 @@ class ViewReaderTest {
   }
 
   @Test
+  void aSmallHeapKeepsThePlansOfFewerResponses() {
+    assertThat(ViewReader.places(HeapBudget.KEY_INDEX_COPY.of(184L << 20))).isEqualTo(64);
+    assertThat(ViewReader.places(HeapBudget.KEY_INDEX_COPY.of(490L << 20))).isEqualTo(256);
+  }
+
+  @Test
   void aViewFromBeforeTheReadIndexIsNotRead() {
     assertThat(onLoop(() -> read(1, "a", 100)))
         .failsWithin(SOON)
@@ -130,7 +143,7 @@ class ViewReaderTest {
     AtomicInteger begun = new AtomicInteger();
     onLoop(
         () -> {
-          for (int i = 0; i < ViewReader.PLACES; i++) {
+          for (int i = 0; i < PLACES; i++) {
             stalled.add(stall("a", begun));
           }
           return null;
@@ -140,7 +153,7 @@ class ViewReaderTest {
         onLoop(() -> read(0, "b", 100_000).thenApply(done -> begun.get()));
 
     assertThat(begunMeanwhile).succeedsWithin(SOON);
-    assertThat(begunMeanwhile.join()).isLessThanOrEqualTo(ViewReader.PLACES / 2);
+    assertThat(begunMeanwhile.join()).isLessThanOrEqualTo(PLACES / 2);
     assertThat(stalled.get(0))
         .failsWithin(SOON)
         .withThrowableThat()
@@ -155,7 +168,7 @@ class ViewReaderTest {
     Result.Transacted result = new Result.Transacted(1, 0, List.of(true), List.of());
     onLoop(
         () -> {
-          for (int i = 0; i < ViewReader.PLACES; i++) {
+          for (int i = 0; i < PLACES; i++) {
             reader.transact(
                 transaction,
                 () -> applied,
@@ -323,6 +336,26 @@ class ViewReaderTest {
         .withThrowableThat()
         .withCauseInstanceOf(ViewLostException.class);
     assertThat(slow.subList(1, 3)).noneMatch(CompletableFuture::isDone);
+  }
+
+  @Test
+  void aViewCountsWithTheUsersThatHaveBeenReplacedSince() {
+    SortedMap<String, AccessControl.User> users = new TreeMap<>();
+    for (int i = 0; i < 200; i++) {
+      users.put("user" + i, new AccessControl.User("", 1, new TreeSet<>()));
+    }
+    Replica.Client writer = replica.client();
+    writer.apply(
+        new Command.SetAccess(new AccessControl(1, false, new byte[0], users, new TreeMap<>())));
+    CompletableFuture<Void> slow = onLoop(() -> trickle("a"));
+
+    writer.apply(
+        new Command.SetAccess(new AccessControl(2, false, new byte[0], users, new TreeMap<>())));
+
+    assertThat(slow)
+        .failsWithin(SOON)
+        .withThrowableThat()
+        .withCauseInstanceOf(ViewLostException.class);
   }
 
   private CompletableFuture<Void> trickle(String client) {

@@ -118,6 +118,12 @@ public final class ReadView implements AutoCloseable {
     return shared.access();
   }
 
+  /** Estimates the heap that this view retains and does not share with a later view. */
+  public long heapBeyond(ReadView later) {
+    boolean sharesAccess = access().revision() == later.access().revision();
+    return keys().heapBeyond(later.keys()) + (sharesAccess ? 0 : access().heapBytes());
+  }
+
   public MemberAttributes attributes() {
     return shared.attributes();
   }

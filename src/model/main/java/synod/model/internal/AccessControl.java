@@ -3,6 +3,7 @@ package synod.model.internal;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -49,6 +50,12 @@ public final class AccessControl {
 
   private static final int VERSION = 1;
 
+  /** The approximate heap size of a user or role, without its name, roles and grants. */
+  private static final long ENTRY_BYTES = 320;
+
+  /** The approximate heap size of a grant or of a user's role, without its keys or name. */
+  private static final long PART_BYTES = 96;
+
   /** Matches bcrypt hashes that take at most 16 times as much work as the default cost of 10. */
   private static final Pattern PASSWORD_HASH =
       Pattern.compile("\\$2[aby]\\$(0[4-9]|1[0-4])\\$[./A-Za-z0-9]{53}");
@@ -59,6 +66,7 @@ public final class AccessControl {
   private final SortedMap<String, User> users;
   private final SortedMap<String, Role> roles;
   private final PermittedKeys permitted;
+  private final long heapBytes;
 
   /**
    * @throws IllegalArgumentException if access control is enabled but no user is permitted to
@@ -76,6 +84,7 @@ public final class AccessControl {
     this.users = Collections.unmodifiableSortedMap(new TreeMap<>(users));
     this.roles = Collections.unmodifiableSortedMap(new TreeMap<>(roles));
     permitted = new PermittedKeys(this.roles);
+    heapBytes = estimateHeap(users, roles);
     if (isEnabled && (!users.containsKey(ROOT) || !users.get(ROOT).roles().contains(ROOT))) {
       throw new IllegalArgumentException("there is no user root with the role root");
     }
@@ -86,6 +95,30 @@ public final class AccessControl {
         }
       }
     }
+  }
+
+  private static long estimateHeap(Map<String, User> users, Map<String, Role> roles) {
+    long bytes = ENTRY_BYTES * (users.size() + roles.size());
+    for (Map.Entry<String, User> user : users.entrySet()) {
+      bytes += user.getKey().length();
+      for (String role : user.getValue().roles()) {
+        bytes += PART_BYTES + role.length();
+      }
+    }
+    for (Map.Entry<String, Role> role : roles.entrySet()) {
+      bytes += role.getKey().length();
+      for (Grant grant : role.getValue().grants()) {
+        bytes += PART_BYTES + grant.range().key().length + grant.range().end().length;
+      }
+    }
+    return bytes;
+  }
+
+  /**
+   * The estimated heap usage in bytes. Each version is decoded again, so versions share nothing.
+   */
+  public long heapBytes() {
+    return heapBytes;
   }
 
   /** The number of changes so far. */
