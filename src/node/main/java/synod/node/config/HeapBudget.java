@@ -118,6 +118,11 @@ public enum HeapBudget {
     return KEY_INDEX.of(heap) / 10 * 9;
   }
 
+  /** The size of the largest index with which a node with this heap starts. */
+  public static long loadableIndex(long heap) {
+    return KEY_INDEX.of(heap) + KEY_INDEX_COPY.of(heap);
+  }
+
   /** Like {@link #advice}, for a heap in which an index of this size can grow by a quarter. */
   public static String adviceForIndex(long heap, long indexBytes) {
     return advice(heap, size -> indexLimit(size) >= indexBytes + indexBytes / 4);

@@ -1,6 +1,7 @@
 package synod.node.request;
 
 import java.util.Optional;
+import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 import synod.model.Reason;
 import synod.model.internal.Command;
@@ -22,18 +23,55 @@ import synod.store.mvcc.KeySpace;
  * log, because their result may differ between nodes. They do not block. Thread-safe.
  */
 final class Admission {
+  /** The limit on requests in flight is sufficient for writes with fewer bytes of keys. */
+  private static final int FEW_KEY_BYTES = 1 << 10;
+
+  private static final Outcome.Refused TOO_MANY_KEYS =
+      new Outcome.Refused(Reason.OVERLOADED, "too many keys are on their way to the key index");
+
   private final NodeConfig config;
   private final NodeState state;
   private final MemberHeaps heaps;
+  private final PendingKeys pending;
 
-  Admission(NodeConfig config, NodeState state) {
+  Admission(NodeConfig config, NodeState state, LongSupplier nanoClock) {
+    pending = new PendingKeys(nanoClock);
     this.config = config;
     this.state = state;
     heaps = state.heaps();
   }
 
-  /** Returns the outcome that rejects an operation, or empty if the operation is admitted. */
-  Optional<Outcome.Refused> refusal(Operation operation) {
+  /**
+   * Returns the outcome that rejects an operation, or empty if the operation is admitted. The
+   * outcome of an admitted operation must be passed to {@link #ended}.
+   */
+  Optional<Outcome.Refused> admit(Operation operation) {
+    Optional<Outcome.Refused> refusal = refusal(operation);
+    long keyBytes = refusal.isEmpty() ? countedKeyBytes(operation) : 0;
+    return keyBytes == 0 || pending.tryAdd(keyBytes, heaps.roomForPendingKeys())
+        ? refusal
+        : Optional.of(TOO_MANY_KEYS);
+  }
+
+  void ended(Operation operation, Outcome outcome) {
+    long keyBytes = countedKeyBytes(operation);
+    if (keyBytes > 0) {
+      pending.remove(keyBytes, outcome instanceof Outcome.Unknown);
+    }
+  }
+
+  private static long countedKeyBytes(Operation operation) {
+    Command command = operation instanceof Operation.Write write ? write.command().bare() : null;
+    long bytes = 0;
+    if (command instanceof Command.Put put) {
+      bytes = put.key().length;
+    } else if (command instanceof Command.Transact transact) {
+      bytes = putKeys(transact.transaction()).mapToLong(key -> key.length).sum();
+    }
+    return bytes > FEW_KEY_BYTES ? bytes : 0;
+  }
+
+  private Optional<Outcome.Refused> refusal(Operation operation) {
     Optional<String> stopped = stoppedLearner();
     if (stopped.isPresent()) {
       return Optional.of(new Outcome.Refused(Reason.UNAVAILABLE, stopped.get()));

@@ -80,7 +80,15 @@ public final class Requests {
       LongSupplier nanoClock,
       Executor readers,
       ClusterAnswers cluster) {
-    this(config, state, events, nanoClock, readers, cluster, Runnable::run);
+    this(
+        config,
+        state,
+        events,
+        nanoClock,
+        readers,
+        cluster,
+        Runnable::run,
+        new Admission(config, state, nanoClock));
   }
 
   private Requests(
@@ -90,7 +98,8 @@ public final class Requests {
       LongSupplier nanoClock,
       Executor readers,
       ClusterAnswers cluster,
-      Executor answers) {
+      Executor answers,
+      Admission admission) {
     this.config = config;
     this.state = state;
     this.events = events;
@@ -98,7 +107,7 @@ public final class Requests {
     this.readers = readers;
     this.cluster = cluster;
     this.answers = answers;
-    admission = new Admission(config, state);
+    this.admission = admission;
     permissions = new AnswerPermissions(state);
   }
 
@@ -107,7 +116,7 @@ public final class Requests {
    * once.
    */
   public Requests answeringOn(Executor executor) {
-    return new Requests(config, state, events, nanoClock, readers, cluster, executor);
+    return new Requests(config, state, events, nanoClock, readers, cluster, executor, admission);
   }
 
   /**
@@ -302,7 +311,7 @@ public final class Requests {
 
   private CompletionStage<Outcome> forward(
       Operation operation, Request.@Nullable Stamp session, Duration timeout) {
-    Optional<Outcome.Refused> refusal = admission.refusal(operation);
+    Optional<Outcome.Refused> refusal = admission.admit(operation);
     if (refusal.isPresent()) {
       events.publish(
           new NodeEvent.RequestsUnserved(
@@ -312,13 +321,18 @@ public final class Requests {
     CompletableFuture<Outcome> outcome = new CompletableFuture<>();
     long millis = Math.min(timeout.toMillis(), config.timing().requestTimeoutMax().toMillis());
     Request request = new Request(0, operation, session, millis);
-    Consumer<Outcome> caller = done -> answers.execute(() -> outcome.complete(done));
+    Consumer<Outcome> caller =
+        done -> {
+          admission.ended(operation, done);
+          answers.execute(() -> outcome.complete(done));
+        };
     if (!state.queue().offer(new RequestQueue.Call(request, caller))) {
       NodeFacts.View view = state.facts().view();
-      return refused(
+      String why =
           !view.membership().kind().hasCluster() && view.live()
               ? view.membership().problem()
-              : "the gateway of this node is down; nothing was sent");
+              : "the gateway of this node is down; nothing was sent";
+      return refused(why).whenComplete((unsent, failure) -> admission.ended(operation, unsent));
     }
     // A retried command in a client session may be answered by a lagging replica.
     if (state.access().hasBeenCurrent() || session != null) {

@@ -178,7 +178,7 @@ public final class LearnerActor extends RoleActor {
     long heap = node.config().admission().heap();
     // Allow the index to use both of its budgets, so that a node with a slightly undersized heap
     // can still delete keys.
-    long room = HeapBudget.KEY_INDEX.of(heap) + HeapBudget.KEY_INDEX_COPY.of(heap);
+    long room = HeapBudget.loadableIndex(heap);
     try {
       return new KvStateMachine(
           node.storage().state(),

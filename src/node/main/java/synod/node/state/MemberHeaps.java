@@ -64,6 +64,14 @@ public final class MemberHeaps {
     indexBytes = bytes;
   }
 
+  /**
+   * The bytes of new keys that one member may have on their way to the index. If all members use
+   * this room, the index is still small enough to be loaded at a restart.
+   */
+  public synchronized long roomForPendingKeys() {
+    return (HeapBudget.loadableIndex(smallestReplica.bytes()) - indexBytes) / (heaps.size() + 1);
+  }
+
   public boolean isIndexFull() {
     return indexBytes >= smallestReplica.indexLimit();
   }
