@@ -103,17 +103,19 @@ public final class RequestMemory {
    * ends.
    */
   private void grant() {
-    for (String client : List.copyOf(waiting.keySet())) {
-      for (Set<Account> queue = waiting.get(client); queue != null; queue = waiting.get(client)) {
-        Account first = queue.iterator().next();
-        boolean isGranted = first.tryReserve();
-        if (!isGranted && reserved > 0) {
-          break;
-        }
-        Consumer<Boolean> done = requireNonNull(first.whenDone);
-        first.stopWaiting();
-        done.accept(isGranted);
+    List.copyOf(waiting.keySet()).forEach(this::grant);
+  }
+
+  private void grant(String client) {
+    for (Set<Account> queue = waiting.get(client); queue != null; queue = waiting.get(client)) {
+      Account first = queue.iterator().next();
+      boolean isGranted = first.tryReserve();
+      if (!isGranted && reserved > 0) {
+        break;
       }
+      Consumer<Boolean> done = requireNonNull(first.whenDone);
+      first.stopWaiting();
+      done.accept(isGranted);
     }
   }
 
@@ -190,7 +192,7 @@ public final class RequestMemory {
       wanted = bytes;
       whenDone = done;
       waiting.computeIfAbsent(client, unused -> new LinkedHashSet<>()).add(this);
-      grant();
+      grant(client); // A new request frees no memory for other clients.
     }
 
     private boolean tryReserve() {

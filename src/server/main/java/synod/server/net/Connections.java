@@ -136,13 +136,31 @@ final class Connections {
      * credentials, then an idle or waiting connection, then a connection from the busiest address.
      */
     private Optional<Connection> leavingFor(Connection connection) {
-      String victim = ofAddresses.giverTo(connection.address).orElse("");
-      Predicate<Connection> isOfGiver = other -> other.address.equals(victim);
-      return leastRecent(isOfGiver.and(other -> !other.isKnown))
-          .or(() -> leastRecent(other -> !other.isKnown))
-          .or(() -> leastRecent(other -> other.exchanges.isEmpty()))
-          .or(() -> leastRecent(other -> other.exchanges.stream().allMatch(Exchange::isEvictable)))
-          .or(() -> leastRecent(isOfGiver));
+      String giver = ofAddresses.giverTo(connection.address).orElse(null);
+      Connection leaving = null;
+      int best = Integer.MAX_VALUE;
+      // Every new connection pays for this search while the group is full, so it is a single pass.
+      for (Connection other : members) {
+        int rank = evictionRank(other, giver != null && other.address.equals(giver));
+        if (rank < best) {
+          best = rank;
+          leaving = other;
+        }
+      }
+      return Optional.ofNullable(leaving);
+    }
+
+    /** Lower ranks are evicted first, and {@link Integer#MAX_VALUE} never. */
+    private static int evictionRank(Connection connection, boolean isOfGiver) {
+      if (!connection.isKnown) {
+        return isOfGiver ? 0 : 1;
+      }
+      for (Exchange exchange : connection.exchanges) {
+        if (!exchange.isEvictable()) {
+          return isOfGiver ? 4 : Integer.MAX_VALUE;
+        }
+      }
+      return connection.exchanges.isEmpty() ? 2 : 3;
     }
 
     private Optional<Connection> leastRecent(Predicate<Connection> isCandidate) {
