@@ -2,18 +2,27 @@ package synod.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
+import static org.assertj.core.api.Assertions.assertThatNoException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.EOFException;
 import java.io.IOException;
+import java.net.Socket;
 import java.net.SocketTimeoutException;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.cert.Certificate;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
 import java.util.Optional;
 import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLEngineResult.HandshakeStatus;
 import javax.net.ssl.SSLHandshakeException;
+import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -54,6 +63,68 @@ class HttpsTest {
         }
         assertThat(status(first)).startsWith("HTTP/1.1 200 ");
       }
+    }
+  }
+
+  @Test
+  void largeUnfinishedHandshakesShareOneBudget() throws Exception {
+    Certificates lab = Certificates.make(directory, "n1=127.0.0.1");
+    SSLContext trusting = Tls.trusting(lab.ca());
+    List<Socket> sockets = new ArrayList<>();
+    try (ServerFixture server = serve(security(lab, ""))) {
+      for (int i = 0; i < 12; i++) {
+        Socket socket = new Socket("127.0.0.1", server.port);
+        sockets.add(socket);
+        socket.setSoTimeout(20_000);
+        // The first hello is the largest, so its connection is the first to be closed.
+        socket.getOutputStream().write(hello(trusting, i == 0 ? 120 : 100));
+        socket.getInputStream().read(); // Waits until the node has answered or closed it.
+      }
+
+      // The deadline for handshakes would close the connection too, but only after 10 s.
+      sockets.get(0).setSoTimeout(5_000);
+      assertThatNoException().isThrownBy(() -> sockets.get(0).getInputStream().readAllBytes());
+      try (SSLSocket ordinary = connect(trusting, server.port)) {
+        assertThat(status(ordinary)).startsWith("HTTP/1.1 200 ");
+      }
+    } finally {
+      for (Socket socket : sockets) {
+        socket.close();
+      }
+    }
+  }
+
+  /** A ClientHello that is padded with the given number of protocol names of 250 bytes. */
+  private static byte[] hello(SSLContext client, int names) throws IOException {
+    SSLEngine engine = client.createSSLEngine();
+    engine.setUseClientMode(true);
+    String[] protocols = new String[names];
+    Arrays.fill(protocols, "x".repeat(250));
+    protocols[0] = "http/1.1";
+    SSLParameters parameters = engine.getSSLParameters();
+    parameters.setApplicationProtocols(protocols);
+    engine.setSSLParameters(parameters);
+    ByteBuffer records = ByteBuffer.allocate(64 << 10);
+    do {
+      engine.wrap(ByteBuffer.allocate(0), records);
+    } while (engine.getHandshakeStatus() == HandshakeStatus.NEED_WRAP);
+    return Arrays.copyOf(records.array(), records.position());
+  }
+
+  @Test
+  void aClientCannotRenegotiate() throws Exception {
+    Certificates lab = Certificates.make(directory, "n1=127.0.0.1");
+    try (ServerFixture server = serve(security(lab, "max-version = TLS1.2"));
+        SSLSocket socket = connect(Tls.trusting(lab.ca()), server.port)) {
+      assertThat(status(socket)).startsWith("HTTP/1.1 200 ");
+
+      assertThatIOException()
+          .isThrownBy(
+              () -> {
+                socket.startHandshake();
+                status(socket);
+              })
+          .isNotInstanceOf(SocketTimeoutException.class);
     }
   }
 

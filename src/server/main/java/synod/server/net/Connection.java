@@ -285,6 +285,14 @@ final class Connection extends ChannelDuplexHandler {
     context.fireChannelInactive();
   }
 
+  /** Counts the memory of the handshake, after one of its steps has run on the other thread. */
+  void handshakeAdvanced() {
+    if (tls != null) {
+      tls.markParsed();
+      table.limitBuffers(this);
+    }
+  }
+
   /** The TLS session; null without TLS. */
   @Nullable SSLSession tlsSession() {
     return tls == null ? null : tls.engine().getSession();

@@ -30,6 +30,21 @@ final class ServerTls {
 
   private static final int WARM_UP_TIMEOUT_MILLIS = 10_000;
 
+  /** The first byte of a handshake record. It is visible even if the record is encrypted. */
+  private static final byte HANDSHAKE_RECORD = 22;
+
+  /** The size of an ordinary ClientHello. Only the handshake bytes beyond it are counted. */
+  private static final int ORDINARY_HELLO_BYTES = 512;
+
+  /** A larger hello counts before it is parsed, because the event loop may learn of that late. */
+  private static final int LARGE_HELLO_BYTES = 2048;
+
+  /**
+   * The heap that one byte of a handshake message can take. The JDK keeps several objects for each
+   * entry of a list, such as a certificate authority of four bytes, until the handshake ends.
+   */
+  private static final int HEAP_PER_HANDSHAKE_BYTE = 48;
+
   private final ClientTls settings;
   private final Handshakes handshakes;
   private final SSLContext context;
@@ -82,7 +97,7 @@ final class ServerTls {
 
   /** The TLS of one connection. Confined to the event loop. */
   final class Handler extends SslHandler {
-    /** The session and the CAs of the last successful check. Renegotiation replaces the session. */
+    /** The session and the CAs of the last successful check. */
     private @Nullable SSLSession checkedSession;
 
     private @Nullable Object checkedTrust;
@@ -90,8 +105,14 @@ final class ServerTls {
     private final Connection connection;
     private final Runnable resume;
 
+    /** The total size of the handshake records that the engine has received. */
+    private long handshakeBytes;
+
+    /** Whether the engine has parsed the hello. A hello that waits for its turn is only bytes. */
+    private boolean isParsed;
+
     private Handler(SSLEngine engine, Connection connection, Handshakes.Client tasks) {
-      super(engine, tasks);
+      super(engine, task -> tasks.execute(() -> run(task, connection)));
       this.connection = connection;
       resume = () -> connection.decodeAgain(this);
       connection.channel.closeFuture().addListener(closed -> tasks.close());
@@ -101,17 +122,41 @@ final class ServerTls {
     @Override
     protected void decode(ChannelHandlerContext context, ByteBuf input, List<Object> unused)
         throws SSLException {
-      if (connection.mayStep(resume)) {
-        super.decode(context, input, unused);
+      if (!connection.mayStep(resume)) {
+        return;
       }
+      int before = input.readableBytes();
+      boolean isHandshake = before > 0 && input.getByte(input.readerIndex()) == HANDSHAKE_RECORD;
+      if (isHandshake && handshakeFuture().isSuccess()) {
+        // A second handshake would have no deadline, and its memory would not be counted.
+        input.skipBytes(before);
+        throw new SSLException("renegotiation is not supported");
+      }
+      super.decode(context, input, unused);
+      if (isHandshake) {
+        handshakeBytes += before - input.readableBytes();
+      }
+    }
+
+    private static void run(Runnable task, Connection connection) {
+      task.run();
+      connection.table.loop.execute(connection::handshakeAdvanced);
+    }
+
+    void markParsed() {
+      isParsed = true;
     }
 
     int undecodedBytes() {
       return actualReadableBytes();
     }
 
+    /** The memory for undecoded input and for a large unfinished handshake, with heap weighted. */
     long bufferedBytes() {
-      return internalBuffer().capacity();
+      boolean isCounted =
+          (isParsed || handshakeBytes > LARGE_HELLO_BYTES) && !handshakeFuture().isDone();
+      long excess = isCounted ? Math.max(0, handshakeBytes - ORDINARY_HELLO_BYTES) : 0;
+      return internalBuffer().capacity() + excess * HEAP_PER_HANDSHAKE_BYTE * Connection.HEAP;
     }
 
     /**
