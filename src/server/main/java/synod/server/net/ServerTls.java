@@ -30,6 +30,12 @@ final class ServerTls {
 
   private static final int WARM_UP_TIMEOUT_MILLIS = 10_000;
 
+  /**
+   * Maximum number of sessions that are kept for clients that do not use session tickets. A session
+   * retains up to 32 KiB of server names from its hello, and the JDK would keep 20,480 sessions.
+   */
+  private static final int CACHED_SESSIONS = 64;
+
   /** The first byte of a handshake record. It is visible even if the record is encrypted. */
   private static final byte HANDSHAKE_RECORD = 22;
 
@@ -59,6 +65,7 @@ final class ServerTls {
     } catch (GeneralSecurityException e) {
       throw new IllegalStateException("every Java platform has TLS", e);
     }
+    context.getServerSessionContext().setSessionCacheSize(CACHED_SESSIONS);
     ClientTls.Policy policy = settings.policy();
     parameters.setProtocols(policy.protocols().toArray(String[]::new));
     if (!policy.cipherSuites().isEmpty()) {
