@@ -9,6 +9,7 @@ import synod.paxos.learner.ChosenRange;
 import synod.sim.SimulationFailure;
 import synod.sim.client.Watcher;
 import synod.sim.node.Computer;
+import synod.sim.node.SimNode;
 
 /**
  * Checks that a witness promises and votes only while its disk holds the chosen values from the
@@ -22,9 +23,18 @@ public final class WitnessesHoldTheLog implements Watcher {
     this.epochs = epochs;
   }
 
-  /** The highest trim point that any disk has held. */
+  /** The highest trim point that any acceptor has reached. */
   public long trimmedBelow() {
     return trimmedBelow;
+  }
+
+  /**
+   * An acceptor reports its trim point before the record is durable. A witness may rely on it,
+   * because the trim point moves only after enough replicas have stored the slots durably.
+   */
+  @Override
+  public void writing(SimNode node, List<DurableRecord> records) {
+    written(node, records);
   }
 
   @Override
