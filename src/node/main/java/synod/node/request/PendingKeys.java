@@ -8,7 +8,7 @@ import java.util.function.LongSupplier;
  * count, concurrent writes of long keys could all pass the check for a full index. Thread-safe.
  */
 final class PendingKeys {
-  /** How long a write still counts after its caller was told that its outcome is unknown. */
+  /** How long a write still counts after it has ended with an unknown outcome. */
   static final Duration UNKNOWN_FOR = Duration.ofSeconds(10);
 
   private final LongSupplier nanoClock;
