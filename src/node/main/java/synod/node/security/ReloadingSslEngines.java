@@ -40,7 +40,7 @@ public final class ReloadingSslEngines implements SSLEngineProvider {
    */
   @Override
   public SSLEngine createServerSSLEngine(String hostname, int port) {
-    return new ReportingEngine(latest().acceptingEngine(), this::refused);
+    return latest().acceptingEngine(null, -1, this::refused);
   }
 
   /** The reason may quote a stranger's bytes, which must not be able to forge a line. */

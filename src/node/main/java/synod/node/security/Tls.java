@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
@@ -59,6 +60,7 @@ public final class Tls implements Encryption {
   private final TlsSettings settings;
   private final Set<String> peerHosts = ConcurrentHashMap.newKeySet();
   private final Reloadable<Contents> contents;
+  private final HandshakeBudget handshakes = new HandshakeBudget();
 
   /** Replaced whenever the files change, so that earlier TLS sessions cannot be resumed. */
   private volatile Contexts contexts;
@@ -173,19 +175,23 @@ public final class Tls implements Encryption {
   /** Creates an engine for one peer connection, on which both sides must present a certificate. */
   @Override
   public SSLEngine engine(String host, int port, boolean isClient) {
-    if (isClient) {
-      peerHosts.add(host);
+    if (!isClient) {
+      return acceptingEngine(host, port, failure -> {});
     }
-    return configured(context(isClient).createSSLEngine(host, port), isClient);
+    peerHosts.add(host);
+    return configured(contexts.client().createSSLEngine(host, port), true);
   }
 
-  /** Creates an engine that accepts a connection whose source is unknown, as on Akka's port. */
-  SSLEngine acceptingEngine() {
-    return configured(context(false).createSSLEngine(), false);
-  }
-
-  private SSLContext context(boolean isClient) {
-    return isClient ? contexts.client() : contexts.server();
+  /**
+   * Creates an engine for an incoming connection.
+   *
+   * @param address null if the source is unknown, as on Akka's port
+   * @param report receives the engine's first failure
+   */
+  SSLEngine acceptingEngine(@Nullable String address, int port, Consumer<SSLException> report) {
+    SSLContext context = contexts.server();
+    SSLEngine engine = configured(context.createSSLEngine(address, port), false);
+    return new AcceptingEngine(context, engine, handshakes, report);
   }
 
   private static SSLEngine configured(SSLEngine engine, boolean isClient) {

@@ -1,5 +1,6 @@
 package synod.node.security;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -7,11 +8,14 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLEngineResult.HandshakeStatus;
+import javax.net.ssl.SSLEngineResult.Status;
 import javax.net.ssl.SSLException;
+import javax.net.ssl.SSLPeerUnverifiedException;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -76,8 +80,11 @@ class PeerCertificatesTest {
   }
 
   private static void connect(Tls from, String source, Tls to, String host) throws SSLException {
-    SSLEngine client = from.engine(host, 1, true);
-    SSLEngine server = to.engine(source, 1, false);
+    connect(from, from.engine(host, 1, true), to, to.engine(source, 1, false));
+  }
+
+  private static void connect(Tls from, SSLEngine client, Tls to, SSLEngine server)
+      throws SSLException {
     ByteBuffer up = ByteBuffer.allocate(1 << 16);
     ByteBuffer down = ByteBuffer.allocate(1 << 16);
     client.beginHandshake();
@@ -198,5 +205,43 @@ class PeerCertificatesTest {
     connect(node("nameless", AddressCheck.OFF), "10.0.0.9", strict, "a");
     assertThatThrownBy(() -> connect(node("local", AddressCheck.OFF), "10.0.0.9", strict, "a"))
         .hasMessageContainingAll("but not for 10.0.0.9", "--peer-skip-client-san-verification");
+  }
+
+  @Test
+  void theOldestUnfinishedHandshakesAreEvictedButNoEstablishedConnection() throws IOException {
+    Tls node = node("b", Peers.CA);
+    SSLEngine established = node.engine("10.0.0.9", 1, false);
+    connect(node, node.engine("first", 1, true), node, established);
+
+    List<SSLEngine> strangers = new ArrayList<>();
+    for (int i = 0; i < 8; i++) {
+      // The beginning of a hello of 32,000 bytes, in one record of 16,000.
+      ByteBuffer record = ByteBuffer.allocate(16_005);
+      record.put(new byte[] {22, 3, 3}).putShort((short) 16_000).putInt(1 << 24 | 32_000).clear();
+      SSLEngine engine = node.engine("10.0.0.9", 1, false);
+      engine.unwrap(record, ByteBuffer.allocate(1 << 16));
+      strangers.add(engine);
+    }
+
+    assertThatThrownBy(() -> write(strangers.get(2))).hasMessageContaining("more than 96 KiB");
+    assertThat(write(strangers.get(2))).isEqualTo(Status.CLOSED);
+    assertThatThrownBy(() -> node.check(strangers.get(2).getSession()))
+        .isInstanceOf(SSLPeerUnverifiedException.class);
+    assertThat(write(strangers.get(3))).isEqualTo(Status.OK);
+    assertThat(write(established)).isEqualTo(Status.OK);
+    connect(node, node);
+  }
+
+  private static Status write(SSLEngine engine) throws SSLException {
+    return engine.wrap(ByteBuffer.allocate(1), ByteBuffer.allocate(1 << 16)).getStatus();
+  }
+
+  /** The second connection resumes the session, so its hello has a ticket with the certificates. */
+  @Test
+  void aVeryLargeCertificateIsAccepted() throws IOException {
+    lab.issue("large", "ED25519", "subjectAltName=DNS:a" + ",DNS:node.example.com".repeat(700));
+    Tls node = node("large", Peers.CA);
+    connect(node, node);
+    connect(node, node);
   }
 }

@@ -173,6 +173,6 @@ public final class PeerPort {
         tls ->
             connection
                 .pipeline()
-                .addLast(new SslHandler(engine.apply(tls), handshakes), new PeerCheck(tls)));
+                .addLast(new PeerTlsHandler(engine.apply(tls), handshakes), new PeerCheck(tls)));
   }
 }
