@@ -18,6 +18,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import javax.net.ssl.SNIServerName;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLEngineResult.HandshakeStatus;
@@ -94,6 +95,111 @@ class HttpsTest {
     }
   }
 
+  @Test
+  void certificatesThatAreAppendedToAChainCountOnceForAllConnections() throws Exception {
+    Certificates lab = Certificates.make(directory, "n1=127.0.0.1", "--user", "ann");
+    List<SSLSocket> sockets = new ArrayList<>();
+    try (ServerFixture server = serve(security(lab, "require-certificate = on"))) {
+      for (int i = 0; i < 12; i++) {
+        sockets.add(connect(padded(lab, 0), server.port));
+      }
+      assertThat(sockets).allMatch(HttpsTest::isServed);
+
+      for (int i = 1; i <= 12; i++) {
+        sockets.add(connect(padded(lab, i), server.port));
+        isServed(sockets.get(sockets.size() - 1));
+      }
+      assertThat(sockets).anyMatch(socket -> !isServed(socket));
+    } finally {
+      for (Socket socket : sockets) {
+        socket.close();
+      }
+    }
+  }
+
+  /** A user whose valid chain is followed by a certificate of 25 KB, one for each number. */
+  private static SSLContext padded(Certificates lab, int number) throws IOException {
+    String name = "padding" + number;
+    Path chain = lab.directory().resolve(name + ".pem");
+    if (!Files.exists(chain)) {
+      lab.issue(name, "ED25519", "nsComment=" + "x".repeat(25_000));
+      Files.writeString(
+          chain,
+          Files.readString(lab.certificate("ann"))
+              + Files.readString(lab.ca())
+              + Files.readString(lab.certificate(name)));
+    }
+    return Tls.trusting(lab.ca(), Optional.of(new Identity(chain, lab.key("ann"))));
+  }
+
+  private static boolean isServed(SSLSocket socket) {
+    try {
+      return status(socket).startsWith("HTTP/1.1 200 ");
+    } catch (IOException closed) {
+      return false;
+    }
+  }
+
+  @Test
+  void theServerNamesOfEstablishedConnectionsShareOneBudget() throws Exception {
+    Certificates lab = Certificates.make(directory, "n1=127.0.0.1");
+    SSLContext trusting = Tls.trusting(lab.ca());
+    List<SSLSocket> sockets = new ArrayList<>();
+    try (ServerFixture server = serve(security(lab, "max-version = TLS1.2"))) {
+      for (int i = 0; i < 180; i++) {
+        SSLSocket socket =
+            (SSLSocket) trusting.getSocketFactory().createSocket("127.0.0.1", server.port);
+        sockets.add(socket);
+        socket.setSoTimeout(20_000);
+        socket.setTcpNoDelay(true);
+        SSLParameters parameters = socket.getSSLParameters();
+        parameters.setServerNames(List.of(new SNIServerName(1, new byte[30_000]) {}));
+        socket.setSSLParameters(parameters);
+        if (!isServed(socket)) {
+          break;
+        }
+        socket.getSession().invalidate();
+      }
+      assertThat(sockets).hasSizeGreaterThan(100).anyMatch(socket -> !isServed(socket));
+    } finally {
+      for (Socket socket : sockets) {
+        socket.close();
+      }
+    }
+  }
+
+  @Test
+  void onlyTheLatestSessionsOfClientsWithoutTicketsAreKept() throws Exception {
+    Certificates lab = Certificates.make(directory, "n1=127.0.0.1");
+    SSLContext first = withoutTickets(lab);
+    try (ServerFixture server = serve(security(lab, "max-version = TLS1.2"))) {
+      byte[] id = sessionId(first, server.port);
+      assertThat(sessionId(first, server.port)).isEqualTo(id);
+      for (int i = 0; i < 64; i++) {
+        sessionId(withoutTickets(lab), server.port);
+      }
+      assertThat(sessionId(first, server.port)).isNotEqualTo(id);
+    }
+  }
+
+  /** The JDK reads the property when it creates a context, and offers no other switch. */
+  private static SSLContext withoutTickets(Certificates lab) throws IOException {
+    String property = "jdk.tls.client.enableSessionTicketExtension";
+    System.setProperty(property, "false");
+    try {
+      return Tls.trusting(lab.ca());
+    } finally {
+      System.clearProperty(property);
+    }
+  }
+
+  private static byte[] sessionId(SSLContext client, int port) throws IOException {
+    try (SSLSocket socket = connect(client, port)) {
+      status(socket); // The server caches the session before it answers.
+      return socket.getSession().getId();
+    }
+  }
+
   /** A ClientHello that is padded with the given number of protocol names of 250 bytes. */
   private static byte[] hello(SSLContext client, int names) throws IOException {
     SSLEngine engine = client.createSSLEngine();
@@ -125,6 +231,32 @@ class HttpsTest {
                 status(socket);
               })
           .isNotInstanceOf(SocketTimeoutException.class);
+    }
+  }
+
+  /** In TLS 1.3, starting a handshake sends a key update, which is a record without data. */
+  @Test
+  void aClientCanUpdateItsKeysButCannotSendManyRecordsWithoutData() throws Exception {
+    Certificates lab = Certificates.make(directory, "n1=127.0.0.1");
+    try (ServerFixture server = serve(security(lab, ""));
+        SSLSocket socket = connect(Tls.trusting(lab.ca()), server.port)) {
+      for (int round = 0; round < 4; round++) {
+        updateKeys(socket, 10);
+        assertThat(status(socket)).startsWith("HTTP/1.1 200 ");
+      }
+      assertThatIOException()
+          .isThrownBy(
+              () -> {
+                updateKeys(socket, 40);
+                status(socket);
+              })
+          .isNotInstanceOf(SocketTimeoutException.class);
+    }
+  }
+
+  private static void updateKeys(SSLSocket socket, int times) throws IOException {
+    for (int i = 0; i < times; i++) {
+      socket.startHandshake();
     }
   }
 

@@ -286,9 +286,9 @@ final class Connection extends ChannelDuplexHandler {
   }
 
   /** Counts the memory of the handshake, after one of its steps has run on the other thread. */
-  void handshakeAdvanced() {
+  void handshakeAdvanced(ServerTls.Kept kept) {
     if (tls != null) {
-      tls.markParsed();
+      tls.parsed(kept);
       table.limitBuffers(this);
     }
   }

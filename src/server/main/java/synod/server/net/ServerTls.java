@@ -2,16 +2,20 @@ package synod.server.net;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.handler.ssl.SslHandler;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.security.GeneralSecurityException;
 import java.security.cert.Certificate;
+import java.security.cert.CertificateEncodingException;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.util.Arrays;
 import java.util.List;
+import javax.net.ssl.ExtendedSSLSession;
 import javax.net.ssl.KeyManager;
+import javax.net.ssl.SNIServerName;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
@@ -51,10 +55,23 @@ final class ServerTls {
    */
   private static final int HEAP_PER_HANDSHAKE_BYTE = 48;
 
+  /** The heap for the lists in an ordinary session, which is part of a connection's own share. */
+  private static final int ORDINARY_LIST_BYTES = 1024;
+
+  /** The heap that a server name takes in addition to its bytes. */
+  private static final int SERVER_NAME_BYTES = 64;
+
+  /**
+   * Maximum size of consecutive records without data after the handshake. That allows dozens of key
+   * updates. The JDK would keep 32 KiB of an incomplete handshake message, which nothing counts.
+   */
+  private static final int MAX_BYTES_WITHOUT_DATA = 1024;
+
   private final ClientTls settings;
   private final Handshakes handshakes;
   private final SSLContext context;
   private final SSLParameters parameters = new SSLParameters();
+  private final ClientChains<Connection> chains = new ClientChains<>();
 
   ServerTls(ClientTls settings, boolean offersHttp2, Handshakes handshakes) {
     this.settings = settings;
@@ -102,6 +119,46 @@ final class ServerTls {
     }
   }
 
+  /**
+   * The parts of a session whose size the client chooses. They outlast the handshake.
+   *
+   * @param listBytes the heap for unusually long lists of server names and signature algorithms
+   * @param issuers the client's chain without its first certificate, which a CA has signed
+   */
+  record Kept(long listBytes, List<Certificate> issuers) {
+    static final Kept NOTHING = new Kept(0, List.of());
+
+    /** Blocks while a step of the engine's handshake runs on another thread. */
+    static Kept by(SSLEngine engine) {
+      SSLSession unfinished = engine.getHandshakeSession();
+      if (!((unfinished == null ? engine.getSession() : unfinished)
+          instanceof ExtendedSSLSession session)) {
+        return NOTHING;
+      }
+      long bytes = (long) Integer.BYTES * session.getPeerSupportedSignatureAlgorithms().length;
+      for (SNIServerName name : session.getRequestedServerNames()) {
+        bytes += SERVER_NAME_BYTES + 2L * name.getEncoded().length;
+      }
+      return new Kept(Math.max(0, bytes - ORDINARY_LIST_BYTES), issuers(session));
+    }
+
+    private static List<Certificate> issuers(SSLSession session) {
+      try {
+        return Arrays.stream(session.getPeerCertificates()).skip(1).toList();
+      } catch (SSLPeerUnverifiedException e) {
+        return List.of();
+      }
+    }
+  }
+
+  private static long heapOf(Certificate certificate) {
+    try {
+      return (long) HEAP_PER_HANDSHAKE_BYTE * certificate.getEncoded().length;
+    } catch (CertificateEncodingException e) {
+      throw new IllegalStateException("a certificate that was received has an encoding", e);
+    }
+  }
+
   /** The TLS of one connection. Confined to the event loop. */
   final class Handler extends SslHandler {
     /** The session and the CAs of the last successful check. */
@@ -118,11 +175,25 @@ final class ServerTls {
     /** Whether the engine has parsed the hello. A hello that waits for its turn is only bytes. */
     private boolean isParsed;
 
+    private Kept kept = Kept.NOTHING;
+
+    /** The size of the records that have arrived since the handshake and the last data. */
+    private int bytesWithoutData;
+
+    private boolean hasDecryptedData;
+
     private Handler(SSLEngine engine, Connection connection, Handshakes.Client tasks) {
-      super(engine, task -> tasks.execute(() -> run(task, connection)));
+      super(engine, task -> tasks.execute(() -> run(task, engine, connection)));
       this.connection = connection;
       resume = () -> connection.decodeAgain(this);
-      connection.channel.closeFuture().addListener(closed -> tasks.close());
+      connection
+          .channel
+          .closeFuture()
+          .addListener(
+              closed -> {
+                tasks.close();
+                keep(Kept.NOTHING);
+              });
     }
 
     /** Netty decrypts one record in each call. */
@@ -134,36 +205,83 @@ final class ServerTls {
       }
       int before = input.readableBytes();
       boolean isHandshake = before > 0 && input.getByte(input.readerIndex()) == HANDSHAKE_RECORD;
-      if (isHandshake && handshakeFuture().isSuccess()) {
+      boolean isEstablished = handshakeFuture().isSuccess();
+      if (isHandshake && isEstablished) {
         // A second handshake would have no deadline, and its memory would not be counted.
         input.skipBytes(before);
         throw new SSLException("renegotiation is not supported");
       }
+      hasDecryptedData = false;
       super.decode(context, input, unused);
+      int consumed = before - input.readableBytes();
       if (isHandshake) {
-        handshakeBytes += before - input.readableBytes();
+        handshakeBytes += consumed;
+      } else if (isEstablished) {
+        bytesWithoutData = hasDecryptedData ? 0 : bytesWithoutData + consumed;
+        if (bytesWithoutData > MAX_BYTES_WITHOUT_DATA && !engine().isInboundDone()) {
+          throw new SSLException("too many records contain no data");
+        }
       }
     }
 
-    private static void run(Runnable task, Connection connection) {
-      task.run();
-      connection.table.loop.execute(connection::handshakeAdvanced);
+    @Override
+    public void handlerAdded(ChannelHandlerContext context) throws Exception {
+      super.handlerAdded(context);
+      context.pipeline().addAfter(context.name(), null, new DataObserver());
     }
 
-    void markParsed() {
+    /** Receives the data of a record while {@link #decode} runs. */
+    private final class DataObserver extends ChannelInboundHandlerAdapter {
+      @Override
+      public void channelRead(ChannelHandlerContext context, Object data) {
+        hasDecryptedData = true;
+        context.fireChannelRead(data);
+      }
+    }
+
+    private static void run(Runnable task, SSLEngine engine, Connection connection) {
+      task.run();
+      Kept kept = Kept.by(engine);
+      connection.table.loop.execute(() -> connection.handshakeAdvanced(kept));
+    }
+
+    /** Records what the session holds after a step of the handshake. */
+    void parsed(Kept now) {
       isParsed = true;
+      if (connection.channel.isOpen()) {
+        keep(now);
+      }
+    }
+
+    private void keep(Kept now) {
+      List<Certificate> before = kept.issuers();
+      kept = now;
+      chains.remove(before, connection);
+      now.issuers().forEach(issuer -> chains.add(issuer, connection));
+      for (Certificate issuer : before) {
+        Connection payer = chains.payer(issuer);
+        if (payer != null) {
+          connection.table.limitBuffers(payer);
+        }
+      }
     }
 
     int undecodedBytes() {
       return actualReadableBytes();
     }
 
-    /** The memory for undecoded input and for a large unfinished handshake, with heap weighted. */
+    /**
+     * The memory for undecoded input, a large handshake and a large session, with heap weighted.
+     */
     long bufferedBytes() {
       boolean isCounted =
           (isParsed || handshakeBytes > LARGE_HELLO_BYTES) && !handshakeFuture().isDone();
       long excess = isCounted ? Math.max(0, handshakeBytes - ORDINARY_HELLO_BYTES) : 0;
-      return internalBuffer().capacity() + excess * HEAP_PER_HANDSHAKE_BYTE * Connection.HEAP;
+      long heap = excess * HEAP_PER_HANDSHAKE_BYTE + kept.listBytes();
+      for (Certificate issuer : kept.issuers()) {
+        heap += chains.payer(issuer) == connection ? heapOf(issuer) : 0;
+      }
+      return internalBuffer().capacity() + heap * Connection.HEAP;
     }
 
     /**
