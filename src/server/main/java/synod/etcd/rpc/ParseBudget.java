@@ -5,7 +5,9 @@ import com.google.protobuf.Message;
 import synod.etcd.messages.CampaignRequest;
 import synod.etcd.messages.LeaderRequest;
 import synod.etcd.messages.LockRequest;
+import synod.etcd.messages.ProclaimRequest;
 import synod.etcd.messages.RequestOp;
+import synod.etcd.messages.ResignRequest;
 import synod.etcd.messages.TxnRequest;
 import synod.model.internal.RequestLimits;
 
@@ -23,8 +25,8 @@ final class ParseBudget {
    */
   private static final int STEP_BYTES = 400;
 
-  /** The keys and range ends that are derived from a lock's name while its queue is read. */
-  private static final long COPIES_OF_A_NAME = 6;
+  /** The further keys and range ends that are derived from a lock's name to read its queue. */
+  private static final long COPIES_OF_A_NAME = 5;
 
   private final EtcdError exceeded;
   private int left;
@@ -48,18 +50,29 @@ final class ParseBudget {
     }
   }
 
-  /** The number of bytes to reserve for receiving and parsing a request of the given length. */
-  static long expected(Message example, int length) {
-    return example instanceof TxnRequest ? 2L * length : length;
+  /** The number of bytes to reserve for receiving and executing a request of the given length. */
+  static long expected(int length, RequestLimits limits) {
+    // JSON is longer than the message that it encodes, and is discarded once it has been parsed.
+    return Math.max(length, 2L * Math.min(length, limits.maxBytes()));
   }
 
-  /** The bytes that a parsed request retains until it is answered. */
+  /**
+   * The bytes that a parsed request retains until it is answered. Every request is retained twice:
+   * as a message for the response and the log of slow requests, and as a command or query.
+   */
   static long retainedBy(Message request) {
-    // A transaction is retained twice: as a message to build the response, and as a command for the
-    // log.
+    long twice = 2L * request.getSerializedSize();
     return request instanceof TxnRequest transaction
-        ? 2L * request.getSerializedSize() + (long) STEP_BYTES * steps(transaction)
-        : request.getSerializedSize() + COPIES_OF_A_NAME * queueName(request).size();
+        ? twice + (long) STEP_BYTES * steps(transaction)
+        : twice + COPIES_OF_A_NAME * queueName(request).size() + leaderKey(request).size();
+  }
+
+  /** The key that a request's command both compares and changes; empty if there is none. */
+  private static ByteString leaderKey(Message request) {
+    if (request instanceof ProclaimRequest proclaim) {
+      return proclaim.getLeader().getKey();
+    }
+    return request instanceof ResignRequest resign ? resign.getLeader().getKey() : ByteString.EMPTY;
   }
 
   /** The name of the lock or election whose queue a request reads; empty if there is none. */

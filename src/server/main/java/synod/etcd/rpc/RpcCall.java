@@ -111,7 +111,7 @@ public final class RpcCall<Q extends Message, A extends Message>
     if (exchange.isKnown() && isFirst && !isOver && !method.isStream()) {
       int length = format.announced(body.view(), exchange);
       if (length > RequestMemory.LARGE_BYTES) {
-        body.expect(length, ParseBudget.expected(method.example(), length));
+        body.expect(length, ParseBudget.expected(length, resources.limits()));
       }
     }
   }

@@ -18,12 +18,16 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import synod.etcd.messages.CampaignRequest;
+import synod.etcd.messages.DeleteRangeRequest;
+import synod.etcd.messages.LeaderKey;
 import synod.etcd.messages.LeaderRequest;
 import synod.etcd.messages.LockRequest;
 import synod.etcd.messages.MemberAddRequest;
+import synod.etcd.messages.ProclaimRequest;
 import synod.etcd.messages.PutRequest;
 import synod.etcd.messages.RangeRequest;
 import synod.etcd.messages.RequestOp;
+import synod.etcd.messages.ResignRequest;
 import synod.etcd.messages.TxnRequest;
 import synod.etcd.messages.WatchCreateRequest;
 import synod.etcd.messages.WatchRequest;
@@ -157,5 +161,25 @@ class RequestParsingTest {
                 ParseBudget.retainedBy(CampaignRequest.newBuilder().setName(name).build()),
                 ParseBudget.retainedBy(LeaderRequest.newBuilder().setName(name).build())))
         .allMatch(bytes -> bytes > 7_000);
+  }
+
+  @Test
+  void aWaitingRequestIsChargedForItsMessageAndForItsCommand() {
+    ByteString key = ByteString.copyFrom(new byte[100_000]);
+    assertThat(
+            List.of(
+                ParseBudget.retainedBy(PutRequest.newBuilder().setValue(key).build()),
+                ParseBudget.retainedBy(RangeRequest.newBuilder().setRangeEnd(key).build()),
+                ParseBudget.retainedBy(DeleteRangeRequest.newBuilder().setKey(key).build()),
+                ParseBudget.retainedBy(CampaignRequest.newBuilder().setValue(key).build()),
+                ParseBudget.expected(key.size(), RequestLimits.DEFAULT)))
+        .allMatch(bytes -> bytes >= 2L * key.size());
+
+    LeaderKey leader = LeaderKey.newBuilder().setKey(key).build();
+    assertThat(
+            List.of(
+                ParseBudget.retainedBy(ProclaimRequest.newBuilder().setLeader(leader).build()),
+                ParseBudget.retainedBy(ResignRequest.newBuilder().setLeader(leader).build())))
+        .allMatch(bytes -> bytes >= 3L * key.size());
   }
 }
