@@ -8,13 +8,20 @@ import java.util.function.LongSupplier;
  * count, concurrent writes of long keys could all pass the check for a full index. Thread-safe.
  */
 final class PendingKeys {
-  /** How long a write still counts after it has ended with an unknown outcome. */
+  /**
+   * How long a write counts at least after it has ended with an unknown outcome. It counts for less
+   * than twice as long, whatever happens to later writes.
+   */
   static final Duration UNKNOWN_FOR = Duration.ofSeconds(10);
 
   private final LongSupplier nanoClock;
   private long pending;
-  private long unknown;
-  private long lastUnknownAt;
+
+  /** The number of the current period of {@link #UNKNOWN_FOR}. */
+  private long period;
+
+  private long unknownInPeriod;
+  private long unknownInPreviousPeriod;
 
   PendingKeys(LongSupplier nanoClock) {
     this.nanoClock = nanoClock;
@@ -22,12 +29,20 @@ final class PendingKeys {
 
   /** Counts a write's keys if they fit into the room, or if nothing else is counted. */
   synchronized boolean tryAdd(long bytes, long room) {
-    if (nanoClock.getAsLong() - lastUnknownAt > UNKNOWN_FOR.toNanos()) {
-      unknown = 0;
-    }
-    boolean fits = pending + unknown == 0 || pending + unknown + bytes <= room;
+    advancePeriod();
+    long counted = pending + unknownInPeriod + unknownInPreviousPeriod;
+    boolean fits = counted == 0 || counted + bytes <= room;
     pending += fits ? bytes : 0;
     return fits;
+  }
+
+  private void advancePeriod() {
+    long now = Math.floorDiv(nanoClock.getAsLong(), UNKNOWN_FOR.toNanos());
+    if (now != period) {
+      unknownInPreviousPeriod = now == period + 1 ? unknownInPeriod : 0;
+      unknownInPeriod = 0;
+      period = now;
+    }
   }
 
   /**
@@ -38,8 +53,8 @@ final class PendingKeys {
   synchronized void remove(long bytes, boolean mayStillApply) {
     pending -= bytes;
     if (mayStillApply) {
-      unknown += bytes;
-      lastUnknownAt = nanoClock.getAsLong();
+      advancePeriod();
+      unknownInPeriod += bytes;
     }
   }
 }

@@ -26,8 +26,22 @@ class PendingKeysTest {
     keys.remove(60, true);
     assertThat(keys.tryAdd(60, 100)).isFalse();
 
-    now += PendingKeys.UNKNOWN_FOR.toNanos() + 1;
+    now += PendingKeys.UNKNOWN_FOR.toNanos();
+    assertThat(keys.tryAdd(60, 100)).isFalse();
+    now += PendingKeys.UNKNOWN_FOR.toNanos();
 
+    assertThat(keys.tryAdd(60, 100)).isTrue();
+  }
+
+  @Test
+  void laterTimeoutsDoNotKeepEarlierOnesCounted() {
+    keys.tryAdd(60, 100);
+    keys.remove(60, true);
+    for (int i = 0; i < 4; i++) {
+      now += PendingKeys.UNKNOWN_FOR.toNanos() / 2;
+      assertThat(keys.tryAdd(1, 100)).isTrue();
+      keys.remove(1, true);
+    }
     assertThat(keys.tryAdd(60, 100)).isTrue();
   }
 }
