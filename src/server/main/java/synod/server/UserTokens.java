@@ -32,23 +32,20 @@ public final class UserTokens {
   private static final String ALGORITHM = "HmacSHA256";
   private static final int SIGNATURE_BYTES = 32;
 
-  /** Maximum number of tokens whose last use is remembered. */
-  private static final int MAX_USED = 10_000;
+  /** Maximum heap for the tokens whose last use is remembered: about 10,000 with short names. */
+  private static final int MAX_USED_BYTES = 4 << 20;
+
+  /** The heap of a remembered token, without the characters of the token and the user's name. */
+  private static final int USE_BYTES = 220;
 
   private final Duration ttl;
   private final LongSupplier wallMillis;
   private final Supplier<String> clusterId;
 
-  /** Tokens that were valid when they were last used. */
-  private final Map<String, Use> used =
-      new LinkedHashMap<>(16, 0.75f, true) {
-        private static final long serialVersionUID = 1L;
+  /** Tokens that were valid when they were last used, least recently used first. */
+  private final Map<String, Use> used = new LinkedHashMap<>(16, 0.75f, true);
 
-        @Override
-        protected boolean removeEldestEntry(Map.Entry<String, Use> eldest) {
-          return size() > MAX_USED;
-        }
-      };
+  private long usedBytes;
 
   private record Use(Principal principal, byte[] key, long atMillis) {}
 
@@ -85,11 +82,25 @@ public final class UserTokens {
       last = read(token, access.tokenKey());
     }
     if (last == null || now - last.atMillis() > ttl.toMillis()) {
-      used.remove(token);
+      forget(token);
       return Principal.NOBODY;
     }
-    used.put(token, new Use(last.principal(), last.key(), now));
+    if (used.put(token, new Use(last.principal(), last.key(), now)) == null) {
+      usedBytes += heapOf(token);
+      while (usedBytes > MAX_USED_BYTES) {
+        forget(used.keySet().iterator().next());
+      }
+    }
     return last.principal();
+  }
+
+  private void forget(String token) {
+    usedBytes -= used.remove(token) == null ? 0 : heapOf(token);
+  }
+
+  /** A token contains its user's name, whose characters may take two bytes each. */
+  private static long heapOf(String token) {
+    return USE_BYTES + 3L * token.length();
   }
 
   private @Nullable Use read(String token, byte[] key) {

@@ -72,4 +72,16 @@ class UserTokensTest {
       assertThat(one.of(none, AccessControl.NONE)).isEqualTo(Principal.NOBODY);
     }
   }
+
+  @Test
+  void tokensWithLongNamesAreRememberedInSmallerNumbers() {
+    pass(TTL);
+    assertThat(one.of(token, access)).isEqualTo(ANN);
+    for (int i = 0; i < 2_000; i++) {
+      Principal user = new Principal("€".repeat(AccessControl.MAX_NAME_LENGTH), i);
+      assertThat(one.of(one.issue(user, access), access)).isEqualTo(user);
+    }
+    pass(TTL);
+    assertThat(one.of(token, access)).isEqualTo(Principal.NOBODY);
+  }
 }
