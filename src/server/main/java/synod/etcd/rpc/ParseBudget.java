@@ -28,6 +28,9 @@ final class ParseBudget {
   /** The further keys and range ends that are derived from a lock's name to read its queue. */
   private static final long COPIES_OF_A_NAME = 5;
 
+  /** The size of the collector's regions, as set in {@code scripts/node.jvmopts}. */
+  private static final int REGION_BYTES = 4 << 20;
+
   private final EtcdError exceeded;
   private int left;
 
@@ -53,7 +56,12 @@ final class ParseBudget {
   /** The number of bytes to reserve for receiving and executing a request of the given length. */
   static long expected(int length, RequestLimits limits) {
     // JSON is longer than the message that it encodes, and is discarded once it has been parsed.
-    return Math.max(length, 2L * Math.min(length, limits.maxBytes()));
+    return Math.max(length, 2 * heapOf(Math.min(length, limits.maxBytes())));
+  }
+
+  /** G1 gives a whole region to an array that fills half of it, including the array's header. */
+  private static long heapOf(int bytes) {
+    return bytes > REGION_BYTES / 2 - 64 ? Math.max(bytes, REGION_BYTES) : bytes;
   }
 
   /**
@@ -61,7 +69,7 @@ final class ParseBudget {
    * as a message for the response and the log of slow requests, and as a command or query.
    */
   static long retainedBy(Message request) {
-    long twice = 2L * request.getSerializedSize();
+    long twice = 2 * heapOf(request.getSerializedSize());
     return request instanceof TxnRequest transaction
         ? twice + (long) STEP_BYTES * steps(transaction)
         : twice + COPIES_OF_A_NAME * queueName(request).size() + leaderKey(request).size();

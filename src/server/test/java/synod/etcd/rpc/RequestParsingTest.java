@@ -182,4 +182,11 @@ class RequestParsingTest {
                 ParseBudget.retainedBy(ResignRequest.newBuilder().setLeader(leader).build())))
         .allMatch(bytes -> bytes >= 3L * key.size());
   }
+
+  @Test
+  void theLargestRequestIsChargedForTheRegionsThatItsArraysTake() {
+    ByteString end = ByteString.copyFrom(new byte[(2 << 20) - 16]);
+    assertThat(ParseBudget.retainedBy(RangeRequest.newBuilder().setRangeEnd(end).build()))
+        .isEqualTo(8 << 20);
+  }
 }
