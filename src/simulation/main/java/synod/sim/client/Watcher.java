@@ -24,7 +24,7 @@ import synod.store.log.AppliedCommand;
  */
 public interface Watcher {
   /** Called when a core requests a write of the given records. */
-  default void writing(SimNode node, List<DurableRecord> records) {}
+  default void writing(Computer node, List<DurableRecord> records) {}
 
   /** Called when the records of one write become durable. */
   default void written(Computer node, List<DurableRecord> records) {}

@@ -159,7 +159,7 @@ public final class Watchers implements Watcher {
   }
 
   @Override
-  public void writing(SimNode node, List<DurableRecord> records) {
+  public void writing(Computer node, List<DurableRecord> records) {
     dispatch(node, watcher -> watcher.writing(node, records));
   }
 

@@ -129,7 +129,6 @@ public abstract class RoleLife {
       return;
     }
     writing.add(write);
-    sim.watch().writing(node, write.records());
     node.disk().write(write.records(), () -> node.written(this, write.id()));
   }
 

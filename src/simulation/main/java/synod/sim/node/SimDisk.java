@@ -132,6 +132,7 @@ public final class SimDisk implements NodeStorage {
 
   @Override
   public void write(List<DurableRecord> records, Runnable onDurable) {
+    sim.watch().writing(computer, records);
     learnerLog.write(records, onDurable);
   }
 

@@ -9,6 +9,7 @@ import synod.paxos.PaxosSettings;
 import synod.paxos.Role;
 import synod.sim.SimulationFailure;
 import synod.sim.client.Watcher;
+import synod.sim.node.Computer;
 import synod.sim.node.SimNode;
 
 /**
@@ -58,7 +59,10 @@ public final class LaggardsCatchUpFirst implements Watcher {
   }
 
   @Override
-  public void writing(SimNode node, List<DurableRecord> records) {
+  public void writing(Computer computer, List<DurableRecord> records) {
+    if (!(computer instanceof SimNode node)) {
+      return;
+    }
     Replica replica = replica(node);
     if (records.stream().anyMatch(DurableRecord.Round.class::isInstance)
         && replica.stuckSince > 0

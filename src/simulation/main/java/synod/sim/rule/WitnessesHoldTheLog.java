@@ -9,7 +9,6 @@ import synod.paxos.learner.ChosenRange;
 import synod.sim.SimulationFailure;
 import synod.sim.client.Watcher;
 import synod.sim.node.Computer;
-import synod.sim.node.SimNode;
 
 /**
  * Checks that a witness promises and votes only while its disk holds the chosen values from the
@@ -33,7 +32,7 @@ public final class WitnessesHoldTheLog implements Watcher {
    * because the trim point moves only after enough replicas have stored the slots durably.
    */
   @Override
-  public void writing(SimNode node, List<DurableRecord> records) {
+  public void writing(Computer node, List<DurableRecord> records) {
     written(node, records);
   }
 
