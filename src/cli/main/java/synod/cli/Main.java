@@ -73,15 +73,17 @@ public final class Main {
    * Returns a command line for the given arguments. If the first argument is a built-in command,
    * only that command is registered, because registering all commands takes longer than running a
    * typical command.
+   *
+   * @param streams input and output of the commands that use a running cluster
    */
-  public static CommandLine commandLineFor(String... arguments) {
+  public static CommandLine commandLineFor(Streams streams, String... arguments) {
     CommandLine one =
         own(
-            Streams.standard(),
+            streams,
             command ->
                 arguments.length > 0
                     && command.getAnnotation(Command.class).name().equals(arguments[0]));
-    return one.getSubcommands().isEmpty() ? commandLine() : withHandlers(one);
+    return one.getSubcommands().isEmpty() ? commandLine(streams) : withHandlers(one);
   }
 
   /**
@@ -184,7 +186,7 @@ public final class Main {
       // parses its own flags.
       System.exit(EtcdCommand.execute(List.of(args).subList(1, args.length)));
     }
-    CommandLine synod = commandLineFor(args);
+    CommandLine synod = commandLineFor(Streams.standard(), args);
     int exitCode = synod.execute(args);
     // Stop the HTTP clients only after client commands. Other commands may still need HTTP in their
     // shutdown hooks.

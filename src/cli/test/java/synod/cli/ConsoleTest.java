@@ -77,7 +77,7 @@ class ConsoleTest {
         new Streams(new ByteArrayInputStream(input.getBytes(UTF_8)), out, Streams.Format.RAW);
     List<String> arguments = new ArrayList<>(List.of("console"));
     arguments.addAll(List.of(options));
-    return Main.commandLine(streams)
+    return Main.commandLineFor(streams, "console")
         .setErr(new PrintWriter(err))
         .execute(arguments.toArray(String[]::new));
   }
@@ -198,7 +198,7 @@ class ConsoleTest {
     Path file = clusterFile(first.port(), second.port());
     PipedOutputStream typed = new PipedOutputStream();
     Streams streams = new Streams(new PipedInputStream(typed), out, Streams.Format.RAW);
-    CommandLine console = Main.commandLine(streams).setErr(new PrintWriter(err));
+    CommandLine console = Main.commandLineFor(streams, "console").setErr(new PrintWriter(err));
     CompletableFuture<Integer> exitCode =
         CompletableFuture.supplyAsync(
             () -> console.execute("console", "--cluster", file.toString()));

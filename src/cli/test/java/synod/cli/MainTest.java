@@ -11,6 +11,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
 import picocli.CommandLine.ParseResult;
+import synod.cli.io.Streams;
 import synod.cli.remote.HttpAddress;
 
 /** Tests the root command's help, version and usage errors, independently of its subcommands. */
@@ -105,11 +106,13 @@ class MainTest {
   /** Registering all commands would take longer than running a typical command. */
   @Test
   void onlyTheRequestedCommandIsRegistered() {
+    Streams streams = Streams.standard();
     for (String name : List.of("node", "cluster", "get", "member", "console")) {
-      assertThat(Main.commandLineFor(name, "more").getSubcommands()).containsOnlyKeys(name);
+      assertThat(Main.commandLineFor(streams, name, "more").getSubcommands())
+          .containsOnlyKeys(name);
     }
-    assertThat(Main.commandLineFor("gett").getSubcommands()).containsKeys("get", "node");
-    assertThat(Main.commandLineFor().getSubcommands()).containsKeys("get", "node");
+    assertThat(Main.commandLineFor(streams, "gett").getSubcommands()).containsKeys("get", "node");
+    assertThat(Main.commandLineFor(streams).getSubcommands()).containsKeys("get", "node");
   }
 
   @Test

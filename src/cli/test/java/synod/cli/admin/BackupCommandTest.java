@@ -64,8 +64,8 @@ class BackupCommandTest {
     String[] arguments =
         Stream.concat(Stream.of("backup", file.toString(), "--http", addresses), Stream.of(more))
             .toArray(String[]::new);
-    return Main.commandLine(
-            new Streams(new ByteArrayInputStream(new byte[0]), out, Streams.Format.RAW))
+    return Main.commandLineFor(
+            new Streams(new ByteArrayInputStream(new byte[0]), out, Streams.Format.RAW), arguments)
         .setErr(new PrintWriter(err))
         .execute(arguments);
   }

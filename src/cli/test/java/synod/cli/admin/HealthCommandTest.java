@@ -31,8 +31,8 @@ class HealthCommandTest {
   }
 
   private int run(String addresses, String... more) {
-    return Main.commandLine(
-            new Streams(new ByteArrayInputStream(new byte[0]), out, Streams.Format.RAW))
+    return Main.commandLineFor(
+            new Streams(new ByteArrayInputStream(new byte[0]), out, Streams.Format.RAW), "health")
         .setErr(new PrintWriter(new StringWriter()))
         .execute(
             Stream.concat(Stream.of("health", "--http", addresses), Stream.of(more))

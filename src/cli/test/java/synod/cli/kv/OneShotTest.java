@@ -95,7 +95,7 @@ class OneShotTest {
   }
 
   private int runAsIs(String... arguments) {
-    return Main.commandLine(new Streams(new ByteArrayInputStream(in), out, format))
+    return Main.commandLineFor(new Streams(new ByteArrayInputStream(in), out, format), arguments)
         .setErr(new PrintWriter(err))
         .execute(arguments);
   }

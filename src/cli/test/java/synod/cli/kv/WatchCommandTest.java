@@ -49,8 +49,8 @@ class WatchCommandTest {
   private int run(String... arguments) {
     List<String> all = new ArrayList<>(List.of(arguments));
     all.addAll(List.of("--http", String.join(",", nodes.stream().map(FakeNode::address).toList())));
-    return Main.commandLine(
-            new Streams(new ByteArrayInputStream(new byte[0]), out, Streams.Format.RAW))
+    return Main.commandLineFor(
+            new Streams(new ByteArrayInputStream(new byte[0]), out, Streams.Format.RAW), arguments)
         .setErr(new PrintWriter(err))
         .execute(all.toArray(String[]::new));
   }

@@ -15,6 +15,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import synod.cli.Main;
+import synod.cli.io.Streams;
 import synod.cli.local.LocalCluster;
 import synod.cli.local.LocalFiles;
 import synod.cli.local.NodeLauncher;
@@ -112,7 +113,7 @@ class NodeCommandTest {
     }
     line.addAll(List.of(options));
     int code =
-        Main.commandLineFor("node")
+        Main.commandLineFor(Streams.standard(), "node")
             .setOut(new PrintWriter(out, true))
             .setErr(new PrintWriter(err, true))
             .execute(line.toArray(String[]::new));
