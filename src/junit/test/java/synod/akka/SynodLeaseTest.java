@@ -113,6 +113,7 @@ class SynodLeaseTest {
     Lease bob = lease("bob");
     while (!done(bob.acquire())) {
       assertThat(ann.checkLease()).isFalse();
+      Thread.sleep(20);
     }
     assertThat(lost).isEmpty();
   }

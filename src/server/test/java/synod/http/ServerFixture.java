@@ -263,11 +263,14 @@ public final class ServerFixture implements AutoCloseable {
 
   public static void await(Duration timeout, BooleanSupplier condition) {
     long deadline = System.nanoTime() + timeout.toNanos();
+    long pauseNanos = 100_000;
     while (!condition.getAsBoolean()) {
       if (System.nanoTime() - deadline > 0) {
         throw new AssertionError("waited for " + timeout.toSeconds() + " seconds");
       }
-      LockSupport.parkNanos(100_000);
+      LockSupport.parkNanos(pauseNanos);
+      // Many conditions send a request, so a long wait with short pauses would occupy a core.
+      pauseNanos = Math.min(2 * pauseNanos, 10_000_000);
     }
   }
 

@@ -149,6 +149,8 @@ class GatewayActorTest {
     next(leader, Message.ReadIndexRequest.class);
     assertThat(write).isNotDone();
 
+    // Each step takes 100 ms of real time, so only the last steps before the timeout are small.
+    node.pass(Duration.ofMillis(4_500));
     TestCluster.await(
         () -> {
           node.pass(Duration.ofMillis(100));

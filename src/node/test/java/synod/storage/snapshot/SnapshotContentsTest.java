@@ -9,6 +9,11 @@ import org.junit.jupiter.api.Test;
 import synod.storage.file.Identity;
 
 class SnapshotContentsTest {
+  private static final List<SnapshotContents.Part> PARTS =
+      IntStream.range(0, 32_000)
+          .mapToObj(i -> new SnapshotContents.Part("%06d.sst".formatted(i), 8 << 20, "00000000"))
+          .toList();
+
   /**
    * A node trims its log after writing a snapshot, so every snapshot that was written must be
    * readable.
@@ -35,11 +40,6 @@ class SnapshotContentsTest {
   }
 
   private static SnapshotContents contents(int files) {
-    String checksum = "0".repeat(8);
-    List<SnapshotContents.Part> parts =
-        IntStream.range(0, files)
-            .mapToObj(i -> new SnapshotContents.Part("%06d.sst".formatted(i), 8 << 20, checksum))
-            .toList();
-    return new SnapshotContents("synod", "id", Identity.FORMAT, 1, 10, 9, parts);
+    return new SnapshotContents("synod", "id", Identity.FORMAT, 1, 10, 9, PARTS.subList(0, files));
   }
 }
