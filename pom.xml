@@ -132,6 +132,9 @@
     <test.jvm.flags/>
     <!-- Set by the coverage profile. -->
     <test.jvm.agent/>
+    <!-- The number of JVMs that run a module's tests. Each one spends seconds on loading and compiling the same classes, so only modules
+         whose tests wait a lot have more. scripts/test runs two modules at a time, which should not have more than four JVMs together. -->
+    <test.forks>1</test.forks>
     <!-- Tests with these tags take too long for every change. The options of scripts/test add the slow ones to the first run, and
          select the others in a second run. -->
     <test.excluded>slow,long,nightly</test.excluded>
@@ -663,10 +666,10 @@ has passed). 2.8.6 is under the BSL until 2027-06-27, and from 2.8.8 on an actor
               <include>src/*/test/**/*.java</include>
               <include>examples/**/*.java</include>
             </includes>
+            <!-- It also removes unused imports. -->
             <googleJavaFormat>
               <version>${google.java.format.version}</version>
             </googleJavaFormat>
-            <removeUnusedImports/>
           </java>
           <formats>
             <format>
@@ -700,8 +703,7 @@ has passed). 2.8.6 is under the BSL until 2027-06-27, and from 2.8.8 on an actor
         <configuration>
           <!-- Tests find scripts, documents and configuration where people do. -->
           <workingDirectory>${project.basedir}/../..</workingDirectory>
-          <!-- Most tests wait for something now and then, so that two at a time take half the time. -->
-          <forkCount>2</forkCount>
+          <forkCount>${test.forks}</forkCount>
           <reuseForks>true</reuseForks>
           <!-- The tests in the package synod, which check the whole repository, run first. -->
           <runOrder>alphabetical</runOrder>
@@ -715,6 +717,8 @@ has passed). 2.8.6 is under the BSL until 2027-06-27, and from 2.8.8 on an actor
             <jqwik.database>${project.build.directory}/jqwik-database</jqwik.database>
             <!-- A property reports itself only when it fails, and then with its seed. -->
             <jqwik.reporting.onlyfailures>true</jqwik.reporting.onlyfailures>
+            <!-- Fake nodes use the JDK's HTTP server, which otherwise delays most responses by 40 ms. -->
+            <sun.net.httpserver.nodelay>true</sun.net.httpserver.nodelay>
           </systemPropertyVariables>
           <trimStackTrace>false</trimStackTrace>
           <excludedGroups>${test.excluded}</excludedGroups>

@@ -50,7 +50,10 @@ with_build_lock() {
 # In Maven and in the nodes of tests, the optimizing compiler and the verification of bytecode would take a large share of the time.
 SHORT_LIVED_FLAGS='-XX:TieredStopAtLevel=1 -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote'
 
-run_maven() { MAVEN_OPTS="$SHORT_LIVED_FLAGS ${MAVEN_OPTS:--XX:+UseSerialGC}" "$MAVEN" -B -ntp -f "$SYNOD_ROOT/pom.xml" "$@" 9<&-; }
+# run_maven MAVEN_ARGUMENTS...: the variable MAVEN_NICENESS lowers Maven's priority.
+run_maven() {
+  MAVEN_OPTS="$SHORT_LIVED_FLAGS ${MAVEN_OPTS:--XX:+UseSerialGC}" nice -n "${MAVEN_NICENESS:-0}" "$MAVEN" -B -ntp -f "$SYNOD_ROOT/pom.xml" "$@" 9<&-
+}
 
 # maven_build MAVEN_ARGUMENTS...: a build that goes as far as the package; notes that it is up to date.
 maven_build() {

@@ -17,6 +17,7 @@
 
   <properties>
     <module.name>synod.cli</module.name>
+    <test.forks>2</test.forks>
   </properties>
 
   <dependencies>

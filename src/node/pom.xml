@@ -17,6 +17,7 @@
 
   <properties>
     <module.name>synod.node</module.name>
+    <test.forks>3</test.forks>
   </properties>
 
   <dependencies>

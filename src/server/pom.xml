@@ -17,6 +17,7 @@
 
   <properties>
     <module.name>synod.server</module.name>
+    <test.forks>3</test.forks>
   </properties>
 
   <dependencies>

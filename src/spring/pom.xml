@@ -24,6 +24,7 @@
     <spring.integration.version>6.5.10</spring.integration.version>
     <!-- The only release whose test kit is published. -->
     <shedlock.version>6.6.1</shedlock.version>
+    <test.forks>2</test.forks>
   </properties>
 
   <dependencies>
