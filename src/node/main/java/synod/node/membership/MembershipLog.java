@@ -99,17 +99,7 @@ final class MembershipLog {
     }
     healthDue = node.now() + DELAY_NANOS;
     ClusterHealth health = node.status().health().orElseThrow();
-    String line =
-        health.voting()
-            + " of "
-            + health.acceptors()
-            + " acceptors vote, and "
-            + health.quorum()
-            + " are needed"
-            + health.members().stream()
-                .filter(member -> member.kind() != Member.Kind.REPLICA && !member.votes())
-                .map(member -> "; " + member.name() + " is " + member.state().replace('_', ' '))
-                .collect(Collectors.joining());
+    String line = describe(health);
     if (!line.equals(loggedHealth)) {
       loggedHealth = line;
       if (health.voting() < health.acceptors()) {
@@ -118,6 +108,26 @@ final class MembershipLog {
         LOG.info(line);
       }
     }
+  }
+
+  static String describe(ClusterHealth health) {
+    return health.voting()
+        + " of "
+        + health.acceptors()
+        + " acceptors vote, and "
+        + health.quorum()
+        + " are needed"
+        + health.members().stream()
+            .filter(member -> member.kind() != Member.Kind.REPLICA && !member.votes())
+            .map(member -> "; " + member.name() + " " + whyNoVote(member.state()))
+            .collect(Collectors.joining());
+  }
+
+  /** A member is already in the state "voting" before its acceptor has started. */
+  private static String whyNoVote(String state) {
+    return state.equals(MemberState.Kind.VOTING.label())
+        ? "cannot vote now"
+        : "is " + state.replace('_', ' ');
   }
 
   /** Logs each reason only once, because a client that waits for a new node keeps retrying. */

@@ -1,0 +1,31 @@
+package synod.node.membership;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import synod.membership.Member;
+import synod.node.health.ClusterHealth;
+import synod.node.health.ClusterHealth.MemberHealth;
+import synod.node.health.ClusterHealth.Verdict;
+
+class MembershipLogTest {
+  @Test
+  void aMemberThatIsNotCountedIsNotCalledVoting() {
+    List<MemberHealth> members =
+        List.of(
+            voter("n1", "voting", true),
+            voter("n2", "voting", false),
+            voter("n3", "catching_up", false));
+    ClusterHealth health =
+        new ClusterHealth(Verdict.UNAVAILABLE, "", null, 3, 1, 2, 0, members, List.of(), List.of());
+
+    assertThat(MembershipLog.describe(health))
+        .isEqualTo(
+            "1 of 3 acceptors vote, and 2 are needed; n2 cannot vote now; n3 is catching up");
+  }
+
+  private static MemberHealth voter(String name, String state, boolean votes) {
+    return new MemberHealth(name, Member.Kind.VOTER, state, votes, false, null, null, null);
+  }
+}
