@@ -12,7 +12,6 @@ import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.ParameterException;
 import synod.cli.io.Failures;
 import synod.cli.io.Launcher;
-import synod.cli.io.Spelling;
 import synod.cli.io.Streams;
 import synod.cli.io.Table;
 import synod.cli.remote.ClusterAccess;
@@ -101,7 +100,8 @@ final class LineRunner {
   private static int explain(ParameterException wrong, String[] arguments) {
     CommandLine command = wrong.getCommandLine();
     String name = command.getCommandSpec().qualifiedName();
-    command.getErr().println(name + ": " + wrong.getMessage() + " (help " + name + " says more)");
+    String fault = UsageErrors.describe(wrong);
+    command.getErr().println(name + ": " + fault + " (help " + name + " says more)");
     return ExitCode.USAGE;
   }
 
@@ -109,8 +109,7 @@ final class LineRunner {
     List<String> known = new ArrayList<>(commands.keySet());
     known.addAll(List.of(HELP, HISTORY));
     known.addAll(LEAVE);
-    String meant =
-        Spelling.nearest(name, known).map(near -> "; did you mean " + near + "?").orElse("");
+    String meant = UsageErrors.suggestion(name, known);
     complain.accept("synod: there is no command " + name + meant + " (help lists them)");
     return ExitCode.USAGE;
   }

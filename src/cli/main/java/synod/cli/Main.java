@@ -5,7 +5,6 @@ import java.security.Security;
 import java.util.List;
 import java.util.Locale;
 import java.util.ServiceLoader;
-import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -20,7 +19,6 @@ import synod.cli.io.AddedCommand;
 import synod.cli.io.Failures;
 import synod.cli.io.Http;
 import synod.cli.io.Launcher;
-import synod.cli.io.Spelling;
 import synod.cli.io.Streams;
 import synod.cli.io.Version;
 import synod.cli.local.NodeLauncher;
@@ -31,7 +29,6 @@ import synod.cli.node.RestoreCommand;
 import synod.cli.node.UnfenceCommand;
 import synod.cli.node.VerifyCommand;
 import synod.cli.remote.StoreCommand;
-import synod.concurrent.Causes;
 import synod.node.Endpoint;
 
 /**
@@ -133,22 +130,10 @@ public final class Main {
     String name = command.getCommandSpec().qualifiedName();
     PrintWriter err = command.getErr();
     boolean group = !command.getSubcommands().isEmpty();
-    if (wrong instanceof UnmatchedArgumentException unknown) {
-      String typed = unknown.getUnmatched().get(0);
-      boolean isOption = typed.startsWith("-");
-      Set<String> known =
-          isOption
-              ? command.getCommandSpec().optionsMap().keySet()
-              : command.getSubcommands().keySet();
-      String fault =
-          group && !isOption
-              ? "there is no command " + typed
-              : isOption ? "unknown option " + typed : Causes.message(wrong).split("\\R", 2)[0];
-      String meant =
-          Spelling.nearest(typed, known).map(near -> "; did you mean " + near + "?").orElse("");
-      err.println(name + ": " + fault + meant + " (" + name + " --help says more)");
-    } else if (!group || command.getCommand() instanceof Callable) {
-      err.println(name + ": " + wrong.getMessage() + " (" + name + " --help says more)");
+    if (wrong instanceof UnmatchedArgumentException
+        || !group
+        || command.getCommand() instanceof Callable) {
+      err.println(name + ": " + UsageErrors.describe(wrong) + " (" + name + " --help says more)");
     } else {
       err.println(name + ": " + wrong.getMessage());
       command.usage(err);

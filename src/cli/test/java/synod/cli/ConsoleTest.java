@@ -108,6 +108,16 @@ class ConsoleTest {
   // Tests with piped input
 
   @Test
+  void aMistakeInTheArgumentsGetsASuggestion() throws IOException {
+    Path file = clusterFile(open(RemoteGateway.store()).port());
+    pipe("put k two words\nput k v --timeuot 3s\n", "--cluster", file.toString());
+    assertThat(err.toString())
+        .contains(
+            "put: unexpected argument words; quote an argument that contains spaces",
+            "put: unknown option --timeuot; did you mean --timeout?");
+  }
+
+  @Test
   void aPipedLineIsACommandThatGoesThroughTheClient() throws IOException {
     Path file = clusterFile(open(RemoteGateway.store()).port());
     int exitCode =

@@ -235,6 +235,7 @@ class OneShotTest {
       value = {
         "put k v --lease xyz          | xyz is not a lease id",
         "list a --from b             | give a PREFIX, or --from and --to",
+        "put k two words             | unexpected argument words; quote an argument that contains",
         "pst k v                     | there is no command pst; did you mean put?",
         "put k v --timeuot 3s        | unknown option --timeuot; did you mean --timeout?",
         "member promte n2            | there is no command promte; did you mean promote?",

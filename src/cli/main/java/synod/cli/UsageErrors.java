@@ -1,0 +1,35 @@
+package synod.cli;
+
+import java.util.Collection;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.UnmatchedArgumentException;
+import synod.cli.io.Spelling;
+
+/** Describes mistakes in a command's arguments, for both the command line and the console. */
+final class UsageErrors {
+  private UsageErrors() {}
+
+  /** Returns what is wrong, with a likely correction if there is one. */
+  static String describe(ParameterException wrong) {
+    if (!(wrong instanceof UnmatchedArgumentException unknown)) {
+      return String.valueOf(wrong.getMessage());
+    }
+    CommandSpec command = wrong.getCommandLine().getCommandSpec();
+    String typed = unknown.getUnmatched().get(0);
+    if (typed.startsWith("-")) {
+      return "unknown option " + typed + suggestion(typed, command.optionsMap().keySet());
+    }
+    if (!command.subcommands().isEmpty()) {
+      return "there is no command " + typed + suggestion(typed, command.subcommands().keySet());
+    }
+    String hint =
+        command.positionalParameters().isEmpty() ? "" : "; quote an argument that contains spaces";
+    return "unexpected argument " + typed + hint;
+  }
+
+  /** Returns the end of a message that names the closest known word, or "" if none is close. */
+  static String suggestion(String typed, Collection<String> known) {
+    return Spelling.nearest(typed, known).map(near -> "; did you mean " + near + "?").orElse("");
+  }
+}
