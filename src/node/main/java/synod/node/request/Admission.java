@@ -1,7 +1,8 @@
 package synod.node.request;
 
 import java.util.Optional;
-import java.util.function.LongSupplier;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import synod.model.Reason;
 import synod.model.internal.Command;
@@ -15,7 +16,10 @@ import synod.node.state.NodeFacts;
 import synod.node.state.NodeState;
 import synod.paxos.Role;
 import synod.store.ReadView;
+import synod.store.expiry.Leases;
+import synod.store.expiry.Session;
 import synod.store.mvcc.KeySpace;
+import synod.store.mvcc.Keys;
 
 /**
  * Rejects all requests while the learner is stopped, and writes that exceed this node's configured
@@ -23,8 +27,8 @@ import synod.store.mvcc.KeySpace;
  * log, because their result may differ between nodes. They do not block. Thread-safe.
  */
 final class Admission {
-  /** The limit on requests in flight is sufficient for writes with fewer bytes of keys. */
-  private static final int FEW_KEY_BYTES = 1 << 10;
+  /** The approximate heap of a key in the index beyond its length, including its version. */
+  private static final int BYTES_PER_KEY = Keys.INDEX_OVERHEAD_BYTES + 24;
 
   private static final Outcome.Refused TOO_MANY_KEYS =
       new Outcome.Refused(Reason.OVERLOADED, "too many keys are on their way to the key index");
@@ -32,10 +36,9 @@ final class Admission {
   private final NodeConfig config;
   private final NodeState state;
   private final MemberHeaps heaps;
-  private final PendingKeys pending;
+  private final PendingKeys pending = new PendingKeys();
 
-  Admission(NodeConfig config, NodeState state, LongSupplier nanoClock) {
-    pending = new PendingKeys(nanoClock);
+  Admission(NodeConfig config, NodeState state) {
     this.config = config;
     this.state = state;
     heaps = state.heaps();
@@ -44,31 +47,39 @@ final class Admission {
   /**
    * Returns the outcome that rejects an operation, or empty if the operation is admitted. The
    * outcome of an admitted operation must be passed to {@link #ended}.
+   *
+   * @param barrier see {@link PendingKeys#settleAbove}
    */
-  Optional<Outcome.Refused> admit(Operation operation) {
+  Optional<Outcome.Refused> admit(Operation operation, Supplier<CompletionStage<Boolean>> barrier) {
     Optional<Outcome.Refused> refusal = refusal(operation);
-    long keyBytes = refusal.isEmpty() ? countedKeyBytes(operation) : 0;
-    return keyBytes == 0 || pending.tryAdd(keyBytes, heaps.roomForPendingKeys())
-        ? refusal
-        : Optional.of(TOO_MANY_KEYS);
+    long growth = refusal.isEmpty() ? possibleGrowth(operation) : 0;
+    if (growth == 0) {
+      return refusal;
+    }
+    long room = heaps.roomForPendingKeys();
+    boolean fits = pending.tryAdd(growth, room);
+    pending.settleAbove(fits ? room / 2 : 0, barrier);
+    return fits ? refusal : Optional.of(TOO_MANY_KEYS);
   }
 
   void ended(Operation operation, Outcome outcome) {
-    long keyBytes = countedKeyBytes(operation);
-    if (keyBytes > 0) {
-      pending.remove(keyBytes, outcome instanceof Outcome.Unknown);
+    long growth = possibleGrowth(operation);
+    if (growth > 0) {
+      pending.remove(growth, outcome instanceof Outcome.Unknown);
     }
   }
 
-  private static long countedKeyBytes(Operation operation) {
+  /** The bytes that an operation adds to the index if all of its keys are new. */
+  private static long possibleGrowth(Operation operation) {
     Command command = operation instanceof Operation.Write write ? write.command().bare() : null;
-    long bytes = 0;
     if (command instanceof Command.Put put) {
-      bytes = put.key().length;
+      return BYTES_PER_KEY + put.key().length;
     } else if (command instanceof Command.Transact transact) {
-      bytes = putKeys(transact.transaction()).mapToLong(key -> key.length).sum();
+      return putKeys(transact.transaction()).mapToLong(key -> BYTES_PER_KEY + key.length).sum();
+    } else if (command instanceof Command.OpenSession) {
+      return Session.FIXED_BYTES;
     }
-    return bytes > FEW_KEY_BYTES ? bytes : 0;
+    return command instanceof Command.GrantLease ? Leases.LEASE_BYTES : 0;
   }
 
   private Optional<Outcome.Refused> refusal(Operation operation) {

@@ -1,60 +1,64 @@
 package synod.node.request;
 
-import java.time.Duration;
-import java.util.function.LongSupplier;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
 
 /**
- * Counts the keys of writes that have been admitted but are not in the key index yet. Without this
- * count, concurrent writes of long keys could all pass the check for a full index. Thread-safe.
+ * Counts the heap that admitted writes may still add to the key index. Without this count,
+ * concurrent writes could all pass the check for a full index. Thread-safe.
+ *
+ * <p>A write that has timed out may wait in the log for any length of time, and a client can cause
+ * both the timeout and the wait. Such a write therefore counts until this node has applied a
+ * <em>barrier</em>, which is a command that was submitted after it. A barrier is submitted only
+ * when room is short.
  */
 final class PendingKeys {
-  /**
-   * How long a write counts at least after it has ended with an unknown outcome. It counts for less
-   * than twice as long, whatever happens to later writes.
-   */
-  static final Duration UNKNOWN_FOR = Duration.ofSeconds(10);
-
-  private final LongSupplier nanoClock;
+  /** The bytes of the writes that have no outcome yet. */
   private long pending;
 
-  /** The number of the current period of {@link #UNKNOWN_FOR}. */
-  private long period;
+  /** The bytes of the writes with an unknown outcome that no applied barrier follows. */
+  private long unknown;
 
-  private long unknownInPeriod;
-  private long unknownInPreviousPeriod;
+  private boolean awaitsBarrier;
 
-  PendingKeys(LongSupplier nanoClock) {
-    this.nanoClock = nanoClock;
-  }
-
-  /** Counts a write's keys if they fit into the room, or if nothing else is counted. */
+  /** Counts a write's bytes if they fit into the room, or if nothing else is counted. */
   synchronized boolean tryAdd(long bytes, long room) {
-    advancePeriod();
-    long counted = pending + unknownInPeriod + unknownInPreviousPeriod;
+    long counted = pending + unknown;
     boolean fits = counted == 0 || counted + bytes <= room;
     pending += fits ? bytes : 0;
     return fits;
   }
 
-  private void advancePeriod() {
-    long now = Math.floorDiv(nanoClock.getAsLong(), UNKNOWN_FOR.toNanos());
-    if (now != period) {
-      unknownInPreviousPeriod = now == period + 1 ? unknownInPeriod : 0;
-      unknownInPeriod = 0;
-      period = now;
-    }
-  }
-
   /**
    * Ends a write that {@link #tryAdd} has counted.
    *
-   * @param mayStillApply whether the write timed out, which its client can cause at will
+   * @param mayStillApply whether the write's outcome is unknown
    */
   synchronized void remove(long bytes, boolean mayStillApply) {
     pending -= bytes;
-    if (mayStillApply) {
-      advancePeriod();
-      unknownInPeriod += bytes;
+    unknown += mayStillApply ? bytes : 0;
+  }
+
+  /**
+   * Submits a barrier if the writes with an unknown outcome exceed the given size, unless one is on
+   * its way.
+   *
+   * @param barrier submits a barrier, and reports whether this node has applied it; never fails
+   */
+  void settleAbove(long bytes, Supplier<CompletionStage<Boolean>> barrier) {
+    long covered;
+    synchronized (this) {
+      if (awaitsBarrier || unknown <= Math.max(0, bytes)) {
+        return;
+      }
+      awaitsBarrier = true;
+      covered = unknown;
     }
+    barrier.get().thenAccept(isApplied -> settled(isApplied ? covered : 0));
+  }
+
+  private synchronized void settled(long bytes) {
+    unknown -= bytes;
+    awaitsBarrier = false;
   }
 }

@@ -88,7 +88,7 @@ public final class Requests {
         readers,
         cluster,
         Runnable::run,
-        new Admission(config, state, nanoClock));
+        new Admission(config, state));
   }
 
   private Requests(
@@ -311,7 +311,7 @@ public final class Requests {
 
   private CompletionStage<Outcome> forward(
       Operation operation, Request.@Nullable Stamp session, Duration timeout) {
-    Optional<Outcome.Refused> refusal = admission.admit(operation);
+    Optional<Outcome.Refused> refusal = admission.admit(operation, this::submitBarrier);
     if (refusal.isPresent()) {
       events.publish(
           new NodeEvent.RequestsUnserved(
@@ -345,6 +345,13 @@ public final class Requests {
           }
           return done;
         });
+  }
+
+  /** Submits a command that follows this node's earlier writes, and reports if it was applied. */
+  private CompletionStage<Boolean> submitBarrier() {
+    Operation tick = new Operation.Write(new Command.Tick());
+    return submitAsNode(tick, null, config.timing().requestTimeoutMax())
+        .thenApply(Outcome.Written.class::isInstance);
   }
 
   private static CompletionStage<Outcome> refused(String why) {

@@ -2,11 +2,14 @@ package synod.node.request;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
 class PendingKeysTest {
-  private long now;
-  private final PendingKeys keys = new PendingKeys(() -> now);
+  private final PendingKeys keys = new PendingKeys();
+  private final List<CompletableFuture<Boolean>> barriers = new ArrayList<>();
 
   @Test
   void concurrentWritesShareTheRoomButOneWriteAlwaysFits() {
@@ -21,27 +24,54 @@ class PendingKeysTest {
   }
 
   @Test
-  void aWriteThatTimedOutCountsForAWhile() {
-    keys.tryAdd(60, 100);
-    keys.remove(60, true);
+  void aWriteThatTimedOutCountsUntilABarrierIsApplied() {
+    timeOut(60);
+    settleAbove(50);
+    barriers.get(0).complete(false);
     assertThat(keys.tryAdd(60, 100)).isFalse();
 
-    now += PendingKeys.UNKNOWN_FOR.toNanos();
-    assertThat(keys.tryAdd(60, 100)).isFalse();
-    now += PendingKeys.UNKNOWN_FOR.toNanos();
+    settleAbove(50);
+    barriers.get(1).complete(true);
 
     assertThat(keys.tryAdd(60, 100)).isTrue();
   }
 
   @Test
-  void laterTimeoutsDoNotKeepEarlierOnesCounted() {
-    keys.tryAdd(60, 100);
-    keys.remove(60, true);
-    for (int i = 0; i < 4; i++) {
-      now += PendingKeys.UNKNOWN_FOR.toNanos() / 2;
-      assertThat(keys.tryAdd(1, 100)).isTrue();
-      keys.remove(1, true);
-    }
-    assertThat(keys.tryAdd(60, 100)).isTrue();
+  void aBarrierCoversOnlyEarlierWrites() {
+    timeOut(60);
+    settleAbove(50);
+    timeOut(30);
+
+    barriers.get(0).complete(true);
+
+    assertThat(keys.tryAdd(71, 100)).isFalse();
+    assertThat(keys.tryAdd(70, 100)).isTrue();
+  }
+
+  @Test
+  void oneBarrierAtATimeIsSubmittedAndOnlyWhenRoomIsShort() {
+    settleAbove(-1);
+    timeOut(50);
+    settleAbove(50);
+    assertThat(barriers).isEmpty();
+
+    settleAbove(0);
+    settleAbove(0);
+
+    assertThat(barriers).hasSize(1);
+  }
+
+  private void timeOut(long bytes) {
+    assertThat(keys.tryAdd(bytes, 100)).isTrue();
+    keys.remove(bytes, true);
+  }
+
+  private void settleAbove(long bytes) {
+    keys.settleAbove(
+        bytes,
+        () -> {
+          barriers.add(new CompletableFuture<>());
+          return barriers.get(barriers.size() - 1);
+        });
   }
 }

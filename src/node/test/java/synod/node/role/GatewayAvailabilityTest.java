@@ -6,6 +6,7 @@ import akka.Done;
 import akka.actor.testkit.typed.javadsl.TestInbox;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
 import java.util.Random;
@@ -15,8 +16,10 @@ import org.junit.jupiter.api.Test;
 import synod.membership.MemberState;
 import synod.model.KeyRange;
 import synod.model.Reason;
+import synod.model.internal.Command;
 import synod.model.internal.FormatVersion;
 import synod.model.internal.Query;
+import synod.model.internal.Result;
 import synod.model.internal.Selection;
 import synod.model.request.Operation;
 import synod.model.request.Outcome;
@@ -28,6 +31,7 @@ import synod.node.request.Requests;
 import synod.node.runtime.LocalRoles;
 import synod.node.runtime.NodeContext;
 import synod.node.runtime.ReaderThreads;
+import synod.node.state.RequestQueue;
 import synod.paxos.Ballot;
 import synod.paxos.Role;
 import synod.paxos.VotingRight;
@@ -90,6 +94,41 @@ class GatewayAvailabilityTest {
 
   private void drain() {
     receive(new GatewayMessage.Drain(leaving.getRef()));
+  }
+
+  private CompletableFuture<Outcome> put() {
+    Command put = new Command.Put(new byte[100], new byte[0], Command.Condition.NONE, false);
+    return requests
+        .submitAsNode(new Operation.Write(put), null, Duration.ofMillis(1))
+        .toCompletableFuture();
+  }
+
+  @Test
+  void shortKeysThatTimedOutTakeRoomInTheIndexUntilTheLearnerHasPassedThem() {
+    long heap = 16 << 20;
+    node.state().heaps().reported(node.name(), heap, List.of(node.config().self()));
+    long room = node.state().heaps().roomForPendingKeys();
+    List<RequestQueue.Call> barriers = new ArrayList<>();
+    for (long keyBytes = 0; !put().isDone(); keyBytes += 100) {
+      assertThat(keyBytes).isLessThan(room);
+      for (RequestQueue.Call call : node.state().queue().take()) {
+        Operation.Write write = (Operation.Write) call.request().operation();
+        if (write.command().bare() instanceof Command.Tick) {
+          barriers.add(call);
+        } else {
+          call.caller().accept(new Outcome.Unknown("timed out"));
+        }
+      }
+    }
+    assertThat(put().join())
+        .isEqualTo(
+            new Outcome.Refused(
+                Reason.OVERLOADED, "too many keys are on their way to the key index"));
+    assertThat(barriers).hasSize(1);
+
+    barriers.get(0).caller().accept(new Outcome.Written(new Result.Done(), 1));
+
+    assertThat(put()).isNotDone();
   }
 
   @Test

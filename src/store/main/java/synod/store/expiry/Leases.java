@@ -40,7 +40,8 @@ public final class Leases {
    */
   public static final int MAX_OF_USERS = 120_000;
 
-  private static final long LEASE_BYTES = 150;
+  /** The estimated heap usage of an open lease. */
+  public static final long LEASE_BYTES = 150;
 
   /**
    * A log entry stops removing expired leases once it has removed this many leases or deleted this

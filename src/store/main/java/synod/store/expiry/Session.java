@@ -24,6 +24,9 @@ import synod.model.internal.SessionId;
  * in the first record that ends at or after its number.
  */
 public final class Session {
+  /** The estimated heap usage of an open session, without the names of its holder. */
+  public static final long FIXED_BYTES = 1_000;
+
   private static final int VERSION = 1;
 
   private final SessionId id;
@@ -136,7 +139,7 @@ public final class Session {
    * counts twice: as a string and in the stored record.
    */
   long heapBytes() {
-    return 1_000
+    return FIXED_BYTES
         + 3L * (holder.client().length() + holder.node().length() + holder.user().user().length());
   }
 
