@@ -25,11 +25,16 @@ final class AddressOptions {
   @Option(
       names = "--etcd-port",
       paramLabel = "PORT",
-      description = "Port for etcd clients (same as the first member's).")
+      description =
+          "Port for etcd clients (same as the first member's, or the client port if that is taken).")
   private @Nullable Integer etcdPort;
 
   boolean hasHost() {
     return host != null;
+  }
+
+  boolean hasEtcdPort() {
+    return etcdPort != null;
   }
 
   /**

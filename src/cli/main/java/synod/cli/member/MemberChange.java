@@ -136,18 +136,18 @@ abstract class MemberChange extends StoreCommand {
           } else if (!address.hasHost()) {
             throw new UsageException(name + " is not a member yet: give its address with --host");
           }
-          address.applyTo(members.add(name, roles));
+          MemberEntry added = members.add(name, roles);
+          address.applyTo(added);
+          if (!address.hasEtcdPort() && members.isEtcdPortTaken(added)) {
+            added.useOnePort();
+          }
           return Optional.of(members.request());
         });
   }
 
   /** Prints how to start a new member. */
   final void explain(MemberList members, String name) {
-    say(
-        name
-            + " is a "
-            + members.require(name).kind().label()
-            + ". Start it with this cluster.conf, or with these members in --initial-cluster:");
+    say("Start " + name + " with this cluster.conf, or with these members in --initial-cluster:");
     streams().line(members.clusterConf(name, members()));
   }
 

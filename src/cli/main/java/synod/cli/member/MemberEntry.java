@@ -56,6 +56,15 @@ record MemberEntry(ObjectNode json) {
     return json.path("clientPort").asInt() != 0;
   }
 
+  int etcdPort() {
+    return json.path("etcdPort").asInt();
+  }
+
+  /** Makes the client port serve etcd's clients too. */
+  void useOnePort() {
+    json.put("etcdPort", json.path("clientPort").asInt());
+  }
+
   String host() {
     return json.path("host").asText();
   }
@@ -120,7 +129,7 @@ record MemberEntry(ObjectNode json) {
             json.path("peerPort").asInt(),
             akkaPort,
             json.path("clientPort").asInt(),
-            hasClientPorts() ? ", etcd-port = " + json.path("etcdPort").asInt() : "",
+            hasClientPorts() ? ", etcd-port = " + etcdPort() : "",
             rolesOf(kind() == Member.Kind.WITNESS ? Member.Kind.WITNESS : Member.Kind.VOTER));
   }
 }

@@ -52,6 +52,13 @@ record MemberList(ObjectNode json) {
     return added;
   }
 
+  /** Whether another member on the same host has this member's etcd port. */
+  boolean isEtcdPortTaken(MemberEntry member) {
+    return all().stream()
+        .filter(other -> !other.name().equals(member.name()) && other.host().equals(member.host()))
+        .anyMatch(other -> other.etcdPort() == member.etcdPort());
+  }
+
   /**
    * Returns the body of a request for this list. It names no disks, so that it cannot undo a repair
    * that has ended since the list was read.

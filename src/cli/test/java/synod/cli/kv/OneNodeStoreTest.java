@@ -226,6 +226,21 @@ class OneNodeStoreTest {
   }
 
   @Test
+  void aNewMemberOnTheSameHostCanStartWithThePrintedFile() {
+    Ended added =
+        run(
+            "member add n4 --host 127.0.0.1 --peer-port 1 --client-port 2 --kind replica"
+                .split(" "));
+    assertThat(run("member", "remove", "n4").exitCode()).isZero();
+
+    assertThat(added.out()).contains("client-port = 2, etcd-port = 2,");
+    NodeConfig n4 =
+        ConfigReader.read(
+            ConfigFactory.parseString(added.out()).withFallback(ConfigFiles.DEFAULT.load()), "n4");
+    assertThat(n4.has(Role.LEARNER)).isTrue();
+  }
+
+  @Test
   void aLossThatIsNotRecordedCannotBeAcknowledged() {
     Ended refused = run("member", "acknowledge-loss", "n1");
     assertThat(refused.exitCode()).isEqualTo(1);
