@@ -45,7 +45,7 @@ final class HealthChecks {
           "quorum",
           null,
           "There is no quorum, which needs " + quorum + " acceptors.",
-          "Bring the members below back. Do not delete any data directory.");
+          "Bring the members below back. Do not delete any data directory. If they are lost permanently, see docs/recovery.md.");
     }
     return new Finding(
         "leader",

@@ -115,6 +115,8 @@ class ClusterHealthTest {
     answering.remove("n3");
     assertThat(health().verdict()).isEqualTo(Verdict.UNAVAILABLE);
     assertThat(findings()).containsExactly("quorum null", "silent n3", "silent n4", "silent n5");
+    assertThat(health().findings().get(0).action())
+        .endsWith("If they are lost permanently, see docs/recovery.md.");
     assertThat(stoppable()).isEmpty();
   }
 
