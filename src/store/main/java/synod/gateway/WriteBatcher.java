@@ -32,7 +32,10 @@ import synod.store.log.SessionCommand;
  * own session.
  */
 final class WriteBatcher {
-  /** Maximum number of batches in flight. Further commands are queued for the next batch. */
+  /**
+   * Maximum number of batches in flight, including the {@link #timedOut} ones. Further commands are
+   * queued for the next batch.
+   */
   static final int MAX_SUBMISSIONS = 4;
 
   /** The TTL of the gateway's own session, in log time. */
@@ -54,6 +57,13 @@ final class WriteBatcher {
   private final Map<Long, Write> sent = new HashMap<>();
 
   private final TreeMap<Long, Submission> submissions = new TreeMap<>();
+
+  /**
+   * One tag of each batch whose writes have all timed out. Such a batch is not resubmitted, but it
+   * may still wait in the log. It counts until this node has applied it or a later batch, because a
+   * client could otherwise use short timeouts to put any amount of work ahead of the learners.
+   */
+  private final TreeSet<Long> timedOut = new TreeSet<>();
 
   /** The gateway's own session; null while it is not open. */
   private @Nullable SessionId session;
@@ -106,6 +116,9 @@ final class WriteBatcher {
       } else {
         context.reply(this, new Outcome.Unknown("the write may or may not be applied"));
         forget(this);
+        if (submission.tags().isEmpty()) {
+          timedOut.add(tag);
+        }
       }
     }
 
@@ -162,15 +175,26 @@ final class WriteBatcher {
   boolean wantsFlush() {
     boolean canWrite =
         !stamped.isEmpty() || (needsSession() && (session != null ? hasRoom() : !opening));
-    return canWrite && submissions.size() < MAX_SUBMISSIONS;
+    return canWrite && (maySubmit() || submissions.isEmpty());
+  }
+
+  private boolean maySubmit() {
+    return submissions.size() + timedOut.size() < MAX_SUBMISSIONS;
   }
 
   void flush(long now) {
-    if (needsSession() && session == null && !opening) {
+    // The batches that have timed out may be lost, and then only a later result can end the wait.
+    boolean needsProbe = queued() > 0 && submissions.isEmpty() && !maySubmit();
+    if ((needsSession() || needsProbe) && session == null && !opening) {
       opening = true;
       stamped.addFirst(internal(new Command.OpenSession(SESSION_TTL_MILLIS)));
+    } else if (needsProbe && session != null) {
+      renewals.addFirst(internal(new Command.KeepAlive()));
     }
-    while (submissions.size() < MAX_SUBMISSIONS) {
+    if (needsProbe) {
+      submit(List.of(requireNonNull(nextWrite(now))), now);
+    }
+    while (maySubmit()) {
       List<Write> batch = nextBatch(now);
       if (batch.isEmpty()) {
         return;
@@ -248,6 +272,7 @@ final class WriteBatcher {
   void applied(List<AppliedCommand> results, long now) {
     for (AppliedCommand applied : results) {
       if (applied.incarnation() == context.incarnation && applied.origin().equals(node)) {
+        timedOut.headSet(applied.tag(), true).clear();
         Write write = sent.get(applied.tag());
         if (write != null) {
           forget(write);

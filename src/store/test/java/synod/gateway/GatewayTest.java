@@ -571,6 +571,51 @@ class GatewayTest {
   }
 
   @Test
+  void shortTimeoutsDoNotLiftTheBoundOnBatches() {
+    serving();
+    writeWithShortTimeouts(null);
+
+    assertThat(output.commands())
+        .filteredOn(sent -> sent.command() instanceof Command.Put)
+        .hasSize(WriteBatcher.MAX_SUBMISSIONS);
+  }
+
+  @Test
+  void aKeepAliveEndsTheWaitForBatchesThatTimedOutAndWereLost() {
+    serving();
+    writeWithShortTimeouts(null);
+    put("waits", 1_000);
+    assertThat(gateway.wantsFlush()).isFalse();
+    assertThat(output.lastCommand().command()).isInstanceOf(Command.KeepAlive.class);
+
+    applied(output.lastCommand().tag(), new Result.Done());
+    gateway.flush(now);
+
+    assertThat(output.lastCommand().command()).isInstanceOf(Command.Put.class);
+  }
+
+  @Test
+  void aGatewayWithoutASessionOpensOneToEndThatWait() {
+    leaderKnown(LEADER);
+    writeWithShortTimeouts(new Request.Stamp(CLIENTS, 1, 0));
+    request(write(putOf("waits")), new Request.Stamp(CLIENTS, 2, 0), 1_000);
+    assertThat(output.lastCommand().command()).isInstanceOf(Command.OpenSession.class);
+
+    applied(output.lastCommand().tag(), new Result.SessionOpened(OWN, 1));
+    gateway.flush(now);
+
+    assertThat(output.lastCommand().sequence()).isEqualTo(2);
+  }
+
+  private void writeWithShortTimeouts(Request.Stamp stamp) {
+    for (int i = 0; i < 3 * WriteBatcher.MAX_SUBMISSIONS; i++) {
+      request(write(putOf("v")), stamp, 1);
+      gateway.flush(now);
+      later(millis(1));
+    }
+  }
+
+  @Test
   void aBatchIsClosedWhenItIsFull() {
     serving();
     for (int i = 0; i < 3; i++) {
