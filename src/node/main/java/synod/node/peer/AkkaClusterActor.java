@@ -153,8 +153,9 @@ public final class AkkaClusterActor extends AbstractBehavior<AkkaClusterActor.Co
    * is. If no member is, the first seed that answers founds the cluster.
    */
   private void join() {
+    List<PeerReport> reports = node.membership().view().verifiedReports();
     boolean hasQuorum =
-        node.membership().view().verifiedReports().size() >= node.membership().members().quorum()
+        isQuorum(reports.stream().map(PeerReport::name).toList(), node.membership().members())
             && node.facts().view().membership().kind().isSettled();
     checksWithQuorum = hasQuorum ? checksWithQuorum + 1 : 0;
     if (checksWithQuorum < CHECKS_BEFORE_JOINING || joinedThrough.contains(node.name())) {
@@ -174,6 +175,11 @@ public final class AkkaClusterActor extends AbstractBehavior<AkkaClusterActor.Co
       tried = addresses;
       cluster.manager().tell(new JoinSeedNodes(addresses));
     }
+  }
+
+  /** Only acceptors count, because two groups of replicas need not have a node in common. */
+  static boolean isQuorum(List<String> answering, Members members) {
+    return answering.stream().filter(members::hasVote).count() >= members.quorum();
   }
 
   /** The conditions of the members that answer and use Akka, including this node. */

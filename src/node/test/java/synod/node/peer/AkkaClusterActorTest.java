@@ -7,7 +7,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
+import synod.membership.Members;
+import synod.node.config.ConfigFiles;
+import synod.node.config.ConfigReader;
+import synod.node.config.NodeConfig;
 import synod.node.message.NodeCondition.Akka;
+import synod.paxos.Quorums;
 
 class AkkaClusterActorTest {
   private static final Akka OUTSIDE = new Akka(2551, true, false, "");
@@ -26,6 +31,18 @@ class AkkaClusterActorTest {
   @Test
   void withoutASeedTheFirstMemberIsTheFounder() {
     assertThat(founder(Map.of("n5", OUTSIDE, "n4", OUTSIDE))).contains("n4");
+  }
+
+  @Test
+  void replicasDoNotCountTowardsTheQuorumThatMayFoundACluster() {
+    NodeConfig config = ConfigReader.read(ConfigFiles.DEFAULT.load(), "n1");
+    Members.Vote vote = new Members.Vote("disk", 1);
+    Map<String, Members.Vote> votes = Map.of("n1", vote, "n2", vote, "n3", vote);
+    Members members =
+        Members.founding("cluster", "", config.nodes(), Quorums.majority(votes.keySet()), votes);
+
+    assertThat(AkkaClusterActor.isQuorum(List.of("n3", "n4", "n5"), members)).isFalse();
+    assertThat(AkkaClusterActor.isQuorum(List.of("n2", "n3"), members)).isTrue();
   }
 
   @Test
