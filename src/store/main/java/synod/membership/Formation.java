@@ -207,7 +207,7 @@ final class Formation {
               + here.get().name()
               + ". Start this node with that name";
     } else if (members.hasRemoved(self.name()) || members.hasRemoved(self.address())) {
-      return "an operator has removed this node, so it is not added automatically. To add it again, run "
+      return "an operator has removed a member with this name or address, so this node is not added automatically. To add it, run "
           + Advice.add(self)
           + OR_ETCDCTL;
     }

@@ -410,7 +410,8 @@ public final class Membership {
           + Advice.update(known.settings().self())
           + "; otherwise two processes have the same name";
     }
-    return "this acceptor has restarted, and waits until the other members have confirmed it";
+    return "this acceptor has restarted, and waits until the other members have confirmed it."
+        + " If this lasts, run \"synod health\" at another member";
   }
 
   // What the rest of the node and the peers see

@@ -219,7 +219,7 @@ public final class HttpNodes {
   static RefusedException unreachable(String tried) {
     return new RefusedException(
         Reason.UNAVAILABLE,
-        "no node can be reached %s; for other addresses, use --http HOST:PORT (with \"synod etcd\", a client URL)"
+        "no node can be reached %s; start the cluster, or for other addresses use --http HOST:PORT (with \"synod etcd\", a client URL)"
             .formatted(tried));
   }
 
