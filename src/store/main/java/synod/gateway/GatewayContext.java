@@ -69,10 +69,6 @@ final class GatewayContext {
     unanswered.add(request);
   }
 
-  boolean isUnanswered(Accepted request) {
-    return unanswered.contains(request);
-  }
-
   int inFlight() {
     return unanswered.size();
   }

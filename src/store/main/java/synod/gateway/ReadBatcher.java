@@ -1,6 +1,8 @@
 package synod.gateway;
 
 import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Deque;
 import java.util.List;
 import java.util.TreeMap;
@@ -17,6 +19,9 @@ import synod.paxos.Message;
  * The read path of a {@link Gateway}. Linearizable reads are grouped into rounds. Each round
  * obtains a read index from the leader, and is answered once this node's learner has applied the
  * log up to that index. Each stale read forms a separate round, which needs no read index.
+ *
+ * <p>Invariant: a round holds only unanswered reads, and at least one. The gateway's limit on
+ * requests therefore bounds the reads here, however many have timed out.
  */
 final class ReadBatcher {
   /** Maximum number of read rounds that may wait for a read index at the same time. */
@@ -32,6 +37,12 @@ final class ReadBatcher {
   private final class Read extends GatewayContext.Accepted {
     final Query query;
 
+    /** Null while the read is queued. */
+    @Nullable Round round;
+
+    /** The index of the query in the round's {@link LocalRead}, once that exists. */
+    int position;
+
     Read(Consumer<Outcome> caller, long deadline, Query query) {
       super(caller, deadline);
       this.query = query;
@@ -43,8 +54,14 @@ final class ReadBatcher {
           this,
           new Outcome.Refused(
               Reason.UNAVAILABLE, "no quorum confirmed the read, or the replica lags behind"));
-      queued.remove(this);
-      rounds.values().removeIf(round -> round.reads.stream().noneMatch(context::isUnanswered));
+      if (round == null) {
+        queued.remove(this);
+        return;
+      }
+      round.reads.remove(this);
+      if (round.reads.isEmpty()) {
+        rounds.remove(round.id);
+      }
     }
 
     @Override
@@ -102,7 +119,7 @@ final class ReadBatcher {
 
   void flush(long now) {
     if (wantsFlush()) {
-      Round round = startRound(List.copyOf(queued), now);
+      Round round = startRound(queued, now);
       queued.clear();
       context.output.batched(false, round.reads.size());
       askLeader(round);
@@ -119,8 +136,8 @@ final class ReadBatcher {
   void answered(long id, List<Query.Answer> answers, long appliedSlot) {
     Round round = rounds.remove(id);
     if (round != null) {
-      for (int i = 0; i < answers.size(); i++) {
-        context.reply(round.reads.get(i), new Outcome.Answered(answers.get(i), appliedSlot));
+      for (Read read : round.reads) {
+        context.reply(read, new Outcome.Answered(answers.get(read.position), appliedSlot));
       }
     }
   }
@@ -172,8 +189,10 @@ final class ReadBatcher {
     return rounds.values().stream().filter(round -> round.local == null);
   }
 
-  private Round startRound(List<Read> reads, long now) {
-    Round round = new Round(context.nextId(), reads, new RetryTimer(context.settings, now));
+  private Round startRound(Collection<Read> reads, long now) {
+    Round round =
+        new Round(context.nextId(), new ArrayList<>(reads), new RetryTimer(context.settings, now));
+    reads.forEach(read -> read.round = round);
     rounds.put(round.id, round);
     return round;
   }
@@ -183,6 +202,9 @@ final class ReadBatcher {
   }
 
   private void askLearner(Round round, long minSlot, long minRevision) {
+    for (int i = 0; i < round.reads.size(); i++) {
+      round.reads.get(i).position = i;
+    }
     round.local =
         new LocalRead(
             context.incarnation,

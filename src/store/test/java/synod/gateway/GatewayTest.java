@@ -747,6 +747,27 @@ class GatewayTest {
   }
 
   @Test
+  void aReadThatTimesOutLeavesItsRoundAndTheOthersGetTheirOwnAnswers() {
+    serving();
+    long beforeIndex = read(50);
+    long afterIndex = read(100);
+    long patient = read(1_000);
+    gateway.flush(now);
+    later(millis(50));
+    readIndex(output.lastReadIndexRequest().id(), 12);
+    Gateway.LocalRead asked = output.localReads.get(0);
+    assertThat(asked.queries()).hasSize(2);
+
+    later(millis(50));
+    Query.KeyAnswer own = new Query.KeyAnswer(null, 8);
+    gateway.answered(asked.id(), List.of(new Query.KeyAnswer(null, 7), own), 13);
+
+    assertThat(output.refusal(beforeIndex)).isEqualTo(Reason.UNAVAILABLE);
+    assertThat(output.refusal(afterIndex)).isEqualTo(Reason.UNAVAILABLE);
+    assertThat(output.outcomes(patient)).containsExactly(new Outcome.Answered(own, 13));
+  }
+
+  @Test
   void aReadThatTheLearnerCanNeverAnswerIsRefusedWithItsReason() {
     long handle = staleRead(1_000);
     long id = output.localReads.get(0).id();
