@@ -21,6 +21,9 @@ import synod.store.backend.StoreKeys;
  *
  * <p>Invariant: after each log entry, {@link #left} contains exactly the stored records that belong
  * to no open session or have been acknowledged.
+ *
+ * <p>Invariant: after each log entry, {@link #left} has at most {@link #MAX_GROUPS} bit sets. An
+ * entry exceeds its deletion budget if that is necessary to keep this limit.
  */
 final class ObsoleteResults {
   /**
@@ -39,6 +42,13 @@ final class ObsoleteResults {
 
   /** The number of consecutive sequence numbers whose records are tracked in one bit set. */
   private static final int GROUP = 1024;
+
+  /**
+   * The maximum number of bit sets that wait for later entries. Each takes about 250 bytes of heap,
+   * even for a single record, so a limit on the records would not bound their memory. A session's
+   * window spans two bit sets, and all sessions may end at once.
+   */
+  static final int MAX_GROUPS = 2 * Sessions.MAX_OPEN;
 
   /** The maximum number of summaries. Each takes about 150 bytes of heap. */
   static final int SUMMARIES = 2048;
@@ -109,15 +119,16 @@ final class ObsoleteResults {
   }
 
   /**
-   * Deletes records left over from earlier log entries, within the current entry's deletion budget.
+   * Deletes records left over from earlier log entries, within the current entry's deletion budget
+   * or until at most {@link #MAX_GROUPS} bit sets remain.
    */
   void endEntry() {
     var groups = left.entrySet().iterator();
-    while (mayDelete() && groups.hasNext()) {
+    while (deletesMore() && groups.hasNext()) {
       var next = groups.next();
       BitSet sequences = next.getValue();
       long first = next.getKey().number() * GROUP;
-      for (int i = sequences.nextSetBit(0); i >= 0 && mayDelete(); i = sequences.nextSetBit(i)) {
+      for (int i = sequences.nextSetBit(0); i >= 0 && deletesMore(); i = sequences.nextSetBit(i)) {
         deleteNow(next.getKey().session(), first + i);
         sequences.clear(i);
       }
@@ -126,6 +137,10 @@ final class ObsoleteResults {
       }
     }
     recordsAllowed = 0;
+  }
+
+  private boolean deletesMore() {
+    return mayDelete() || left.size() > MAX_GROUPS;
   }
 
   private boolean mayDelete() {
