@@ -4,7 +4,6 @@ import static java.util.Objects.requireNonNull;
 
 import java.util.HashMap;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -79,7 +78,7 @@ final class LaggingWatches {
   }
 
   private static <K, V> void add(Map<K, Set<V>> sets, K key, V value) {
-    sets.computeIfAbsent(key, first -> new LinkedHashSet<>(2)).add(value);
+    sets.computeIfAbsent(key, first -> ShrinkingMap.newSet()).add(value);
   }
 
   private static <K, V> void remove(Map<K, Set<V>> sets, K key, V value) {

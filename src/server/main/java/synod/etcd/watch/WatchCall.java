@@ -2,10 +2,10 @@ package synod.etcd.watch;
 
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.LongFunction;
@@ -36,7 +36,10 @@ public final class WatchCall implements CallHandler<WatchRequest> {
   private final Supplier<AccessControl> access;
   private final Answers<WatchResponse> answers;
   private final WatchOutbox outbox;
-  private final Map<Long, Watcher> watchers = new HashMap<>();
+
+  /** A tree, because a hash table would keep its size after the watches are cancelled. */
+  private final Map<Long, Watcher> watchers = new TreeMap<>();
+
   private final WatchProgress.Positions positions = new WatchProgress.Positions();
   private long lastId = -1;
 

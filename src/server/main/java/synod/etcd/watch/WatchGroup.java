@@ -4,11 +4,11 @@ import static java.util.Objects.requireNonNull;
 
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import synod.model.KeyRange;
 
@@ -18,13 +18,16 @@ import synod.model.KeyRange;
  * may be read from any thread.
  */
 final class WatchGroup {
+  private static final Comparator<Watcher> BY_ID = Comparator.comparingLong(Watcher::id);
+
   private final WatchFilter filter;
   private final byte @Nullable [] end;
 
   /** This group's sequence number: how many groups were created before it. */
   private final long number;
 
-  private final Map<WatchCall, Set<Watcher>> ofCalls = new LinkedHashMap<>(2);
+  /** These collections shrink, because only the current watches count against the budget. */
+  private final Map<WatchCall, Set<Watcher>> ofCalls = new ShrinkingMap<>();
 
   WatchGroup(WatchFilter filter, long number) {
     this.filter = filter;
@@ -56,7 +59,7 @@ final class WatchGroup {
   }
 
   void add(Watcher watcher) {
-    ofCalls.computeIfAbsent(watcher.call(), first -> new LinkedHashSet<>(2)).add(watcher);
+    ofCalls.computeIfAbsent(watcher.call(), first -> new TreeSet<>(BY_ID)).add(watcher);
   }
 
   void remove(Watcher watcher) {
