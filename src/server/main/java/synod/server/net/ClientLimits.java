@@ -31,6 +31,9 @@ public record ClientLimits(
   /** The heap that is set aside for an idle connection. */
   static final int CONNECTION_BYTES = 8 << 10;
 
+  /** The number of streams whose entries in a connection's tables count as part of it. */
+  static final int TYPICAL_STREAMS = 32;
+
   /** File descriptors reserved for the state, the log, snapshots, peer connections and the JVM. */
   static final int RESERVED_DESCRIPTORS = 1024;
 
@@ -95,6 +98,14 @@ public record ClientLimits(
   /** Maximum number of open requests of authenticated clients. */
   public int streams() {
     return (int) (streamBytes * 3 / 4 / STREAM_BYTES);
+  }
+
+  /**
+   * Maximum total by which the tables of all connections may grow beyond {@link #TYPICAL_STREAMS},
+   * in streams. A table keeps about 60 bytes for a stream that has ended.
+   */
+  long tableGrowth() {
+    return 16L * streams();
   }
 
   /**

@@ -81,6 +81,12 @@ final class Connection extends ChannelDuplexHandler {
   /** Whether the connection was accepted beyond the limit, for probes and operators only. */
   boolean isExtra;
 
+  /**
+   * The most {@link #exchanges} that were open at once, or {@link ClientLimits#TYPICAL_STREAMS} if
+   * that is more. The connection's tables, including Netty's, never shrink below that size.
+   */
+  int tableSize = ClientLimits.TYPICAL_STREAMS;
+
   /** The bytes that this connection contributes to the total in {@link Connections}. */
   long counted;
 

@@ -71,6 +71,9 @@ final class Connections {
 
   private long buffered;
 
+  /** See {@link ClientLimits#tableGrowth}. */
+  private long tableGrowth;
+
   /** The total size of the small responses that have not been written yet. */
   private long unsent;
 
@@ -219,6 +222,7 @@ final class Connections {
       group(connection).ofAddresses.add(connection.address, -1);
     }
     buffered -= connection.counted;
+    tableGrowth -= connection.tableSize - ClientLimits.TYPICAL_STREAMS;
     List.copyOf(connection.exchanges).forEach(Exchange::closed);
     if (isDraining && all.isEmpty()) {
       drained.complete(null);
@@ -292,6 +296,7 @@ final class Connections {
     } else {
       pool.add(connection, exchange.weight);
       connection.exchanges.add(exchange);
+      limitTables(connection);
       exchange.admitted(pool.memory);
       if (hasFewHeaders) {
         connection.dispatcher.handle(exchange);
@@ -299,6 +304,25 @@ final class Connections {
         exchange.refuse(431, Exchange.TOO_MANY_HEADERS);
       }
     }
+  }
+
+  /**
+   * Counts a connection's new request. If the tables have grown too much, closes the connection
+   * with the most unused room, which is never the given one, because its tables are full.
+   */
+  private void limitTables(Connection grown) {
+    if (grown.exchanges.size() > grown.tableSize) {
+      grown.tableSize++;
+      tableGrowth++;
+      while (tableGrowth > limits.tableGrowth()) {
+        Collections.max(all, Comparator.comparingInt(Connections::unusedGrowth)).abort();
+      }
+    }
+  }
+
+  private static int unusedGrowth(Connection connection) {
+    return connection.tableSize
+        - Math.max(ClientLimits.TYPICAL_STREAMS, connection.exchanges.size());
   }
 
   private Pool pool(Exchange exchange) {

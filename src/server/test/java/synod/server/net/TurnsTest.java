@@ -95,6 +95,28 @@ class TurnsTest {
   }
 
   @Test
+  void connectionsCannotKeepTheTablesOfUnlimitedEndedStreams() {
+    ClientLimits limits = new ClientLimits(8 << 20, 1 << 20, 3 << 20, 4 << 20, 20_000);
+    FakeNetwork small = new FakeNetwork(1 << 20, limits);
+    small.serve(handled::add);
+    FakeNetwork.Client modest = small.connect("127.0.0.1").send(PREFACE + gets(2));
+    int growth = 100;
+    int fitting = (int) (limits.tableGrowth() / growth);
+    List<FakeNetwork.Client> emptied = new ArrayList<>();
+    for (int i = 0; i < fitting + 3; i++) {
+      handled.clear();
+      emptied.add(
+          small.connect("127.0.0.1").send(PREFACE + gets(ClientLimits.TYPICAL_STREAMS + growth)));
+      assertThat(handled).hasSize(ClientLimits.TYPICAL_STREAMS + growth);
+      handled.forEach(Exchange::abort);
+      assertThat(emptied.get(i).isOpen()).isTrue();
+    }
+
+    assertThat(emptied).filteredOn(FakeNetwork.Client::isOpen).hasSize(fitting);
+    assertThat(modest.isOpen()).isTrue();
+  }
+
+  @Test
   void aStoppingServerAnswersTheStreamsThatCrossItsGoAway() {
     network.serve(handled::add);
     FakeNetwork.Client client = network.connect("127.0.0.1").send(PREFACE);
