@@ -30,7 +30,7 @@ import synod.storage.file.Identity;
  * @param name the value of {@code --name}
  * @param members peer URLs by name, including this node
  * @param witnesses the names of the members that the flags make witnesses
- * @param isRunning whether the node must join a running cluster
+ * @param isRunning whether an empty node must join a running cluster
  * @param advertised the node's current peer URL, if it is given
  */
 record EtcdCluster(
@@ -130,7 +130,9 @@ record EtcdCluster(
 
   private Config config(Map<String, String> others, String self, Map<String, Entry> listed) {
     Map<String, String> settings = new HashMap<>(others);
-    settings.put("synod.forms-cluster", Boolean.toString(!isRunning));
+    // As in etcd, restored members form a cluster even if they keep the flags with which they
+    // joined.
+    settings.put("synod.forms-cluster", Boolean.toString(!isRunning || data.awaitsFormation()));
     settings.put("synod.cluster.name", CLUSTER_NAME);
     settings.put(
         "synod.cluster.nodes",

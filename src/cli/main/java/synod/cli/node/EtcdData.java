@@ -106,6 +106,14 @@ record EtcdData(Path directory) {
     return Files.exists(restored()) && !EtcdDirectory.exists(directory);
   }
 
+  /** Whether the directory holds restored data from which no cluster has formed yet. */
+  boolean awaitsFormation() {
+    return identity()
+        .map(Identity::membership)
+        .map(stored -> !stored.isFormed() && !stored.origin().isEmpty())
+        .orElseGet(() -> Files.exists(restored()) || EtcdDirectory.exists(directory));
+  }
+
   Path forcedMarker() {
     return directory.resolve("_forced");
   }

@@ -23,6 +23,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -344,6 +345,26 @@ class EtcdClusterTest {
     }
     assertThat(directory.resolve("a/member.etcd/wal")).exists();
     assertThatThrownBy(this::runEtcd).isInstanceOf(IOException.class);
+  }
+
+  @Test
+  void restoredDataFormsAClusterEvenWithTheFlagsOfAJoiningMember() throws Exception {
+    EtcdSettings settings =
+        settings(
+            "a",
+            a,
+            "--initial-cluster=a=http://127.0.0.1:%d,b=http://127.0.0.1:%d"
+                .formatted(a.akka(), b.akka()),
+            "--initial-cluster-state=existing");
+    Supplier<NodeConfig> node = () -> ConfigReader.read(settings.config(), "a");
+    assertThat(node.get().joining().formsCluster()).as("without data").isFalse();
+
+    Path backup = Files.write(directory.resolve("backup"), EmptyBackup.bytes());
+    settings.data().restore(BackupFile.verify(backup), Restore.Revisions.KEEP);
+    assertThat(node.get().joining().formsCluster()).as("at the first start").isTrue();
+
+    settings.data().assignTo(node.get());
+    assertThat(node.get().joining().formsCluster()).as("after an early restart").isTrue();
   }
 
   @Test
