@@ -156,14 +156,19 @@ final class TransactionCheck {
       deletes.put(range.key(), range);
     }
 
-    /** Whether {@code outer}, which begins no later than {@code inner}, contains all its keys. */
+    /**
+     * Whether {@code outer}, which begins no later than {@code inner}, contains all its keys. The
+     * time depends only on the shorter range, because a long one may meet every other step.
+     */
     private static boolean endsWithin(KeyRange inner, KeyRange outer) {
+      if (inner.isOneKey()) {
+        return outer.contains(inner.key());
+      } else if (outer.isOneKey()) {
+        // A range that has only this key counts as larger, and so replaces the single key.
+        return false;
+      }
       return outer.isOpen()
-          || (!inner.isOpen() && Arrays.compareUnsigned(end(inner), end(outer)) <= 0);
-    }
-
-    private static byte[] end(KeyRange range) {
-      return range.isOneKey() ? Arrays.copyOf(range.key(), range.key().length + 1) : range.end();
+          || (!inner.isOpen() && Arrays.compareUnsigned(inner.end(), outer.end()) <= 0);
     }
   }
 }

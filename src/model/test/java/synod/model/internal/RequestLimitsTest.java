@@ -2,8 +2,11 @@ package synod.model.internal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.sun.management.ThreadMXBean;
+import java.lang.management.ManagementFactory;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.Random;
@@ -48,6 +51,24 @@ class RequestLimitsTest {
     }
 
     assertThat(RequestLimits.HIGHEST.check(new Command.Transact(of(steps)))).isEmpty();
+  }
+
+  @Test
+  void aLongKeyIsNotCopiedForTheDeletesNextToIt() {
+    byte[] longKey = Arrays.copyOf(key(500), 1 << 20);
+    List<Step> steps = new ArrayList<>();
+    steps.add(new Transaction.Delete(KeyRange.of(longKey), false));
+    for (int i = 0; i < 500; i++) {
+      steps.add(new Transaction.Delete(KeyRange.of(key(i)), false));
+      steps.add(new Transaction.Delete(new KeyRange(key(1_000 - i), key(1_001 - i)), false));
+    }
+    Transaction transaction = of(steps);
+    assertThat(TransactionAnalysis.changesKeyTwice(transaction)).isFalse();
+
+    ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+    long before = threads.getCurrentThreadAllocatedBytes();
+    TransactionAnalysis.changesKeyTwice(transaction);
+    assertThat(threads.getCurrentThreadAllocatedBytes() - before).isLessThan(longKey.length);
   }
 
   @Test
