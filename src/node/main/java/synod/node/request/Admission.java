@@ -57,6 +57,13 @@ final class Admission {
       return refusal;
     }
     long room = heaps.roomForPendingKeys();
+    // An overwrite can enlarge its key's version, so it must fit too. Negative room means that a
+    // member has been given too small a heap, and refusing overwrites would not help that member.
+    if (heaps.isIndexFull() && room >= 0 && growth > room) {
+      String why = "the key index has no room for this write; ";
+      return Optional.of(
+          new Outcome.Refused(Reason.QUOTA_EXCEEDED, why + heaps.describeFullIndex()));
+    }
     boolean fits = pending.tryAdd(growth, room);
     pending.settleAbove(fits ? room / 2 : 0, barrier);
     return fits ? refusal : Optional.of(TOO_MANY_KEYS);

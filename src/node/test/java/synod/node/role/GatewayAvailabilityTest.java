@@ -21,16 +21,19 @@ import synod.model.internal.FormatVersion;
 import synod.model.internal.Query;
 import synod.model.internal.Result;
 import synod.model.internal.Selection;
+import synod.model.internal.SessionId;
 import synod.model.request.Operation;
 import synod.model.request.Outcome;
 import synod.node.TestMembers;
 import synod.node.TestRequests;
 import synod.node.TestViews;
+import synod.node.config.HeapBudget;
 import synod.node.message.GatewayMessage;
 import synod.node.request.Requests;
 import synod.node.runtime.LocalRoles;
 import synod.node.runtime.NodeContext;
 import synod.node.runtime.ReaderThreads;
+import synod.node.state.MemberHeaps;
 import synod.node.state.RequestQueue;
 import synod.paxos.Ballot;
 import synod.paxos.Role;
@@ -39,10 +42,15 @@ import synod.storage.FakeStorage;
 import synod.storage.file.TransientStorageFailure;
 import synod.store.KvStateMachine;
 import synod.store.backend.MemoryStore;
+import synod.store.log.CommandCodec;
+import synod.store.log.EntryCodec;
+import synod.store.log.SessionCommand;
 
 /** Tests the gateway of a node that is stopping, or whose learner is unavailable. */
 class GatewayAvailabilityTest {
   private static final long NOW = 1_000_000_000L;
+  private static final Command PUT =
+      new Command.Put(new byte[100], new byte[0], Command.Condition.NONE, false);
 
   private final NodeContext node =
       new NodeContext(
@@ -57,12 +65,13 @@ class GatewayAvailabilityTest {
   private final TestInbox<GatewayMessage> self = TestInbox.create();
   private final Requests requests = TestRequests.of(node);
   private final TestInbox<Done> leaving = TestInbox.create();
+  private KvStateMachine machine;
   private GatewayActor gateway;
 
   @BeforeEach
   void start() {
     roles.gateway().bind(self.getRef());
-    new KvStateMachine(new MemoryStore(), FormatVersion.LATEST, node.views());
+    machine = new KvStateMachine(new MemoryStore(), FormatVersion.LATEST, node.views());
     ReaderThreads threads = new ReaderThreads(readers::add, readers::add);
     gateway =
         DetachedRole.create(
@@ -97,9 +106,8 @@ class GatewayAvailabilityTest {
   }
 
   private CompletableFuture<Outcome> put() {
-    Command put = new Command.Put(new byte[100], new byte[0], Command.Condition.NONE, false);
     return requests
-        .submitAsNode(new Operation.Write(put), null, Duration.ofMillis(1))
+        .submitAsNode(new Operation.Write(PUT), null, Duration.ofMillis(1))
         .toCompletableFuture();
   }
 
@@ -129,6 +137,42 @@ class GatewayAvailabilityTest {
     barriers.get(0).caller().accept(new Outcome.Written(new Result.Done(), 1));
 
     assertThat(put()).isNotDone();
+  }
+
+  @Test
+  void overwritesCannotGrowTheIndexBeyondWhatARestartLoads() {
+    long heap = 16 << 20;
+    MemberHeaps heaps = node.state().heaps();
+    heaps.reported(node.name(), heap, List.of(node.config().self()));
+    storeKeyOfPut();
+
+    heaps.indexBytes(HeapBudget.loadableIndex(heap) - 10);
+    assertThat(put().getNow(null))
+        .isInstanceOfSatisfying(
+            Outcome.Refused.class,
+            refused -> assertThat(refused.reason()).isEqualTo(Reason.QUOTA_EXCEEDED));
+
+    heaps.indexBytes(HeapBudget.KEY_INDEX.of(heap));
+    assertThat(put()).isNotDone();
+  }
+
+  @Test
+  void overwritesContinueIfAMemberHasTooSmallAHeapForTheIndex() {
+    long heap = 16 << 20;
+    node.state().heaps().reported(node.name(), heap, List.of(node.config().self()));
+    storeKeyOfPut();
+    node.state().heaps().indexBytes(heap);
+
+    assertThat(put()).isNotDone();
+  }
+
+  private void storeKeyOfPut() {
+    List<SessionCommand> commands =
+        List.of(
+            new SessionCommand(1, null, 0, 0, new Command.OpenSession(60_000)),
+            new SessionCommand(2, new SessionId(1, 0), 1, 0, PUT));
+    machine.apply(
+        1, List.of(EntryCodec.encode(0, List.of(CommandCodec.encode(7, "n1", commands)))));
   }
 
   @Test
