@@ -298,9 +298,17 @@ public abstract class Exchange {
     return isWaiting;
   }
 
-  /** Whether the server only waits for an event, or for the body of an HTTP/1 request. */
+  /** Whether the client has closed its sending side, which looks the same as a disconnection. */
+  boolean mayBeAbandoned() {
+    return false;
+  }
+
+  /**
+   * Whether the server only waits for an event or for the body of an HTTP/1 request, or the client
+   * may have left.
+   */
   boolean isEvictable() {
-    return isWaiting || (version() != Version.HTTP_2 && !body.isComplete());
+    return isWaiting || mayBeAbandoned() || (version() != Version.HTTP_2 && !body.isComplete());
   }
 
   // The memory of the request
@@ -593,13 +601,13 @@ public abstract class Exchange {
   /**
    * Whether the client has taken too long to read the response or to finish its request. The client
    * of an open-ended response may stop reading indefinitely; it is disconnected only when other
-   * requests need the memory.
+   * requests need the memory, or when it may have left.
    */
   boolean isOverdue() {
     if (isSent()) {
       return isSilentFor(maxPause);
     }
-    return (stage != Stage.OPEN || !handler.isOpenEnded()) && isStalledFor(maxPause);
+    return stage == Stage.OPEN && handler.isOpenEnded() ? mayBeAbandoned() : isStalledFor(maxPause);
   }
 
   /** Ends the exchange immediately, and drops the response that the client has not read. */

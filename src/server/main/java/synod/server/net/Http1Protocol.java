@@ -176,7 +176,8 @@ final class Http1Protocol extends ChannelInboundHandlerAdapter implements Connec
 
   /**
    * A client that has closed its sending side has either disconnected or is waiting for its last
-   * response. A short response is therefore still sent, but a long-running one is ended.
+   * response. A short response is therefore still sent, but a long-running one is ended, even if it
+   * turns out to be long-running only later: see {@link Exchange#isOverdue}.
    */
   @Override
   public void userEventTriggered(ChannelHandlerContext context, Object event) {
@@ -189,8 +190,6 @@ final class Http1Protocol extends ChannelInboundHandlerAdapter implements Connec
       connection.abort();
     } else if (!current.body().isComplete()) {
       current.breakOff();
-    } else {
-      current.setWaiting(true);
     }
   }
 
@@ -393,6 +392,11 @@ final class Http1Protocol extends ChannelInboundHandlerAdapter implements Connec
       } else {
         connection.channel.close();
       }
+    }
+
+    @Override
+    boolean mayBeAbandoned() {
+      return isInputClosed;
     }
 
     @Override

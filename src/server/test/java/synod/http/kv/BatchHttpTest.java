@@ -145,6 +145,13 @@ class BatchHttpTest {
   }
 
   @Test
+  void aReadStopsWaitingEvenIfItsClientLeftBeforeTheWaitBegan() {
+    String read = "GET /v1/kv/a?consistency=stale&min-revision=1000000&timeout=20s HTTP/1.1";
+
+    assertThat(server.raw(read + "\r\nHost: 127.0.0.1\r\n\r\n")).isEmpty();
+  }
+
+  @Test
   void theTimeoutsOfABatchDoNotAddUp() throws Exception {
     Operation never = new Operation.StaleRead(new Query.Get(new byte[] {1}), 1_000_000);
     List<Request> reads = new ArrayList<>();
