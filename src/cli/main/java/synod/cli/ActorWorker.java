@@ -60,13 +60,15 @@ final class ActorWorker implements Worker {
 
   @Override
   public void submit(Operation operation, @Nullable Duration timeout, Consumer<Outcome> whenDone) {
-    Function<SynodClient, CompletionStage<Outcome>> execute =
-        client -> InternalClient.operations(client).outcome(operation, timeout);
+    execute(client -> InternalClient.operations(client).outcome(operation, timeout), whenDone);
+  }
+
+  private <T> void execute(Function<SynodClient, CompletionStage<T>> task, Consumer<T> whenDone) {
     started.thenAccept(
         system ->
-            AskPattern.<ClientActor.Command, Outcome>askWithStatus(
+            AskPattern.<ClientActor.Command, T>askWithStatus(
                     system,
-                    replyTo -> new ClientActor.Execute<>(execute, replyTo),
+                    replyTo -> new ClientActor.Execute<>(task, replyTo),
                     LONGEST,
                     system.scheduler())
                 // Run the callback inline. Otherwise, on small machines, Scala's future would start
@@ -74,9 +76,12 @@ final class ActorWorker implements Worker {
                 .thenAcceptAsync(whenDone, Runnable::run));
   }
 
+  /** An actor that stops does not wait for its client, whose last notices could then be lost. */
   @Override
   public void close() {
-    started.thenAccept(system -> system.tell(new ClientActor.Close()));
+    execute(
+        client -> client.closeAsync().thenApply(closed -> new ClientActor.Close()),
+        close -> started.join().tell(close));
   }
 
   @Override

@@ -85,7 +85,7 @@ final class ClientContext {
       scheduler.later(REVOKING, () -> revoked.complete(null));
       revoked.whenComplete((done, failure) -> worker.close());
     }
-    return deliver(worker.stopped().thenAccept(stopped -> {}));
+    return deliver(worker.finished().thenAccept(finished -> {}));
   }
 
   /**

@@ -225,6 +225,32 @@ class SynodClientTest {
   }
 
   @Test
+  void closingWaitsForTheFailoverListener() throws Exception {
+    RemoteGateway first = open(RemoteGateway.store());
+    RemoteGateway second = open(RemoteGateway.store());
+    CompletableFuture<Void> proceed = new CompletableFuture<>();
+    ClientSettings settings =
+        ClientSettings.builder()
+            .node("a", "127.0.0.1", first.port())
+            .node("b", "127.0.0.1", second.port())
+            .failoverListener(failover -> proceed.join())
+            .build();
+    SynodClient client = open(SynodClient.connect(settings));
+    get(client.get("a"));
+    (first.requests.get() > 0 ? first : second).close();
+    get(client.get("a"));
+
+    CompletableFuture<Void> closed = client.closeAsync().toCompletableFuture();
+
+    try {
+      assertThat(closed).failsWithin(Duration.ofMillis(200));
+    } finally {
+      proceed.complete(null);
+    }
+    get(closed);
+  }
+
+  @Test
   void blockedCallbacksStopNeitherTheClientNorOtherCallbacks() throws Exception {
     SynodClient client = open(SynodClient.connect(settings(open(RemoteGateway.store()).port())));
     CountDownLatch blocked = new CountDownLatch(50);

@@ -31,4 +31,12 @@ public interface Worker {
 
   /** Completes when the worker has stopped. */
   CompletionStage<?> stopped();
+
+  /**
+   * Completes when the worker has stopped, and the application's listeners have received its last
+   * events. {@link #stopped} does not wait for them, because they may be waiting for an operation.
+   */
+  default CompletionStage<?> finished() {
+    return stopped();
+  }
 }

@@ -407,7 +407,10 @@ public final class ClientSettings {
       return this;
     }
 
-    /** Sets the listener for failovers. Its calls are sequential and run on callback threads. */
+    /**
+     * Sets the listener for failovers. Its calls are sequential and run on callback threads.
+     * Closing the client waits for them.
+     */
     public Builder failoverListener(Consumer<Failover> value) {
       failoverListener = value;
       return this;

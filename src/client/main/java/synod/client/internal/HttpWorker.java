@@ -39,7 +39,7 @@ public final class HttpWorker implements Worker, ClientCore.Shell {
   private static final int CONNECT_MILLIS = 2_000;
 
   private final ClientSettings settings;
-  private final Consumer<ClientSettings.Failover> failovers;
+  private final SerialListener<ClientSettings.Failover> failovers;
   private final EventLoopGroup thread =
       new MultiThreadIoEventLoopGroup(
           1, new DefaultThreadFactory("synod-client", true), NioIoHandler.newFactory());
@@ -129,6 +129,11 @@ public final class HttpWorker implements Worker, ClientCore.Shell {
   @Override
   public CompletionStage<?> stopped() {
     return stopped;
+  }
+
+  @Override
+  public CompletionStage<?> finished() {
+    return stopped.thenCompose(done -> failovers.handled());
   }
 
   // Callbacks from ClientCore
