@@ -55,6 +55,13 @@ class SpringExampleTest {
                 project,
                 "-Dspring.config.name=missing",
                 "-Dsynod.election.name=billing",
+                "-Dspring.application.json={\"synod.client.endpoint\":\"a:1\"}"))
+        .contains("Synod has no property synod.client.endpoint ");
+    assertThat(
+            failedStart(
+                project,
+                "-Dspring.config.name=missing",
+                "-Dsynod.election.name=billing",
                 "-Dsynod.development-node=true",
                 "-Dos.arch=s390x"))
         .contains("org.rocksdb:rocksdbjni");
