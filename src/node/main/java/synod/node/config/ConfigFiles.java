@@ -29,6 +29,9 @@ public record ConfigFiles(
   /** A configuration that consists only of the defaults and the system properties. */
   public static final ConfigFiles DEFAULT = new ConfigFiles(null, null, Map.of());
 
+  /** The resource with Synod's default settings. */
+  static final String DEFAULTS = "/synod/application.conf";
+
   private static final String COMMAND_LINE = "command line";
   private static final String CLUSTER = "synod.cluster";
   private static final String APPLICATION_OWNS_THE_JVM =
@@ -78,7 +81,7 @@ public record ConfigFiles(
 
   /** Synod's own defaults, in files that no other library reads. */
   private static Config defaults() {
-    return ConfigFactory.parseResources(ConfigFiles.class, "/synod/application.conf")
+    return ConfigFactory.parseResources(ConfigFiles.class, DEFAULTS)
         .withFallback(ConfigFactory.parseResources(ConfigFiles.class, "/synod/actor-system.conf"))
         .withFallback(ConfigFactory.defaultReferenceUnresolved());
   }

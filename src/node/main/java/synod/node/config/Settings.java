@@ -2,6 +2,7 @@ package synod.node.config;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
+import com.typesafe.config.ConfigObject;
 import com.typesafe.config.ConfigOrigin;
 import com.typesafe.config.ConfigValue;
 import com.typesafe.config.ConfigValueType;
@@ -16,6 +17,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import synod.concurrent.Causes;
 import synod.membership.Hosts;
 
@@ -256,10 +258,24 @@ final class Settings {
   }
 
   /**
-   * Returns the value's file and line as a suffix for error messages; empty if there is no value.
+   * Returns the value's file and line as a suffix for error messages. It is empty if there is no
+   * value, or only Synod's default, whose file the user cannot edit.
    */
   private String where(String path) {
-    return value(path).map(value -> " (" + place(value.origin()) + ")").orElse("");
+    return value(path).stream()
+        .flatMap(Settings::leaves)
+        .map(ConfigValue::origin)
+        .filter(origin -> !ConfigFiles.DEFAULTS.equals("/" + origin.resource()))
+        .min(Comparator.comparingInt(ConfigOrigin::lineNumber))
+        .map(origin -> " (" + place(origin) + ")")
+        .orElse("");
+  }
+
+  /** The origin of an object is a mixture of all files that contribute to it. */
+  private static Stream<ConfigValue> leaves(ConfigValue value) {
+    return value instanceof ConfigObject object && !object.isEmpty()
+        ? object.values().stream().flatMap(Settings::leaves)
+        : Stream.of(value);
   }
 
   static String place(ConfigOrigin origin) {

@@ -361,6 +361,14 @@ class ConfigReaderTest {
         .isEqualTo(host);
   }
 
+  @Test
+  void anErrorDoesNotPointIntoTheDefaults() {
+    assertThat(problems("synod.security.tls.key = k"))
+        .singleElement()
+        .asString()
+        .endsWith("key and ca (test: 1)");
+  }
+
   private static String fingerprint(String settings) {
     return ConfigReader.read(with(settings), "n1").fingerprint();
   }
