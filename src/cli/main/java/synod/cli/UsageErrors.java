@@ -30,6 +30,8 @@ final class UsageErrors {
 
   /** Returns the end of a message that names the closest known word, or "" if none is close. */
   static String suggestion(String typed, Collection<String> known) {
-    return Spelling.nearest(typed, known).map(near -> "; did you mean " + near + "?").orElse("");
+    // Other stores call a put "set", which is spelled almost like its opposite.
+    String meant = typed.equals("set") && known.contains("put") ? "put" : typed;
+    return Spelling.nearest(meant, known).map(near -> "; did you mean " + near + "?").orElse("");
   }
 }

@@ -110,7 +110,9 @@ public final class EtcdCommand implements Runnable {
         () -> new ClientEndpoint(options),
         () -> {
           log.info(
-              "{} serves clients at {}",
+              node.self().isWitness()
+                  ? "{} is a witness, which stores no keys; it reports its health at {}"
+                  : "{} serves clients at {}",
               node.self().name(),
               String.join(", ", options.clientUrls()));
         });

@@ -237,6 +237,7 @@ class OneShotTest {
         "list a --from b             | give a PREFIX, or --from and --to",
         "put k two words             | unexpected argument words; quote an argument that contains",
         "pst k v                     | there is no command pst; did you mean put?",
+        "set k v                     | there is no command set; did you mean put?",
         "put k v --timeuot 3s        | unknown option --timeuot; did you mean --timeout?",
         "member promte n2            | there is no command promte; did you mean promote?",
         "frobnicate                  | there is no command frobnicate (synod --help",
