@@ -129,12 +129,12 @@ class SynodClientTest {
 
   @Test
   void aClientSkipsUnreachableAndSilentNodes() throws Exception {
-    int away;
+    RemoteGateway silent = open(RemoteGateway.silent());
+    RemoteGateway store = open(RemoteGateway.store());
+    int away; // Chosen last, so that no gateway can get the same port.
     try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       away = socket.getLocalPort();
     }
-    RemoteGateway silent = open(RemoteGateway.silent());
-    RemoteGateway store = open(RemoteGateway.store());
     SynodClient client = open(SynodClient.connect(settings(away, silent.port(), store.port())));
     assertThat(get(client.put("a", "1")).isApplied()).isTrue();
   }

@@ -49,8 +49,8 @@ class LeaseClusterTest {
       // The log entry that becomes due while the gateway is down is lost.
       cluster.kill("n1", Role.GATEWAY, Duration.ofMillis(TTL + 500));
       TestCluster.await(() -> !cluster.status("n1").isUp(Role.GATEWAY), "the gateway is down");
-      TestCluster.await(() -> cluster.status("n1").isUp(Role.GATEWAY), "the gateway is back");
       long slot = cluster.status("n1").appliedSlot();
+      TestCluster.await(() -> cluster.status("n1").isUp(Role.GATEWAY), "the gateway is back");
       long back = System.nanoTime();
 
       TestCluster.await(() -> cluster.status("n1").appliedSlot() > slot, "an entry is added");

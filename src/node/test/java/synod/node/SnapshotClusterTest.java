@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import synod.membership.MemberState;
@@ -37,7 +38,8 @@ class SnapshotClusterTest {
       TestCluster.delete(cluster.dataDirectory("n3").resolve("checkpoints"));
       put(cluster, "away", 10);
 
-      Queue<ProtocolEvent> n3 = events(cluster.start("n3"));
+      Queue<ProtocolEvent> n3 = new ConcurrentLinkedQueue<>();
+      cluster.start("n3", addingTo(n3));
       TestCluster.await(() -> cluster.status("n3").ready(), "n3 serves");
       assertThat(cluster.get("n3", "before07")).isEqualTo(VALUE);
       assertThat(cluster.get("n3", "away3")).isEqualTo(VALUE);
@@ -124,15 +126,16 @@ class SnapshotClusterTest {
 
   private static Queue<ProtocolEvent> events(Node node) {
     Queue<ProtocolEvent> events = new ConcurrentLinkedQueue<>();
-    node.services()
-        .events()
-        .listen(
-            event -> {
-              if (event instanceof NodeEvent.Protocol step) {
-                events.add(step.event());
-              }
-            });
+    node.services().events().listen(addingTo(events));
     return events;
+  }
+
+  private static Consumer<NodeEvent> addingTo(Queue<ProtocolEvent> events) {
+    return event -> {
+      if (event instanceof NodeEvent.Protocol step) {
+        events.add(step.event());
+      }
+    };
   }
 
   /**

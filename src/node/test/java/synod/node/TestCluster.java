@@ -23,6 +23,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -43,6 +44,7 @@ import synod.node.config.ConfigReader;
 import synod.node.config.FreePorts;
 import synod.node.config.NodeConfig;
 import synod.node.health.ClusterHealth;
+import synod.node.health.NodeEvent;
 import synod.node.message.ChaosMessage;
 import synod.node.message.LearnerMessage;
 import synod.node.message.MembersMessage;
@@ -198,9 +200,18 @@ public final class TestCluster implements AutoCloseable {
 
   /** Starts a node that behaves like a release with this format version. */
   Node start(String name, int formatVersion) {
+    return start(name, formatVersion, event -> {});
+  }
+
+  /** Starts a node whose events reach the listener from the first one on. */
+  Node start(String name, Consumer<NodeEvent> listener) {
+    return start(name, FormatVersion.LATEST, listener);
+  }
+
+  private Node start(String name, int formatVersion, Consumer<NodeEvent> listener) {
     Config own = configs.getOrDefault(name, config);
     NodeConfig node = ConfigReader.read(own, name);
-    Node started = Node.start(node, ConfigReader.akkaConfig(own, node), event -> {}, formatVersion);
+    Node started = Node.start(node, ConfigReader.akkaConfig(own, node), listener, formatVersion);
     running.put(name, started);
     return started;
   }

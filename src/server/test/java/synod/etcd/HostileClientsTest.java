@@ -94,6 +94,8 @@ class HostileClientsTest {
     for (RawHttp2 connection : connections) {
       connection.close();
     }
+    // Memory that is released later would be available to a test that has taken all of it.
+    EtcdServerTest.await(() -> heldBytes() == 0);
   }
 
   @AfterAll

@@ -16,7 +16,9 @@ import java.io.BufferedOutputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.net.Socket;
+import java.net.SocketException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -163,8 +165,14 @@ final class RawHttp2 implements AutoCloseable {
     return type;
   }
 
+  /** Waits until the server has closed its side too, so that the streams no longer count. */
   @Override
   public void close() throws IOException {
-    socket.close();
+    try (socket) {
+      socket.shutdownOutput();
+      in.transferTo(OutputStream.nullOutputStream());
+    } catch (SocketException alreadyClosed) {
+      // The server has reset the connection, or the test has closed it before.
+    }
   }
 }

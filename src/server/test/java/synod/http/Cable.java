@@ -40,7 +40,7 @@ final class Cable implements AutoCloseable {
   }
 
   /** Closes all connections, so that both ends notice, as they do when a node dies. */
-  void unplug() throws IOException {
+  synchronized void unplug() throws IOException {
     isPlugged = false;
     for (Socket each : sockets) {
       each.close();
@@ -54,19 +54,23 @@ final class Cable implements AutoCloseable {
   private void accept(int port) {
     while (true) {
       try {
-        Socket from = socket.accept();
-        if (!isPlugged) {
-          from.close();
-          continue;
-        }
-        Socket to = new Socket(InetAddress.getLoopbackAddress(), port);
-        sockets.addAll(List.of(from, to));
-        threads.execute(() -> copy(from, to));
-        threads.execute(() -> copy(to, from));
+        connect(socket.accept(), port);
       } catch (IOException closed) {
         return;
       }
     }
+  }
+
+  /** Synchronized, so that {@link #unplug} cannot miss a connection that is being set up. */
+  private synchronized void connect(Socket from, int port) throws IOException {
+    if (!isPlugged) {
+      from.close();
+      return;
+    }
+    Socket to = new Socket(InetAddress.getLoopbackAddress(), port);
+    sockets.addAll(List.of(from, to));
+    threads.execute(() -> copy(from, to));
+    threads.execute(() -> copy(to, from));
   }
 
   private void copy(Socket from, Socket to) {

@@ -354,8 +354,8 @@ class OneShotTest {
 
   @Test
   void unreachableNodesAreSkippedAndListedIfAllFail() throws IOException {
-    String away = closedAddress();
     FakeNode serving = gateway(STORED);
+    String away = closedAddress();
     for (int i = 0; i < 5; i++) {
       assertThat(runAsIs("put", "k", "v", "--http", away + "," + serving.address())).isZero();
     }

@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -68,11 +69,30 @@ class BenchRunTest {
     public void close() {}
   }
 
+  /**
+   * A meter asks for the process ids at each end of a window. Waiting there for the operations in
+   * flight gives every window a response, however late the network's thread runs.
+   */
+  private Servers answering(String version) {
+    return new NoServers() {
+      @Override
+      public String version() {
+        return version;
+      }
+
+      @Override
+      public List<Long> pids() {
+        CompletableFuture.runAsync(() -> {}, network).join();
+        return List.of();
+      }
+    };
+  }
+
   @Test
   void anUnavailableTargetIsSkippedAndItsEarlierResultsAreKept(@TempDir Path directory)
       throws Exception {
-    Target steady = new Target("steady", NoServers.of("a"), () -> new Dying(false));
-    Target dying = new Target("dying", NoServers.of("b"), () -> new Dying(true));
+    Target steady = new Target("steady", answering("a"), () -> new Dying(false));
+    Target dying = new Target("dying", answering("b"), () -> new Dying(true));
     new BenchRun(
             List.of(dying, steady),
             List.of(PUT, GET),

@@ -78,7 +78,13 @@ class LeaderTransferActorTest {
     actor.tell(new LeaderMessage.Move("n1", Duration.ofSeconds(2), asker.getRef()));
   }
 
+  /** The actor sets its timer after it has sent a handover, so time must not pass before that. */
   private void pass(Duration duration) {
+    TestProbe<LeaderMessage.Moved> idle = kit.createTestProbe();
+    String leader = node.facts().view().leader().proposer();
+    actor.tell(new LeaderMessage.Move(leader, Duration.ZERO, idle.getRef()));
+    idle.receiveMessage();
+
     nanos.addAndGet(duration.toNanos());
     time.timePasses(duration);
   }

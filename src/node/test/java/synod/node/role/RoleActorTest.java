@@ -2,9 +2,11 @@ package synod.node.role;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import akka.Done;
 import akka.actor.testkit.typed.javadsl.ActorTestKit;
 import akka.actor.testkit.typed.javadsl.FishingOutcomes;
 import akka.actor.testkit.typed.javadsl.ManualTime;
+import akka.actor.testkit.typed.javadsl.TestInbox;
 import akka.actor.testkit.typed.javadsl.TestProbe;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.Behavior;
@@ -224,11 +226,14 @@ public class RoleActorTest {
    * Advances time by the supervisor's restart delay. The restarted actor then waits for the rest of
    * the downtime.
    */
-  private void passRestart() {
+  private void passRestart(ActorRef<RoleMessage> actor) {
+    // The supervisor drops this message, but a restarted role that is still down answers it.
+    TestInbox<Done> answers = TestInbox.create();
     TestCluster.await(
         () -> {
-          pass(RoleActor.RESTART_DELAY);
-          return roles.lifecycle(Role.ACCEPTOR).downtimeLeft() == 0;
+          actor.<Object>unsafeUpcast().tell(new GatewayMessage.Drain(answers.getRef()));
+          time.timePasses(RoleActor.RESTART_DELAY);
+          return answers.hasMessages();
         },
         "the supervisor has restarted the role");
   }
@@ -550,7 +555,7 @@ public class RoleActorTest {
   void failedStorageStopsTheRolePermanentlyEvenWhileItIsDown() {
     ActorRef<RoleMessage> acceptor = start(Role.ACCEPTOR);
     stop(acceptor, Role.ACCEPTOR);
-    passRestart();
+    passRestart(acceptor);
     acceptor.tell(new RoleMessage.StorageLost(new StorageFailure("disk gone", null)));
 
     kit.createTestProbe().expectTerminated(acceptor, Duration.ofSeconds(5));
@@ -562,10 +567,9 @@ public class RoleActorTest {
     ActorRef<RoleMessage> acceptor = start(Role.ACCEPTOR);
     stop(acceptor, Role.ACCEPTOR);
     roles.storageLost(new StorageFailure("disk gone", null));
-    passRestart();
 
+    passUntil(Role.ACCEPTOR, NodeFacts.RoleState.FAILED);
     kit.createTestProbe().expectTerminated(acceptor, Duration.ofSeconds(5));
-    awaitState(Role.ACCEPTOR, NodeFacts.RoleState.FAILED);
   }
 
   @Test

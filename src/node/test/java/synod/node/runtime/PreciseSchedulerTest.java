@@ -6,8 +6,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import akka.actor.Cancellable;
 import akka.actor.Scheduler.TaskRunOnClose;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -36,21 +39,36 @@ class PreciseSchedulerTest {
   @Test
   void timersFireInTheOrderInWhichTheyAreDueAndNotBefore() throws Exception {
     after(LONG, "never");
-    long began = System.nanoTime();
-    after(Duration.ofMillis(60), "third");
-    after(Duration.ofMillis(30), "second");
-    after(Duration.ZERO, "first");
+    // The test may be delayed at any point, so it knows each due time only within two bounds.
+    Map<String, Long> earliest = new HashMap<>();
+    Map<String, Long> latest = new HashMap<>();
+    for (int millis : List.of(60, 30, 0)) {
+      Duration delay = Duration.ofMillis(millis);
+      String name = millis + " ms";
+      earliest.put(name, System.nanoTime() + delay.toNanos());
+      after(delay, name);
+      latest.put(name, System.nanoTime() + delay.toNanos());
+    }
 
-    assertThat(List.of(fired.take(), fired.take(), fired.take()))
-        .containsExactly("first", "second", "third");
-    assertThat(System.nanoTime() - began).isGreaterThanOrEqualTo(60_000_000);
+    while (!earliest.isEmpty()) {
+      String name = fired.take();
+      long due = earliest.remove(name);
+      latest.remove(name);
+      assertThat(System.nanoTime()).as(name).isGreaterThanOrEqualTo(due);
+      assertThat(latest.values()).as("the timers after " + name).allMatch(other -> other >= due);
+    }
     assertThat(fired).isEmpty();
   }
 
   @Test
   void aCancelledTimerDoesNotFire() throws Exception {
+    // Occupies the scheduler's thread, so that the timer cannot fire before it is cancelled.
+    CompletableFuture<Void> proceed = new CompletableFuture<>();
+    scheduler.scheduleOnce(Duration.ZERO, proceed::join, here);
     Cancellable cancelled = after(Duration.ofMillis(50), "cancelled");
-    assertThat(cancelled.cancel()).isTrue();
+    boolean wasPending = cancelled.cancel();
+    proceed.complete(null);
+    assertThat(wasPending).isTrue();
     assertThat(cancelled.isCancelled()).isTrue();
     Cancellable done = after(Duration.ofMillis(100), "done");
 

@@ -1,11 +1,13 @@
 package synod.http.live;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatNoException;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
+import java.io.Writer;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -103,9 +105,10 @@ class EventsHttpTest {
   void anOpenStreamDoesNotDelayTheServersStop() throws Exception {
     try (Reader reader = open("", null)) {
       reader.next("status");
-      long start = System.nanoTime();
       server.close();
-      assertThat(Duration.ofNanos(System.nanoTime() - start)).isLessThan(Duration.ofSeconds(1));
+
+      // A stream that the server had waited for would be cut off, and reading it would fail.
+      assertThatNoException().isThrownBy(() -> reader.lines.transferTo(Writer.nullWriter()));
     }
   }
 

@@ -9,8 +9,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.BlockingQueue;
-import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
@@ -51,16 +50,21 @@ class PeerChannelsTest {
 
   @Test
   void aSlowTurnIsReported() throws Exception {
+    long began = System.nanoTime();
     NodeLoop loop = new NodeLoop("a");
     running.add(loop);
-    BlockingQueue<Long> turns = new LinkedBlockingQueue<>();
+    List<Long> turns = new CopyOnWriteArrayList<>();
     loop.onLongTurn(turns::add);
     long tooLong = TimeUnit.MILLISECONDS.toNanos(110);
     loop.submit(() -> keepBusy(0)).get();
     loop.submit(() -> keepBusy(tooLong)).get();
 
-    assertThat(turns.poll(10, TimeUnit.SECONDS)).isGreaterThanOrEqualTo(tooLong);
-    assertThat(turns).isEmpty();
+    // On a busy machine, any other turn may be slow too.
+    await(() -> turns.stream().anyMatch(nanos -> nanos >= tooLong));
+    assertThat(turns).allMatch(nanos -> nanos >= TimeUnit.MILLISECONDS.toNanos(100));
+    assertThat(turns.stream().mapToLong(nanos -> nanos).sum())
+        .as("no turn is reported twice")
+        .isLessThan(System.nanoTime() - began);
   }
 
   private static void keepBusy(long nanos) {
