@@ -48,6 +48,9 @@ public final class MemoryBudget {
 
   private static final Duration TICK = Duration.ofMillis(200);
 
+  /** The size of the collector's regions, as set in {@code scripts/node.jvmopts}. */
+  private static final int REGION_BYTES = 4 << 20;
+
   private final EventLoop loop;
   private final long size;
 
@@ -77,6 +80,14 @@ public final class MemoryBudget {
   public MemoryBudget(EventLoop loop, long size) {
     this.loop = loop;
     this.size = size;
+  }
+
+  /**
+   * The heap that an array of this many bytes takes. G1 gives a whole region to an array that fills
+   * half of it, including the array's header.
+   */
+  public static long heapOf(long bytes) {
+    return bytes > REGION_BYTES / 2 - 64 ? Math.max(bytes, REGION_BYTES) : bytes;
   }
 
   /** The limit in bytes. */

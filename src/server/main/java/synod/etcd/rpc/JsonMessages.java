@@ -7,6 +7,7 @@ import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Descriptors.Descriptor;
+import com.google.protobuf.Descriptors.EnumDescriptor;
 import com.google.protobuf.Descriptors.EnumValueDescriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
@@ -212,10 +213,12 @@ public final class JsonMessages {
     return text.equals("true");
   }
 
+  /** All unknown numbers become one, because protobuf keeps each of them in a global table. */
   private static EnumValueDescriptor enumValue(FieldDescriptor field, String text) {
-    EnumValueDescriptor named = field.getEnumType().findValueByName(text);
-    return named != null
-        ? named
-        : field.getEnumType().findValueByNumberCreatingIfUnknown(Integer.parseInt(text));
+    EnumDescriptor type = field.getEnumType();
+    EnumValueDescriptor named = type.findValueByName(text);
+    EnumValueDescriptor known =
+        named != null ? named : type.findValueByNumber(Integer.parseInt(text));
+    return known != null ? known : type.findValueByNumberCreatingIfUnknown(-1);
   }
 }

@@ -1,7 +1,13 @@
 package synod.etcd.rpc;
 
+import static synod.server.MemoryBudget.heapOf;
+
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
+import java.util.List;
+import synod.etcd.messages.AuthRoleGetRequest;
+import synod.etcd.messages.AuthUserGetRequest;
+import synod.etcd.messages.AuthenticateRequest;
 import synod.etcd.messages.CampaignRequest;
 import synod.etcd.messages.LeaderRequest;
 import synod.etcd.messages.LockRequest;
@@ -9,6 +15,7 @@ import synod.etcd.messages.ProclaimRequest;
 import synod.etcd.messages.RequestOp;
 import synod.etcd.messages.ResignRequest;
 import synod.etcd.messages.TxnRequest;
+import synod.etcd.messages.WatchRequest;
 import synod.model.internal.RequestLimits;
 
 /**
@@ -20,16 +27,20 @@ final class ParseBudget {
   /** Maximum nesting of messages, which is also the protobuf library's limit. */
   static final int MAX_DEPTH = 100;
 
-  /**
-   * Heap size of the messages and the command for one transaction step, excluding keys and values.
-   */
-  private static final int STEP_BYTES = 400;
+  /** Heap size of the message and the command for one comparison, excluding keys and values. */
+  private static final int COMPARISON_BYTES = 400;
+
+  /** The same for one operation of a transaction, including the plan of its response. */
+  private static final int OPERATION_BYTES = 600;
+
+  /** The same for an operation that returns keys, whose response also keeps a scan. */
+  private static final int READING_OPERATION_BYTES = 1_200;
+
+  /** Heap size of one filter of a watch request, in a list that has room to grow. */
+  private static final long FILTER_BYTES = 6;
 
   /** The further keys and range ends that are derived from a lock's name to read its queue. */
   private static final long COPIES_OF_A_NAME = 5;
-
-  /** The size of the collector's regions, as set in {@code scripts/node.jvmopts}. */
-  private static final int REGION_BYTES = 4 << 20;
 
   private final EtcdError exceeded;
   private int left;
@@ -59,20 +70,24 @@ final class ParseBudget {
     return Math.max(length, 2 * heapOf(Math.min(length, limits.maxBytes())));
   }
 
-  /** G1 gives a whole region to an array that fills half of it, including the array's header. */
-  private static long heapOf(int bytes) {
-    return bytes > REGION_BYTES / 2 - 64 ? Math.max(bytes, REGION_BYTES) : bytes;
-  }
-
   /**
    * The bytes that a parsed request retains until it is answered. Every request is retained twice:
    * as a message for the response and the log of slow requests, and as a command or query.
    */
   static long retainedBy(Message request) {
-    long twice = 2 * heapOf(request.getSerializedSize());
-    return request instanceof TxnRequest transaction
-        ? twice + (long) STEP_BYTES * steps(transaction)
-        : twice + COPIES_OF_A_NAME * queueName(request).size() + leaderKey(request).size();
+    int size = request.getSerializedSize();
+    long twice = 2 * heapOf(size);
+    if (request instanceof TxnRequest transaction) {
+      return twice + stepBytes(transaction);
+    } else if (request instanceof WatchRequest watch) {
+      return twice + FILTER_BYTES * watch.getCreateRequest().getFiltersCount();
+    } else if (request instanceof AuthenticateRequest
+        || request instanceof AuthUserGetRequest
+        || request instanceof AuthRoleGetRequest) {
+      // Any user can send these strings, and one wide character doubles the array of a string.
+      return Math.max(twice, heapOf(2L * size));
+    }
+    return twice + COPIES_OF_A_NAME * queueName(request).size() + leaderKey(request).size();
   }
 
   /** The key that a request's command both compares and changes; empty if there is none. */
@@ -93,14 +108,22 @@ final class ParseBudget {
     return request instanceof LeaderRequest leader ? leader.getName() : ByteString.EMPTY;
   }
 
-  private static int steps(TxnRequest request) {
-    int steps = request.getCompareCount();
-    for (RequestOp operation : request.getSuccessList()) {
-      steps += 1 + steps(operation.getRequestTxn());
+  private static long stepBytes(TxnRequest request) {
+    return (long) COMPARISON_BYTES * request.getCompareCount()
+        + stepBytes(request.getSuccessList())
+        + stepBytes(request.getFailureList());
+  }
+
+  private static long stepBytes(List<RequestOp> operations) {
+    long bytes = 0;
+    for (RequestOp operation : operations) {
+      boolean returnsKeys =
+          operation.hasRequestRange()
+              || operation.getRequestPut().getPrevKv()
+              || operation.getRequestDeleteRange().getPrevKv();
+      bytes += returnsKeys ? READING_OPERATION_BYTES : OPERATION_BYTES;
+      bytes += operation.hasRequestTxn() ? stepBytes(operation.getRequestTxn()) : 0;
     }
-    for (RequestOp operation : request.getFailureList()) {
-      steps += 1 + steps(operation.getRequestTxn());
-    }
-    return steps;
+    return bytes;
   }
 }

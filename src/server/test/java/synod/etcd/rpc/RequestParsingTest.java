@@ -17,6 +17,7 @@ import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import synod.etcd.messages.AuthUserGetRequest;
 import synod.etcd.messages.CampaignRequest;
 import synod.etcd.messages.DeleteRangeRequest;
 import synod.etcd.messages.LeaderKey;
@@ -181,6 +182,36 @@ class RequestParsingTest {
                 ParseBudget.retainedBy(ProclaimRequest.newBuilder().setLeader(leader).build()),
                 ParseBudget.retainedBy(ResignRequest.newBuilder().setLeader(leader).build())))
         .allMatch(bytes -> bytes >= 3L * key.size());
+  }
+
+  @Test
+  void anOperationIsChargedForThePlanOfItsResponse() {
+    RequestOp.Builder range =
+        RequestOp.newBuilder().setRequestRange(RangeRequest.getDefaultInstance());
+    assertThat(ParseBudget.retainedBy(nested(TxnRequest.newBuilder().addFailure(range).build())))
+        .isGreaterThan(1_800);
+  }
+
+  @Test
+  void filtersAndStringsAreChargedForTheirDecodedSize() {
+    WatchCreateRequest.Builder filters =
+        WatchCreateRequest.newBuilder().addAllFiltersValue(Collections.nCopies(4_000, 1));
+    String wide = "\u0100".concat("a".repeat(1 << 20));
+    assertThat(
+            List.of(
+                ParseBudget.retainedBy(WatchRequest.newBuilder().setCreateRequest(filters).build())
+                    >= 6 * 4_000,
+                ParseBudget.retainedBy(AuthUserGetRequest.newBuilder().setName(wide).build())
+                    >= 4 << 20))
+        .containsExactly(true, true);
+  }
+
+  @Test
+  void unknownEnumNumbersInJsonAreNotKeptApart() {
+    RangeRequest example = RangeRequest.getDefaultInstance();
+    RangeRequest first = parse(JSON, "{\"sort_order\":7}".getBytes(UTF_8), example);
+    assertThat(first.getSortOrder()).isEqualTo(RangeRequest.SortOrder.UNRECOGNIZED);
+    assertThat(parse(JSON, "{\"sort_order\":8}".getBytes(UTF_8), example)).isEqualTo(first);
   }
 
   @Test
