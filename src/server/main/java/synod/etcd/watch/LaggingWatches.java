@@ -8,10 +8,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import synod.server.Collector;
 import synod.server.MemoryBudget;
+import synod.server.read.Slices;
 import synod.store.mvcc.Change;
+import synod.store.mvcc.KeySpace;
 
 /**
  * Brings lagging watches up to date. Clients take turns reading one page of the history, and so do
@@ -69,6 +72,10 @@ final class LaggingWatches {
   void add(Watcher watcher) {
     if (!watcher.isClosed()) {
       boolean isFirst = !byCall.containsKey(watcher.call());
+      Set<Watcher> alike = byFilter.get(watcher.filter());
+      if (alike != null) {
+        watcher.share(alike.iterator().next().filter());
+      }
       add(byCall, watcher.call(), watcher);
       add(byFilter, watcher.filter(), watcher);
       if (isFirst) {
@@ -133,8 +140,10 @@ final class LaggingWatches {
     // Attribute the read to the node, not to the client. A read that waited for one client's share
     // of the pinned views would block the watches of all other clients.
     Collector<Page> result = new Collector<>("", watcher::isClosed);
-    source
-        .send(isShort, keys -> new Page(keys, from, span, each -> select(each, filter)), result)
+    Function<KeySpace, Slices<Page>> page =
+        keys -> new Page(keys, from, span, each -> select(each, filter));
+    watcher
+        .usedBy(source.send(isShort, page, result))
         .whenComplete(
             (done, failure) -> {
               // The read counts until its page is shared, which limits the pages in memory.
@@ -174,7 +183,8 @@ final class LaggingWatches {
         .forEach(change -> events.add(requireNonNull(change.event(watcher.filter().need()))));
     if (!events.isEmpty() && !call.isBackedUp()) {
       watcher.advance(page.next());
-      call.catchUp(watcher, events, page.next() - 1, reserved)
+      watcher
+          .usedBy(call.catchUp(watcher, events, page.next() - 1, reserved))
           .thenRun(() -> watches.proceed(watcher));
       share(watcher.filter(), events, page);
       return;
@@ -187,21 +197,27 @@ final class LaggingWatches {
     } else if (page.from() <= page.compacted()) {
       call.endCompacted(watcher, page.compacted());
     } else if (page.isAtLargeRevision()) {
-      call.sendLarge(watcher, source)
-          .thenAccept(
-              isSent -> {
-                if (isSent) {
-                  watcher.advance(page.from() + 1);
-                  watches.proceed(watcher);
-                } else {
-                  source.after(Watches.RETRY, () -> watches.proceed(watcher));
-                }
-              });
+      sendLarge(watcher, page.from());
     } else {
       watcher.advance(page.next());
       watches.proceed(watcher);
       share(watcher.filter(), events, page);
     }
+  }
+
+  /** The response may wait for long, so it must not refer to a page and thus to an old index. */
+  private void sendLarge(Watcher watcher, long revision) {
+    watcher
+        .usedBy(watcher.call().sendLarge(watcher, source))
+        .thenAccept(
+            isSent -> {
+              if (isSent) {
+                watcher.advance(revision + 1);
+                watches.proceed(watcher);
+              } else if (!watcher.isClosed()) {
+                source.after(Watches.RETRY, () -> watches.proceed(watcher));
+              }
+            });
   }
 
   /**

@@ -3,7 +3,7 @@ package synod.etcd.watch;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
-import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -38,7 +38,7 @@ public final class WatchCall implements CallHandler<WatchRequest> {
   private final WatchOutbox outbox;
 
   /** A tree, because a hash table would keep its size after the watches are cancelled. */
-  private final Map<Long, Watcher> watchers = new TreeMap<>();
+  private final NavigableMap<Long, Watcher> watchers = new TreeMap<>();
 
   private final WatchProgress.Positions positions = new WatchProgress.Positions();
   private long lastId = -1;
@@ -63,6 +63,11 @@ public final class WatchCall implements CallHandler<WatchRequest> {
 
   Collection<Watcher> watchers() {
     return watchers.values();
+  }
+
+  /** The watches whose IDs are at least the given one, in the order of their IDs. */
+  Collection<Watcher> watchersFrom(long id) {
+    return watchers.tailMap(id, true).values();
   }
 
   WatchProgress.Positions positions() {

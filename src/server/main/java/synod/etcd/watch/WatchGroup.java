@@ -59,6 +59,7 @@ final class WatchGroup {
   }
 
   void add(Watcher watcher) {
+    watcher.share(filter);
     ofCalls.computeIfAbsent(watcher.call(), first -> new TreeSet<>(BY_ID)).add(watcher);
   }
 

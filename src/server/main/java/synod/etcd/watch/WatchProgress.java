@@ -1,6 +1,7 @@
 package synod.etcd.watch;
 
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
@@ -115,17 +116,25 @@ final class WatchProgress {
                 List.copyOf(calls),
                 call -> {
                   if (notifying.add(call)) {
-                    notifyIdle(call, List.copyOf(call.watchers()).iterator());
+                    notifyIdle(call, Long.MIN_VALUE);
                   }
                 }));
   }
 
-  /** Notifies some of a call's watches, and continues when the client has taken the responses. */
-  private void notifyIdle(WatchCall call, Iterator<Watcher> rest) {
+  /**
+   * Notifies some of a call's watches, and continues when the client has taken the responses. Only
+   * an ID is kept meanwhile, because a list would retain the watches that are cancelled.
+   */
+  private void notifyIdle(WatchCall call, long firstId) {
     long revision = delivered.getAsLong();
     CompletionStage<Void> sent = CallHandler.DONE;
-    for (int i = 0; i < Watches.WATCHES_PER_STEP && rest.hasNext(); i++) {
-      Watcher watcher = rest.next();
+    List<Watcher> part = new ArrayList<>();
+    Iterator<Watcher> rest = call.watchersFrom(firstId).iterator();
+    while (part.size() < Watches.WATCHES_PER_STEP && rest.hasNext()) {
+      part.add(rest.next());
+    }
+    Long nextId = rest.hasNext() ? rest.next().id() : null;
+    for (Watcher watcher : part) {
       if (watcher.group() != null) {
         if (watcher.wantsProgress()
             && !watcher.isActive()
@@ -135,8 +144,8 @@ final class WatchProgress {
         watcher.setActive(false);
       }
     }
-    if (rest.hasNext() && !call.isClosed()) {
-      sent.thenRun(() -> steps.add(() -> notifyIdle(call, rest)));
+    if (nextId != null) {
+      sent.thenRun(() -> steps.add(() -> notifyIdle(call, nextId)));
     } else {
       sent.thenRun(() -> notifying.remove(call));
     }

@@ -1,8 +1,12 @@
 package synod.etcd.watch;
 
+import static synod.server.MemoryBudget.heapOf;
+
+import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 import synod.etcd.messages.WatchCreateRequest;
 import synod.etcd.messages.WatchResponse;
+import synod.etcd.rpc.CallHandler;
 import synod.model.KeyRange;
 
 /** One watch of a client, with its filter and its position. Confined to the event loop. */
@@ -15,7 +19,10 @@ final class Watcher {
   private final long start;
   private final boolean wantsProgress;
   private final boolean allowsFragments;
-  private final WatchFilter filter;
+  private WatchFilter filter;
+
+  /** Completes when no read or unsent response refers to this watch any longer. */
+  private CompletionStage<?> use = CallHandler.DONE;
 
   /** The next revision to send. Invariant: all earlier matching changes have been sent. */
   private long next;
@@ -46,7 +53,7 @@ final class Watcher {
 
   /** The retained heap size. The key counts twice, because the index may hold a copy of it. */
   long bytes() {
-    return OVERHEAD_BYTES + 2L * range().key().length + range().end().length;
+    return OVERHEAD_BYTES + 2 * heapOf(range().key().length) + heapOf(range().end().length);
   }
 
   long id() {
@@ -67,6 +74,29 @@ final class Watcher {
 
   WatchFilter filter() {
     return filter;
+  }
+
+  /**
+   * Replaces the filter with an equal one. A collection of watches that keeps a filter must share
+   * it with all of them, because no budget would count the keys of a watch that has left.
+   */
+  void share(WatchFilter equal) {
+    filter = equal;
+  }
+
+  /**
+   * Keeps the watch's memory counted until a read or response has completed, even if the watch is
+   * cancelled. The previous use must have completed.
+   *
+   * @return the given stage
+   */
+  <T> CompletionStage<T> usedBy(CompletionStage<T> work) {
+    use = work;
+    return work;
+  }
+
+  CompletionStage<?> whenUnused() {
+    return use;
   }
 
   KeyRange range() {

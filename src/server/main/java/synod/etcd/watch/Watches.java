@@ -142,7 +142,10 @@ public final class Watches {
   }
 
   void remove(Watcher watcher) {
-    retained.release(watcher.call().client(), watcher.bytes());
+    watcher
+        .whenUnused()
+        .whenComplete(
+            (done, failure) -> retained.release(watcher.call().client(), watcher.bytes()));
     open.decrementAndGet();
     watcher.close();
     lagging.remove(watcher);

@@ -2,6 +2,7 @@ package synod.etcd.watch;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import java.lang.ref.WeakReference;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -47,6 +48,12 @@ final class FakeChanges implements ChangeSource {
 
   /** Whether reads of changes are blocked, as they are when no memory is available. */
   boolean holdsReads;
+
+  /** The reads that are blocked. */
+  final List<CompletableFuture<Void>> held = new ArrayList<>();
+
+  /** The keys of the latest read that was not blocked. */
+  WeakReference<KeySpace> lastRead;
 
   int reads;
 
@@ -134,9 +141,11 @@ final class FakeChanges implements ChangeSource {
     reads++;
     CompletableFuture<Void> done = new CompletableFuture<>();
     if (holdsReads) {
+      held.add(done);
       return done;
     }
     ReadView view = views.pin();
+    lastRead = new WeakReference<>(view.keys());
     pending.add(() -> step(open.apply(view.keys()), receiver, done, true));
     return done.whenComplete((nothing, failure) -> view.close());
   }

@@ -24,6 +24,8 @@ import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import synod.etcd.admin.EtcdOptions;
 import synod.etcd.messages.Event;
 import synod.etcd.messages.ResponseHeader;
@@ -34,6 +36,7 @@ import synod.etcd.messages.WatchRequest;
 import synod.etcd.messages.WatchResponse;
 import synod.etcd.rpc.Answers;
 import synod.etcd.rpc.CallHandler;
+import synod.etcd.rpc.EtcdError;
 import synod.model.KeyRange;
 import synod.model.internal.AccessControl;
 import synod.model.internal.Command;
@@ -53,9 +56,9 @@ class WatchesTest {
 
   private final FakeChanges changes = new FakeChanges();
   private final MemoryBudget memory = new MemoryBudget(LOOP, 32 << 20);
+  private final RequestMemory retained = new RequestMemory(14 << 20);
   private final Watches watches =
-      new Watches(
-          changes, new RequestMemory(14 << 20), new AtomicLong(), EtcdOptions.PROGRESS_INTERVAL);
+      new Watches(changes, retained, new AtomicLong(), EtcdOptions.PROGRESS_INTERVAL);
 
   @AfterAll
   static void stop() {
@@ -344,6 +347,107 @@ class WatchesTest {
           }
           changes.answerAll();
           assertThat(next.call.watchers()).hasSize(10_000);
+        });
+  }
+
+  @Test
+  void aRangeEndCountsWithTheRegionThatItTakes() {
+    onLoop(
+        () -> {
+          new Client().watch(of("a", "b".repeat((2 << 20) - 14)));
+          changes.answerAll();
+          assertThat(retained.held()).isGreaterThan(4 << 20);
+        });
+  }
+
+  @Test
+  void theWatchesOfAGroupOrQueueShareTheKeysThatItKeeps() {
+    onLoop(
+        () -> {
+          changes.put("a", "1");
+          Client client = new Client();
+          client.watch(of("a", "b"));
+          client.watch(of("a", "b"));
+          changes.answerAll();
+          changes.holdsReads = true;
+          IntStream.range(0, 4).forEach(i -> client.watch(of("a", "c").setStartRevision(1)));
+          changes.answerAll();
+          List<WatchFilter> filters = client.call.watchers().stream().map(Watcher::filter).toList();
+          assertThat(List.of(filters.get(0) == filters.get(1), filters.get(4) == filters.get(5)))
+              .containsExactly(true, true);
+        });
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {10, Page.MAX_BYTES})
+  void aCancelledWatchCountsUntilItsEventsHaveBeenWritten(int valueBytes) {
+    onLoop(
+        () -> {
+          changes.put("a", "x".repeat(valueBytes));
+          Client client = new Client();
+          client.isSlow = true;
+          client.watch(of("a", "").setStartRevision(1));
+          changes.answerAll();
+          client.cancel(0);
+          changes.answerAll();
+          assertThat(retained.held()).isPositive();
+
+          client.takeAll();
+          changes.answerAll();
+          assertThat(retained.held()).isZero();
+        });
+  }
+
+  @Test
+  void aWatchOfAClosedCallCountsUntilItsReadHasEnded() {
+    onLoop(
+        () -> {
+          changes.put("a", "1");
+          changes.holdsReads = true;
+          closedWhileBehind();
+          assertThat(retained.held()).isPositive();
+
+          changes.held.get(0).completeExceptionally(EtcdError.STOPPED);
+          assertThat(retained.held()).isZero();
+        });
+  }
+
+  @Test
+  void aLargeRevisionThatWaitsKeepsNoOldIndex() {
+    onLoop(
+        () -> {
+          changes.put("a", "x".repeat(Page.MAX_BYTES));
+          new Client().watch(of("a", "").setStartRevision(2));
+          while (changes.lastRead == null) {
+            assertThat(changes.answerNext()).isTrue();
+          }
+          changes.holdsReads = true;
+          changes.answerAll();
+          changes.put("b", "1");
+          System.gc();
+          assertThat(changes.held).hasSize(1);
+          assertThat(changes.lastRead.get()).isNull();
+        });
+  }
+
+  @Test
+  void periodicProgressThatWaitsKeepsNoCancelledWatch() {
+    onLoop(
+        () -> {
+          Client client = new Client();
+          IntStream.range(0, 100)
+              .forEach(i -> client.watch(of("a" + i, "").setProgressNotify(true)));
+          changes.answerAll();
+          WeakReference<Watcher> first =
+              new WeakReference<>(client.call.watchers().iterator().next());
+          client.isSlow = true;
+          changes.progressTimer.run();
+          changes.answerAll();
+          client.cancel(0);
+          changes.answerAll();
+          System.gc();
+          assertThat(first.get()).isNull();
+          assertThat(client.waiting).isNotEmpty();
         });
   }
 
