@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -68,7 +69,7 @@ public final class ViewReader {
   /** Maximum time for which a response waits to pin a view. */
   private static final Duration MAX_WAIT = Duration.ofSeconds(30);
 
-  /** Maximum number of waiting responses that continue in one turn of the loop. */
+  /** Maximum number of waiting responses that continue or fail in one turn of the loop. */
   private static final int ADMITTED_PER_TURN = 64;
 
   private static final Duration TICK = Duration.ofMillis(200);
@@ -84,6 +85,11 @@ public final class ViewReader {
   private final MemoryBudget sorts;
 
   private final PinnedViews pinned;
+
+  /** Short reads have their own quota, so that they do not wait behind large transactions. */
+  private final TurnQuota shortReads;
+
+  private final TurnQuota transactions;
   private final Set<Waiter> waiting = new LinkedHashSet<>();
 
   /** The long reads whose step is queued or running. */
@@ -96,7 +102,7 @@ public final class ViewReader {
   private boolean isTicking;
   private boolean isAdmitting;
 
-  private record Waiter(String client, long since, CompletableFuture<Void> place) {}
+  private record Waiter(Receiver<?> receiver, long since, CompletableFuture<Void> place) {}
 
   /**
    * @param whyNotServing returns the reason why reads must end now, or null if they may continue
@@ -110,6 +116,8 @@ public final class ViewReader {
       long viewBytes) {
     pinned = new PinnedViews(places(viewBytes), viewBytes);
     this.loop = loop;
+    shortReads = new TurnQuota(loop);
+    transactions = new TurnQuota(loop);
     this.views = views;
     this.whyNotServing = whyNotServing;
     this.threads = threads;
@@ -175,7 +183,7 @@ public final class ViewReader {
         };
     Transfer<T> transfer = new Transfer<>(views::pin, pace(isShort), checked, receiver, loop.now());
     if (isShort) {
-      start(transfer, views.pin(), isOneKey);
+      shortReads.execute(1, () -> start(transfer, views.pin(), isOneKey));
     } else {
       schedule(transfer); // No limit counts the views of queued reads, so the first step pins one.
     }
@@ -216,39 +224,50 @@ public final class ViewReader {
       Function<Outcome, Result.Transacted> result,
       BiFunction<Result.Transacted, KeySpace, Slices<T>> open,
       Receiver<T> receiver) {
+    int units = 1 + transaction.size();
+    Executor paced = task -> transactions.execute(units, task);
     if (!TransactionAnalysis.mayRead(transaction)) {
       return submit
           .get()
-          .thenCompose(done -> sendNow(open.apply(result.apply(done), null), receiver));
+          .thenComposeAsync(
+              done -> sendFromLoop(open.apply(result.apply(done), null), receiver, paced), paced);
     }
-    return awaitPlace(receiver.client())
+    return awaitPlace(receiver)
         .thenCompose(
             free -> {
               ReadViews.Reservation reservation = views.reserve();
               return CompletableFuture.completedFuture(submit)
                   .thenCompose(Supplier::get)
-                  .thenApply(
+                  .thenApplyAsync(
                       done -> {
                         Result.Transacted applied = result.apply(done);
                         List<Query.Range> reads = TransactionAnalysis.reads(transaction, applied);
                         long slot = ((Outcome.Written) done).slot();
                         ReadView view = reads.isEmpty() ? null : reservation.pin(slot);
                         return view == null
-                            ? sendNow(open.apply(applied, null), receiver)
+                            ? sendFromLoop(open.apply(applied, null), receiver, paced)
                             : send(view, reads, same -> open.apply(applied, same.keys()), receiver);
-                      })
+                      },
+                      paced)
                   .whenComplete((sending, failure) -> reservation.close())
                   .thenCompose(sending -> sending);
             });
   }
 
-  /** Sends a response that reads nothing from the store, without leaving the event loop. */
-  private static <T> CompletionStage<Void> sendNow(Slices<T> slices, Receiver<T> receiver) {
+  /**
+   * Sends a response that reads nothing from the store, without leaving the event loop.
+   *
+   * @param paced runs the work for each slice after the first
+   */
+  private static <T> CompletionStage<Void> sendFromLoop(
+      Slices<T> slices, Receiver<T> receiver, Executor paced) {
     while (true) {
       if (slices.plan() != Slices.UNPLANNED) {
         boolean isLast = slices.isLast();
         CompletionStage<Void> taken = receiver.take(slices.read(), null, isLast);
-        return isLast ? taken : taken.thenCompose(ready -> sendNow(slices, receiver));
+        return isLast
+            ? taken
+            : taken.thenComposeAsync(ready -> sendFromLoop(slices, receiver, paced), paced);
       }
     }
   }
@@ -403,15 +422,14 @@ public final class ViewReader {
   private void continueLater(Transfer<?> transfer) {
     transfer.state = WaitingFor.PLACE;
     transfer.rewind();
-    awaitPlace(transfer.receiver.client())
-        .whenComplete((free, failure) -> proceed(transfer, failure));
+    awaitPlace(transfer.receiver).whenComplete((free, failure) -> proceed(transfer, failure));
   }
 
   private void restartLater(Transfer<?> transfer) {
     transfer.state = WaitingFor.PLACE;
     transfer.unpin();
     Supplier<ReadView> pin = requireNonNull(transfer.pin);
-    awaitPlace(transfer.receiver.client())
+    awaitPlace(transfer.receiver)
         .whenComplete(
             (free, failure) -> {
               if (failure != null || transfer.receiver.isOver()) {
@@ -423,11 +441,11 @@ public final class ViewReader {
             });
   }
 
-  private CompletionStage<Void> awaitPlace(String client) {
-    if (pinned.hasPlaceFor(client)) {
+  private CompletionStage<Void> awaitPlace(Receiver<?> receiver) {
+    if (pinned.hasPlaceFor(receiver.client())) {
       return CompletableFuture.completedFuture(null);
     }
-    Waiter waiter = new Waiter(client, loop.now(), new CompletableFuture<>());
+    Waiter waiter = new Waiter(receiver, loop.now(), new CompletableFuture<>());
     waiting.add(waiter);
     keepTicking();
     return waiter.place();
@@ -454,11 +472,12 @@ public final class ViewReader {
       if (admitted == ADMITTED_PER_TURN) {
         admitSoon();
         return;
-      } else if (pinned.hasPlaceFor(waiter.client())) {
+      } else if (pinned.hasPlaceFor(waiter.receiver().client())) {
         admitted++;
         waiting.remove(waiter);
         waiter.place().complete(null);
-      } else if (loop.hasPassed(MAX_WAIT, waiter.since())) {
+      } else if (waiter.receiver().isOver() || loop.hasPassed(MAX_WAIT, waiter.since())) {
+        admitted++;
         waiting.remove(waiter);
         waiter.place().completeExceptionally(new ViewLostException("too many large responses"));
       }
