@@ -47,6 +47,9 @@ final class Http1Protocol extends ChannelInboundHandlerAdapter implements Connec
 
   private static final int MAX_HEADER_BYTES = 8 << 10;
 
+  /** The length of the lines whose memory is part of a connection's own share. */
+  private static final int ORDINARY_LINES_BYTES = 1 << 10;
+
   /** Maximum size of one write. A connection whose client reads slowly retains that many bytes. */
   private static final int PART_BYTES = 16 << 10;
 
@@ -67,8 +70,11 @@ final class Http1Protocol extends ChannelInboundHandlerAdapter implements Connec
   /** The number of headers or trailers that the decoder holds for an unfinished request. */
   private int unfinishedHeaders;
 
-  /** Length of the longest URI so far. The decoder keeps a line buffer at least this large. */
-  private int longestUri;
+  /**
+   * The most bytes other than content that one step has decoded. The decoder keeps a buffer for its
+   * longest line, and an unfinished request keeps the text of its lines.
+   */
+  private int longestLines;
 
   /** Whether a request has been answered, and no byte of the next one has been decoded. */
   private boolean isBetweenRequests;
@@ -97,7 +103,8 @@ final class Http1Protocol extends ChannelInboundHandlerAdapter implements Connec
   public long bufferedBytes() {
     long headers =
         unfinishedHeaders == 0 ? 0 : MAX_HEADER_BYTES + Connection.ENTRY_BYTES * unfinishedHeaders;
-    return Connection.HEAP * (2L * longestUri + headers) + decoder.input().capacity();
+    long lines = 2L * Math.max(0, longestLines - ORDINARY_LINES_BYTES);
+    return Connection.HEAP * (lines + headers) + decoder.input().capacity();
   }
 
   @Override
@@ -233,7 +240,6 @@ final class Http1Protocol extends ChannelInboundHandlerAdapter implements Connec
 
     @Override
     protected HttpMessage createMessage(String[] line) throws Exception {
-      longestUri = Math.max(longestUri, line[1].length());
       // Netty converts an unknown version to upper case, which takes quadratic time for some
       // characters.
       if (line[2].length() != HttpVersion.HTTP_1_1.text().length()) {
@@ -249,7 +255,13 @@ final class Http1Protocol extends ChannelInboundHandlerAdapter implements Connec
         updateReading();
       } else if (connection.channel.isActive() && connection.mayStep(resume)) {
         isBetweenRequests = false;
+        int start = input.readerIndex();
         super.decode(context, input, decoded);
+        int lines = input.readerIndex() - start;
+        for (Object message : decoded) {
+          lines -= message instanceof HttpContent part ? part.content().readableBytes() : 0;
+        }
+        longestLines = Math.max(longestLines, Math.min(lines, MAX_LINE_BYTES + MAX_HEADER_BYTES));
       }
     }
 

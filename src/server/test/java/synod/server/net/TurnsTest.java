@@ -117,6 +117,27 @@ class TurnsTest {
   }
 
   @Test
+  void everyLongLineOfHttp1Counts() {
+    String chunked = "PUT / HTTP/1.1\r\nHost: x\r\nTransfer-Encoding: chunked\r\n\r\n";
+    String text = "a".repeat(8_000);
+    for (String input :
+        List.of(
+            text + " / HTTP/1.1\r\n",
+            "GET" + " ".repeat(text.length()) + "/ HTTP/1.1\r\nHost: x\r\n\r\n",
+            "GET / HTTP/1.1\r\nHost: " + text + "\r\n\r\n",
+            chunked + "0;" + text + "\r\n\r\n")) {
+      assertThat(bufferedAfter(input)).isGreaterThan((long) Connection.HEAP * text.length());
+    }
+    assertThat(bufferedAfter(chunked + "1f40\r\n" + text + "\r\n0\r\n\r\n")).isLessThan(1_000);
+  }
+
+  private long bufferedAfter(String input) {
+    FakeNetwork.Client client = network.connect("127.0.0.1").send(input);
+    client.received();
+    return client.connection().bufferedBytes();
+  }
+
+  @Test
   void aStoppingServerAnswersTheStreamsThatCrossItsGoAway() {
     network.serve(handled::add);
     FakeNetwork.Client client = network.connect("127.0.0.1").send(PREFACE);
