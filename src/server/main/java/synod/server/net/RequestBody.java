@@ -45,6 +45,13 @@ public final class RequestBody {
   private long discarded;
   private boolean isComplete;
   private boolean hasReserved;
+
+  /**
+   * The length for which memory has been granted; 0 before that. The buffer grows only when bytes
+   * arrive, because thousands of requests that end together are granted one after the other.
+   */
+  private int granted;
+
   private boolean isPaused;
 
   RequestBody(Exchange exchange) {
@@ -134,7 +141,9 @@ public final class RequestBody {
             isGranted -> {
               exchange.allow(length);
               exchange.markProgress();
-              if (!isGranted || !growTo(length)) {
+              if (isGranted) {
+                granted = length;
+              } else {
                 fail(Failure.NO_MEMORY);
               }
             });
@@ -158,10 +167,7 @@ public final class RequestBody {
     if (reader != null && count > limit - length()) {
       fail(Failure.TOO_LARGE);
     }
-    // Grow by 25%: doubling would let a large request use twice its share of memory.
-    if (reader != null
-        && end + count > bytes.length
-        && !growTo(length() + Math.max(count, length() / 4))) {
+    if (reader != null && end + count > bytes.length && !growTo(capacityFor(count))) {
       fail(Failure.NO_MEMORY);
     }
     if (reader == null) {
@@ -175,6 +181,11 @@ public final class RequestBody {
       exchange.markInput();
       reader.arrived();
     }
+  }
+
+  /** Without a grant, grows by 25%: doubling would let a request use twice its share of memory. */
+  private int capacityFor(int more) {
+    return length() + more <= granted ? granted : length() + Math.max(more, length() / 4);
   }
 
   /** Grows the buffer to the given capacity in bytes. Returns false if there is no memory. */

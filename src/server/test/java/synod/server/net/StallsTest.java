@@ -2,6 +2,8 @@ package synod.server.net;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.sun.management.ThreadMXBean;
+import java.lang.management.ManagementFactory;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -93,6 +95,28 @@ class StallsTest {
 
     assertThat(complete.isOpen()).isTrue();
     assertThat(incomplete.isOpen()).isFalse();
+  }
+
+  @Test
+  void requestsThatEndWhileTheyWaitForMemoryAllocateNoBuffers() {
+    int length = 1 << 20;
+    FakeNetwork large = new FakeNetwork(2L * length);
+    large.serve(
+        exchange -> {
+          exchanges.add(exchange);
+          exchange.body().read(length, new Unparsed());
+          exchange.body().expect(length, length);
+        });
+    for (int i = 0; i < 50; i++) {
+      large.connect("10.0.0.1").send("PUT / HTTP/1.1\r\nHost: x\r\nContent-Length: 9\r\n\r\n");
+    }
+    ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+    long before = threads.getCurrentThreadAllocatedBytes();
+
+    exchanges.forEach(Exchange::abort);
+
+    assertThat(threads.getCurrentThreadAllocatedBytes() - before).isLessThan(10L * length);
+    assertThat(large.memory.held()).isZero();
   }
 
   /** Leaves the body in its buffer, as an API does while the request waits for the parser. */
