@@ -5,7 +5,6 @@ import static java.util.Objects.requireNonNull;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -64,11 +63,15 @@ public final class RequestMemory {
    * @param client the client's IP address
    */
   public boolean hold(String client, long bytes) {
-    if (heldBy.getOrDefault(client, 0L) + bytes > HELD_PER_FREE * (size - held - bytes)) {
+    if (!hasRoom(heldBy.getOrDefault(client, 0L), bytes)) {
       return false;
     }
     count(client, bytes);
     return true;
+  }
+
+  private boolean hasRoom(long heldByClient, long bytes) {
+    return heldByClient + bytes <= HELD_PER_FREE * (size - held - bytes);
   }
 
   public long held() {
@@ -103,16 +106,35 @@ public final class RequestMemory {
    * ends.
    */
   private void grant() {
-    List.copyOf(waiting.keySet()).forEach(this::grant);
+    for (String client = nextDue(); client != null; client = nextDue()) {
+      grant(client);
+    }
+  }
+
+  /**
+   * The first client whose request can be decided; null if there is none. The search passes the
+   * clients that have used up their own share, and ends at a request that no client would have room
+   * for, so that it does not visit every client while the memory is full.
+   */
+  private @Nullable String nextDue() {
+    for (Set<Account> queue : waiting.values()) {
+      Account first = queue.iterator().next();
+      if (first.isDue()) {
+        return first.client;
+      } else if (!hasRoom(0, first.missing())) {
+        break;
+      }
+    }
+    return null;
   }
 
   private void grant(String client) {
     for (Set<Account> queue = waiting.get(client); queue != null; queue = waiting.get(client)) {
       Account first = queue.iterator().next();
-      boolean isGranted = first.tryReserve();
-      if (!isGranted && reserved > 0) {
+      if (!first.isDue()) {
         break;
       }
+      boolean isGranted = first.tryReserve();
       Consumer<Boolean> done = requireNonNull(first.whenDone);
       first.stopWaiting();
       done.accept(isGranted);
@@ -195,13 +217,27 @@ public final class RequestMemory {
       grant(client); // A new request frees no memory for other clients.
     }
 
-    private boolean tryReserve() {
+    private long missing() {
+      return Math.max(0, wanted - used);
+    }
+
+    private boolean fits() {
       long own = reservedBy.getOrDefault(client, 0L);
       long share = Math.min(MAX_RESERVED_BY_CLIENT, (size - reserved - wanted) / 2);
-      if ((own > 0 && own + wanted > share)
-          || !RequestMemory.this.hold(client, Math.max(0, wanted - used))) {
+      return (own == 0 || own + wanted <= share)
+          && hasRoom(heldBy.getOrDefault(client, 0L), missing());
+    }
+
+    /** Whether the request fits, or has no other reservation to wait for. */
+    private boolean isDue() {
+      return reserved == 0 || fits();
+    }
+
+    private boolean tryReserve() {
+      if (!fits()) {
         return false;
       }
+      RequestMemory.this.count(client, missing());
       reservation = wanted;
       reserved += wanted;
       add(reservedBy, client, wanted);
@@ -232,6 +268,7 @@ public final class RequestMemory {
         add(reservedBy, client, -reservation);
         reservation = 0;
         grant();
+        grant(client); // A huge request of another client must not stop this client's sequence.
       }
     }
 

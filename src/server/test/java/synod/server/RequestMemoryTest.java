@@ -48,6 +48,20 @@ class RequestMemoryTest {
     assertThat(refused).isOne();
   }
 
+  @Test
+  void clientsWaitInOrderWhileNoClientHasRoomForTheFirstRequest() {
+    RequestMemory.Account large = reserve("a", 1_000);
+    RequestMemory.Account small = reserve("b", 400);
+    RequestMemory.Account first = reserve("c", 1_000);
+    RequestMemory.Account second = reserve("d", 200);
+
+    small.close();
+    assertThat(second.isWaiting()).isTrue();
+
+    large.close();
+    assertThat(granted).containsExactly(large, small, first, second);
+  }
+
   /** Reserves memory for a request whose first bytes have arrived. */
   private RequestMemory.Account reserve(String client, long bytes) {
     RequestMemory.Account account = memory.account(client);

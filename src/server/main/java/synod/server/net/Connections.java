@@ -111,6 +111,12 @@ final class Connections {
     /** Least recently used first. */
     private final Set<Connection> members = new LinkedHashSet<>();
 
+    /** The members that never had valid credentials, least recently used first. */
+    private final Set<Connection> strangers = new LinkedHashSet<>();
+
+    /** The members without a request, in the order in which they became idle. */
+    private final Set<Connection> idle = new LinkedHashSet<>();
+
     private final Shares<String> ofAddresses = new Shares<>();
 
     Group(int limit, int reserve) {
@@ -128,9 +134,11 @@ final class Connections {
       }
       connection.isExtra = members.size() >= limit;
       members.add(connection);
+      strangers.add(connection);
+      idle.add(connection);
       ofAddresses.add(connection.address, 1);
       if (members.size() > limit + reserve) {
-        leastRecent(other -> other.isExtra).orElse(connection).abort();
+        first(members, other -> other.isExtra).orElse(connection).abort();
       }
     }
 
@@ -139,35 +147,41 @@ final class Connections {
      * credentials, then an idle or waiting connection, then a connection from the busiest address.
      */
     private Optional<Connection> leavingFor(Connection connection) {
-      String giver = ofAddresses.giverTo(connection.address).orElse(null);
-      Connection leaving = null;
-      int best = Integer.MAX_VALUE;
-      // Every new connection pays for this search while the group is full, so it is a single pass.
-      for (Connection other : members) {
-        int rank = evictionRank(other, giver != null && other.address.equals(giver));
-        if (rank < best) {
-          best = rank;
-          leaving = other;
-        }
+      if (!strangers.isEmpty()) {
+        Connection oldest = strangers.iterator().next();
+        return Optional.of(
+            strangers.size() == 1 ? oldest : ofGiver(strangers, connection).orElse(oldest));
       }
-      return Optional.ofNullable(leaving);
+      return first(idle, any -> true)
+          .or(() -> first(members, Group::isOnlyWaiting))
+          .or(() -> ofGiver(members, connection));
     }
 
-    /** Lower ranks are evicted first, and {@link Integer#MAX_VALUE} never. */
-    private static int evictionRank(Connection connection, boolean isOfGiver) {
-      if (!connection.isKnown) {
-        return isOfGiver ? 0 : 1;
-      }
+    private static boolean isOnlyWaiting(Connection connection) {
       for (Exchange exchange : connection.exchanges) {
         if (!exchange.isEvictable()) {
-          return isOfGiver ? 4 : Integer.MAX_VALUE;
+          return false;
         }
       }
-      return connection.exchanges.isEmpty() ? 2 : 3;
+      return true;
     }
 
-    private Optional<Connection> leastRecent(Predicate<Connection> isCandidate) {
-      return members.stream().filter(isCandidate).findFirst();
+    private Optional<Connection> ofGiver(Set<Connection> candidates, Connection taker) {
+      return ofAddresses
+          .giverTo(taker.address)
+          .flatMap(giver -> first(candidates, other -> other.address.equals(giver)));
+    }
+
+    private static Optional<Connection> first(Set<Connection> all, Predicate<Connection> fits) {
+      return all.stream().filter(fits).findFirst();
+    }
+
+    void remove(Connection connection) {
+      if (members.remove(connection)) {
+        strangers.remove(connection);
+        idle.remove(connection);
+        ofAddresses.add(connection.address, -1);
+      }
     }
   }
 
@@ -201,6 +215,8 @@ final class Connections {
   void established(Connection connection) {
     if (removeFresh(connection)) {
       group(connection).add(connection);
+      // Otherwise, the next tick would check the certificates of all new connections in one turn.
+      connection.checkCertificate();
     }
   }
 
@@ -218,9 +234,7 @@ final class Connections {
     }
     connection.closed();
     removeFresh(connection);
-    if (group(connection).members.remove(connection)) {
-      group(connection).ofAddresses.add(connection.address, -1);
-    }
+    group(connection).remove(connection);
     buffered -= connection.counted;
     tableGrowth -= connection.tableSize - ClientLimits.TYPICAL_STREAMS;
     List.copyOf(connection.exchanges).forEach(Exchange::closed);
@@ -285,6 +299,9 @@ final class Connections {
     boolean hasFewHeaders = exchange.weigh();
     connection.dispatcher.identify(exchange);
     connection.isKnown |= exchange.isKnown();
+    if (group.strangers.remove(connection) && !connection.isKnown) {
+      group.strangers.add(connection);
+    }
     Kind kind = exchange.kind();
     Pool pool = pool(exchange);
     boolean isForReserve = kind == Kind.OPERATOR || kind == Kind.PROBE;
@@ -296,6 +313,7 @@ final class Connections {
     } else {
       pool.add(connection, exchange.weight);
       connection.exchanges.add(exchange);
+      group.idle.remove(connection);
       limitTables(connection);
       exchange.admitted(pool.memory);
       if (hasFewHeaders) {
@@ -339,8 +357,12 @@ final class Connections {
   }
 
   void closed(Exchange exchange) {
-    if (exchange.connection.exchanges.remove(exchange)) {
-      pool(exchange).add(exchange.connection, -exchange.weight);
+    Connection connection = exchange.connection;
+    if (connection.exchanges.remove(exchange)) {
+      pool(exchange).add(connection, -exchange.weight);
+      if (connection.exchanges.isEmpty() && all.contains(connection)) {
+        group(connection).idle.add(connection);
+      }
     }
   }
 
@@ -348,21 +370,15 @@ final class Connections {
     return all.stream().flatMap(connection -> connection.exchanges.stream());
   }
 
-  /**
-   * Aborts one request of the same kind that holds memory while its client sends nothing. Returns
-   * false if there is none.
-   */
-  boolean evictStalled(Exchange requester) {
-    Optional<Exchange> stalled =
-        exchanges()
-            .filter(other -> other != requester && other.kind() == requester.kind())
-            .filter(other -> other.body().length() > 0 && !other.body().isWaiting())
-            // A complete request waits only for the node, unless its responses are unread.
-            .filter(other -> !other.body().isComplete() || other.isWriting())
-            .filter(other -> other.isSilentFor(EVICTABLE_AFTER))
-            .findFirst();
-    stalled.ifPresent(Exchange::abort);
-    return stalled.isPresent();
+  /** The other requests of the same kind that hold memory while their clients send nothing. */
+  List<Exchange> stalledBeside(Exchange requester) {
+    return exchanges()
+        .filter(other -> other != requester && other.kind() == requester.kind())
+        .filter(other -> other.body().length() > 0 && !other.body().isWaiting())
+        // A complete request waits only for the node, unless its responses are unread.
+        .filter(other -> !other.body().isComplete() || other.isWriting())
+        .filter(other -> other.isSilentFor(EVICTABLE_AFTER))
+        .toList();
   }
 
   // Output and buffers

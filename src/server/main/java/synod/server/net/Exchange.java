@@ -322,12 +322,16 @@ public abstract class Exchange {
    * necessary. Returns false if there is no room.
    */
   public boolean hold(long bytes) {
-    while (!account().hold(bytes)) {
-      if (!connection.table.evictStalled(this)) {
-        return false;
+    if (account().hold(bytes)) {
+      return true;
+    }
+    for (Exchange stalled : connection.table.stalledBeside(this)) {
+      stalled.abort();
+      if (account().hold(bytes)) {
+        return true;
       }
     }
-    return true;
+    return false;
   }
 
   public void release(long bytes) {

@@ -29,6 +29,9 @@ final class Shares<K> {
    */
   Optional<K> giverTo(K holder) {
     int least = held.getOrDefault(holder, 0) + 2;
+    if (total - held.size() + 1 < least) {
+      return Optional.empty(); // Every other holder has at least one unit, so no search is needed.
+    }
     return largest(any -> true).filter(most -> held.getOrDefault(most, 0) >= least);
   }
 
