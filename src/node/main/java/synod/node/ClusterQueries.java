@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
 import synod.membership.Members;
 import synod.membership.PollResult;
 import synod.model.ClusterMember;
@@ -23,8 +24,26 @@ import synod.node.runtime.NodeContext;
 /**
  * Answers the Java client's queries about the cluster itself, which need no quorum. Thread-safe.
  */
-record ClusterQueries(NodeContext node, ActorRef<MembersMessage> membership, Scheduler scheduler)
-    implements Requests.ClusterAnswers {
+final class ClusterQueries implements Requests.ClusterAnswers {
+  /** Longer than the one second for which a poll waits for the other nodes. */
+  private static final Duration POLL_TIMEOUT = Duration.ofSeconds(3);
+
+  private static final Outcome TIMED_OUT =
+      new Outcome.Refused(Reason.UNAVAILABLE, "polling the members timed out");
+
+  private final NodeContext node;
+  private final ActorRef<MembersMessage> membership;
+  private final Scheduler scheduler;
+
+  /** The latest poll. Guarded by this. */
+  private CompletableFuture<Outcome> latest = CompletableFuture.completedFuture(TIMED_OUT);
+
+  ClusterQueries(NodeContext node, ActorRef<MembersMessage> membership, Scheduler scheduler) {
+    this.node = node;
+    this.membership = membership;
+    this.scheduler = scheduler;
+  }
+
   @Override
   public CompletionStage<Outcome> answer(Query.OfCluster query, Duration timeout) {
     if (query instanceof Query.ListMembers) {
@@ -39,16 +58,24 @@ record ClusterQueries(NodeContext node, ActorRef<MembersMessage> membership, Sch
       return CompletableFuture.completedFuture(
           new Outcome.Answered(new Query.MembersAnswer(listed, revision()), 0));
     }
-    CompletableFuture<Outcome> outcome = new CompletableFuture<>();
-    AskPattern.<MembersMessage, PollResult>ask(
-            membership, MembersMessage.Poll::new, timeout, scheduler)
-        // Without an executor, Scala's future may start a thread for each callback.
-        .whenCompleteAsync(
-            (seen, failure) ->
-                outcome.complete(
-                    failure == null ? health(seen) : unavailable("polling the members timed out")),
-            Runnable::run);
-    return outcome;
+    return poll().copy().completeOnTimeout(TIMED_OUT, timeout.toNanos(), TimeUnit.NANOSECONDS);
+  }
+
+  /**
+   * Callers share the poll in flight. Otherwise, the requests that clients have given up would pile
+   * up on the loop while a member is silent, and would all be answered in one turn.
+   */
+  private synchronized CompletableFuture<Outcome> poll() {
+    if (latest.isDone()) {
+      latest =
+          AskPattern.<MembersMessage, PollResult>ask(
+                  membership, MembersMessage.Poll::new, POLL_TIMEOUT, scheduler)
+              // Without an executor, Scala's future may start a thread for each callback.
+              .handleAsync(
+                  (seen, failure) -> failure == null ? health(seen) : TIMED_OUT, Runnable::run)
+              .toCompletableFuture();
+    }
+    return latest;
   }
 
   private Outcome health(PollResult seen) {
@@ -70,9 +97,5 @@ record ClusterQueries(NodeContext node, ActorRef<MembersMessage> membership, Sch
 
   private long revision() {
     return node.facts().view().revision();
-  }
-
-  private static Outcome unavailable(String why) {
-    return new Outcome.Refused(Reason.UNAVAILABLE, why);
   }
 }
