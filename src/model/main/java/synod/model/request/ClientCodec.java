@@ -181,7 +181,7 @@ public final class ClientCodec {
   private static Operation readOperation(ByteReader from) {
     int kind = from.oneByte();
     return switch (kind) {
-      case WRITE -> new Operation.Write(KvCommandCodec.readCommand(from));
+      case WRITE -> new Operation.Write(KvCommandCodec.readClientCommand(from));
       case LINEARIZABLE_READ -> new Operation.LinearizableRead(QueryCodec.readQuery(from));
       case STALE_READ -> {
         long minRevision = from.varint();

@@ -176,6 +176,17 @@ public final class KvCommandCodec {
     };
   }
 
+  /**
+   * Like {@link #readCommand}, but refuses the internal commands whose decoded form is much larger
+   * than their bytes, because a node would not count that memory.
+   */
+  static Command readClientCommand(ByteReader from) {
+    if (from.next() == SET_ACCESS || from.next() == AUTHORIZED) {
+      throw from.malformed("only the cluster's nodes may send this command");
+    }
+    return readCommand(from);
+  }
+
   private static Command readAuthorized(ByteReader from) {
     Principal principal = new Principal(from.string(), from.varint());
     boolean choosesSession = from.bool();

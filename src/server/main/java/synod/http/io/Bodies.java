@@ -4,7 +4,6 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
-import java.util.function.ToLongFunction;
 import synod.model.internal.RequestLimits;
 import synod.server.EventLoop;
 import synod.server.net.Exchange;
@@ -47,6 +46,13 @@ public final class Bodies {
     return Math.max(limits.maxBytes(), RequestLimits.DEFAULT_BYTES);
   }
 
+  /** Reads a small JSON document of the given type, and passes it to the given function. */
+  public <T> CompletionStage<HttpResponse> readJson(
+      HttpRequest request, Class<T> type, Function<T, CompletionStage<HttpResponse>> use) {
+    return read(
+        request, MAX_JSON_BYTES, "the body", body -> use.apply(Json.read(request, body, type)));
+  }
+
   /**
    * Reads the body and passes it to the given function. The body's memory stays reserved until the
    * response is complete.
@@ -56,29 +62,6 @@ public final class Bodies {
       int limit,
       String what,
       Function<byte[], CompletionStage<HttpResponse>> use) {
-    return read(request, limit, what, bytes -> bytes, bytes -> 0, use);
-  }
-
-  /** Reads a small JSON document of the given type, and passes it to the given function. */
-  public <T> CompletionStage<HttpResponse> readJson(
-      HttpRequest request, Class<T> type, Function<T, CompletionStage<HttpResponse>> use) {
-    return read(
-        request, MAX_JSON_BYTES, "the body", body -> use.apply(Json.read(request, body, type)));
-  }
-
-  /**
-   * Reads and parses the body, and passes the result to the given function.
-   *
-   * @param overhead the bytes to reserve, in addition to the body's size, for the parsed request
-   *     and its small replies
-   */
-  public <T> CompletionStage<HttpResponse> read(
-      HttpRequest request,
-      int limit,
-      String what,
-      Function<byte[], T> parse,
-      ToLongFunction<T> overhead,
-      Function<T, CompletionStage<HttpResponse>> use) {
     Exchange exchange = request.exchange();
     long length = exchange.contentLength();
     // Only HTTP/1.0 requires the header (RFC 1945, 7.2.2).
@@ -97,15 +80,12 @@ public final class Bodies {
     return body.whole.thenCompose(
         arrived -> {
           request.checkAccess();
-          T parsed = parse.apply(exchange.body().take());
-          if (!exchange.hold(overhead.applyAsLong(parsed))) {
-            throw noRoom();
-          }
-          return use.apply(parsed);
+          return use.apply(exchange.body().take());
         });
   }
 
-  static Problem noRoom() {
+  /** The refusal of a request for which there is no memory. */
+  public static Problem noRoom() {
     return new Problem(
         Problem.Type.OVERLOADED, "this node has no room for more requests of this client now");
   }

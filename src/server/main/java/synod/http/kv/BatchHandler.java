@@ -10,6 +10,7 @@ import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -96,15 +97,36 @@ public final class BatchHandler {
     // 256 KiB only if it consists of a single request.
     RequestLimits limits = shared.limits();
     int largest = bodies.largestValue() + limits.maxSteps() * ClientCodec.STEP_BYTES;
-    // Only renewals may stay in the reserve that a small batch can use until it is decoded.
-    RequestMemory.Account account = request.exchange().account();
     return bodies.read(
         request,
         largest,
         "the batch",
-        this::decode,
-        requests -> memory(requests) + (areRenewals(requests) ? 0 : account.endOverflow()),
-        requests -> answer(request, requests));
+        body ->
+            body.length > RequestMemory.LARGE_BYTES
+                ? decodeElsewhere(request, body)
+                : answer(request, decode(body)));
+  }
+
+  /** The body's memory remains counted while it waits for the parser. */
+  private CompletionStage<HttpResponse> decodeElsewhere(HttpRequest request, byte[] body) {
+    CompletableFuture<List<Request>> decoded = new CompletableFuture<>();
+    shared
+        .parsers()
+        .<List<Request>>add(
+            request.client(),
+            () -> () -> decode(body),
+            (requests, failure) -> {
+              if (failure == null) {
+                decoded.complete(requests);
+              } else {
+                decoded.completeExceptionally(failure);
+              }
+            });
+    return decoded.thenCompose(
+        requests -> {
+          request.checkAccess();
+          return answer(request, requests);
+        });
   }
 
   private static boolean areRenewals(List<Request> requests) {
@@ -134,25 +156,26 @@ public final class BatchHandler {
   }
 
   private CompletionStage<HttpResponse> answer(HttpRequest request, List<Request> requests) {
+    // Only renewals may stay in the reserve that a small batch can use until it is decoded.
+    long moved = areRenewals(requests) ? 0 : request.exchange().account().endOverflow();
+    if (!request.exchange().hold(memory(requests) + moved)) {
+      throw Bodies.noRoom();
+    }
     if (requests.stream().anyMatch(each -> each.operation() instanceof Operation.Write)) {
       authorization.require(Requirement.WRITE_KEYS, request);
     }
-    long gets = requests.stream().filter(each -> query(each.operation()) != null).count();
-    return gets <= 1
-        ? answerInTurn(request, requests)
-        : HttpResponse.within(
-            shared.answers(),
-            request,
-            gets * ViewReader.SMALL_BYTES,
-            maxTimeout,
-            () -> answerInTurn(request, requests));
-  }
-
-  private CompletionStage<HttpResponse> answerInTurn(HttpRequest request, List<Request> requests) {
-    long work = requests.stream().mapToLong(each -> 1L + ClientCodec.parts(each.operation())).sum();
-    return queue
-        .awaitTurn(request.client(), work)
-        .thenCompose(turn -> answerSoon(request, requests));
+    List<Operation> gets =
+        requests.stream().map(Request::operation).filter(each -> query(each) != null).toList();
+    if (gets.size() <= 1) {
+      return answerSoon(request, requests);
+    }
+    // A reply repeats the key that it was asked for.
+    long bytes =
+        gets.stream()
+            .mapToLong(get -> (long) ViewReader.SMALL_BYTES + ClientCodec.sizeOf(get))
+            .sum();
+    return HttpResponse.within(
+        shared.answers(), request, bytes, maxTimeout, () -> answerSoon(request, requests));
   }
 
   private CompletionStage<HttpResponse> answerSoon(HttpRequest request, List<Request> requests) {
@@ -162,27 +185,28 @@ public final class BatchHandler {
     List<CompletableFuture<?>> soon = new ArrayList<>();
     BatchTransactions transactions =
         new BatchTransactions(shared.reader(), request.exchange(), request::isDisconnected);
-    for (Request each : requests) {
-      Optional<Outcome> refusal = refusal(each.operation());
-      if (refusal.isPresent()) {
-        replies.add(new Reply(each.id(), refusal.get()));
-        continue;
-      }
-      if (isForLater(each.operation())) {
-        later.add(each);
-        continue;
-      }
-      soon.add(
-          executeSoon(request, each, transactions)
-              .exceptionally(failure -> Optional.of(refused(request, each, failure)))
-              .toCompletableFuture()
-              .thenAccept(
-                  outcome ->
-                      outcome.ifPresentOrElse(
-                          done -> replies.add(reply(request, each, done, start)),
-                          () -> later.add(each))));
-    }
-    return CompletableFuture.allOf(soon.toArray(CompletableFuture[]::new))
+    Consumer<Request> begin =
+        each -> {
+          Optional<Outcome> refusal = refusal(each.operation());
+          if (refusal.isPresent()) {
+            replies.add(new Reply(each.id(), refusal.get()));
+          } else if (isForLater(each.operation())) {
+            later.add(each);
+          } else {
+            soon.add(
+                executeSoon(request, each, transactions)
+                    .exceptionally(failure -> Optional.of(refused(request, each, failure)))
+                    .toCompletableFuture()
+                    .thenAccept(
+                        outcome ->
+                            outcome.ifPresentOrElse(
+                                done -> replies.add(reply(request, each, done, start)),
+                                () -> later.add(each))));
+          }
+        };
+    return queue
+        .start(request.client(), requests, begin)
+        .thenCompose(begun -> CompletableFuture.allOf(soon.toArray(CompletableFuture[]::new)))
         .whenComplete(
             (done, failure) -> {
               if (failure != null) {

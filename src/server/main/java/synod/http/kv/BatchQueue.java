@@ -2,10 +2,14 @@ package synod.http.kv;
 
 import static java.util.Objects.requireNonNull;
 
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.function.Consumer;
 import synod.model.request.ClientCodec;
+import synod.model.request.Request;
 import synod.server.FairQueue;
 
 /**
@@ -13,7 +17,8 @@ import synod.server.FairQueue;
  * can become ready together, for example when the memory for which they waited is released. Client
  * addresses take turns. Confined to the event loop.
  *
- * <p>Invariant: a turn starts less than {@link #WORK_PER_TURN} of work, plus one batch.
+ * <p>Invariant: a turn starts less than {@link #WORK_PER_TURN} of work, plus one group of requests.
+ * A group has at most that much work, unless it is a single request.
  */
 final class BatchQueue {
   /** Work is counted in requests and their {@linkplain ClientCodec#parts parts}. */
@@ -34,12 +39,36 @@ final class BatchQueue {
     this.nextTurn = nextTurn;
   }
 
-  /** Returns a stage that completes when the batch may start, which is usually at once. */
-  CompletionStage<Void> awaitTurn(String client, long work) {
-    Waiting batch = new Waiting(Math.max(1, work), new CompletableFuture<>());
-    waiting.add(client, batch);
+  /**
+   * Starts the requests of a batch in order, which usually happens at once.
+   *
+   * @return a stage that completes when all requests have been started
+   */
+  CompletionStage<Void> start(String client, List<Request> requests, Consumer<Request> begin) {
+    List<CompletableFuture<Void>> groups = new ArrayList<>();
+    int from = 0;
+    while (from < requests.size()) {
+      int to = from + 1;
+      long work = work(requests.get(from));
+      for (; to < requests.size() && work + work(requests.get(to)) <= WORK_PER_TURN; to++) {
+        work += work(requests.get(to));
+      }
+      List<Request> group = requests.subList(from, to);
+      groups.add(awaitTurn(client, work).thenRun(() -> group.forEach(begin)));
+      from = to;
+    }
+    return CompletableFuture.allOf(groups.toArray(CompletableFuture[]::new));
+  }
+
+  private static long work(Request request) {
+    return 1L + ClientCodec.parts(request.operation());
+  }
+
+  private CompletableFuture<Void> awaitTurn(String client, long work) {
+    Waiting group = new Waiting(work, new CompletableFuture<>());
+    waiting.add(client, group);
     startWaiting();
-    return batch.turn();
+    return group.turn();
   }
 
   private void beginTurn() {

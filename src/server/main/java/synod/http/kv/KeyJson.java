@@ -9,7 +9,7 @@ import synod.model.KeyValue;
  * A key with its value and metadata, in JSON. Keys and values are bytes, so they are encoded in
  * base64.
  *
- * @param key the key as text; omitted if it isn't UTF-8
+ * @param key see {@link #text}
  * @param value64 omitted if only keys were requested
  * @param lease omitted if the key has no lease
  */
@@ -22,6 +22,17 @@ record KeyJson(
     long modRevision,
     long version,
     @Nullable String lease) {
+  /** No longer key fits into a URL. */
+  private static final int MAX_TEXT_BYTES = 32 << 10;
+
+  /**
+   * The key as text; null if it isn't UTF-8 or is very long, because escaping can make the text six
+   * times as long as the key.
+   */
+  static @Nullable String text(byte[] key) {
+    return key.length > MAX_TEXT_BYTES ? null : PercentEncoding.text(key);
+  }
+
   static KeyJson of(KeyValue found) {
     return of(found, found.value());
   }
@@ -32,7 +43,7 @@ record KeyJson(
 
   private static KeyJson of(KeyValue found, byte @Nullable [] value) {
     return new KeyJson(
-        PercentEncoding.text(found.key()),
+        text(found.key()),
         found.key(),
         value,
         found.createRevision(),

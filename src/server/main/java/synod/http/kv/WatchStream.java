@@ -19,7 +19,6 @@ import synod.concurrent.Causes;
 import synod.http.io.EventStreams;
 import synod.http.io.HttpRequest;
 import synod.http.io.Json;
-import synod.http.io.PercentEncoding;
 import synod.http.io.ResponseStream;
 import synod.model.KeyChange;
 import synod.model.KeyRange;
@@ -47,6 +46,9 @@ import synod.store.mvcc.KeyVersion;
  */
 final class WatchStream implements ResponseStream, PrefixWatches.Subscriber {
   private static final Duration KEEP_ALIVE = Duration.ofSeconds(10);
+
+  /** Maximum size of a piece without reserved memory. It fits a small batch in base64. */
+  private static final int MAX_UNRESERVED_BYTES = 12 << 10;
 
   private final SharedResources shared;
   private final PrefixWatches watches;
@@ -82,6 +84,11 @@ final class WatchStream implements ResponseStream, PrefixWatches.Subscriber {
 
   /** Completes when there may be something to send. */
   private CompletableFuture<Void> wakeUp = new CompletableFuture<>();
+
+  /** Completes when the connection has time for the next queued changes. */
+  private CompletableFuture<Void> turn = new CompletableFuture<>();
+
+  private final Runnable resume = () -> turn.complete(null);
 
   private boolean isKeepAliveDue;
   private boolean isOver;
@@ -123,7 +130,13 @@ final class WatchStream implements ResponseStream, PrefixWatches.Subscriber {
   public CompletionStage<Piece> next() {
     lastTaken.complete(null);
     if (!queue.isEmpty()) {
-      return piece(queue.remove());
+      // One change can wake all watches, whose events must not be encoded faster than they are
+      // sent.
+      if (request.exchange().mayStep(resume)) {
+        return piece(queue.remove());
+      }
+      turn = new CompletableFuture<>();
+      return turn.thenCompose(resumed -> next());
     }
     if (lastEvent != null) {
       Piece piece = lastEvent;
@@ -207,7 +220,15 @@ final class WatchStream implements ResponseStream, PrefixWatches.Subscriber {
     Supplier<byte[]> encoded =
         () -> text(events.stream().map(event -> event.content().get()).toList(), endsRevision);
     if (memory == null) {
-      return CompletableFuture.completedFuture(new Piece(encoded.get(), null));
+      byte[] text = encoded.get();
+      if (text.length <= MAX_UNRESERVED_BYTES) {
+        return CompletableFuture.completedFuture(new Piece(text, null));
+      }
+      // Escaping has multiplied the size of the keys. The text is not kept during the wait.
+      return shared
+          .answers()
+          .reserve(client(), 3L * text.length)
+          .thenCompose(reserved -> encode(events, endsRevision, reserved));
     }
     memory.evictBy(null);
     return CompletableFuture.supplyAsync(
@@ -275,6 +296,7 @@ final class WatchStream implements ResponseStream, PrefixWatches.Subscriber {
     cancelWatch();
     keepAliveTimer.cancel();
     whenClosed.run();
+    resume.run(); // A closed connection gets no more turns.
   }
 
   // The watch
@@ -364,7 +386,7 @@ final class WatchStream implements ResponseStream, PrefixWatches.Subscriber {
    * A change of a key, in JSON. Keys and values are bytes, so they are encoded in base64.
    *
    * @param type {@code put} or {@code delete}
-   * @param key the key as text; omitted if it isn't UTF-8
+   * @param key see {@link KeyJson#text}
    * @param value64 omitted for a delete, as are {@code createRevision} and {@code version}
    */
   @JsonInclude(JsonInclude.Include.NON_NULL)
@@ -381,7 +403,7 @@ final class WatchStream implements ResponseStream, PrefixWatches.Subscriber {
       return new ChangeJson(
           isPut ? "put" : "delete",
           change.revision(),
-          PercentEncoding.text(change.key()),
+          KeyJson.text(change.key()),
           change.key(),
           isPut ? change.value() : null,
           isPut ? change.createRevision() : null,

@@ -32,6 +32,7 @@ import synod.client.config.ClientSettings;
 import synod.http.ServerFixture;
 import synod.model.KeyRange;
 import synod.model.Reason;
+import synod.model.internal.AccessControl;
 import synod.model.internal.Command;
 import synod.model.internal.Principal;
 import synod.model.internal.Query;
@@ -181,13 +182,50 @@ class BatchHttpTest {
 
   @Test
   void commandsOfNodesAreRefusedFromClients() {
+    assertThat(outcomes(List.of(write(new Command.RaiseVersion(2, 0), null))))
+        .containsExactly(
+            new Outcome.Refused(Reason.INVALID, "only the cluster's nodes may send this command"));
+  }
+
+  @Test
+  void commandsOfNodesThatContainListsAreNotEvenDecoded() {
     Command forged = new Command.Authorized(Principal.NODE, false, new Command.Compact(1));
-    for (Command command : List.of(new Command.RaiseVersion(2, 0), forged)) {
-      assertThat(outcomes(List.of(write(command, null))))
-          .containsExactly(
-              new Outcome.Refused(
-                  Reason.INVALID, "only the cluster's nodes may send this command"));
+    for (Command command : List.of(new Command.SetAccess(AccessControl.NONE), forged)) {
+      ServerFixture.Answer answer = post(ClientCodec.encodeRequests(List.of(write(command, null))));
+      assertThat(answer.status()).isEqualTo(400);
+      assertThat(answer.detail()).endsWith("only the cluster's nodes may send this command");
     }
+  }
+
+  @Test
+  void aLargeBatchWaitsForTheParserAndDelaysNoSmallBatch() throws Exception {
+    SharedResources shared = server.binding.resources();
+    CompletableFuture<Void> parsed = new CompletableFuture<>();
+    CompletableFuture.runAsync(
+            () -> shared.parsers().<Void>add("a", () -> parsed::join, (result, failure) -> {}),
+            shared.loop())
+        .join();
+    byte[] key = {1};
+    Command put = new Command.Put(key, new byte[100_000], Command.Condition.NONE, false);
+    CompletableFuture<List<Outcome>> large =
+        CompletableFuture.supplyAsync(() -> outcomes(List.of(write(put, null))));
+    try {
+      ServerFixture.await(() -> heldBytes() > 100_000 || large.isDone());
+      for (int i = 0; i < 5; i++) {
+        assertThat(get(client.get(key)).entry()).isEmpty();
+      }
+    } finally {
+      parsed.complete(null);
+    }
+
+    assertThat(get(large)).singleElement().isInstanceOf(Outcome.Written.class);
+    assertThat(post(new byte[100_000]).detail()).contains("not a batch of requests");
+  }
+
+  @Test
+  void aVeryLongKeyIsListedOnlyInBase64() throws Exception {
+    get(client.put(new byte[100_000], new byte[0]));
+    assertThat(server.get("/v1/kv").bytes()).hasSizeBetween(133_000, 134_000);
   }
 
   @Test

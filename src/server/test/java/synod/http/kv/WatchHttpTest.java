@@ -15,6 +15,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
@@ -27,7 +28,9 @@ import org.junit.jupiter.api.io.TempDir;
 import synod.client.Lease;
 import synod.client.SynodClient;
 import synod.http.OneNode;
+import synod.http.ServerFixture;
 import synod.http.io.Json;
+import synod.server.MemoryBudget;
 
 /** Tests watches on a real single-node cluster. */
 @Tag("slow")
@@ -212,11 +215,44 @@ class WatchHttpTest {
   }
 
   @Test
+  void aSmallChangeWhoseEscapedKeyIsLargeWaitsForMemory() throws Exception {
+    MemoryBudget budget = node.resources().answers();
+    try (BufferedReader events = watch("/v1/watch?prefix=escaped/")) {
+      next(events);
+      MemoryBudget.Reservation all = budget.reserve("other", budget.size()).join();
+      try {
+        put("escaped/" + "%01".repeat(4_000), "");
+        ServerFixture.await(
+            () ->
+                CompletableFuture.supplyAsync(() -> isAwaited(budget), node.resources().loop())
+                    .join());
+      } finally {
+        all.release();
+      }
+
+      Event event = next(events);
+      while (event.type().equals("progress")) {
+        event = next(events);
+      }
+      assertThat(event.data().path("key").asText()).isEqualTo("escaped/" + "\1".repeat(4_000));
+    }
+  }
+
+  @Test
   void badInputIsNamed() {
     assertThat(detail("GET", "/v1/watch?from=0")).contains("from");
     assertThat(detail("GET", "/v1/watch?form=1")).contains("unknown query parameter form");
     assertThatThrownBy(() -> client.compact(1_000_000_000).block())
         .hasMessageContaining("the store is only at revision");
+  }
+
+  /** An empty reservation is refused only while a request waits. */
+  private static boolean isAwaited(MemoryBudget budget) {
+    MemoryBudget.Reservation empty = budget.tryReserve(0);
+    if (empty != null) {
+      empty.release();
+    }
+    return empty == null;
   }
 
   private static String detail(String method, String target) {
