@@ -33,6 +33,7 @@ import synod.etcd.messages.AuthenticateResponse;
 import synod.etcd.messages.Permission;
 import synod.etcd.messages.ResponseHeader;
 import synod.etcd.rpc.Answers;
+import synod.etcd.rpc.CallHandler;
 import synod.etcd.rpc.EtcdError;
 import synod.etcd.rpc.Method.ReservedResponse;
 import synod.model.KeyRange;
@@ -67,6 +68,9 @@ public final class AuthService {
   private final SharedResources resources;
   private final MemberIds ids;
   private final Passwords passwords;
+
+  /** Completes normally when all changes that this node has begun have an outcome. */
+  private CompletionStage<?> earlierChanges = CallHandler.DONE;
 
   public AuthService(SharedResources resources, MemberIds ids) {
     this.resources = resources;
@@ -140,11 +144,28 @@ public final class AuthService {
   }
 
   /**
-   * Changes users and roles, and retries if a concurrent change was applied first.
+   * Changes users and roles. Each change copies all of them, and only one of several concurrent
+   * changes can succeed, so this node makes one change at a time.
    *
    * @param change modifies a draft; it may run several times
    */
   CompletionStage<ResponseHeader> change(Answers<?> call, Consumer<AuthDraft> change) {
+    long deadline = System.nanoTime() + call.timeout().toNanos();
+    CompletionStage<ResponseHeader> changed =
+        earlierChanges.thenComposeAsync(
+            over -> {
+              if (System.nanoTime() - deadline > 0) {
+                throw EtcdError.TIMED_OUT;
+              }
+              return attempt(call, change);
+            },
+            resources.loop()::next);
+    earlierChanges = changed.exceptionally(failure -> null);
+    return changed;
+  }
+
+  /** Retries if another node's change was applied first. */
+  private CompletionStage<ResponseHeader> attempt(Answers<?> call, Consumer<AuthDraft> change) {
     return administered(call)
         .thenCompose(
             access -> {
@@ -155,7 +176,7 @@ public final class AuthService {
         .thenCompose(
             result -> {
               if (result instanceof Result.ConditionFailed) {
-                return change(call, change);
+                return attempt(call, change);
               }
               if (result instanceof Result.Done) {
                 return CompletableFuture.completedFuture(ids.header());
