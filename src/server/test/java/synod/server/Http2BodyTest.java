@@ -37,6 +37,7 @@ class Http2BodyTest {
   private static ServerFixture server;
   private static int port;
   private Socket socket;
+  private int stream = 1;
 
   @BeforeAll
   static void start() {
@@ -61,6 +62,27 @@ class Http2BodyTest {
   @AfterEach
   void disconnect() throws IOException {
     socket.close();
+  }
+
+  /** The client sets the size of that table, and a header that is in it is sent as one byte. */
+  @Test
+  void theServerKeepsNoTableOfResponseHeaders() throws Exception {
+    int first = lengthOfResponseHeaders();
+    stream += 2;
+
+    assertThat(lengthOfResponseHeaders()).isEqualTo(first);
+  }
+
+  private int lengthOfResponseHeaders() throws IOException {
+    begin("GET", KEY, END_STREAM);
+    DataInputStream from = new DataInputStream(socket.getInputStream());
+    while (true) {
+      int head = from.readInt();
+      from.skipNBytes(5 + (head >>> 8));
+      if ((head & 0xff) == HEADERS) {
+        return head >>> 8;
+      }
+    }
   }
 
   @Test
@@ -174,7 +196,7 @@ class Http2BodyTest {
     DataOutputStream to = new DataOutputStream(frame);
     to.writeInt(payload.length << 8 | type);
     to.writeByte(flags);
-    to.writeInt(type == SETTINGS || type == PING ? 0 : 1);
+    to.writeInt(type == SETTINGS || type == PING ? 0 : stream);
     to.write(payload);
     frame.writeTo(socket.getOutputStream());
   }

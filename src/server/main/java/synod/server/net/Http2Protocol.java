@@ -18,6 +18,7 @@ import io.netty.handler.codec.http2.Http2Error;
 import io.netty.handler.codec.http2.Http2EventAdapter;
 import io.netty.handler.codec.http2.Http2Exception;
 import io.netty.handler.codec.http2.Http2Headers;
+import io.netty.handler.codec.http2.Http2HeadersEncoder;
 import io.netty.handler.codec.http2.Http2LocalFlowController;
 import io.netty.handler.codec.http2.Http2Settings;
 import io.netty.handler.codec.http2.Http2Stream;
@@ -101,6 +102,8 @@ final class Http2Protocol extends Http2ConnectionHandler implements Connection.P
           new Http2Settings()
               .maxConcurrentStreams(client.table.maxStreamsPerConnection)
               .maxHeaderListSize(MAX_HEADER_BYTES));
+      // Netty would otherwise keep the headers of responses in a table whose size the client sets.
+      headerSensitivityDetector(Http2HeadersEncoder.ALWAYS_SENSITIVE);
       // Netty's limits on unread control frames, empty frames and continuations are on by default.
       int resets = client.table.limits.resets();
       decoderEnforceMaxRstFramesPerWindow(resets, ClientLimits.RESET_WINDOW_SECONDS);
