@@ -1,9 +1,10 @@
 package synod.node.request;
 
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
+import java.util.function.ToLongFunction;
 import synod.model.Reason;
 import synod.model.internal.Command;
 import synod.model.internal.Transaction;
@@ -48,18 +49,22 @@ final class Admission {
    * Returns the outcome that rejects an operation, or empty if the operation is admitted. The
    * outcome of an admitted operation must be passed to {@link #ended}.
    *
+   * @param growth the operation's {@link #possibleGrowth}
    * @param barrier see {@link PendingKeys#settleAbove}
    */
-  Optional<Outcome.Refused> admit(Operation operation, Supplier<CompletionStage<Boolean>> barrier) {
+  Optional<Outcome.Refused> admit(
+      Operation operation, long growth, Supplier<CompletionStage<Boolean>> barrier) {
     Optional<Outcome.Refused> refusal = refusal(operation);
-    long growth = refusal.isEmpty() ? possibleGrowth(operation) : 0;
-    if (growth == 0) {
+    if (growth == 0 || refusal.isPresent()) {
       return refusal;
     }
     long room = heaps.roomForPendingKeys();
-    // An overwrite can enlarge its key's version, so it must fit too. Negative room means that a
-    // member has been given too small a heap, and refusing overwrites would not help that member.
-    if (heaps.isIndexFull() && room >= 0 && growth > room) {
+    if (room < 0) {
+      // A member has been given too small a heap. The index is full, so this write is an overwrite,
+      // and limiting overwrites would not help that member.
+      room = Long.MAX_VALUE;
+    } else if (growth > room && heaps.isIndexFull()) {
+      // An overwrite can enlarge its key's version, so it must fit too.
       String why = "the key index has no room for this write; ";
       return Optional.of(
           new Outcome.Refused(Reason.QUOTA_EXCEEDED, why + heaps.describeFullIndex()));
@@ -69,24 +74,24 @@ final class Admission {
     return fits ? refusal : Optional.of(TOO_MANY_KEYS);
   }
 
-  void ended(Operation operation, Outcome outcome) {
-    long growth = possibleGrowth(operation);
+  void ended(long growth, Outcome outcome) {
     if (growth > 0) {
       pending.remove(growth, outcome instanceof Outcome.Unknown);
     }
   }
 
   /** The bytes that an operation adds to the index if all of its keys are new. */
-  private static long possibleGrowth(Operation operation) {
-    Command command = operation instanceof Operation.Write write ? write.command().bare() : null;
-    if (command instanceof Command.Put put) {
-      return BYTES_PER_KEY + put.key().length;
-    } else if (command instanceof Command.Transact transact) {
-      return putKeys(transact.transaction()).mapToLong(key -> BYTES_PER_KEY + key.length).sum();
-    } else if (command instanceof Command.OpenSession) {
+  static long possibleGrowth(Operation operation) {
+    if (!(operation instanceof Operation.Write write)) {
+      return 0;
+    }
+    Command command = write.command().bare();
+    if (command instanceof Command.OpenSession) {
       return Session.FIXED_BYTES;
     }
-    return command instanceof Command.GrantLease ? Leases.LEASE_BYTES : 0;
+    return command instanceof Command.GrantLease
+        ? Leases.LEASE_BYTES
+        : sumOfPuts(command, key -> BYTES_PER_KEY + key.length);
   }
 
   private Optional<Outcome.Refused> refusal(Operation operation) {
@@ -131,28 +136,32 @@ final class Admission {
   }
 
   private boolean growsIndex(Command command) {
-    Stream<byte[]> keys = Stream.empty();
-    if (command instanceof Command.Put put) {
-      keys = Stream.of(put.key());
-    } else if (command instanceof Command.Transact transact) {
-      keys = putKeys(transact.transaction());
-    }
     try (ReadView view = state.views().pin()) {
       KeySpace present = view == null ? null : view.keys();
       return command instanceof Command.GrantLease
-          || keys.anyMatch(key -> present == null || present.get(key) == null);
+          || sumOfPuts(command, key -> present == null || present.get(key) == null ? 1 : 0) > 0;
     }
   }
 
-  /** Returns the keys written by puts in any branch of the transaction. */
-  private static Stream<byte[]> putKeys(Transaction transaction) {
-    return Stream.concat(transaction.success().stream(), transaction.failure().stream())
-        .flatMap(
-            step -> {
-              if (step instanceof Transaction.NestedTransaction nested) {
-                return putKeys(nested.transaction());
-              }
-              return step instanceof Transaction.Put put ? Stream.of(put.key()) : Stream.empty();
-            });
+  /** Adds up a measure of the keys that a command may put, in any branch of a transaction. */
+  private static long sumOfPuts(Command command, ToLongFunction<byte[]> measure) {
+    if (command instanceof Command.Transact transact) {
+      return sumOfPuts(transact.transaction(), measure);
+    }
+    return command instanceof Command.Put put ? measure.applyAsLong(put.key()) : 0;
+  }
+
+  private static long sumOfPuts(Transaction transaction, ToLongFunction<byte[]> measure) {
+    long sum = 0;
+    for (List<Transaction.Step> branch : List.of(transaction.success(), transaction.failure())) {
+      for (Transaction.Step step : branch) {
+        if (step instanceof Transaction.NestedTransaction nested) {
+          sum += sumOfPuts(nested.transaction(), measure);
+        } else if (step instanceof Transaction.Put put) {
+          sum += measure.applyAsLong(put.key());
+        }
+      }
+    }
+    return sum;
   }
 }

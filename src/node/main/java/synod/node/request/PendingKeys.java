@@ -17,7 +17,7 @@ final class PendingKeys {
   private long pending;
 
   /** The bytes of the writes with an unknown outcome that no applied barrier follows. */
-  private long unknown;
+  private volatile long unknown;
 
   private boolean awaitsBarrier;
 
@@ -36,7 +36,9 @@ final class PendingKeys {
    */
   synchronized void remove(long bytes, boolean mayStillApply) {
     pending -= bytes;
-    unknown += mayStillApply ? bytes : 0;
+    if (mayStillApply) {
+      unknown += bytes;
+    }
   }
 
   /**
@@ -46,6 +48,9 @@ final class PendingKeys {
    * @param barrier submits a barrier, and reports whether this node has applied it; never fails
    */
   void settleAbove(long bytes, Supplier<CompletionStage<Boolean>> barrier) {
+    if (unknown == 0) {
+      return; // the usual case needs no lock
+    }
     long covered;
     synchronized (this) {
       if (awaitsBarrier || unknown <= Math.max(0, bytes)) {

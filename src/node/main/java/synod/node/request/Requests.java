@@ -176,10 +176,14 @@ public final class Requests {
       Principal client, Operation operation, Request.@Nullable Stamp session, Duration timeout) {
     AccessControl access = state.access().control();
     if (!(operation instanceof Operation.Write write)) {
-      Query query = ((Operation.Read) operation).query();
+      Operation.Read read = (Operation.Read) operation;
+      Query query = read.query();
+      // The keys of this query serve only the permission check. The gateway could retain them after
+      // a timeout, until the other reads of their round have ended.
+      Operation sent = query instanceof Query.Revisions ? barrier(read) : read;
       AccessControl.Verdict verdict = access.judge(client, query);
       return verdict == AccessControl.Verdict.ALLOWED
-          ? enter(operation, session, timeout)
+          ? enter(sent, session, timeout)
               .thenApply(outcome -> permissions.checked(client, query, outcome))
           : CompletableFuture.failedFuture(new NotPermittedException(verdict));
     }
@@ -210,15 +214,18 @@ public final class Requests {
    */
   public CompletionStage<Outcome> awaitView(
       Principal client, Operation.Read read, Duration timeout) {
-    Operation barrier =
-        read instanceof Operation.StaleRead stale
-            ? new Operation.StaleRead(REVISIONS, stale.minRevision())
-            : new Operation.LinearizableRead(REVISIONS);
     return awaitView(
         access -> access.judge(client, read.query()),
         KvLimits.check(read.query()),
-        barrier,
+        barrier(read),
         timeout);
+  }
+
+  /** Returns a read of the revisions that has the consistency of the given read. */
+  private static Operation barrier(Operation.Read read) {
+    return read instanceof Operation.StaleRead stale
+        ? new Operation.StaleRead(REVISIONS, stale.minRevision())
+        : new Operation.LinearizableRead(REVISIONS);
   }
 
   /** Waits until this node's latest view is recent enough for a read-only transaction. */
@@ -311,7 +318,8 @@ public final class Requests {
 
   private CompletionStage<Outcome> forward(
       Operation operation, Request.@Nullable Stamp session, Duration timeout) {
-    Optional<Outcome.Refused> refusal = admission.admit(operation, this::submitBarrier);
+    long growth = Admission.possibleGrowth(operation);
+    Optional<Outcome.Refused> refusal = admission.admit(operation, growth, this::submitBarrier);
     if (refusal.isPresent()) {
       events.publish(
           new NodeEvent.RequestsUnserved(
@@ -323,7 +331,7 @@ public final class Requests {
     Request request = new Request(0, operation, session, millis);
     Consumer<Outcome> caller =
         done -> {
-          admission.ended(operation, done);
+          admission.ended(growth, done);
           answers.execute(() -> outcome.complete(done));
         };
     if (!state.queue().offer(new RequestQueue.Call(request, caller))) {
@@ -332,7 +340,7 @@ public final class Requests {
           !view.membership().kind().hasCluster() && view.live()
               ? view.membership().problem()
               : "the gateway of this node is down; nothing was sent";
-      return refused(why).whenComplete((unsent, failure) -> admission.ended(operation, unsent));
+      return refused(why).whenComplete((unsent, failure) -> admission.ended(growth, unsent));
     }
     // A retried command in a client session may be answered by a lagging replica.
     if (state.access().hasBeenCurrent() || session != null) {

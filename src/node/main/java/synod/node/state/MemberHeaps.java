@@ -29,11 +29,13 @@ public final class MemberHeaps {
   private volatile Heap smallest = Heap.UNLIMITED;
   private volatile Heap smallestReplica = Heap.UNLIMITED;
   private volatile long indexBytes;
+  private volatile int knownHeaps;
 
   /** Records the heap that a member has reported, and forgets nodes that are not members. */
   public synchronized void reported(String member, long bytes, List<Member> members) {
     heaps.put(member, bytes);
     heaps.keySet().retainAll(members.stream().map(Member::name).toList());
+    knownHeaps = heaps.size();
     smallest = least(members.stream());
     smallestReplica = least(members.stream().filter(node -> !node.isWitness()));
   }
@@ -68,8 +70,8 @@ public final class MemberHeaps {
    * The bytes of new keys that one member may have on their way to the index. If all members use
    * this room, the index is still small enough to be loaded at a restart.
    */
-  public synchronized long roomForPendingKeys() {
-    return (HeapBudget.loadableIndex(smallestReplica.bytes()) - indexBytes) / (heaps.size() + 1);
+  public long roomForPendingKeys() {
+    return (HeapBudget.loadableIndex(smallestReplica.bytes()) - indexBytes) / (knownHeaps + 1);
   }
 
   public boolean isIndexFull() {

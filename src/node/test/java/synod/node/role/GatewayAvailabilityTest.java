@@ -18,6 +18,7 @@ import synod.model.KeyRange;
 import synod.model.Reason;
 import synod.model.internal.Command;
 import synod.model.internal.FormatVersion;
+import synod.model.internal.Principal;
 import synod.model.internal.Query;
 import synod.model.internal.Result;
 import synod.model.internal.Selection;
@@ -164,6 +165,18 @@ class GatewayAvailabilityTest {
     node.state().heaps().indexBytes(heap);
 
     assertThat(put()).isNotDone();
+    assertThat(put()).isNotDone();
+  }
+
+  @Test
+  void theKeysOfAReadOfRevisionsDoNotReachTheGateway() {
+    Query ofPrefix = new Query.Revisions(KeyRange.withPrefix(new byte[10_000]));
+
+    requests.submit(
+        Principal.NODE, new Operation.LinearizableRead(ofPrefix), null, Duration.ofSeconds(1));
+
+    assertThat(node.state().queue().take().element().request().operation())
+        .isEqualTo(new Operation.LinearizableRead(new Query.Revisions()));
   }
 
   private void storeKeyOfPut() {
