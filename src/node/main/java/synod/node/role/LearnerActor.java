@@ -63,6 +63,12 @@ public final class LearnerActor extends RoleActor {
   /** The rest between two passes of the scrub, in units of {@code synod.compare-interval}. */
   private static final int SCRUB_REST = 6;
 
+  /**
+   * The longest {@link #backlog} whose entries are applied on the loop. A longer one would make a
+   * long turn, even if each entry is small.
+   */
+  private static final int MAX_BACKLOG = 128;
+
   private final LocalRoles roles;
   private final MembershipFacts membership;
   private final Consumer<LogTime> logTime;
@@ -323,7 +329,7 @@ public final class LearnerActor extends RoleActor {
   }
 
   private boolean mayBlock(Effect.Apply values) {
-    return !machine.isQuick(values.values()) || divergence().isPresent();
+    return backlog() > MAX_BACKLOG || !machine.isQuick(values.values()) || divergence().isPresent();
   }
 
   private Optional<String> divergence() {

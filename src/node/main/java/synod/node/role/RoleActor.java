@@ -193,6 +193,11 @@ abstract class RoleActor extends AbstractBehavior<RoleProtocol> {
     return isBlocked;
   }
 
+  /** The number of messages that arrived during blocking work, and follow in the current turn. */
+  final int backlog() {
+    return waiting.size();
+  }
+
   private Behavior<RoleProtocol> onMessageWhileBlocked(RoleProtocol message) {
     waiting.add(message);
     return Behaviors.same();

@@ -53,6 +53,10 @@ final class WaitingMessages {
     return queue.isEmpty();
   }
 
+  int size() {
+    return queue.size();
+  }
+
   RoleProtocol remove() {
     RoleProtocol message = queue.remove();
     valueBytes -= valueBytes(message);

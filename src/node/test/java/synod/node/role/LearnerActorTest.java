@@ -7,6 +7,9 @@ import static synod.node.role.SingleNode.paxos;
 import akka.actor.testkit.typed.javadsl.TestProbe;
 import akka.actor.typed.ActorRef;
 import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import synod.membership.MemberState;
@@ -37,10 +40,11 @@ class LearnerActorTest {
   /** The thread that last applied an entry. */
   private volatile String applier;
 
+  /** Runs whenever entries have been applied, on the same thread. */
+  private volatile Runnable onApplied = () -> applier = Thread.currentThread().getName();
+
   private final ActorRef<LearnerMessage> learner =
-      node.start(
-          Role.LEARNER,
-          LearnerActor.create(node.env, logTime -> applier = Thread.currentThread().getName()));
+      node.start(Role.LEARNER, LearnerActor.create(node.env, logTime -> onApplied.run()));
 
   @Test
   void wakesTheGatewayWhenItHasPublishedAView() {
@@ -61,6 +65,31 @@ class LearnerActorTest {
     assertThat(threadThatApplies(1, entryThatPuts(KEY, VALUE))).contains("storage");
     assertThat(threadThatApplies(2, put(2, VALUE))).doesNotContain("storage");
     assertThat(threadThatApplies(3, put(3, new byte[500_000]))).contains("storage");
+  }
+
+  @Test
+  void aLongBacklogOfSmallEntriesIsAppliedOnAStorageThread() {
+    CompletableFuture<Void> applying = new CompletableFuture<>();
+    CompletableFuture<Void> allSent = new CompletableFuture<>();
+    Queue<String> threads = new ConcurrentLinkedQueue<>();
+    onApplied =
+        () -> {
+          applying.complete(null);
+          allSent.join();
+          threads.add(Thread.currentThread().getName());
+        };
+
+    learner.tell(paxos(new Message.ChosenHere(1, Ballot.NONE, entryThatPuts(KEY, VALUE))));
+    applying.join();
+    for (long slot = 2; slot <= 200; slot++) {
+      learner.tell(paxos(new Message.ChosenHere(slot, Ballot.NONE, put(slot, VALUE))));
+    }
+    allSent.complete(null);
+    for (long slot = 1; slot <= 200; slot++) {
+      next(gateway, GatewayMessage.ResultsHere.class);
+    }
+
+    assertThat(threads).allMatch(name -> name.contains("storage"));
   }
 
   @Test
