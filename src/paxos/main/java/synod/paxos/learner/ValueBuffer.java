@@ -20,6 +20,9 @@ final class ValueBuffer {
    */
   static final long MAX_BYTES = 12L << 20;
 
+  /** The approximate heap of a buffered entry with its ballot, but without its value. */
+  private static final int ENTRY_BYTES = 192;
+
   /** The accepted entry with the highest ballot for each slot. These entries need not be chosen. */
   private final TreeMap<Long, Entry> accepted = new TreeMap<>();
 
@@ -40,7 +43,7 @@ final class ValueBuffer {
     Entry old = accepted.get(entry.slot());
     if (old == null || entry.ballot().isAbove(old.ballot())) {
       accepted.put(entry.slot(), entry);
-      bytes += entry.value().length - (old == null ? 0 : old.value().length);
+      bytes += size(entry) - (old == null ? 0 : size(old));
       dropExcess();
     }
   }
@@ -52,7 +55,7 @@ final class ValueBuffer {
         "two values chosen at slot %d",
         entry.slot());
     if (known == null) {
-      bytes += entry.value().length;
+      bytes += size(entry);
       dropExcess();
     }
   }
@@ -96,12 +99,16 @@ final class ValueBuffer {
 
   void discardUpTo(long slot) {
     while (!accepted.isEmpty() && accepted.firstKey() <= slot) {
-      bytes -= accepted.pollFirstEntry().getValue().value().length;
+      bytes -= size(accepted.pollFirstEntry().getValue());
     }
     while (!chosen.isEmpty() && chosen.firstKey() <= slot) {
-      bytes -= chosen.pollFirstEntry().getValue().value().length;
+      bytes -= size(chosen.pollFirstEntry().getValue());
     }
     notices.values().removeIf(range -> range.upTo() <= slot);
+  }
+
+  private static long size(Entry entry) {
+    return ENTRY_BYTES + (long) entry.value().length;
   }
 
   private void dropExcess() {
@@ -109,8 +116,8 @@ final class ValueBuffer {
       long highestAccepted = accepted.isEmpty() ? 0 : accepted.lastKey();
       bytes -=
           highestAccepted >= highestChosen()
-              ? accepted.pollLastEntry().getValue().value().length
-              : chosen.pollLastEntry().getValue().value().length;
+              ? size(accepted.pollLastEntry().getValue())
+              : size(chosen.pollLastEntry().getValue());
     }
   }
 }

@@ -16,6 +16,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import synod.paxos.Ballot;
 import synod.paxos.Configuration;
@@ -288,6 +289,19 @@ class LearnerTest {
     assertThat(learner.applied()).isBetween(7L, 9L);
     assertThat(Effects.only(effects, Effect.Apply.class)).isNotEmpty();
     assertThat(learner.chosenUpTo()).isEqualTo(12);
+  }
+
+  @Test
+  void smallValuesCountWithTheHeapOfTheirEntries() {
+    long last = ValueBuffer.MAX_BYTES / 100;
+    byte[] small = new byte[1];
+    List<Entry> behindAGap =
+        LongStream.rangeClosed(2, last).mapToObj(slot -> new Entry(slot, HIGH, small)).toList();
+    receive("a", new Message.AcceptedEntries(behindAGap));
+    receive("a", new Message.ChosenHere(1, Ballot.NONE, small));
+    chosen(HIGH, 1, last);
+
+    assertThat(learner.applied()).isBetween(last / 4, last - 1);
   }
 
   @Test
