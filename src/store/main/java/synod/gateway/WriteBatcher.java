@@ -38,6 +38,16 @@ final class WriteBatcher {
    */
   static final int MAX_SUBMISSIONS = 4;
 
+  /**
+   * A command joins a batch only if their decoded size stays within this limit, or within the
+   * configured size of a batch if that is larger. The leader and all replicas decode a whole batch
+   * at once, and G1 gives whole regions to an array of twice this size.
+   */
+  private static final int MAX_DECODED_BYTES = 1 << 20;
+
+  /** The approximate heap of a decoded comparison or step, without its keys and values. */
+  private static final int STEP_BYTES = 128;
+
   /** The TTL of the gateway's own session, in log time. */
   static final long SESSION_TTL_MILLIS = 600_000;
 
@@ -192,7 +202,7 @@ final class WriteBatcher {
       renewals.addFirst(internal(new Command.KeepAlive()));
     }
     if (needsProbe) {
-      submit(List.of(requireNonNull(nextWrite(now))), now);
+      submit(List.of(takeNext(now)), now);
     }
     while (maySubmit()) {
       List<Write> batch = nextBatch(now);
@@ -209,33 +219,40 @@ final class WriteBatcher {
 
   private List<Write> nextBatch(long now) {
     List<Write> batch = new ArrayList<>();
-    int bytes = 0;
-    for (Write next = nextWrite(now); next != null; next = nextWrite(now)) {
-      batch.add(next);
-      bytes += next.command.payloadBytes();
-      if (bytes >= context.settings.maxBatchBytes()) {
+    int maxBytes = context.settings.maxBatchBytes();
+    long bytes = 0;
+    long steps = 0;
+    while (bytes < maxBytes && !nextQueue().isEmpty()) {
+      Command next = nextQueue().element().command.bare();
+      bytes += next.payloadBytes();
+      steps += next instanceof Command.Transact transact ? transact.transaction().size() : 0;
+      if (!batch.isEmpty() && bytes + steps * STEP_BYTES > Math.max(maxBytes, MAX_DECODED_BYTES)) {
         break;
       }
+      batch.add(takeNext(now));
     }
     return batch;
   }
 
-  /**
-   * Dequeues the next write that may be sent and assigns its sequence number if needed; returns
-   * null if there is none.
-   */
-  private @Nullable Write nextWrite(long now) {
-    Deque<Write> own = renewals.isEmpty() ? unstamped : renewals;
-    if (own.isEmpty()
-        || session == null
-        || !hasRoom()
-        || (renewals.isEmpty() && !stamped.isEmpty())) {
-      return stamped.poll();
+  /** Returns the queue of the next write that may be sent; an empty queue if there is none. */
+  private Deque<Write> nextQueue() {
+    if (session == null || !hasRoom()) {
+      return stamped;
+    } else if (!renewals.isEmpty()) {
+      return renewals;
     }
-    Write write = own.remove();
-    outstanding.add(++lastSequence);
-    write.stamp = new Request.Stamp(session, lastSequence, outstanding.first() - 1);
-    sessionUsedAt = now;
+    return stamped.isEmpty() ? unstamped : stamped;
+  }
+
+  /** Dequeues the next write, and assigns its sequence number if needed. */
+  private Write takeNext(long now) {
+    Write write = nextQueue().remove();
+    if (write.inOwnSession) {
+      outstanding.add(++lastSequence);
+      write.stamp =
+          new Request.Stamp(requireNonNull(session), lastSequence, outstanding.first() - 1);
+      sessionUsedAt = now;
+    }
     return write;
   }
 

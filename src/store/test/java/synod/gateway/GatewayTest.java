@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -20,6 +21,7 @@ import synod.model.internal.KvLimits;
 import synod.model.internal.Query;
 import synod.model.internal.Result;
 import synod.model.internal.SessionId;
+import synod.model.internal.Transaction;
 import synod.model.request.Operation;
 import synod.model.request.Outcome;
 import synod.model.request.Request;
@@ -619,11 +621,36 @@ class GatewayTest {
   void aBatchIsClosedWhenItIsFull() {
     serving();
     for (int i = 0; i < 3; i++) {
-      request(write(put(bytes("k"), new byte[600_000])), null, 1_000);
+      request(write(put(bytes("k"), new byte[510_000])), null, 1_000);
     }
     gateway.flush(now);
 
     assertThat(output.submits()).hasSize(2);
+  }
+
+  @Test
+  void aLargeWriteDoesNotJoinABatchThatIsAlmostFull() {
+    serving();
+    request(write(put(bytes("k"), new byte[500_000])), null, 1_000);
+    request(write(put(bytes("k"), new byte[1_500_000])), null, 1_000);
+    gateway.flush(now);
+
+    assertThat(output.submits()).hasSize(2);
+  }
+
+  @Test
+  void stepsWithoutKeysOrValuesFillABatch() {
+    serving();
+    Transaction.Step empty =
+        new Transaction.NestedTransaction(new Transaction(List.of(), List.of(), List.of()));
+    Transaction steps = new Transaction(List.of(), Collections.nCopies(1_000, empty), List.of());
+    for (int i = 0; i < 20; i++) {
+      request(write(new Command.Transact(steps)), null, 1_000);
+    }
+    gateway.flush(now);
+
+    assertThat(output.commands()).hasSize(20);
+    assertThat(output.submits()).hasSize(3);
   }
 
   // Reads
