@@ -21,8 +21,9 @@ import synod.model.KeyRange;
  *
  * <p>Invariants: all leaves have the same depth; only the root may be empty; {@code live} is the
  * number of versions below a node that are not tombstones; no version below a node is newer than
- * {@code newest}. Nodes are not merged when they shrink. Their arrays are exactly as long as
- * needed, so a sparse tree wastes little memory.
+ * {@code newest}. Each node is at least half full, except for the last node of each level, so the
+ * heap per key does not depend on how many keys were removed. The arrays of a node are exactly as
+ * long as needed.
  */
 final class KeyIndex {
   private static final int FANOUT = 32;
@@ -185,7 +186,38 @@ final class KeyIndex {
   private KeyIndex delete(byte[] key) {
     int at = floor(key);
     KeyIndex rest = items[at] instanceof KeyIndex child ? child.delete(key) : EMPTY;
-    return rest.items.length == 0 ? splice(at, 1) : splice(at, 1, rest);
+    if (rest.items.length == 0) {
+      return splice(at, 1);
+    }
+    KeyIndex changed = splice(at, 1, rest);
+    return rest.items.length < FANOUT / 2 && items.length > 1
+        ? changed.merge(Math.max(at - 1, 0))
+        : changed;
+  }
+
+  /**
+   * Copies this node, joining a child with the next child, or evening them out if they are too
+   * large for one node.
+   */
+  private KeyIndex merge(int at) {
+    KeyIndex left = (KeyIndex) items[at];
+    KeyIndex right = (KeyIndex) items[at + 1];
+    KeyIndex both =
+        new KeyIndex(
+            concat(left.items, right.items),
+            concat(left.keys, right.keys),
+            left.live + right.live,
+            Math.max(left.newest, right.newest));
+    KeyIndex rest = splice(at + 1, 1);
+    return both.items.length > FANOUT
+        ? rest.splice(at, 1, both.halves())
+        : rest.splice(at, 1, both);
+  }
+
+  private static <T> T[] concat(T[] first, T[] second) {
+    T[] both = Arrays.copyOf(first, first.length + second.length);
+    System.arraycopy(second, 0, both, first.length, second.length);
+    return both;
   }
 
   /** Copies this node, replacing {@code removed} items at an index with nodes or versions. */

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static synod.store.Replica.bytes;
 import static synod.store.Replica.keyValue;
 
+import java.lang.reflect.Field;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -44,6 +46,39 @@ class KeysTest {
       }
       assertThat(index.live()).isZero();
     }
+  }
+
+  @Test
+  void theNodesOfTheIndexStayHalfFullWhenMostKeysAreRemoved() throws Exception {
+    List<byte[]> keys =
+        IntStream.range(0, 16_000).mapToObj(i -> bytes("k" + (100_000 + i))).toList();
+    KeyIndex index = KeyIndex.EMPTY;
+    for (byte[] key : keys) {
+      index = index.put(new KeyVersion(key, 2, 2, 0, 1, 0, 0, 2, 0, 0, new byte[1]));
+    }
+    List<byte[]> kept = new ArrayList<>();
+    for (int i = 0; i < keys.size(); i++) {
+      int scattered = i * 7 % keys.size();
+      index = scattered % 16 == 0 ? index : index.remove(keys.get(scattered));
+    }
+    index.visit(null, null, false, 0, version -> kept.add(version.key()));
+
+    assertThat(kept)
+        .containsExactlyElementsOf(
+            IntStream.range(0, 1_000).mapToObj(i -> keys.get(16 * i)).toList());
+    assertThat(kept.stream().map(index::get)).doesNotContainNull();
+    assertThat(index.live()).isEqualTo(1_000);
+    assertThat(nodes(index)).isLessThan(1_000 / 14);
+  }
+
+  private static int nodes(KeyIndex index) throws ReflectiveOperationException {
+    Field items = KeyIndex.class.getDeclaredField("items");
+    items.setAccessible(true);
+    int nodes = 1;
+    for (Object item : (Object[]) items.get(index)) {
+      nodes += item instanceof KeyIndex child ? nodes(child) : 0;
+    }
+    return nodes;
   }
 
   @Test
