@@ -2,6 +2,7 @@ package synod.store;
 
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -15,13 +16,23 @@ import org.jspecify.annotations.Nullable;
  * write is waiting for its response.
  *
  * <p>Invariant: an open {@link Reservation} can provide a view for any slot applied after the
- * reservation was made. The view contains everything that was readable at the start of that slot.
+ * reservation was made. The view contains everything that was readable at the start of that slot,
+ * unless retaining it would have exceeded {@link #MAX_RETAINED_BYTES}.
  *
  * <p>Invariant: {@link #pin} never returns an older view than it has returned before. A state that
  * is reopened after a disk failure lacks its unflushed commits, so there is no view until those
  * slots have been applied again.
  */
 public final class ReadViews implements AutoCloseable {
+  /**
+   * The limit on the heap that only the retained views use. A write can wait for a minute, and each
+   * compaction in that time could otherwise retain another copy of the key index.
+   */
+  private static final long MAX_RETAINED_BYTES = 2 << 20;
+
+  /** The approximate heap of a view, with its own path through the key index. */
+  private static final long VIEW_BYTES = 2 << 10;
+
   private @Nullable ReadView latest;
 
   /** The highest slot of any view that has been published. */
@@ -59,6 +70,22 @@ public final class ReadViews implements AutoCloseable {
       compactions++;
       retained.add(view.pin());
       releaseUnneeded();
+    }
+    releaseExcess(view);
+  }
+
+  /** Releases the oldest retained views that exceed {@link #MAX_RETAINED_BYTES}. */
+  private void releaseExcess(ReadView newest) {
+    long bytes = 0;
+    ReadView later = newest;
+    for (Iterator<ReadView> older = retained.descendingIterator(); older.hasNext(); ) {
+      ReadView view = older.next();
+      bytes += VIEW_BYTES + view.heapBeyond(later);
+      later = view;
+      if (bytes > MAX_RETAINED_BYTES) {
+        older.remove();
+        view.close();
+      }
     }
   }
 
@@ -122,8 +149,9 @@ public final class ReadViews implements AutoCloseable {
 
     /**
      * Returns a view for the response, which the caller must close; null if none is published. The
-     * view may lack the data if the write is a retry of one that was applied earlier, or if this
-     * replica skipped the slot by installing a snapshot.
+     * view may lack the data if the write is a retry of one that was applied earlier, if much has
+     * changed since a later compaction, or if this replica skipped the slot by installing a
+     * snapshot.
      *
      * @param slot the slot in which the write was applied
      */

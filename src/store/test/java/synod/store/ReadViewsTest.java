@@ -151,7 +151,7 @@ class ReadViewsTest {
   }
 
   @Test
-  void aReservationHasWhatItsWriteReplacedAfterAnyNumberOfCompactions() {
+  void aReservationHasWhatItsWriteReplacedAfterSeveralCompactions() {
     client.put("key", "0");
     List<ReadViews.Reservation> reservations = new ArrayList<>();
     List<Result.Applied> results = new ArrayList<>();
@@ -181,6 +181,21 @@ class ReadViewsTest {
             .isEqualTo(bytes(Integer.toString(i)));
       }
     }
+    assertThat(store.openSnapshots).isOne();
+  }
+
+  @Test
+  void aWaitingWriteDoesNotRetainTheKeysThatEachCompactionRemoves() {
+    ReadViews.Reservation waiting = views.reserve();
+    for (int i = 0; i < 10; i++) {
+      String key = i + "k".repeat(800_000);
+      client.put(key, "");
+      client.delete(key);
+      compactAndSweep();
+    }
+
+    assertThat(store.openSnapshots).isEqualTo(1 + 2);
+    waiting.close();
     assertThat(store.openSnapshots).isOne();
   }
 
