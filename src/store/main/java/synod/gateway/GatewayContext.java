@@ -26,6 +26,11 @@ final class GatewayContext {
       this.deadline = deadline;
     }
 
+    /** Whether this request arrived before another. Internal commands precede all others. */
+    final boolean precedes(Accepted other) {
+      return number < other.number;
+    }
+
     /** Completes the request with a timeout error and stops processing it. */
     abstract void expire();
 

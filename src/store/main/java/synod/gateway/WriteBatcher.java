@@ -241,7 +241,11 @@ final class WriteBatcher {
     } else if (!renewals.isEmpty()) {
       return renewals;
     }
-    return stamped.isEmpty() ? unstamped : stamped;
+    // The older write goes first, so that neither kind of client can starve the other.
+    return unstamped.isEmpty()
+            || (!stamped.isEmpty() && stamped.element().precedes(unstamped.element()))
+        ? stamped
+        : unstamped;
   }
 
   /** Dequeues the next write, and assigns its sequence number if needed. */

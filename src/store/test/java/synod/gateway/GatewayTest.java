@@ -618,6 +618,19 @@ class GatewayTest {
   }
 
   @Test
+  void writesWithAndWithoutASessionAreSentInTheOrderOfTheirArrival() {
+    serving();
+    request(write(putOf("v")), new Request.Stamp(CLIENTS, 1, 0), 1_000);
+    put("v", 1_000);
+    request(write(putOf("v")), new Request.Stamp(CLIENTS, 2, 0), 1_000);
+    gateway.flush(now);
+
+    assertThat(output.commands())
+        .extracting(SessionCommand::session)
+        .containsExactly(CLIENTS, OWN, CLIENTS);
+  }
+
+  @Test
   void aBatchIsClosedWhenItIsFull() {
     serving();
     for (int i = 0; i < 3; i++) {
