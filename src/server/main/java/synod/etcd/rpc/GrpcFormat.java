@@ -9,12 +9,9 @@ import com.google.protobuf.Message;
 import com.google.protobuf.Parser;
 import com.google.protobuf.UnsafeByteOperations;
 import com.google.protobuf.WireFormat;
-import io.netty.buffer.ByteBufInputStream;
-import io.netty.buffer.Unpooled;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.util.AsciiString;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -22,7 +19,7 @@ import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Objects;
-import java.util.zip.GZIPInputStream;
+import java.util.zip.Inflater;
 import synod.model.internal.RequestLimits;
 import synod.server.RequestMemory;
 import synod.server.net.Exchange;
@@ -149,36 +146,7 @@ public final class GrpcFormat implements Format {
   }
 
   private ByteBuffer inflate(ByteBuffer message) throws IOException {
-    try (InputStream plain = new Gunzip(message)) {
-      byte[] bytes = plain.readNBytes(maxInflated);
-      if (plain.read() >= 0) {
-        throw new EtcdError(
-            EtcdError.Code.RESOURCE_EXHAUSTED,
-            "grpc: received message after decompression larger than max (" + maxInflated + ")");
-      }
-      return ByteBuffer.wrap(bytes);
-    }
-  }
-
-  /** The JDK skips each empty gzip member with a recursive call, which can overflow the stack. */
-  private static final class Gunzip extends GZIPInputStream {
-    private static final int MAX_DEPTH = 8;
-
-    private int depth;
-
-    Gunzip(ByteBuffer message) throws IOException {
-      super(new ByteBufInputStream(Unpooled.wrappedBuffer(message)));
-    }
-
-    @Override
-    public int read(byte[] into, int offset, int length) throws IOException {
-      if (++depth > MAX_DEPTH) {
-        throw new IOException("it has too many empty gzip members");
-      }
-      int count = super.read(into, offset, length);
-      depth--;
-      return count;
-    }
+    return ByteBuffer.wrap(Gunzip.inflate(message, maxInflated, new Inflater(true)));
   }
 
   /** Counts the objects that parsing a message would allocate, without allocating them. */
