@@ -15,6 +15,7 @@ import com.google.protobuf.UnsafeByteOperations;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.io.Writer;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
@@ -30,6 +31,12 @@ import synod.model.internal.RequestLimits;
 public final class JsonMessages {
   /** Maximum length of a parser's error message, which may quote the request. */
   private static final int MAX_SHOWN = 200;
+
+  /**
+   * Maximum number of characters in a name, a password or a number. No budget counts the copies
+   * that parsing makes of such a text, and each can take two bytes per character.
+   */
+  private static final int MAX_TEXT_LENGTH = 64 << 10;
 
   /**
    * Field names are not canonicalized, because Jackson would keep the names from all requests in a
@@ -185,12 +192,17 @@ public final class JsonMessages {
       read(from, inner, budget);
       return inner.build();
     }
-    String text = from.getValueAsString();
-    if (text == null) {
+    if (!from.currentToken().isScalarValue() || from.hasToken(JsonToken.VALUE_NULL)) {
       throw new IllegalArgumentException(field.getName() + " is a single value");
     }
+    if (field.getType() == FieldDescriptor.Type.BYTES) {
+      return UnsafeByteOperations.unsafeWrap(bytes(from));
+    }
+    if (from.getTextLength() > MAX_TEXT_LENGTH) {
+      throw EtcdError.TOO_LARGE;
+    }
+    String text = from.getText();
     return switch (field.getType()) {
-      case BYTES -> UnsafeByteOperations.unsafeWrap(bytes(text));
       case ENUM -> enumValue(field, text);
       case STRING -> text;
       case BOOL -> flag(field, text);
@@ -202,8 +214,37 @@ public final class JsonMessages {
   }
 
   /** Decodes standard or URL-safe base64. */
-  private static byte[] bytes(String text) {
-    return Base64.getDecoder().decode(text.replace('-', '+').replace('_', '/'));
+  private static byte[] bytes(JsonParser from) throws IOException {
+    Base64Text text = new Base64Text(from.getTextLength());
+    from.getText(text);
+    return Base64.getDecoder().decode(text.standard);
+  }
+
+  /** Collects text in the standard alphabet. Unlike a string, it needs one byte per character. */
+  private static final class Base64Text extends Writer {
+    private final byte[] standard;
+    private int size;
+
+    Base64Text(int length) {
+      standard = new byte[length];
+    }
+
+    @Override
+    public void write(char[] text, int offset, int length) {
+      for (int i = offset; i < offset + length; i++) {
+        char each = text[i];
+        if (each > Byte.MAX_VALUE) {
+          throw new IllegalArgumentException("base64 has only ASCII characters");
+        }
+        standard[size++] = (byte) (each == '-' ? '+' : each == '_' ? '/' : each);
+      }
+    }
+
+    @Override
+    public void flush() {}
+
+    @Override
+    public void close() {}
   }
 
   private static boolean flag(FieldDescriptor field, String text) {

@@ -3,7 +3,6 @@ package synod.etcd.rpc;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.assertj.core.api.Assertions.catchThrowable;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
@@ -33,6 +32,7 @@ import synod.etcd.messages.TxnRequest;
 import synod.etcd.messages.WatchCreateRequest;
 import synod.etcd.messages.WatchRequest;
 import synod.model.internal.RequestLimits;
+import synod.testkit.Allocation;
 
 /**
  * A request within the size limit cannot expand into a large object graph, in either protobuf or
@@ -127,11 +127,37 @@ class RequestParsingTest {
 
   @Test
   void anErrorQuotesOnlyTheBeginningOfALongValue() {
-    byte[] json = ("{\"limit\":\"" + "9".repeat(1 << 20) + "\"}").getBytes(UTF_8);
+    byte[] json = ("{\"limit\":\"" + "9".repeat(60_000) + "\"}").getBytes(UTF_8);
     assertThatThrownBy(() -> parse(JSON, json, RangeRequest.getDefaultInstance()))
         .isInstanceOf(EtcdError.class)
         .message()
         .hasSizeLessThan(300);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"name", "rev", "key"})
+  void aLongJsonTextWithAWideCharacterIsNotCopiedAsAString(String field) {
+    String text = "-_" + "A".repeat(3_000_000) + "\u20ac";
+    byte[] json = ("{\"" + field + "\":\"" + text + "\"}").getBytes(UTF_8);
+    Message example =
+        field.equals("name")
+            ? AuthUserGetRequest.getDefaultInstance()
+            : LeaderKey.getDefaultInstance();
+    Runnable refused =
+        () -> assertThatThrownBy(() -> parse(JSON, json, example)).isInstanceOf(EtcdError.class);
+    refused.run(); // loads the classes
+
+    // The body and the decoder's input take one byte per character, and the parser's buffer two.
+    assertThat(Allocation.of(refused)).isLessThan(5L * json.length);
+  }
+
+  @Test
+  void bytesInJsonMayUseEitherAlphabetOfBase64() {
+    RangeRequest example = RangeRequest.getDefaultInstance();
+    byte[] json = "{\"key\":\"-_8\",\"range_end\":\"+/8=\"}".getBytes(UTF_8);
+    ByteString key = ByteString.fromHex("fbff");
+    assertThat(parse(JSON, json, example))
+        .isEqualTo(RangeRequest.newBuilder().setKey(key).setRangeEnd(key).build());
   }
 
   @Test
@@ -145,11 +171,8 @@ class RequestParsingTest {
     }
     GrpcFormat format = new GrpcFormat(RequestLimits.DEFAULT, 1 << 10);
 
-    // Newer JDKs skip the members in a loop, and then the request is merely empty.
-    Throwable failure =
-        catchThrowable(
-            () -> format.read(frame.flip(), 5 + length, PutRequest.getDefaultInstance()));
-    assertThat(failure instanceof StackOverflowError).isFalse();
+    PutRequest empty = PutRequest.getDefaultInstance();
+    assertThat(format.read(frame.flip(), 5 + length, empty)).isEqualTo(empty);
   }
 
   @Test
