@@ -2,7 +2,7 @@ package synod.http.io;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import java.io.ByteArrayOutputStream;
+import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /** Responses that are streams of server-sent events. */
@@ -15,17 +15,20 @@ public final class EventStreams {
   private EventStreams() {}
 
   /**
-   * Appends an event.
+   * Encodes an event.
    *
    * @param id null for an event without an ID
    * @param json a single line
    */
-  public static void append(
-      ByteArrayOutputStream to, @Nullable Object id, String type, byte[] json) {
-    String head = (id == null ? "" : "id: " + id + "\n") + "event: " + type + "\ndata: ";
-    to.writeBytes(head.getBytes(UTF_8));
-    to.writeBytes(json);
-    to.writeBytes("\n\n".getBytes(UTF_8));
+  public static byte[] event(@Nullable Object id, String type, byte[] json) {
+    byte[] head =
+        ((id == null ? "" : "id: " + id + "\n") + "event: " + type + "\ndata: ").getBytes(UTF_8);
+    byte[] end = "\n\n".getBytes(UTF_8);
+    return ByteBuffer.allocate(head.length + json.length + end.length)
+        .put(head)
+        .put(json)
+        .put(end)
+        .array();
   }
 
   /** A streamed response that neither clients nor proxies may cache or buffer. */

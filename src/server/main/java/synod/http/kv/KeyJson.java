@@ -25,12 +25,25 @@ record KeyJson(
   /** No longer key fits into a URL. */
   private static final int MAX_TEXT_BYTES = 32 << 10;
 
+  /** Maximum number of characters in a key's text that JSON escapes, with up to 12 bytes each. */
+  private static final int MAX_ESCAPED = 64;
+
   /**
-   * The key as text; null if it isn't UTF-8 or is very long, because escaping can make the text six
-   * times as long as the key.
+   * The key as text; null if it isn't UTF-8, is very long or needs many escapes. Responses reserve
+   * memory by the size of their keys, and escaping could make the text six times as long.
    */
   static @Nullable String text(byte[] key) {
-    return key.length > MAX_TEXT_BYTES ? null : PercentEncoding.text(key);
+    String text = key.length > MAX_TEXT_BYTES ? null : PercentEncoding.text(key);
+    return text == null || text.codePoints().filter(KeyJson::isEscaped).count() > MAX_ESCAPED
+        ? null
+        : text;
+  }
+
+  private static boolean isEscaped(int character) {
+    return character < ' '
+        || character == '"'
+        || character == '\\'
+        || Character.isSupplementaryCodePoint(character);
   }
 
   static KeyJson of(KeyValue found) {

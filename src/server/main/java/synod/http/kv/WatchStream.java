@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import java.io.ByteArrayOutputStream;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -180,7 +181,8 @@ final class WatchStream implements ResponseStream, PrefixWatches.Subscriber {
     }
     if (position > lastId) {
       lastId = position;
-      EventStreams.append(text, position, "progress", Json.bytes(Map.of("revision", position)));
+      text.writeBytes(
+          EventStreams.event(position, "progress", Json.bytes(Map.of("revision", position))));
     } else {
       text.writeBytes(": keep-alive\n\n".getBytes(UTF_8));
     }
@@ -224,7 +226,7 @@ final class WatchStream implements ResponseStream, PrefixWatches.Subscriber {
       if (text.length <= MAX_UNRESERVED_BYTES) {
         return CompletableFuture.completedFuture(new Piece(text, null));
       }
-      // Escaping has multiplied the size of the keys. The text is not kept during the wait.
+      // Keys appear twice, as text and in base64. The text is not kept during the wait.
       return shared
           .answers()
           .reserve(client(), 3L * text.length)
@@ -246,14 +248,18 @@ final class WatchStream implements ResponseStream, PrefixWatches.Subscriber {
    * Encodes events. Only a revision's last event has an ID, so clients resume at whole revisions.
    */
   private static byte[] text(List<KeyChange> changes, boolean endsRevision) {
-    ByteArrayOutputStream text = new ByteArrayOutputStream();
+    // One growing buffer would take up to twice the size of the text, in addition to its copy.
+    List<byte[]> events = new ArrayList<>(changes.size());
     for (int i = 0; i < changes.size(); i++) {
       ChangeJson json = ChangeJson.of(changes.get(i));
       boolean isLast =
           i + 1 < changes.size() ? changes.get(i + 1).revision() > json.revision() : endsRevision;
-      EventStreams.append(text, isLast ? json.revision() : null, json.type(), Json.bytes(json));
+      events.add(
+          EventStreams.event(isLast ? json.revision() : null, json.type(), Json.bytes(json)));
     }
-    return text.toByteArray();
+    ByteBuffer text = ByteBuffer.allocate(events.stream().mapToInt(event -> event.length).sum());
+    events.forEach(text::put);
+    return text.array();
   }
 
   /**
@@ -338,10 +344,8 @@ final class WatchStream implements ResponseStream, PrefixWatches.Subscriber {
 
   @Override
   public void compacted(long compacted, long revision) {
-    ByteArrayOutputStream text = new ByteArrayOutputStream();
-    EventStreams.append(
-        text, null, "compacted", Json.bytes(Map.of("compacted", compacted, "revision", revision)));
-    lastEvent = new Piece(text.toByteArray(), null);
+    byte[] json = Json.bytes(Map.of("compacted", compacted, "revision", revision));
+    lastEvent = new Piece(EventStreams.event(null, "compacted", json), null);
     end();
   }
 

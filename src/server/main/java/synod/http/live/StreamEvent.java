@@ -58,7 +58,7 @@ record StreamEvent(
 
   /** Appends this event in the server-sent events format. */
   void appendTo(ByteArrayOutputStream to, String id) {
-    EventStreams.append(to, id, kind, json);
+    to.writeBytes(EventStreams.event(id, kind, json));
   }
 
   static byte[] encode(List<StreamEvent> all) {

@@ -14,6 +14,7 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
@@ -30,6 +31,7 @@ import synod.client.SynodClient;
 import synod.http.OneNode;
 import synod.http.ServerFixture;
 import synod.http.io.Json;
+import synod.http.io.PercentEncoding;
 import synod.server.MemoryBudget;
 
 /** Tests watches on a real single-node cluster. */
@@ -215,13 +217,13 @@ class WatchHttpTest {
   }
 
   @Test
-  void aSmallChangeWhoseEscapedKeyIsLargeWaitsForMemory() throws Exception {
+  void aSmallChangeWhoseTextIsLargeWaitsForMemory() throws Exception {
     MemoryBudget budget = node.resources().answers();
     try (BufferedReader events = watch("/v1/watch?prefix=escaped/")) {
       next(events);
       MemoryBudget.Reservation all = budget.reserve("other", budget.size()).join();
       try {
-        put("escaped/" + "%01".repeat(4_000), "");
+        put("escaped/" + "k".repeat(7_000), "");
         ServerFixture.await(
             () ->
                 CompletableFuture.supplyAsync(() -> isAwaited(budget), node.resources().loop())
@@ -234,7 +236,24 @@ class WatchHttpTest {
       while (event.type().equals("progress")) {
         event = next(events);
       }
-      assertThat(event.data().path("key").asText()).isEqualTo("escaped/" + "\1".repeat(4_000));
+      assertThat(event.data().path("key").asText()).isEqualTo("escaped/" + "k".repeat(7_000));
+    }
+  }
+
+  @Test
+  void escapingDoesNotMultiplyTheSizeOfAnEvent() throws Exception {
+    try (BufferedReader events = watch("/v1/watch?prefix=hostile/")) {
+      for (String character : List.of("\1", "\"", "\\", Character.toString(0x1f600))) {
+        byte[] key = ("hostile/" + character.repeat(2_000)).getBytes(UTF_8);
+        put(PercentEncoding.encode(key), "");
+
+        String line = events.readLine();
+        while (!line.contains("key64")) {
+          line = events.readLine();
+        }
+        assertThat(line).contains(Base64.getEncoder().encodeToString(key));
+        assertThat(line.length()).isLessThan(2 * key.length);
+      }
     }
   }
 
