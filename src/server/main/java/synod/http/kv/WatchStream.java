@@ -257,6 +257,9 @@ final class WatchStream implements ResponseStream, PrefixWatches.Subscriber {
       events.add(
           EventStreams.event(isLast ? json.revision() : null, json.type(), Json.bytes(json)));
     }
+    if (events.size() == 1) {
+      return events.get(0); // The largest events come alone, and need no further copy.
+    }
     ByteBuffer text = ByteBuffer.allocate(events.stream().mapToInt(event -> event.length).sum());
     events.forEach(text::put);
     return text.array();
