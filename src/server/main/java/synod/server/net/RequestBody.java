@@ -1,5 +1,7 @@
 package synod.server.net;
 
+import static synod.server.MemoryBudget.heapOf;
+
 import io.netty.buffer.ByteBuf;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
@@ -88,7 +90,7 @@ public final class RequestBody {
   public void skip(int count) {
     start += count;
     if (start == end) {
-      exchange.release(bytes.length);
+      exchange.release(heapOf(bytes.length));
       clear();
     }
   }
@@ -137,7 +139,7 @@ public final class RequestBody {
     exchange
         .account()
         .reserve(
-            memory,
+            Math.max(memory, heapOf(length)),
             isGranted -> {
               exchange.allow(length);
               exchange.markProgress();
@@ -192,8 +194,8 @@ public final class RequestBody {
   private boolean growTo(int capacity) {
     if (start + capacity > bytes.length) {
       if (capacity <= bytes.length) {
-        exchange.release(bytes.length - capacity);
-      } else if (!exchange.hold(capacity - bytes.length)) {
+        exchange.release(heapOf(bytes.length) - heapOf(capacity));
+      } else if (!exchange.hold(heapOf(capacity) - heapOf(bytes.length))) {
         return false;
       }
       bytes = Arrays.copyOfRange(bytes, start, start + capacity);

@@ -119,6 +119,24 @@ class StallsTest {
     assertThat(large.memory.held()).isZero();
   }
 
+  @Test
+  void aLargeBodyCountsWithTheRegionThatItTakes() {
+    int length = 2 << 20;
+    FakeNetwork large = new FakeNetwork(8L * length);
+    large.serve(
+        exchange -> {
+          exchanges.add(exchange);
+          exchange.body().read(length, new Unparsed());
+          exchange.body().expect(length, length);
+        });
+
+    large.connect("10.0.0.1").send("PUT / HTTP/1.1\r\nHost: x\r\nContent-Length: 9\r\n\r\nv");
+
+    assertThat(large.memory.held()).isEqualTo(4 << 20);
+    exchanges.forEach(Exchange::abort);
+    assertThat(large.memory.held()).isZero();
+  }
+
   /** Leaves the body in its buffer, as an API does while the request waits for the parser. */
   private static final class Unparsed implements RequestBody.Reader {
     @Override
