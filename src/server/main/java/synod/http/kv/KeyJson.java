@@ -23,7 +23,7 @@ record KeyJson(
     long version,
     @Nullable String lease) {
   /** No longer key fits into a URL. */
-  private static final int MAX_TEXT_BYTES = 32 << 10;
+  static final int MAX_URL_KEY_BYTES = 32 << 10;
 
   /** Maximum number of characters in a key's text that JSON escapes, with up to 12 bytes each. */
   private static final int MAX_ESCAPED = 64;
@@ -33,7 +33,7 @@ record KeyJson(
    * memory by the size of their keys, and escaping could make the text six times as long.
    */
   static @Nullable String text(byte[] key) {
-    String text = key.length > MAX_TEXT_BYTES ? null : PercentEncoding.text(key);
+    String text = key.length > MAX_URL_KEY_BYTES ? null : PercentEncoding.text(key);
     return text == null || text.codePoints().filter(KeyJson::isEscaped).count() > MAX_ESCAPED
         ? null
         : text;

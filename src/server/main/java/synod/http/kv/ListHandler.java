@@ -1,5 +1,6 @@
 package synod.http.kv;
 
+import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
@@ -58,10 +59,17 @@ public final class ListHandler {
       return new Page(
           entries.stream().map(keysOnly ? KeyJson::withoutValue : KeyJson::of).toList(),
           answer.isTruncated(),
-          answer.isTruncated()
-              ? PercentEncoding.encode(entries.get(entries.size() - 1).key())
-              : null,
+          answer.isTruncated() ? after(entries.get(entries.size() - 1).key()) : null,
           answer.readAt());
+    }
+
+    /**
+     * Encodes no more of a key than makes a URL too long. The whole key would be refused just the
+     * same, and the copies of its encoding could take several times the memory of a page.
+     */
+    private static String after(byte[] key) {
+      return PercentEncoding.encode(
+          Arrays.copyOf(key, Math.min(key.length, KeyJson.MAX_URL_KEY_BYTES)));
     }
   }
 

@@ -86,6 +86,24 @@ class ListHttpTest {
   }
 
   @Test
+  void aKeyThatFitsNoUrlIsNotRepeatedInTheNextField() {
+    String key = "long/" + " ".repeat(200_000);
+    try (ServerFixture own = new ServerFixture();
+        SynodClient client = own.connectClient()) {
+      client.transaction().put(key + "1", "").commit().block();
+      client.transaction().put(key + "2", "").commit().block();
+
+      JsonNode page = own.get("/v1/kv?prefix=long/&limit=1").json();
+
+      assertThat(page.path("more").asBoolean()).isTrue();
+      String next = page.path("next").asText();
+      assertThat(next.length()).isLessThanOrEqualTo(3 * KeyJson.MAX_URL_KEY_BYTES);
+      // A shortened key that was accepted would repeat the page.
+      assertThat(own.get("/v1/kv?after=" + next).status()).isEqualTo(414);
+    }
+  }
+
+  @Test
   void withoutAPrefixUpToAHundredOfAllKeysAreListed() {
     for (int i = 0; i < 100; i++) {
       server.put("/v1/kv/zz/" + i, "");
