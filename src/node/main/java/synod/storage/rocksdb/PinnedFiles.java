@@ -1,10 +1,11 @@
 package synod.storage.rocksdb;
 
 import java.io.IOException;
-import java.io.InputStream;
+import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import synod.storage.file.AcknowledgedMark;
 import synod.storage.file.StorageFailure;
 
@@ -50,9 +51,10 @@ public final class PinnedFiles implements AutoCloseable {
       Files.createLink(target.resolve(file.getFileName()), file);
     }
     Path manifest = files.manifest().file();
-    try (InputStream in = Files.newInputStream(manifest)) {
-      byte[] bytes = in.readNBytes(Math.toIntExact(files.manifestBytes()));
-      Files.write(target.resolve(manifest.getFileName()), bytes);
+    // The manifest contains the first and last key of each table, so it may not fit in the heap.
+    Path copy = Files.copy(manifest, target.resolve(manifest.getFileName()));
+    try (FileChannel channel = FileChannel.open(copy, StandardOpenOption.WRITE)) {
+      channel.truncate(files.manifestBytes());
     }
     String current = manifest.getFileName() + "\n";
     Files.write(target.resolve("CURRENT"), current.getBytes(StandardCharsets.US_ASCII));

@@ -3,7 +3,9 @@ package synod.storage.rocksdb;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.sun.management.ThreadMXBean;
 import java.io.IOException;
+import java.lang.management.ManagementFactory;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -63,6 +65,26 @@ class StateStorageTest {
       assertThat(scan("", "z")).containsExactly("a=4", "c=3", "d=");
       close();
       open();
+    }
+  }
+
+  @Test
+  void aCopyDoesNotReadTheManifestIntoTheHeap() throws IOException {
+    // The manifest contains the first and the last key of each table.
+    String key = "k".repeat(2 << 20);
+    commit(key + "1", "1", key + "2", "2");
+    Path copy = Files.createDirectory(temporary.resolve("copy"));
+    ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+
+    try (PinnedFiles pinned = storage.pin().get()) {
+      long before = threads.getCurrentThreadAllocatedBytes();
+      pinned.copyTo(copy);
+      assertThat(threads.getCurrentThreadAllocatedBytes() - before).isLessThan(key.length());
+    }
+
+    assertThat(Files.size(Manifest.current(copy).file())).isGreaterThan(2L * key.length());
+    try (StateStorage copied = StateStorage.openBriefly(copy)) {
+      assertThat(copied.get((key + "2").getBytes(StandardCharsets.UTF_8))).containsExactly('2');
     }
   }
 
