@@ -185,6 +185,14 @@ final class Script {
 
   /** Requests a change of a node's members until it is done. */
   void change(SimNode node, UnaryOperator<Stream<Member>> list, String... acknowledged) {
+    change(node, list, 0, acknowledged);
+  }
+
+  /**
+   * @param phase1 see {@link ChangeRequest#phase1}
+   */
+  void change(
+      SimNode node, UnaryOperator<Stream<Member>> list, int phase1, String... acknowledged) {
     ChangeResult[] result = {null};
     long deadline = sim.queue().now() + STEP_TIMEOUT;
     while (result[0] == null || result[0].status() != ChangeResult.Status.DONE) {
@@ -197,7 +205,7 @@ final class Script {
           new ChangeRequest(
               members.epoch(),
               nodes,
-              0,
+              phase1,
               0,
               Map.of(),
               Set.of(),

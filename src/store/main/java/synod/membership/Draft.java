@@ -85,7 +85,7 @@ final class Draft {
     Quorums quorums =
         new Quorums(
             votes.keySet(),
-            phase1 != 0 ? phase1 : isSameSize ? before.phase1() : majority,
+            phase1 != 0 ? phase1 : isSameSize ? before.phase1() : Math.max(majority, leastPhase1()),
             phase2 != 0 ? phase2 : isSameSize ? before.phase2() : majority);
     requireNone(MemberRules.problems(nodes, quorums));
     Set<String> names = nodes.stream().map(Member::name).collect(Collectors.toSet());
@@ -115,6 +115,17 @@ final class Draft {
         votes,
         addedAs,
         losses);
+  }
+
+  /**
+   * The witnesses alone must not be a quorum. If they are a majority, which a larger quorum has
+   * allowed, a return to majorities would keep a new voter from ever getting its vote.
+   */
+  private int leastPhase1() {
+    Quorums before = present.quorums();
+    long witnesses =
+        nodes.stream().filter(node -> node.isWitness() && votes.containsKey(node.name())).count();
+    return votes.size() > before.size() ? (int) Math.min(before.phase1(), witnesses + 1) : 0;
   }
 
   private static void requireNone(List<String> problems) {

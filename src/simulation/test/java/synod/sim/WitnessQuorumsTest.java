@@ -1,0 +1,26 @@
+package synod.sim;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import synod.sim.mutant.Mutant;
+import synod.sim.node.SimNode;
+
+/** The quorums of a cluster in which the witnesses outnumber the voters. */
+class WitnessQuorumsTest {
+  @Test
+  void aNewVoterGetsItsVoteAlthoughTheWitnessesAreAMajority() {
+    List<String> witnesses = List.of("w1", "w2", "w3");
+    List<String> founders = List.of("a", "b", "c", "w1", "w2", "w3");
+    Script script = new Script(1, Mutant.NONE, false, founders, List.of("new"), witnesses);
+    SimNode a = script.sim.node("a");
+    script.write(a, "key");
+    script.change(a, nodes -> nodes.filter(node -> !node.name().matches("b|c")), 4);
+
+    script.add(a, script.sim.node("new"));
+
+    assertThat(a.membership().view().members().quorums().phase1()).isEqualTo(4);
+    script.write(a, "key");
+  }
+}
