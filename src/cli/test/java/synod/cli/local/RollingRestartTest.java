@@ -2,6 +2,7 @@ package synod.cli.local;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -71,7 +72,7 @@ class RollingRestartTest {
             directory.resolve("c"), Ports.free(NODES), SETTINGS, NodeLauncher.BESIDE_OTHERS);
     cluster.start(TIMEOUT, System.out::println);
     LocalNode leader = awaitLeader();
-    long round = round(leader);
+    long elections = elections(leader);
     List<Long> before = pids();
     AtomicBoolean working = new AtomicBoolean(true);
     ExecutorService threads = Executors.newFixedThreadPool(CLIENTS);
@@ -107,7 +108,7 @@ class RollingRestartTest {
     assertThat(killed).isEmpty();
     assertThat(pids()).hasSize(NODES).doesNotContainAnyElementsOf(before);
     assertThat(awaitLeader()).isNotEqualTo(leader);
-    assertThat(round(awaitLeader())).as("elections").isEqualTo(round + 1);
+    assertThat(elections(awaitLeader())).as("elections").isEqualTo(elections + 1);
   }
 
   /** Waits until every client has completed a write and a read while a node is down. */
@@ -122,8 +123,10 @@ class RollingRestartTest {
     }
   }
 
-  private long round(LocalNode node) {
-    return node.status().orElseThrow().at("/leader/round").asLong();
+  /** Each restart begins an epoch, in which the same leader continues with the next round. */
+  private long elections(LocalNode node) {
+    JsonNode ballot = node.status().orElseThrow().get("leader");
+    return ballot.get("round").asLong() - ballot.get("epoch").asLong();
   }
 
   private LocalNode awaitLeader() {
