@@ -135,6 +135,15 @@ public enum HeapBudget {
     return Math.min(REQUESTS.of(heap) / 3, REPLICATION.of(heap) / 6);
   }
 
+  /**
+   * The length in bytes of the longest key that a cluster with this smallest heap creates. A stored
+   * key is copied, escaped and compared as a whole wherever it is used, so it must be small beside
+   * the heap that no budget takes. From about 570 MiB, only the default request size limits a key.
+   */
+  public static long largestKey(long heap) {
+    return Math.max(32 << 10, (heap - MINIMUM_USABLE) / 256);
+  }
+
   /** Returns advice for the operator: the smallest sufficient heap size and how to set it. */
   public static String advice(long heap, LongPredicate isSufficient) {
     long needed = MINIMUM_HEAP;

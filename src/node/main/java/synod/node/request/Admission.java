@@ -1,8 +1,10 @@
 package synod.node.request;
 
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
+import java.util.function.LongBinaryOperator;
 import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 import synod.model.Reason;
@@ -91,7 +93,7 @@ final class Admission {
     }
     return command instanceof Command.GrantLease
         ? Leases.LEASE_BYTES
-        : sumOfPuts(command, key -> BYTES_PER_KEY + key.length);
+        : measurePuts(command, key -> BYTES_PER_KEY + key.length, Long::sum);
   }
 
   private Optional<Outcome.Refused> refusal(Operation operation) {
@@ -108,7 +110,8 @@ final class Admission {
     // session to delete keys.
     if (command instanceof Command.OpenSession
         ? heaps.indexBytes() >= HeapBudget.KEY_INDEX.of(heaps.smallestReplica().bytes())
-        : heaps.isIndexFull() && growsIndex(command)) {
+        : heaps.isIndexFull()
+            && (command instanceof Command.GrantLease || longestNewKey(command) > 0)) {
       return Optional.of(new Outcome.Refused(Reason.QUOTA_EXCEEDED, heaps.describeFullIndex()));
     }
     return config
@@ -116,6 +119,7 @@ final class Admission {
         .requests()
         .within(HeapBudget.largestRequest(smallest.bytes()))
         .checkSize(write.command())
+        .or(() -> checkNewKeys(command))
         .map(problem -> new Outcome.Refused(Reason.INVALID, problem));
   }
 
@@ -135,33 +139,56 @@ final class Admission {
         : Optional.empty();
   }
 
-  private boolean growsIndex(Command command) {
+  /** Longer keys that exist already, for example after a restore, can still be overwritten. */
+  private Optional<String> checkNewKeys(Command command) {
+    MemberHeaps.Heap heap = heaps.smallestReplica();
+    long limit = HeapBudget.largestKey(heap.bytes());
+    long length =
+        measurePuts(command, key -> key.length, Math::max) > limit ? longestNewKey(command) : 0;
+    if (length <= limit) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        String.format(
+            Locale.ROOT,
+            "the key has %d bytes; at most %d are allowed. Use a shorter key, or raise the limit on"
+                + " %s: %s",
+            length,
+            limit,
+            heap.member(),
+            HeapBudget.advice(heap.bytes(), size -> HeapBudget.largestKey(size) >= length)));
+  }
+
+  /** The length of the longest key that a command may create; 0 if it creates none. */
+  private long longestNewKey(Command command) {
     try (ReadView view = state.views().pin()) {
       KeySpace present = view == null ? null : view.keys();
-      return command instanceof Command.GrantLease
-          || sumOfPuts(command, key -> present == null || present.get(key) == null ? 1 : 0) > 0;
+      return measurePuts(
+          command, key -> present == null || present.get(key) == null ? key.length : 0, Math::max);
     }
   }
 
-  /** Adds up a measure of the keys that a command may put, in any branch of a transaction. */
-  private static long sumOfPuts(Command command, ToLongFunction<byte[]> measure) {
+  /** Combines a measure of the keys that a command may put, in any branch of a transaction. */
+  private static long measurePuts(
+      Command command, ToLongFunction<byte[]> measure, LongBinaryOperator combine) {
     if (command instanceof Command.Transact transact) {
-      return sumOfPuts(transact.transaction(), measure);
+      return measurePuts(transact.transaction(), measure, combine);
     }
     return command instanceof Command.Put put ? measure.applyAsLong(put.key()) : 0;
   }
 
-  private static long sumOfPuts(Transaction transaction, ToLongFunction<byte[]> measure) {
-    long sum = 0;
+  private static long measurePuts(
+      Transaction transaction, ToLongFunction<byte[]> measure, LongBinaryOperator combine) {
+    long result = 0;
     for (List<Transaction.Step> branch : List.of(transaction.success(), transaction.failure())) {
       for (Transaction.Step step : branch) {
         if (step instanceof Transaction.NestedTransaction nested) {
-          sum += sumOfPuts(nested.transaction(), measure);
+          result = combine.applyAsLong(result, measurePuts(nested.transaction(), measure, combine));
         } else if (step instanceof Transaction.Put put) {
-          sum += measure.applyAsLong(put.key());
+          result = combine.applyAsLong(result, measure.applyAsLong(put.key()));
         }
       }
     }
-    return sum;
+    return result;
   }
 }
