@@ -102,7 +102,7 @@ class AdmissionClusterTest {
       cluster.configure("n1", "synod.limits { max-request-bytes = 10 MiB, max-txn-ops = 1000 }");
       cluster.configure("n2", "synod.limits.heap = 184 MiB");
       cluster.startAll();
-      String large = "v".repeat(5_000_000);
+      String large = "v".repeat(4_000_000);
       Transaction.Step delete = new Transaction.Delete(KeyRange.of(new byte[1]), false);
       Operation many = transaction(Collections.nCopies(1_000, delete));
 

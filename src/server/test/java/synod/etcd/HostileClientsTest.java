@@ -167,7 +167,7 @@ class HostileClientsTest {
     for (int i = 0; i < limits.minorStreams(); i++) {
       stranger.open("GET", "/version", "padding", "x".repeat(3_000));
     }
-    assertThat(stranger.endings()).hasSize(limits.minorStreams() / 2);
+    assertThat(stranger.endings()).hasSize((limits.minorStreams() + 1) / 2);
   }
 
   @Test

@@ -37,29 +37,29 @@ public enum HeapBudget {
   /** Applied changes that RocksDB has not received yet. */
   WRITE_QUEUE(1, 0),
 
-  /** Idle client connections, on all ports. */
-  CONNECTIONS(8, 6, 4),
+  /** Idle client connections and unfinished handshakes, on all ports. */
+  CONNECTIONS(12, 18, 6),
 
   /** Buffers of client connections: incomplete headers, pipelined requests and queued writes. */
-  SOCKETS(10, 0),
+  SOCKETS(8, 0),
 
   /** Open gRPC streams and HTTP requests, without their messages. */
-  STREAMS(16, 6, 3),
+  STREAMS(10, 4, 3),
 
   /** Open watches. */
-  WATCHES(12, 15, 6),
+  WATCHES(10, 14, 6),
 
   /** Requests of authenticated clients, until they are answered. */
-  REQUESTS(16, 6, 4),
+  REQUESTS(14, 4),
 
   /** Unauthenticated requests. */
   UNAUTHENTICATED(3, 0),
 
   /** Large responses, until the client has read them. */
-  RESPONSES(9, 4),
+  RESPONSES(9, 3, 4),
 
   /** Small responses that clients have not read. */
-  UNSENT(4, 1),
+  UNSENT(3, 1),
 
   /** The previous values of keys, as returned by writes. */
   PREVIOUS_VALUES(3, 1),

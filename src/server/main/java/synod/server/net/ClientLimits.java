@@ -13,23 +13,26 @@ import synod.node.config.NodeConfig;
  * less, remain available to the rest of the node. Connections that have not sent a request yet are
  * included in this calculation.
  *
- * @param connectionBytes the size of {@link HeapBudget#CONNECTIONS}
+ * @param sockets the number of connections, new or established, that fit into {@link
+ *     HeapBudget#CONNECTIONS}
  * @param streamBytes the size of {@link HeapBudget#STREAMS}
  * @param strangerBytes the size of {@link HeapBudget#UNAUTHENTICATED}
  * @param unsentBytes the size of {@link HeapBudget#UNSENT}
  * @param descriptors the maximum number of files that the process may open
  */
 public record ClientLimits(
-    long connectionBytes,
-    long streamBytes,
-    long strangerBytes,
-    long unsentBytes,
-    long descriptors) {
+    long sockets, long streamBytes, long strangerBytes, long unsentBytes, long descriptors) {
   /** The heap that is set aside for an open request with typical headers. */
   static final int STREAM_BYTES = 5 << 10;
 
-  /** The heap that is set aside for an idle connection. */
-  static final int CONNECTION_BYTES = 8 << 10;
+  /**
+   * The heap that is set aside for an idle connection without TLS, or for an unfinished handshake.
+   * Two thirds of it are for the table of HTTP/2's header compression, which the client fills.
+   */
+  static final int CONNECTION_BYTES = 24 << 10;
+
+  /** The additional heap for a connection's TLS session. */
+  private static final int TLS_BYTES = 8 << 10;
 
   /** The number of streams whose entries in a connection's tables count as part of it. */
   static final int TYPICAL_STREAMS = 32;
@@ -45,8 +48,9 @@ public record ClientLimits(
   static final int RESET_WINDOW_SECONDS = 10;
 
   public static ClientLimits of(NodeConfig config) {
+    int each = CONNECTION_BYTES + (config.security().clientTls().isPresent() ? TLS_BYTES : 0);
     return new ClientLimits(
-        config.budget(HeapBudget.CONNECTIONS),
+        config.budget(HeapBudget.CONNECTIONS) / each,
         config.budget(HeapBudget.STREAMS),
         config.budget(HeapBudget.UNAUTHENTICATED),
         config.budget(HeapBudget.UNSENT),
@@ -66,7 +70,7 @@ public record ClientLimits(
 
   /** Maximum number of connections, on all ports, that have not sent a request yet. */
   int newConnections() {
-    return (int) Math.min(MAX_NEW_CONNECTIONS, available() / 8);
+    return (int) Math.min(MAX_NEW_CONNECTIONS, Math.min(sockets / 4, available() / 8));
   }
 
   /** Maximum number of connections that a port accepts in one turn of the event loop. */
@@ -78,7 +82,7 @@ public record ClientLimits(
    * The number of connections that fit into the given fraction of the memory and file descriptors.
    */
   private int connections(int sixtyFourths) {
-    long all = Math.min(connectionBytes / CONNECTION_BYTES, available() - newConnections());
+    long all = Math.min(sockets, available()) - newConnections();
     return (int) Math.max(1, all * sixtyFourths / 64);
   }
 

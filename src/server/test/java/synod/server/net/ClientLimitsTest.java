@@ -10,17 +10,31 @@ import synod.node.config.HeapBudget;
 class ClientLimitsTest {
   private static ClientLimits limits(long heap, long descriptors) {
     return new ClientLimits(
-        HeapBudget.CONNECTIONS.of(heap), HeapBudget.STREAMS.of(heap), 0, 0, descriptors);
+        HeapBudget.CONNECTIONS.of(heap) / ClientLimits.CONNECTION_BYTES,
+        HeapBudget.STREAMS.of(heap),
+        0,
+        0,
+        descriptors);
+  }
+
+  private static long allConnections(ClientLimits limits) {
+    return limits.newConnections() + limits.connections() + 2L * limits.monitoringConnections();
+  }
+
+  @ParameterizedTest
+  @ValueSource(longs = {64, 192, 256, 1_024, 16_384})
+  void newAndEstablishedConnectionsTogetherFitTheirBudget(long mebibytes) {
+    long heap = mebibytes << 20;
+    assertThat(allConnections(limits(heap, 1 << 20)) * ClientLimits.CONNECTION_BYTES)
+        .isLessThanOrEqualTo(HeapBudget.CONNECTIONS.of(heap));
   }
 
   @ParameterizedTest
   @ValueSource(longs = {256, 1_024, 4_096, 20_000, 1 << 20, Integer.MAX_VALUE})
   void connectionsLeaveDescriptorsForTheStorage(long descriptors) {
     ClientLimits limits = limits(64L << 30, descriptors);
-    long connections =
-        limits.newConnections() + limits.connections() + 2L * limits.monitoringConnections();
 
-    assertThat(descriptors - connections)
+    assertThat(descriptors - allConnections(limits))
         .isGreaterThanOrEqualTo(Math.min(ClientLimits.RESERVED_DESCRIPTORS, descriptors / 2));
   }
 

@@ -18,7 +18,7 @@ import synod.server.RequestMemory;
 /** The real server without sockets or threads: everything runs on the calling thread. */
 public final class FakeNetwork implements Dispatcher {
   private static final ClientLimits LIMITS =
-      new ClientLimits(8 << 20, 16 << 20, 3 << 20, 4 << 20, 20_000);
+      new ClientLimits(4_096, 16 << 20, 3 << 20, 4 << 20, 20_000);
 
   private final EmbeddedChannel host = new EmbeddedChannel();
   public final EventLoop loop = new EventLoop(host.eventLoop());

@@ -49,7 +49,7 @@ class SocketsTest implements Dispatcher {
   }
 
   private void listen(int descriptors) {
-    ClientLimits limits = new ClientLimits(32 << 20, 64 << 20, 3 << 20, 4 << 20, descriptors);
+    ClientLimits limits = new ClientLimits(5_120, 64 << 20, 3 << 20, 4 << 20, descriptors);
     server = new Server(loop, limits, new RequestMemory(1 << 20), Long.MAX_VALUE);
     port =
         server

@@ -82,7 +82,7 @@ class TurnsTest {
 
   @Test
   void aFloodOfResetsEndsTheConnection() {
-    ClientLimits limits = new ClientLimits(8 << 20, 128 << 10, 3 << 20, 4 << 20, 20_000);
+    ClientLimits limits = new ClientLimits(4_096, 128 << 10, 3 << 20, 4 << 20, 20_000);
     FakeNetwork small = new FakeNetwork(1 << 20, limits);
     small.serve(exchange -> {});
     FakeNetwork.Client client = small.connect("127.0.0.1").send(PREFACE);
@@ -96,7 +96,7 @@ class TurnsTest {
 
   @Test
   void connectionsCannotKeepTheTablesOfUnlimitedEndedStreams() {
-    ClientLimits limits = new ClientLimits(8 << 20, 1 << 20, 3 << 20, 4 << 20, 20_000);
+    ClientLimits limits = new ClientLimits(4_096, 1 << 20, 3 << 20, 4 << 20, 20_000);
     FakeNetwork small = new FakeNetwork(1 << 20, limits);
     small.serve(handled::add);
     FakeNetwork.Client modest = small.connect("127.0.0.1").send(PREFACE + gets(2));
