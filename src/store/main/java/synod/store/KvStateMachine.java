@@ -261,9 +261,19 @@ public final class KvStateMachine {
     }
   }
 
-  /** The size in bytes of the replicated state: keys, values, history, leases and sessions. */
+  /** The size in bytes of the keys, values, history, leases and sessions, without their results. */
   public long dataBytes() {
-    return records.bytes();
+    return records.bytes() - resultBytes();
+  }
+
+  /** The size in bytes of the results that are stored for retries, including obsolete results. */
+  public long resultBytes() {
+    return sessions.resultBytes();
+  }
+
+  /** Whether obsolete results remain, which every later entry that is not a no-op reduces. */
+  public boolean hasObsoleteResults() {
+    return sessions.hasObsoleteResults();
   }
 
   /** The number of keys that currently exist. */

@@ -275,7 +275,8 @@ public final class HousekeepingActor extends AbstractBehavior<HousekeepingActor.
     LOG.debug("housekeeping command {}: {}", ended.id(), ended.outcome());
     if (ended.id() == lastId) {
       busyUntil = node.now();
-      if (ended.outcome() instanceof Outcome.Written && node.state().replica().view().sweeping()) {
+      if (ended.outcome() instanceof Outcome.Written
+          && node.state().replica().view().needsCleanup()) {
         Duration took = Duration.ofNanos(node.now() - sentAt);
         timers.startSingleTimer(Internal.SWEEP, took.multipliedBy(SWEEP_PAUSE));
       }

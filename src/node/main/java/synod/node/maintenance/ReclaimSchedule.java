@@ -33,7 +33,7 @@ final class ReclaimSchedule {
    * Returns the next step; must be called periodically. A merge is due when the data has shrunk to
    * less than half of its peak size, so a merge never rewrites more than it frees.
    *
-   * @param dataBytes the size of the keys, values and history
+   * @param dataBytes the size of the keys, values, history and stored results
    * @param sweeping whether compacted changes remain to be deleted
    * @param snapshotBytes the disk space that only snapshots use
    * @param nearlyFull whether the disk is nearly full

@@ -63,15 +63,15 @@ final class SpaceMaintenance {
   boolean reclaimIfDue(ReplicaView replica) {
     DiskUse use = node.state().space().diskUse();
     long snapshotBytes = use.usedBytes().getOrDefault(DataDirectory.CHECKPOINTS, 0L);
+    long bytes = replica.dataBytes() + replica.resultBytes();
     ReclaimSchedule.Step step =
-        reclaiming.next(
-            replica.dataBytes(), replica.sweeping(), snapshotBytes, use.nearlyFull(), node.now());
+        reclaiming.next(bytes, replica.sweeping(), snapshotBytes, use.nearlyFull(), node.now());
     if (step == ReclaimSchedule.Step.NONE) {
       return false;
     }
     // A merge writes the live data again, which takes less than its size if it compresses.
     long stateBytes = use.usedBytes().getOrDefault(StateStorage.DIRECTORY, Long.MAX_VALUE);
-    boolean fits = !use.low() && use.freeBytes() > Math.min(replica.dataBytes(), stateBytes);
+    boolean fits = !use.low() && use.freeBytes() > Math.min(bytes, stateBytes);
     learner.send(new LearnerMessage.ReclaimSpace(step == ReclaimSchedule.Step.MERGE && fits));
     return true;
   }
@@ -105,8 +105,8 @@ final class SpaceMaintenance {
     return sweep(replica);
   }
 
-  /** Returns a command that deletes more of the compacted changes, if any remain. */
+  /** Returns a command that deletes more compacted changes and obsolete results, if any remain. */
   Optional<Command> sweep(ReplicaView replica) {
-    return replica.sweeping() ? Optional.of(new Command.Tick()) : Optional.empty();
+    return replica.needsCleanup() ? Optional.of(new Command.Tick()) : Optional.empty();
   }
 }

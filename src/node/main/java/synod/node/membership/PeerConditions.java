@@ -25,11 +25,14 @@ import synod.paxos.Role;
 
 /**
  * Derives from the members' reports what this node may admit: the limits of the smallest heap,
- * whether puts must be refused for lack of space, and whether users are enabled. Used only by the
- * {@link MembershipActor}.
+ * whether puts must be refused for lack of space, the limit on stored results, and whether users
+ * are enabled. Used only by the {@link MembershipActor}.
  */
 final class PeerConditions {
   private static final Log LOG = Log.of(PeerConditions.class);
+
+  /** The limit on stored results while disks are full. It leaves room for concurrent deletes. */
+  static final long RESULTS_ON_FULL_DISKS = 1 << 20;
 
   private final NodeContext node;
   private boolean hasWarnedOfHeap;
@@ -57,6 +60,9 @@ final class PeerConditions {
       node.state().space().overQuota(refusing);
       node.events().publish(new NodeEvent.QuotaExceeded(node.name(), refusing, reason));
     }
+    node.state()
+        .space()
+        .resultLimit(resultLimit(members.nodesWith(Role.LEARNER), refusing, conditions));
     conditions.forEach((name, condition) -> applyMemory(name, condition.memory(), members));
     // Such a node cannot confirm its own replica with a linearizable read.
     if (!node.config().has(Role.GATEWAY) || view.state() instanceof MemberState.Removed) {
@@ -92,6 +98,24 @@ final class PeerConditions {
       refusing.addAll(nearlyFull);
     }
     return refusing;
+  }
+
+  /**
+   * Returns how many bytes of results the sessions may store freely: the smallest quota of a
+   * replica, or {@link #RESULTS_ON_FULL_DISKS} while full disks cause puts to be refused.
+   */
+  static long resultLimit(
+      List<String> replicas, SortedSet<String> refusing, Map<String, NodeCondition> conditions) {
+    long limit = Long.MAX_VALUE;
+    for (Map.Entry<String, NodeCondition> member : conditions.entrySet()) {
+      NodeCondition.Space space = member.getValue().space();
+      if (space.nearlyFull() && refusing.contains(member.getKey())) {
+        limit = Math.min(limit, RESULTS_ON_FULL_DISKS);
+      } else if (space.quotaBytes() > 0 && replicas.contains(member.getKey())) {
+        limit = Math.min(limit, space.quotaBytes());
+      }
+    }
+    return limit;
   }
 
   /** Names the limit that each of the {@link #refusingPuts} nodes has reached, and the remedy. */

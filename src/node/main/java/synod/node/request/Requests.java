@@ -37,7 +37,7 @@ import synod.store.ReadViews;
 /**
  * The only entrance to a node's gateway role: for the client APIs, an embedding application and the
  * node's own actors. It checks a client's permissions, {@linkplain #whyNotServing whether the node
- * may serve}, and the {@link Admission} rules. Thread-safe.
+ * may serve}, the {@link ResultLimit} and the {@link Admission} rules. Thread-safe.
  *
  * <p>Invariant: every request gets exactly one outcome, no later than its timeout, even if the
  * gateway is down or fails meanwhile. Requests that are submitted before the gateway next runs are
@@ -319,7 +319,9 @@ public final class Requests {
   private CompletionStage<Outcome> forward(
       Operation operation, Request.@Nullable Stamp session, Duration timeout) {
     long growth = Admission.possibleGrowth(operation);
-    Optional<Outcome.Refused> refusal = admission.admit(operation, growth, this::submitBarrier);
+    Optional<Outcome.Refused> refusal =
+        ResultLimit.refusal(state, operation, session)
+            .or(() -> admission.admit(operation, growth, this::submitBarrier));
     if (refusal.isPresent()) {
       events.publish(
           new NodeEvent.RequestsUnserved(

@@ -71,6 +71,8 @@ final class LearnerFacts {
         && machine.historyBytes() == seen.historyBytes()
         && machine.dataBytes() == seen.dataBytes()
         && machine.isSweeping() == seen.sweeping()
+        && machine.resultBytes() == seen.resultBytes()
+        && machine.hasObsoleteResults() == seen.hasObsoleteResults()
         && differing.equals(seen.differing())) {
       return;
     }
@@ -84,6 +86,8 @@ final class LearnerFacts {
                 machine.historyBytes(),
                 machine.dataBytes(),
                 machine.isSweeping(),
+                machine.resultBytes(),
+                machine.hasObsoleteResults(),
                 differing));
     if (machine.version() > seen.clusterVersion()) {
       node.events().publish(new NodeEvent.VersionRaised(node.name(), machine.version()));

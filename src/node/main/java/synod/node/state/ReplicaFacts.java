@@ -11,7 +11,8 @@ import synod.model.internal.FormatVersion;
  */
 public final class ReplicaFacts {
   private volatile ReplicaView view =
-      new ReplicaView(FormatVersion.LATEST, FormatVersion.INITIAL, 0, 0, 0, false, Set.of());
+      new ReplicaView(
+          FormatVersion.LATEST, FormatVersion.INITIAL, 0, 0, 0, false, 0, false, Set.of());
   private volatile BiConsumer<ReplicaView, ReplicaView> onChange = (before, after) -> {};
   private final AtomicReference<LogTime> logTime = new AtomicReference<>(LogTime.INITIAL);
 

@@ -12,6 +12,9 @@ import java.util.Set;
  * @param historyBytes the size of the history, including compacted changes that aren't deleted yet
  * @param dataBytes the size of the keys, values and history, which the quota limits
  * @param sweeping whether compacted changes remain to be deleted
+ * @param resultBytes the size of the results that sessions store for retries, which is not part of
+ *     {@code dataBytes}
+ * @param hasObsoleteResults whether results that no retry can request remain to be deleted
  * @param differing nodes whose state differed from this replica's state at the last comparison
  */
 public record ReplicaView(
@@ -21,4 +24,12 @@ public record ReplicaView(
     long historyBytes,
     long dataBytes,
     boolean sweeping,
-    Set<String> differing) {}
+    long resultBytes,
+    boolean hasObsoleteResults,
+    Set<String> differing) {
+
+  /** Whether records remain that only further log entries delete. */
+  public boolean needsCleanup() {
+    return sweeping || hasObsoleteResults;
+  }
+}

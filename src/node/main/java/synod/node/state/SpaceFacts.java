@@ -7,7 +7,7 @@ import synod.storage.file.DiskUse;
 /**
  * The disk space on which admission depends. The guardian writes what it measures on the disk, the
  * housekeeping actor writes whether this node exceeds its quota, and the membership actor writes
- * the nodes that cause puts to be refused. Any thread may read.
+ * the nodes that cause puts to be refused and the limit on stored results. Any thread may read.
  */
 public final class SpaceFacts {
   private volatile DiskUse diskUse = DiskUse.UNKNOWN;
@@ -15,6 +15,7 @@ public final class SpaceFacts {
   private volatile String whyNoRepair = "";
   private volatile String whyNoPuts = "";
   private volatile SortedSet<String> overQuota = Collections.emptySortedSet();
+  private volatile long resultLimit = Long.MAX_VALUE;
 
   /**
    * The disk use of the data directory, whose free space is at most a second old; {@link
@@ -62,5 +63,14 @@ public final class SpaceFacts {
 
   public void overQuota(SortedSet<String> nodes) {
     overQuota = Collections.unmodifiableSortedSet(nodes);
+  }
+
+  /** The {@link ReplicaView#resultBytes} above which sessions must acknowledge results sooner. */
+  public long resultLimit() {
+    return resultLimit;
+  }
+
+  public void resultLimit(long bytes) {
+    resultLimit = bytes;
   }
 }

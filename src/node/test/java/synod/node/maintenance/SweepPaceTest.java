@@ -36,7 +36,7 @@ class SweepPaceTest {
     node.context
         .state()
         .replica()
-        .update(new ReplicaView(version, version, 1, 0, 0, true, Set.of()));
+        .update(new ReplicaView(version, version, 1, 0, 0, true, 0, false, Set.of()));
     node.kit.spawn(
         HousekeepingActor.create(node.env, TestRequests.of(node.context), () -> LogTime.INITIAL));
     node.passTimeUntil(gateway, GatewayMessage.RequestsQueued.class);

@@ -59,17 +59,39 @@ class PeerConditionsTest {
             "add disk space");
   }
 
+  @Test
+  void theSmallestQuotaOfAReplicaLimitsStoredResultsUntilFullDisksRefusePuts() {
+    assertThat(resultLimit()).isEqualTo(Long.MAX_VALUE);
+
+    report("n1", new NodeCondition.Space(true, false, 0, 0, 9 << 20));
+    report("n2", new NodeCondition.Space(false, false, 0, 0, 8 << 20));
+    report("n3", new NodeCondition.Space(false, false, 0, 0, 7 << 20));
+    assertThat(resultLimit()).isEqualTo(8 << 20);
+
+    report("n3", true, false);
+    assertThat(resultLimit()).isEqualTo(PeerConditions.RESULTS_ON_FULL_DISKS);
+  }
+
+  /** The limit in a cluster whose member n3 is a witness. */
+  private long resultLimit() {
+    return PeerConditions.resultLimit(List.of("n1", "n2"), refusing(), conditions);
+  }
+
   private SortedSet<String> refusing() {
     return PeerConditions.refusingPuts(QUORUMS, conditions);
   }
 
   private void report(String name, boolean nearlyFull, boolean overQuota) {
+    report(name, new NodeCondition.Space(nearlyFull, overQuota, 0, 0, 0));
+  }
+
+  private void report(String name, NodeCondition.Space space) {
     conditions.put(
         name,
         new NodeCondition(
             "",
             "",
-            new NodeCondition.Space(nearlyFull, overQuota, 0, 0, 0),
+            space,
             new NodeCondition.Memory(0, 0, 0),
             new NodeCondition.Software("", 1, 1),
             List.of(),

@@ -283,6 +283,10 @@ final class StatusMetrics {
         "etcd_server_quota_backend_bytes",
         "The quota or, without a quota, the size of the data plus the free disk space",
         status.effectiveQuota(config.limits().quotaBytes()));
+    scrape.gauge(
+        "synod_session_results_bytes",
+        "Size of the results that sessions store for retries, which the quota limits separately",
+        status.replica().resultBytes());
     Map<String, Long> used = status.diskUse().usedBytes();
     scrape.gauge(
         "synod_disk_used_bytes",

@@ -33,7 +33,7 @@ class LongMaintenanceTest {
   }
 
   private void sweeping(boolean isSweeping) {
-    node.state.replica().update(new ReplicaView(1, 1, 0, 0, 0, isSweeping, Set.of()));
+    node.state.replica().update(new ReplicaView(1, 1, 0, 0, 0, isSweeping, 0, false, Set.of()));
   }
 
   /** Starts a call, and returns when the node has begun to handle it. */

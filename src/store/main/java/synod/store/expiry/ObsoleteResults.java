@@ -63,6 +63,7 @@ final class ObsoleteResults {
   /** The number of stored records that are not in {@link #summaries}. */
   private long unsummarized;
 
+  private long storedBytes;
   private long recordsAllowed;
   private long bytesAllowed;
 
@@ -76,11 +77,22 @@ final class ObsoleteResults {
 
   /** Must be called for every stored record, when it is written or loaded. */
   void stored(byte[] key, long hash, int length) {
+    storedBytes += key.length + length;
     if (summaries.size() < SUMMARIES) {
       summaries.put(ByteBuffer.wrap(key), new Summary(hash, length));
     } else {
       unsummarized++;
     }
+  }
+
+  /** The size of all stored records, obsolete or not, including their keys. */
+  long storedBytes() {
+    return storedBytes;
+  }
+
+  /** Whether no record waits for a later log entry to delete it. */
+  boolean isEmpty() {
+    return left.isEmpty();
   }
 
   /** Whether every stored record can be deleted without being read. */
@@ -156,6 +168,7 @@ final class ObsoleteResults {
       unsummarized--;
     }
     records.deleteUnread(key, summary.hash(), summary.length());
+    storedBytes -= key.length + summary.length();
     recordsAllowed--;
     bytesAllowed -= summary.length();
   }

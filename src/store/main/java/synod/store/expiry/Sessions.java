@@ -172,6 +172,16 @@ public final class Sessions {
     return heapBytes;
   }
 
+  /** The size in bytes of the stored results, including obsolete results. */
+  public long resultBytes() {
+    return obsolete.storedBytes();
+  }
+
+  /** Whether results of acknowledged commands or ended sessions remain to be deleted. */
+  public boolean hasObsoleteResults() {
+    return !obsolete.isEmpty();
+  }
+
   /** Returns the session, or null if it is unknown or has expired. */
   public @Nullable Session get(SessionId id) {
     return open.get(id);

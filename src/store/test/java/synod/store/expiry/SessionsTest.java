@@ -434,6 +434,28 @@ class SessionsTest {
   }
 
   @Test
+  void resultsAreCountedApartFromTheDataUntilTheyAreDeleted() {
+    SessionId id = replica.open(TTL);
+    long data = replica.machine.dataBytes();
+    int results = 2 * ObsoleteResults.RECORDS;
+    for (long sequence = 1; sequence <= results; sequence++) {
+      replica.applyOne(sent(id, sequence, 0, new Command.KeepAlive()));
+    }
+    long bytes = results * (StoreKeys.result(id, 1).length + 3L);
+    assertThat(replica.machine.resultBytes()).isEqualTo(bytes);
+    assertThat(replica.machine.dataBytes()).isEqualTo(data);
+
+    replica.applyOne(sent(id, results + 1, results, new Command.CloseSession()));
+    replica.restart();
+    assertThat(replica.machine.resultBytes()).isEqualTo(bytes / 2);
+    assertThat(replica.machine.hasObsoleteResults()).isTrue();
+
+    replica.open(TTL);
+    assertThat(replica.machine.resultBytes()).isZero();
+    assertThat(replica.machine.hasObsoleteResults()).isFalse();
+  }
+
+  @Test
   void theResultsOfAnEntryAreStoredTogetherAndForgottenTogether() {
     SessionId id = replica.open(TTL);
     replica.apply(puts(id, 1, 4, 0));
