@@ -43,9 +43,7 @@ public final class JsonFormat implements Format {
 
   @Override
   public <Q extends Message> Q read(ByteBuffer arrived, int length, Q example) {
-    byte[] text = new byte[length];
-    arrived.get(0, text);
-    return JsonMessages.read(text, example, limits);
+    return JsonMessages.read(arrived.slice(0, length), example, limits);
   }
 
   @Override

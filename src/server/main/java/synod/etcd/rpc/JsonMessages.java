@@ -5,22 +5,21 @@ import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.StreamReadConstraints;
+import com.fasterxml.jackson.core.exc.StreamConstraintsException;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.EnumDescriptor;
 import com.google.protobuf.Descriptors.EnumValueDescriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
-import com.google.protobuf.UnsafeByteOperations;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.io.Writer;
-import java.util.Base64;
+import java.io.OutputStream;
+import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import synod.model.internal.RequestLimits;
+import synod.server.read.ExactBytes;
 
 /**
  * The subset of protobuf's JSON mapping that etcd's messages need. Responses use the field names of
@@ -50,7 +49,7 @@ public final class JsonMessages {
               // array.
               StreamReadConstraints.builder()
                   .maxNestingDepth(ParseBudget.MAX_DEPTH * 3 / 2)
-                  .maxStringLength(Integer.MAX_VALUE)
+                  .maxStringLength(MAX_TEXT_LENGTH)
                   .build())
           .build();
 
@@ -60,7 +59,11 @@ public final class JsonMessages {
    * @param isResult whether to wrap the message in a "result" line, as in a stream
    */
   static byte[] write(Message message, boolean isResult) {
-    ByteArrayOutputStream bytes = new ByteArrayOutputStream(256);
+    return ExactBytes.of(bytes -> write(bytes, message, isResult));
+  }
+
+  private static void write(OutputStream bytes, Message message, boolean isResult)
+      throws IOException {
     try (JsonGenerator to = JSON.createGenerator(bytes)) {
       if (isResult) {
         to.writeStartObject();
@@ -71,10 +74,7 @@ public final class JsonMessages {
         to.writeEndObject();
         to.writeRaw('\n');
       }
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
     }
-    return bytes.toByteArray();
   }
 
   private static void write(JsonGenerator to, Message message) throws IOException {
@@ -104,7 +104,7 @@ public final class JsonMessages {
       throws IOException {
     switch (field.getType()) {
       case MESSAGE -> write(to, (Message) value);
-      case BYTES -> to.writeBinary(((ByteString) value).toByteArray());
+      case BYTES -> to.writeBinary(((ByteString) value).newInput(), ((ByteString) value).size());
       case ENUM -> to.writeString(((EnumValueDescriptor) value).getName());
       case STRING -> to.writeString((String) value);
       case BOOL -> to.writeBoolean((Boolean) value);
@@ -120,11 +120,12 @@ public final class JsonMessages {
    * @throws EtcdError if the JSON is invalid
    */
   @SuppressWarnings("unchecked") // a builder creates messages of the same class
-  static <Q extends Message> Q read(byte[] json, Q example, RequestLimits limits) {
+  static <Q extends Message> Q read(ByteBuffer json, Q example, RequestLimits limits) {
     Message.Builder message = example.newBuilderForType();
-    try (JsonParser from = JSON.createParser(json)) {
+    JsonText text = new JsonText(json);
+    try (JsonParser from = JSON.createParser(text)) {
       if (from.nextToken() != null) {
-        read(from, message, new ParseBudget(example, limits));
+        read(from, text, message, new ParseBudget(example, limits));
       }
     } catch (IOException | IllegalArgumentException e) {
       throw new EtcdError(
@@ -139,7 +140,7 @@ public final class JsonMessages {
     return line.length() > MAX_SHOWN ? line.substring(0, MAX_SHOWN) + "..." : line;
   }
 
-  private static void read(JsonParser from, Message.Builder to, ParseBudget budget)
+  private static void read(JsonParser from, JsonText source, Message.Builder to, ParseBudget budget)
       throws IOException {
     if (!from.isExpectedStartObjectToken()) {
       throw new IllegalArgumentException("an object is expected, not " + from.currentToken());
@@ -151,9 +152,9 @@ public final class JsonMessages {
         from.skipChildren();
       } else if (value != JsonToken.VALUE_NULL) {
         if (field.isRepeated()) {
-          readAll(from, to, field, budget);
+          readAll(from, source, to, field, budget);
         } else {
-          to.setField(field, value(from, to, field, budget));
+          to.setField(field, value(from, source, to, field, budget));
         }
       }
     }
@@ -171,37 +172,42 @@ public final class JsonMessages {
   }
 
   private static void readAll(
-      JsonParser from, Message.Builder to, FieldDescriptor field, ParseBudget budget)
+      JsonParser from,
+      JsonText source,
+      Message.Builder to,
+      FieldDescriptor field,
+      ParseBudget budget)
       throws IOException {
     if (!from.isExpectedStartArrayToken()) {
       throw new IllegalArgumentException(field.getName() + " is a list");
     }
     while (from.nextToken() != JsonToken.END_ARRAY) {
-      to.addRepeatedField(field, value(from, to, field, budget));
+      to.addRepeatedField(field, value(from, source, to, field, budget));
     }
   }
 
   private static Object value(
-      JsonParser from, Message.Builder of, FieldDescriptor field, ParseBudget budget)
+      JsonParser from,
+      JsonText source,
+      Message.Builder of,
+      FieldDescriptor field,
+      ParseBudget budget)
       throws IOException {
     if (field.isRepeated() || field.getType() == FieldDescriptor.Type.MESSAGE) {
       budget.spend(1);
     }
     if (field.getType() == FieldDescriptor.Type.MESSAGE) {
       Message.Builder inner = of.newBuilderForField(field);
-      read(from, inner, budget);
+      read(from, source, inner, budget);
       return inner.build();
     }
     if (!from.currentToken().isScalarValue() || from.hasToken(JsonToken.VALUE_NULL)) {
       throw new IllegalArgumentException(field.getName() + " is a single value");
     }
     if (field.getType() == FieldDescriptor.Type.BYTES) {
-      return UnsafeByteOperations.unsafeWrap(bytes(from));
+      return source.bytes(from);
     }
-    if (from.getTextLength() > MAX_TEXT_LENGTH) {
-      throw EtcdError.TOO_LARGE;
-    }
-    String text = from.getText();
+    String text = text(from);
     return switch (field.getType()) {
       case ENUM -> enumValue(field, text);
       case STRING -> text;
@@ -213,38 +219,12 @@ public final class JsonMessages {
     };
   }
 
-  /** Decodes standard or URL-safe base64. */
-  private static byte[] bytes(JsonParser from) throws IOException {
-    Base64Text text = new Base64Text(from.getTextLength());
-    from.getText(text);
-    return Base64.getDecoder().decode(text.standard);
-  }
-
-  /** Collects text in the standard alphabet. Unlike a string, it needs one byte per character. */
-  private static final class Base64Text extends Writer {
-    private final byte[] standard;
-    private int size;
-
-    Base64Text(int length) {
-      standard = new byte[length];
+  private static String text(JsonParser from) throws IOException {
+    try {
+      return from.getText();
+    } catch (StreamConstraintsException e) {
+      throw EtcdError.TOO_LARGE;
     }
-
-    @Override
-    public void write(char[] text, int offset, int length) {
-      for (int i = offset; i < offset + length; i++) {
-        char each = text[i];
-        if (each > Byte.MAX_VALUE) {
-          throw new IllegalArgumentException("base64 has only ASCII characters");
-        }
-        standard[size++] = (byte) (each == '-' ? '+' : each == '_' ? '/' : each);
-      }
-    }
-
-    @Override
-    public void flush() {}
-
-    @Override
-    public void close() {}
   }
 
   private static boolean flag(FieldDescriptor field, String text) {

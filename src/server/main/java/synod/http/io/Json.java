@@ -14,6 +14,7 @@ import com.fasterxml.jackson.databind.exc.UnrecognizedPropertyException;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import synod.server.read.ExactBytes;
 
 /**
  * Reads and writes the JSON of requests and responses. Reading is strict: an unknown or repeated
@@ -86,11 +87,7 @@ public final class Json {
   }
 
   public static byte[] bytes(Object body) {
-    try {
-      return MAPPER.writeValueAsBytes(body);
-    } catch (JsonProcessingException e) {
-      throw new UncheckedIOException(e);
-    }
+    return ExactBytes.of(to -> MAPPER.writeValue(to, body));
   }
 
   private static String explain(JsonProcessingException e) {

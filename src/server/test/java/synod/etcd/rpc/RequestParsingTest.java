@@ -9,9 +9,11 @@ import com.google.protobuf.Message;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.Base64;
 import java.util.Collections;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Random;
 import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -147,8 +149,65 @@ class RequestParsingTest {
         () -> assertThatThrownBy(() -> parse(JSON, json, example)).isInstanceOf(EtcdError.class);
     refused.run(); // loads the classes
 
-    // The body and the decoder's input take one byte per character, and the parser's buffer two.
-    assertThat(Allocation.of(refused)).isLessThan(5L * json.length);
+    assertThat(Allocation.of(refused)).isLessThan(2L * json.length);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"{\"limit\":\"*\"}", "{\"limit\":*}", "{\"other\":[0.*]}", "{\"*\":1}"})
+  void aLongJsonTokenIsRefusedBeforeItIsBuffered(String template) {
+    byte[] json = template.replace("*", "1".repeat(3_000_000)).getBytes(UTF_8);
+    Runnable refused =
+        () ->
+            assertThatThrownBy(() -> parse(JSON, json, RangeRequest.getDefaultInstance()))
+                .isInstanceOf(EtcdError.class);
+    refused.run(); // loads the classes
+
+    assertThat(Allocation.of(refused)).isLessThan(1 << 20);
+  }
+
+  @Test
+  void aLongValueIsDecodedWithoutCopiesOfItsText() {
+    byte[] value = new byte[2_300_000];
+    new Random(1).nextBytes(value);
+    String text = Base64.getUrlEncoder().withoutPadding().encodeToString(value);
+    byte[] json =
+        ("{\"\u20ac\":\"\\\"\",\"value\":\"" + text + "\",\"prev_kv\":true}").getBytes(UTF_8);
+    PutRequest example = PutRequest.getDefaultInstance();
+
+    assertThat(parse(JSON, json, example))
+        .isEqualTo(
+            PutRequest.newBuilder().setValue(ByteString.copyFrom(value)).setPrevKv(true).build());
+    assertThat(Allocation.of(() -> parse(JSON, json, example))).isLessThan(2L * value.length);
+  }
+
+  @Test
+  void onlyBase64IsTranslated() {
+    String json = "{\"key\":\"\\/w\\u003d=\",\"name\":\"-w\",\"rev\":\"-1\",\"lease\":-2}";
+    assertThat(parse(JSON, json.getBytes(UTF_8), LeaderKey.getDefaultInstance()))
+        .isEqualTo(
+            LeaderKey.newBuilder()
+                .setKey(ByteString.fromHex("ff"))
+                .setName(ByteString.fromHex("fb"))
+                .setRev(-1)
+                .setLease(-2)
+                .build());
+
+    Message user =
+        AuthUserGetRequest.newBuilder()
+            .setName("-_\"\u20ac\ud83d\ude00".repeat(9) + "\ud83d\ude00a".repeat(9_000))
+            .build();
+    assertThat(sent(true, user)).isEqualTo(user);
+    byte[] unescaped = ("{\"name\":\"" + "\ud83d\ude00a".repeat(9_000) + "\"}").getBytes(UTF_8);
+    assertThat(parse(JSON, unescaped, AuthUserGetRequest.getDefaultInstance()).getName())
+        .isEqualTo("\ud83d\ude00a".repeat(9_000));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"\"A\"}", "\"A!AA\"}", "\"AA=\"}", "\"AA\\\"A\"}", "\"AAAA", "1234}"})
+  void invalidBase64IsRefused(String rest) {
+    byte[] json = ("{\"key\":" + rest).getBytes(UTF_8);
+    assertThatThrownBy(() -> parse(JSON, json, RangeRequest.getDefaultInstance()))
+        .isInstanceOf(EtcdError.class);
   }
 
   @Test
