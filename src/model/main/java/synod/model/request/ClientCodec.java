@@ -85,8 +85,13 @@ public final class ClientCodec {
   }
 
   public static byte[] encodeReplies(List<Reply> replies) {
-    ByteWriter to = new ByteWriter(NUMBERS_BYTES * (1 + replies.size()));
-    return to.oneByte(VERSION).list(replies, ClientCodec::writeReply).toBytes();
+    return writeReplies(replies).toBytes();
+  }
+
+  /** Like {@link #encodeReplies}, but the result refers to large keys and values without a copy. */
+  public static ByteWriter writeReplies(List<Reply> replies) {
+    ByteWriter to = ByteWriter.sharing(NUMBERS_BYTES * (1 + replies.size()));
+    return to.oneByte(VERSION).list(replies, ClientCodec::writeReply);
   }
 
   /**

@@ -14,6 +14,7 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
+import synod.bytes.ByteWriter;
 import synod.bytes.CodecException;
 import synod.concurrent.Causes;
 import synod.http.io.Authorization;
@@ -344,8 +345,10 @@ public final class BatchHandler {
 
   /** Encodes a list of replies, with a four-byte length prefix. */
   static byte[] encode(List<Reply> replies) {
-    byte[] list = ClientCodec.encodeReplies(replies);
-    return ByteBuffer.allocate(Integer.BYTES + list.length).putInt(list.length).put(list).array();
+    ByteWriter list = ClientCodec.writeReplies(replies);
+    ByteBuffer all = ByteBuffer.allocate(Integer.BYTES + list.size()).putInt(list.size());
+    list.writeTo(all::put);
+    return all.array();
   }
 
   /**
