@@ -55,8 +55,8 @@ public final class MemoryBudget {
   private final long size;
 
   /**
-   * The sum of all reservations. Invariant: the sum exceeds the limit only if there is exactly one
-   * reservation.
+   * The sum of all reservations. Invariant: no reservation is granted beyond the limit, unless it
+   * is the only one.
    */
   private long inUse;
 
@@ -88,6 +88,13 @@ public final class MemoryBudget {
    */
   public static long heapOf(long bytes) {
     return bytes > REGION_BYTES / 2 - 64 ? Math.max(bytes, REGION_BYTES) : bytes;
+  }
+
+  /** Like {@link #heapOf}, but also counts the unused rest of the last of several regions. */
+  public static long regionsOf(long bytes) {
+    return bytes > REGION_BYTES - 64
+        ? ((bytes + 63) / REGION_BYTES + 1) * REGION_BYTES
+        : heapOf(bytes);
   }
 
   /** The limit in bytes. */
@@ -125,12 +132,12 @@ public final class MemoryBudget {
       bytes = needed;
     }
 
-    /** Changes the reservation to the size that is actually needed. */
-    public void resize(long needed) {
+    /** Changes the reservation to the heap of the finished response, an array of this length. */
+    public void resize(long length) {
       loop.execute(
           () -> {
             if (reservations.contains(this)) {
-              setBytes(needed);
+              setBytes(regionsOf(length));
               admit();
             }
           });

@@ -52,6 +52,9 @@ public interface PrefixWatches {
      */
     CompletionStage<Void> changes(Batch batch, MemoryBudget.@Nullable Reservation memory);
 
+    /** The memory to reserve for a batch of about this many bytes. May be called on any thread. */
+    long memoryFor(long bytes);
+
     /** Reports that all matching changes up to the revision have been delivered. */
     void progress(long revision);
 

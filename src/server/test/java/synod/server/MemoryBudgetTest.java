@@ -62,6 +62,18 @@ class MemoryBudgetTest {
   }
 
   @Test
+  void aFinishedResponseCountsWithTheRegionsThatItsArrayTakes() {
+    MemoryBudget large = new MemoryBudget(new FakeNetwork(1).loop, 9 << 20);
+    MemoryBudget.Reservation response = large.reserve("a", 1).join();
+
+    response.resize(2 << 20);
+    assertThat(large.tryReserve(6 << 20)).isNull();
+    response.resize(4 << 20);
+    assertThat(large.tryReserve(2 << 20)).isNull();
+    assertThat(large.tryReserve(1 << 20)).isNotNull();
+  }
+
+  @Test
   void smallResponsesDoNotStarveALargeOne() {
     FakeNetwork network = new FakeNetwork(1);
     MemoryBudget shared = new MemoryBudget(network.loop, 100);

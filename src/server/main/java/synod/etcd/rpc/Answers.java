@@ -8,6 +8,7 @@ import org.jspecify.annotations.Nullable;
 import synod.model.internal.Principal;
 import synod.server.MemoryBudget;
 import synod.server.Receiver;
+import synod.server.read.SlicedJson;
 
 /**
  * The response side of a call. Nothing is sent after the client has disconnected. Confined to the
@@ -56,6 +57,16 @@ public interface Answers<A extends Message> {
 
   default Encoding encoding() {
     return Encoding.GRPC;
+  }
+
+  /**
+   * The memory to reserve for a message of about this many bytes and for its encoding. May be
+   * called on any thread.
+   */
+  default long memoryFor(long bytes) {
+    return bytes
+        + MemoryBudget.regionsOf(
+            encoding() == Encoding.GRPC ? bytes : SlicedJson.base64Length(bytes));
   }
 
   /**

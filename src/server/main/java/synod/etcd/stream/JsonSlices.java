@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import synod.etcd.rpc.JsonMessages;
+import synod.server.MemoryBudget;
 import synod.server.read.SlicedJson;
 import synod.server.read.Slices;
 import synod.store.mvcc.KeyVersion;
@@ -44,7 +45,8 @@ final class JsonSlices implements Slices<byte[]> {
         plannedBytes += ELEMENT_BYTES;
       }
     }
-    return 2 * plannedBytes; // Doubled, because the slice is copied out of its buffer.
+    // The slice is written in small segments, which are then copied into one array.
+    return plannedBytes + MemoryBudget.regionsOf(plannedBytes);
   }
 
   @Override
@@ -56,7 +58,6 @@ final class JsonSlices implements Slices<byte[]> {
   public byte[] read() {
     byte[] slice =
         output.slice(
-            plannedBytes,
             isLast(),
             json -> {
               for (Walk.Token token : planned) {

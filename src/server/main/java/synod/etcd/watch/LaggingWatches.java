@@ -141,7 +141,7 @@ final class LaggingWatches {
     // of the pinned views would block the watches of all other clients.
     Collector<Page> result = new Collector<>("", watcher::isClosed);
     Function<KeySpace, Slices<Page>> page =
-        keys -> new Page(keys, from, span, each -> select(each, filter));
+        keys -> new Page(keys, from, span, each -> select(each, filter), watcher.call()::memoryFor);
     watcher
         .usedBy(source.send(isShort, page, result))
         .whenComplete(

@@ -8,6 +8,7 @@ import java.util.Deque;
 import java.util.Iterator;
 import java.util.List;
 import java.util.NoSuchElementException;
+import java.util.function.LongUnaryOperator;
 import org.jspecify.annotations.Nullable;
 import synod.etcd.messages.Event;
 import synod.etcd.messages.WatchResponse;
@@ -107,8 +108,12 @@ final class LargeRevision implements Iterable<Change> {
         : event;
   }
 
-  /** Returns one response per slice. All responses but the last are marked as fragments. */
-  Slices<WatchResponse> asFragments() {
+  /**
+   * Returns one response per slice. All responses but the last are marked as fragments.
+   *
+   * @param memoryFor see {@link Answers#memoryFor}
+   */
+  Slices<WatchResponse> asFragments(LongUnaryOperator memoryFor) {
     Iterator<Change> changes = iterator();
     List<LoadedChange> planned = new ArrayList<>();
     return new Slices<>() {
@@ -120,7 +125,7 @@ final class LargeRevision implements Iterable<Change> {
           planned.add(change);
           bytes += change.bytes();
         }
-        return 2 * bytes; // Doubled, because encoding the response copies the events.
+        return memoryFor.applyAsLong(bytes);
       }
 
       @Override

@@ -3,6 +3,7 @@ package synod.etcd.watch;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
+import java.util.function.LongUnaryOperator;
 import org.jspecify.annotations.Nullable;
 import synod.server.read.Slices;
 import synod.store.mvcc.Change;
@@ -30,6 +31,7 @@ final class Page implements Slices<Page> {
   private final long from;
   private final @Nullable Span span;
   private final Function<Change, LoadedChange> select;
+  private final LongUnaryOperator memoryFor;
   private final List<LoadedChange> changes = new ArrayList<>();
   private long next;
   private boolean isAtLargeRevision;
@@ -38,12 +40,19 @@ final class Page implements Slices<Page> {
    * @param from the first revision
    * @param span limits the page to a part of revision {@code from}; null for no limit
    * @param select returns null for a change that the page omits
+   * @param memoryFor the memory that is needed to send changes of a given size
    */
-  Page(KeySpace keys, long from, @Nullable Span span, Function<Change, LoadedChange> select) {
+  Page(
+      KeySpace keys,
+      long from,
+      @Nullable Span span,
+      Function<Change, LoadedChange> select,
+      LongUnaryOperator memoryFor) {
     this.keys = keys;
     this.from = from;
     this.span = span;
     this.select = select;
+    this.memoryFor = memoryFor;
     next = from;
   }
 
@@ -53,7 +62,7 @@ final class Page implements Slices<Page> {
       return 0;
     }
     try (ChangeCursor cursor = keys.changes(from, span == null ? 0 : span.first())) {
-      return 2 * scan(cursor); // Doubled, because the events are copied into a response.
+      return memoryFor.applyAsLong(scan(cursor));
     }
   }
 

@@ -98,6 +98,11 @@ public final class PrefixWatch implements PrefixWatches.Watch, Answers<WatchResp
     return CallHandler.DONE;
   }
 
+  @Override
+  public long memoryFor(long bytes) {
+    return subscriber.memoryFor(bytes);
+  }
+
   private static KeyChange change(Event event) {
     KeyValue kv = event.getKv();
     return new KeyChange(

@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Supplier;
 import synod.server.read.Slices;
 import synod.store.mvcc.Change;
 import synod.store.mvcc.ChangeCursor;
@@ -11,27 +12,34 @@ import synod.store.mvcc.KeySpace;
 
 /**
  * Finds where each group's changes are in a large revision. The revision is read in batches, and
- * the reader thread is free for other reads between two batches.
+ * the reader thread is free for other reads between two batches. The result is indexed by {@link
+ * WatchGroup#number}, so that it retains no group whose watches have been cancelled.
  */
-final class SpanSearch implements Slices<Map<WatchGroup, Span>> {
+final class SpanSearch implements Slices<Map<Long, Span>> {
   private final KeySpace keys;
   private final long revision;
-  private final WatchIndex index;
-  private final Map<WatchGroup, Span> spans = new HashMap<>();
+  private final Supplier<WatchIndex> index;
+  private final long firstUnseen;
+  private final Map<Long, Span> spans = new HashMap<>();
   private int position;
 
-  SpanSearch(KeySpace keys, long revision, WatchIndex index) {
+  /**
+   * @param index supplies the latest index, on any thread
+   * @param firstUnseen groups with this number or a higher one are ignored
+   */
+  SpanSearch(KeySpace keys, long revision, Supplier<WatchIndex> index, long firstUnseen) {
     this.keys = keys;
     this.revision = revision;
     this.index = index;
+    this.firstUnseen = firstUnseen;
   }
 
   @Override
   public long plan() {
     SortedChanges batch = new SortedChanges(nextBatch());
-    for (WatchGroup group : index.candidates(batch)) {
-      if (batch.concern(group)) {
-        spans.merge(group, batch.span(group), Span::union);
+    for (WatchGroup group : index.get().candidates(batch)) {
+      if (group.number() < firstUnseen && batch.concern(group)) {
+        spans.merge(group.number(), batch.span(group), Span::union);
       }
     }
     position += batch.size();
@@ -59,7 +67,7 @@ final class SpanSearch implements Slices<Map<WatchGroup, Span>> {
   }
 
   @Override
-  public Map<WatchGroup, Span> read() {
+  public Map<Long, Span> read() {
     return spans;
   }
 }

@@ -263,12 +263,18 @@ public final class WatchCall implements CallHandler<WatchRequest> {
       sendSmall(List.of(watcher), events);
       return true;
     }
-    MemoryBudget.Reservation reserved = isBackedUp() ? null : memory.tryReserve(2 * events.bytes());
+    MemoryBudget.Reservation reserved =
+        isBackedUp() ? null : memory.tryReserve(memoryFor(events.bytes()));
     if (reserved == null) {
       return false;
     }
     send(watcher, events, revision, reserved);
     return true;
+  }
+
+  /** See {@link Answers#memoryFor}. */
+  long memoryFor(long bytes) {
+    return answers.memoryFor(bytes);
   }
 
   /** Sends events to each of the given watches. The outbox must have admitted the events. */

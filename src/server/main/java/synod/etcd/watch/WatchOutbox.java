@@ -140,7 +140,8 @@ final class WatchOutbox {
     Answers.Encoding encoding = answers.encoding();
     CompletionStage<Boolean> sent =
         asFragments
-            ? transfer(source, open.andThen(LargeRevision::asFragments), new Fragments())
+            ? transfer(
+                source, open.andThen(all -> all.asFragments(answers::memoryFor)), new Fragments())
             : transfer(source, open.andThen(all -> all.asOneResponse(encoding)), answers.slices());
     return sent.whenComplete(
         (isSent, failure) -> {

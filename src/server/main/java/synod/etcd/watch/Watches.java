@@ -39,8 +39,11 @@ public final class Watches {
   private final LaggingWatches lagging;
   private final WatchProgress progress;
 
-  /** The groups of up-to-date watches. */
-  private WatchIndex current = WatchIndex.EMPTY;
+  /**
+   * The groups of up-to-date watches. Reader threads always use the latest index, because an older
+   * one would retain the keys of cancelled watches, which no budget counts.
+   */
+  private volatile WatchIndex current = WatchIndex.EMPTY;
 
   /** The number of groups that have been created. */
   private long groups;
@@ -207,7 +210,7 @@ public final class Watches {
     isReading = true;
     source
         .reached(next)
-        .thenCompose(there -> readPage(next, current))
+        .thenCompose(there -> readPage(next))
         .whenComplete(
             (job, failure) -> {
               if (failure == null) {
@@ -226,12 +229,12 @@ public final class Watches {
   }
 
   /** Reads the next changes, and returns the job that delivers them. */
-  private CompletionStage<Runnable> readPage(long from, WatchIndex index) {
+  private CompletionStage<Runnable> readPage(long from) {
     return source
         .read(
             true,
             keys -> {
-              Page page = new Page(keys, from, null, index::select);
+              Page page = new Page(keys, from, null, each -> current.select(each), bytes -> bytes);
               page.plan();
               return new SortedPage(page.read(), new SortedChanges(page.changes()));
             })
@@ -299,24 +302,23 @@ public final class Watches {
    * lagging watches and read the revision separately.
    */
   private CompletionStage<Runnable> findSpans(long large) {
-    WatchIndex searched = current;
     long firstUnseen = groups;
-    Collector<Map<WatchGroup, Span>> spans = new Collector<>("", () -> false);
+    Collector<Map<Long, Span>> spans = new Collector<>("", () -> false);
     return source
-        .send(false, keys -> new SpanSearch(keys, large, searched), spans)
+        .send(false, keys -> new SpanSearch(keys, large, () -> current, firstUnseen), spans)
         .thenApply(done -> () -> passLarge(large, spans.last(), firstUnseen));
   }
 
   /**
    * @param firstUnseen the number of the first group that was created after the search had begun
    */
-  private void passLarge(long large, Map<WatchGroup, Span> spans, long firstUnseen) {
+  private void passLarge(long large, Map<Long, Span> spans, long firstUnseen) {
     long from = next;
     next = Math.max(next, large + 1);
     steps.forEach(
         current.all(),
         group -> {
-          Span span = group.number() >= firstUnseen ? Span.whole(large) : spans.get(group);
+          Span span = group.number() >= firstUnseen ? Span.whole(large) : spans.get(group.number());
           if (span != null) {
             forEachPart(
                 group,

@@ -2,6 +2,8 @@ package synod.http.io;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
@@ -12,6 +14,8 @@ public final class EventStreams {
 
   static final String TYPE = "text/event-stream";
 
+  private static final byte[] END = "\n\n".getBytes(UTF_8);
+
   private EventStreams() {}
 
   /**
@@ -21,14 +25,24 @@ public final class EventStreams {
    * @param json a single line
    */
   public static byte[] event(@Nullable Object id, String type, byte[] json) {
-    byte[] head =
-        ((id == null ? "" : "id: " + id + "\n") + "event: " + type + "\ndata: ").getBytes(UTF_8);
-    byte[] end = "\n\n".getBytes(UTF_8);
-    return ByteBuffer.allocate(head.length + json.length + end.length)
+    byte[] head = head(id, type);
+    return ByteBuffer.allocate(head.length + json.length + END.length)
         .put(head)
         .put(json)
-        .put(end)
+        .put(END)
         .array();
+  }
+
+  /** Like {@link #event}, but encodes the data as JSON and writes it without a copy. */
+  public static void write(OutputStream to, @Nullable Object id, String type, Object data)
+      throws IOException {
+    to.write(head(id, type));
+    Json.mapper().writeValue(to, data);
+    to.write(END);
+  }
+
+  private static byte[] head(@Nullable Object id, String type) {
+    return ((id == null ? "" : "id: " + id + "\n") + "event: " + type + "\ndata: ").getBytes(UTF_8);
   }
 
   /** A streamed response that neither clients nor proxies may cache or buffer. */

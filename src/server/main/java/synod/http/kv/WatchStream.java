@@ -5,7 +5,6 @@ import static java.util.Objects.requireNonNull;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import java.io.ByteArrayOutputStream;
-import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -32,6 +31,7 @@ import synod.server.PrefixWatches;
 import synod.server.PrefixWatches.Batch;
 import synod.server.PrefixWatches.Change;
 import synod.server.SharedResources;
+import synod.server.read.ExactBytes;
 import synod.server.read.Slices;
 import synod.server.read.ViewLostException;
 import synod.store.mvcc.ChangeCursor;
@@ -247,22 +247,18 @@ final class WatchStream implements ResponseStream, PrefixWatches.Subscriber {
   /**
    * Encodes events. Only a revision's last event has an ID, so clients resume at whole revisions.
    */
-  private static byte[] text(List<KeyChange> changes, boolean endsRevision) {
-    // One growing buffer would take up to twice the size of the text, in addition to its copy.
-    List<byte[]> events = new ArrayList<>(changes.size());
-    for (int i = 0; i < changes.size(); i++) {
-      ChangeJson json = ChangeJson.of(changes.get(i));
-      boolean isLast =
-          i + 1 < changes.size() ? changes.get(i + 1).revision() > json.revision() : endsRevision;
-      events.add(
-          EventStreams.event(isLast ? json.revision() : null, json.type(), Json.bytes(json)));
-    }
-    if (events.size() == 1) {
-      return events.get(0); // The largest events come alone, and need no further copy.
-    }
-    ByteBuffer text = ByteBuffer.allocate(events.stream().mapToInt(event -> event.length).sum());
-    events.forEach(text::put);
-    return text.array();
+  static byte[] text(List<KeyChange> changes, boolean endsRevision) {
+    return ExactBytes.of(
+        to -> {
+          for (int i = 0; i < changes.size(); i++) {
+            ChangeJson json = ChangeJson.of(changes.get(i));
+            boolean isLast =
+                i + 1 < changes.size()
+                    ? changes.get(i + 1).revision() > json.revision()
+                    : endsRevision;
+            EventStreams.write(to, isLast ? json.revision() : null, json.type(), json);
+          }
+        });
   }
 
   /**
@@ -279,7 +275,7 @@ final class WatchStream implements ResponseStream, PrefixWatches.Subscriber {
             0,
             principal(),
             new Query.ListChanges(prefix, extent.revision, 1),
-            view -> Slices.single(3 * extent.bytes, () -> readAgain(view.keys(), extent)),
+            view -> Slices.single(memoryFor(extent.bytes), () -> readAgain(view.keys(), extent)),
             text)
         .thenApply(done -> piece(text.last(), text.memory()));
   }
@@ -336,6 +332,12 @@ final class WatchStream implements ResponseStream, PrefixWatches.Subscriber {
     queue.add(queued);
     wakeUp.complete(null);
     return queued.taken;
+  }
+
+  /** Covers the changes, a copy of them, and their text, in which each key appears twice. */
+  @Override
+  public long memoryFor(long bytes) {
+    return 2 * bytes + MemoryBudget.regionsOf(bytes * 5 / 2);
   }
 
   @Override

@@ -2,7 +2,7 @@ package synod.server.read;
 
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
-import java.io.ByteArrayOutputStream;
+import com.fasterxml.jackson.core.util.ByteArrayBuilder;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
@@ -10,7 +10,7 @@ import java.io.UncheckedIOException;
 /** One JSON document that is written in slices. Only small buffers are retained between slices. */
 public final class SlicedJson {
   private final JsonGenerator generator;
-  private ByteArrayOutputStream slice = new ByteArrayOutputStream(0);
+  private ByteArrayBuilder slice = new ByteArrayBuilder(0);
 
   /** Writes a part of a document. */
   public interface Part {
@@ -42,13 +42,9 @@ public final class SlicedJson {
     return (bytes + 2) / 3 * 4;
   }
 
-  /**
-   * Returns the bytes of the next part.
-   *
-   * @param expectedBytes the estimated size of the part
-   */
-  public byte[] slice(long expectedBytes, boolean isLast, Part part) {
-    slice = new ByteArrayOutputStream(Math.toIntExact(expectedBytes));
+  /** Returns the bytes of the next part. */
+  public byte[] slice(boolean isLast, Part part) {
+    slice = new ByteArrayBuilder();
     try {
       part.writeTo(generator);
       if (isLast) {
@@ -60,7 +56,7 @@ public final class SlicedJson {
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     } finally {
-      slice = new ByteArrayOutputStream(0);
+      slice = new ByteArrayBuilder(0);
     }
   }
 }

@@ -81,6 +81,12 @@ class WatchesTest {
     private final List<CompletableFuture<Void>> waiting = new ArrayList<>();
     private boolean isSlow;
     private String address = "127.0.0.1";
+    private Encoding encoding = Encoding.GRPC;
+
+    @Override
+    public Encoding encoding() {
+      return encoding;
+    }
 
     void watch(WatchCreateRequest.Builder request) {
       call.take(WatchRequest.newBuilder().setCreateRequest(request).build());
@@ -427,6 +433,48 @@ class WatchesTest {
           System.gc();
           assertThat(changes.held).hasSize(1);
           assertThat(changes.lastRead.get()).isNull();
+        });
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2})
+  void aSharedReadThatWaitsKeepsNoCancelledWatch(int reads) {
+    onLoop(
+        () -> {
+          Client client = new Client();
+          client.watch(of("a", ""));
+          client.watch(of("b", ""));
+          changes.answerAll();
+          WeakReference<WatchGroup> second =
+              new WeakReference<>(client.call.watchersFrom(1).iterator().next().group());
+          changes.put("a", "x".repeat(Page.MAX_BYTES));
+          changes.reads = 0;
+          // The first read finds that the revision is large, and the second searches it.
+          while (changes.reads < reads) {
+            assertThat(changes.answerNext()).isTrue();
+          }
+          client.cancel(1);
+          System.gc();
+          assertThat(second.get()).isNull();
+
+          changes.answerAll();
+          assertThat(client.events(0)).hasSize(1);
+        });
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {Page.MAX_BYTES - 1_000, Page.MAX_BYTES})
+  void aPageOrFragmentReservesTheMemoryThatItsCallNeeds(int bytes) {
+    onLoop(
+        () -> {
+          changes.put("a", "x".repeat(bytes));
+          Client client = new Client();
+          client.encoding = Answers.Encoding.JSON_LINE;
+          client.watch(of("a", "").setStartRevision(2).setFragment(true));
+          changes.answerAll();
+          assertThat(client.events(0)).hasSize(1);
+          assertThat(changes.largestSlice)
+              .isGreaterThan(bytes + (bytes < Page.MAX_BYTES ? bytes * 4L / 3 : 4 << 20));
         });
   }
 
