@@ -12,7 +12,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -62,7 +61,7 @@ public final class ClusterService {
   private final long startedAt = System.nanoTime();
 
   /** The wait for the voters' URLs. Calls share it, because every status change evaluates it. */
-  private CompletableFuture<Boolean> published = CompletableFuture.completedFuture(false);
+  private SharedWait published = new SharedWait(CompletableFuture.completedFuture(false));
 
   public ClusterService(SharedResources resources, MemberIds ids, EtcdOptions options) {
     this.options = options;
@@ -82,12 +81,11 @@ public final class ClusterService {
       throw EtcdError.NO_LEADER;
     }
     Duration left = PUBLISHED_WITHIN.minusNanos(System.nanoTime() - startedAt);
-    if (published.isDone() && !left.isNegative()) {
-      published = services.state().facts().waiters().until(this::knowsVoters, left);
+    if (published.isOver() && !left.isNegative()) {
+      published = new SharedWait(services.state().facts().waiters().until(this::knowsVoters, left));
     }
     return published
-        .copy()
-        .completeOnTimeout(false, call.timeout().toNanos() / 2, TimeUnit.NANOSECONDS)
+        .atMost(call.timeout().dividedBy(2))
         .thenApplyAsync(
             all ->
                 MemberListResponse.newBuilder()
