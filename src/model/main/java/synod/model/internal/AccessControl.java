@@ -271,14 +271,13 @@ public final class AccessControl {
    * @param free the number of unused entries
    */
   public boolean mayHoldMore(Principal user, int held, int free) {
-    boolean writes =
-        !permitted.of(Objects.requireNonNull(users.get(user.user())), true).ranges().isEmpty();
+    boolean writes = permitted.mayWriteAny(Objects.requireNonNull(users.get(user.user())));
     return held < free && (writes || held < MAX_HELD_BY_READER);
   }
 
   /** Whether the combined roles of a user cover all keys in a range. */
   boolean covers(User user, KeyRange range, boolean writes) {
-    return permitted.of(user, writes).covers(range);
+    return permitted.covers(user, range, writes);
   }
 
   /**
@@ -294,7 +293,7 @@ public final class AccessControl {
         user -> {
           byte[] key = keys.firstFrom(new byte[0]);
           while (key != null) {
-            byte[] end = permitted.of(user, writes).endFrom(key);
+            byte[] end = permitted.endFrom(user, key, writes);
             if (end == null) {
               return false;
             }

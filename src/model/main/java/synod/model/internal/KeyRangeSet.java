@@ -66,7 +66,7 @@ record KeyRangeSet(List<KeyRange> ranges) {
   }
 
   /** Whether the range end {@code end} is greater than the range end {@code other}. */
-  private static boolean isBehind(byte[] end, byte[] other) {
+  static boolean isBehind(byte[] end, byte[] other) {
     return !isOpen(other) && (isOpen(end) || Arrays.compareUnsigned(end, other) > 0);
   }
 
