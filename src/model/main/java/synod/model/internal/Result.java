@@ -85,7 +85,7 @@ public sealed interface Result {
    */
   record LeasesRenewed(List<Long> ttlsMillis) implements Result {
     public LeasesRenewed {
-      ttlsMillis = List.copyOf(ttlsMillis);
+      ttlsMillis = new LongList(ttlsMillis);
     }
   }
 
