@@ -12,12 +12,16 @@ import synod.model.internal.AccessControl.SortedKeys;
 /**
  * Remembers the searches among the keys of leases during one log entry. Such a search is slow if
  * the lease has lost many keys, because the store skips each deleted record. What is remembered
- * does not depend on the user, so no sequence of commands can make the store repeat a search.
+ * does not depend on the user, so the store repeats a search only after {@link #MAX_PLACES} others
+ * have filled the memory.
  *
  * <p>Invariant: within each {@link #searched} interval, {@link #attached} has exactly the keys that
  * are attached to the lease.
  */
 final class LeaseKeySearch {
+  /** Maximum number of remembered intervals and keys. Each takes 64 to 80 bytes of heap. */
+  static final int MAX_PLACES = 40_000;
+
   private static final byte[] FIRST = {};
 
   /** Marks an interval without an upper bound. Compared by identity. */
@@ -61,6 +65,9 @@ final class LeaseKeySearch {
    * @param stored searches the lease's keys in the store; its results are retained
    */
   byte @Nullable [] firstFrom(long lease, byte[] key, SortedKeys stored) {
+    if (searched.size() + attached.size() >= MAX_PLACES) {
+      clear();
+    }
     Place start = new Place(lease, key);
     Map.Entry<Place, byte[]> interval = searched.floorEntry(start);
     byte[] unknown = key;

@@ -6,7 +6,9 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
+import synod.model.internal.AccessControl.SortedKeys;
 
 class LeaseKeySearchTest {
   @Test
@@ -30,6 +32,28 @@ class LeaseKeySearchTest {
         leaseOfKey[key[0]] = lease;
       }
     }
+  }
+
+  @Test
+  void remembersOnlyALimitedNumberOfSearches() {
+    LeaseKeySearch search = new LeaseKeySearch();
+    byte[] key = {1};
+    AtomicInteger searches = new AtomicInteger();
+    SortedKeys stored =
+        from -> {
+          searches.incrementAndGet();
+          return null;
+        };
+    for (int lease = 1; lease < LeaseKeySearch.MAX_PLACES; lease++) {
+      search.firstFrom(lease, key, stored);
+    }
+    searches.set(0);
+    search.firstFrom(1, key, stored);
+    assertThat(searches).hasValue(0);
+
+    search.firstFrom(LeaseKeySearch.MAX_PLACES, key, stored);
+    search.firstFrom(1, key, stored);
+    assertThat(searches).hasValue(2);
   }
 
   private static TreeSet<byte[]> keys() {
