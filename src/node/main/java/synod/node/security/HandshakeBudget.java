@@ -12,8 +12,8 @@ import java.util.Map;
  * The oldest handshakes are evicted, so that a stranger cannot lock out a peer by waiting.
  */
 final class HandshakeBudget {
-  /** Maximum total input, which is enough for about 15 concurrent chains of three RSA 4096 keys. */
-  static final int MAX_BYTES = 96 << 10;
+  /** Maximum total input, which is enough for about 7 concurrent chains of three RSA 4096 keys. */
+  static final int MAX_BYTES = 48 << 10;
 
   /** The input that takes as much heap as an engine itself. */
   private static final int ENGINE_BYTES = 512;

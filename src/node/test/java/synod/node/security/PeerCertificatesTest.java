@@ -223,11 +223,11 @@ class PeerCertificatesTest {
       strangers.add(engine);
     }
 
-    assertThatThrownBy(() -> write(strangers.get(2))).hasMessageContaining("more than 96 KiB");
-    assertThat(write(strangers.get(2))).isEqualTo(Status.CLOSED);
-    assertThatThrownBy(() -> node.check(strangers.get(2).getSession()))
+    assertThatThrownBy(() -> write(strangers.get(5))).hasMessageContaining("more than 48 KiB");
+    assertThat(write(strangers.get(5))).isEqualTo(Status.CLOSED);
+    assertThatThrownBy(() -> node.check(strangers.get(5).getSession()))
         .isInstanceOf(SSLPeerUnverifiedException.class);
-    assertThat(write(strangers.get(3))).isEqualTo(Status.OK);
+    assertThat(write(strangers.get(6))).isEqualTo(Status.OK);
     assertThat(write(established)).isEqualTo(Status.OK);
     connect(node, node);
   }
