@@ -88,6 +88,7 @@ public final class DiskStorage implements NodeStorage {
           new AcceptorLogWriter(
               "acceptor-log-" + config.self().name(),
               acceptor,
+              config.paxos().bufferBytes(),
               this::writeFailed,
               new AcceptorLogWriter.Listener() {
                 @Override
@@ -101,7 +102,12 @@ public final class DiskStorage implements NodeStorage {
                 }
               });
       learnerLog =
-          new LearnerLog(acceptor.chosen(), acceptor.trimmedBelow(), acceptor, writer::write);
+          new LearnerLog(
+              acceptor.chosen(),
+              acceptor.trimmedBelow(),
+              config.paxos().bufferBytes(),
+              acceptor,
+              writer::write);
       space = DiskSpace.of(config.dataDirectory(), config.limits().lowSpaceBytes());
     } catch (RuntimeException e) {
       FailedStart.close(e, state, opened, directory);

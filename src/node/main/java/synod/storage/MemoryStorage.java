@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.concurrent.Executor;
 import synod.membership.NodeRecord;
 import synod.paxos.DurableRecord;
+import synod.paxos.PaxosSettings;
 import synod.paxos.acceptor.AcceptorLog;
 import synod.paxos.acceptor.MemoryAcceptorLog;
 import synod.storage.file.DiskUse;
@@ -33,6 +34,7 @@ public class MemoryStorage implements NodeStorage {
         new LearnerLog(
             log.chosen(),
             log.trimmedBelow(),
+            PaxosSettings.FULL_BUFFER_BYTES,
             log,
             (records, onDurable) -> {
               log.write(records);

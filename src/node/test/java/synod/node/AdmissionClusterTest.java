@@ -100,7 +100,7 @@ class AdmissionClusterTest {
   void replicasApplyWhatAnotherNodeAdmitsUpToTheSmallestHeap() throws Exception {
     try (TestCluster cluster = new TestCluster(directory, 2, "")) {
       cluster.configure("n1", "synod.limits { max-request-bytes = 10 MiB, max-txn-ops = 1000 }");
-      cluster.configure("n2", "synod.limits.heap = 184 MiB");
+      cluster.configure("n2", "synod.limits.heap = 512 MiB");
       cluster.startAll();
       String large = "v".repeat(4_000_000);
       Transaction.Step delete = new Transaction.Delete(KeyRange.of(new byte[1]), false);

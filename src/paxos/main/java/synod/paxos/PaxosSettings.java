@@ -18,6 +18,9 @@ import java.time.Duration;
  * @param maxBatchBytes the size at which the batch for a slot is closed
  * @param partBytes limit on the bytes of values in one part of a promise or one reply to a fetch; a
  *     single value may exceed it
+ * @param bufferBytes limit on the values that wait for an acceptor's disk, and on those that a
+ *     learner cannot apply yet; a single value may exceed it. Further values are treated as lost,
+ *     so the limit does not affect safety. Nodes may have different limits
  */
 public record PaxosSettings(
     Duration heartbeatInterval,
@@ -26,7 +29,10 @@ public record PaxosSettings(
     Duration retransmitInterval,
     int pipelineDepth,
     int maxBatchBytes,
-    int partBytes) {
+    int partBytes,
+    int bufferBytes) {
+  /** The value of {@link #bufferBytes} for a node that has enough memory. */
+  public static final int FULL_BUFFER_BYTES = 16 << 20;
 
   /**
    * Maximum number of chosen but unapplied slots for a replica to count as caught up. A new leader
@@ -52,9 +58,30 @@ public record PaxosSettings(
         || retransmitInterval.isZero()
         || pipelineDepth < 1
         || maxBatchBytes < 1
-        || partBytes < 1) {
+        || partBytes < 1
+        || bufferBytes < 1) {
       throw new IllegalArgumentException("settings that can't work: " + this);
     }
+  }
+
+  /** Creates settings with {@link #FULL_BUFFER_BYTES}. */
+  public PaxosSettings(
+      Duration heartbeatInterval,
+      Duration electionTimeoutMin,
+      Duration electionTimeoutMax,
+      Duration retransmitInterval,
+      int pipelineDepth,
+      int maxBatchBytes,
+      int partBytes) {
+    this(
+        heartbeatInterval,
+        electionTimeoutMin,
+        electionTimeoutMax,
+        retransmitInterval,
+        pipelineDepth,
+        maxBatchBytes,
+        partBytes,
+        FULL_BUFFER_BYTES);
   }
 
   /** How long a write to the leader's disk may take before the leader transfers leadership. */

@@ -107,6 +107,14 @@ public final class Gateway {
     outOfSpace = reason;
   }
 
+  /**
+   * Limits the writes in flight to two fifths of the smallest {@link PaxosSettings#bufferBytes} in
+   * the cluster. Until the first call, this node's own setting applies.
+   */
+  public void fitInto(int bufferBytes) {
+    writes.fitInto(bufferBytes);
+  }
+
   // Requests
 
   /**

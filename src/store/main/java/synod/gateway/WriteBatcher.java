@@ -69,11 +69,21 @@ final class WriteBatcher {
   private final TreeMap<Long, Submission> submissions = new TreeMap<>();
 
   /**
-   * One tag of each batch whose writes have all timed out. Such a batch is not resubmitted, but it
-   * may still wait in the log. It counts until this node has applied it or a later batch, because a
-   * client could otherwise use short timeouts to put any amount of work ahead of the learners.
+   * One tag and the charge of each batch whose writes have all timed out. Such a batch is not
+   * resubmitted, but it may still wait in the log. It counts until this node has applied it or a
+   * later batch, because a client could otherwise use short timeouts to put any amount of work
+   * ahead of the learners.
    */
-  private final TreeSet<Long> timedOut = new TreeSet<>();
+  private final TreeMap<Long, Long> timedOut = new TreeMap<>();
+
+  /**
+   * The limit on {@link #bytesInFlight}. The leader has to hold the batches of all gateways, and
+   * writes that wait here are not lost, unlike those for which the leader has no room.
+   */
+  private long window;
+
+  /** The {@linkplain #charge charges} for the batches in flight, including the timed-out ones. */
+  private long bytesInFlight;
 
   /** The gateway's own session; null while it is not open. */
   private @Nullable SessionId session;
@@ -127,7 +137,8 @@ final class WriteBatcher {
         context.reply(this, new Outcome.Unknown("the write may or may not be applied"));
         forget(this);
         if (submission.tags().isEmpty()) {
-          timedOut.add(tag);
+          timedOut.put(tag, submission.charge());
+          bytesInFlight += submission.charge();
         }
       }
     }
@@ -145,11 +156,18 @@ final class WriteBatcher {
    *
    * @param tags the tags of the commands that are neither answered nor abandoned
    */
-  private record Submission(Message.Submit message, TreeSet<Long> tags, RetryTimer retry) {}
+  private record Submission(
+      Message.Submit message, TreeSet<Long> tags, RetryTimer retry, long charge) {}
 
   WriteBatcher(GatewayContext context, String node) {
     this.context = context;
     this.node = node;
+    fitInto(context.settings.bufferBytes());
+  }
+
+  /** See {@link Gateway#fitInto}. */
+  void fitInto(int bufferBytes) {
+    window = bufferBytes * 2L / 5;
   }
 
   /** Queues a client's write. {@code stamp} is null if the client has no session. */
@@ -189,7 +207,21 @@ final class WriteBatcher {
   }
 
   private boolean maySubmit() {
-    return submissions.size() + timedOut.size() < MAX_SUBMISSIONS;
+    return submissions.size() + timedOut.size() < MAX_SUBMISSIONS
+        && (nextQueue().isEmpty() || nextFits(0));
+  }
+
+  /** Whether the next write fits into the window, after other writes with the given charge. */
+  private boolean nextFits(long before) {
+    return bytesInFlight + before + charge(nextQueue().element()) <= window;
+  }
+
+  /**
+   * The part of the window that a write takes. A write of any size fits, and leaves room for small
+   * ones such as lease renewals.
+   */
+  private long charge(Write write) {
+    return Math.min(write.command.payloadBytes(), window / 4 * 3);
   }
 
   void flush(long now) {
@@ -222,13 +254,15 @@ final class WriteBatcher {
     int maxBytes = context.settings.maxBatchBytes();
     long bytes = 0;
     long steps = 0;
-    while (bytes < maxBytes && !nextQueue().isEmpty()) {
+    long charged = 0;
+    while (bytes < maxBytes && !nextQueue().isEmpty() && nextFits(charged)) {
       Command next = nextQueue().element().command.bare();
       bytes += next.payloadBytes();
       steps += next instanceof Command.Transact transact ? transact.transaction().size() : 0;
       if (!batch.isEmpty() && bytes + steps * STEP_BYTES > Math.max(maxBytes, MAX_DECODED_BYTES)) {
         break;
       }
+      charged += charge(nextQueue().element());
       batch.add(takeNext(now));
     }
     return batch;
@@ -269,7 +303,9 @@ final class WriteBatcher {
   private void submit(List<Write> batch, long now) {
     TreeSet<Long> tags = new TreeSet<>();
     List<SessionCommand> commands = new ArrayList<>(batch.size());
+    long charged = 0;
     for (Write write : batch) {
+      charged += charge(write);
       write.tag = context.nextId();
       tags.add(write.tag);
       sent.put(write.tag, write);
@@ -277,7 +313,9 @@ final class WriteBatcher {
     }
     byte[] encoded = CommandCodec.encode(context.incarnation, node, commands);
     Message.Submit message = new Message.Submit(context.incarnation, context.nextId(), encoded);
-    Submission submission = new Submission(message, tags, new RetryTimer(context.settings, now));
+    Submission submission =
+        new Submission(message, tags, new RetryTimer(context.settings, now), charged);
+    bytesInFlight += charged;
     batch.forEach(write -> write.submission = submission);
     submissions.put(message.id(), submission);
     context.output.batched(true, commands.size());
@@ -293,7 +331,9 @@ final class WriteBatcher {
   void applied(List<AppliedCommand> results, long now) {
     for (AppliedCommand applied : results) {
       if (applied.incarnation() == context.incarnation && applied.origin().equals(node)) {
-        timedOut.headSet(applied.tag(), true).clear();
+        while (!timedOut.isEmpty() && timedOut.firstKey() <= applied.tag()) {
+          bytesInFlight -= timedOut.pollFirstEntry().getValue();
+        }
         Write write = sent.get(applied.tag());
         if (write != null) {
           forget(write);
@@ -363,6 +403,7 @@ final class WriteBatcher {
     submission.tags().remove(write.tag);
     if (submission.tags().isEmpty()) {
       submissions.remove(submission.message().id());
+      bytesInFlight -= submission.charge();
     }
     if (write.stamp != null && isInCurrentSession(write)) {
       outstanding.remove(write.stamp.sequence());

@@ -573,6 +573,42 @@ class GatewayTest {
   }
 
   @Test
+  void aWriteLargerThanTheWindowIsSentBesideSmallOnesButNotBesideAnother() {
+    serving();
+    gateway.fitInto(1_000);
+    String large = "v".repeat(10_000);
+    for (String value : List.of("small", large, "small", large)) {
+      put(value, 1_000);
+      gateway.flush(now);
+    }
+    assertThat(output.commands()).hasSize(3);
+    assertThat(gateway.wantsFlush()).isFalse();
+
+    applied(output.commands().get(1).tag(), DONE);
+
+    assertThat(gateway.wantsFlush()).isTrue();
+    gateway.flush(now);
+    assertThat(output.commands()).hasSize(4);
+  }
+
+  @Test
+  void aWriteThatTimedOutKeepsItsPartOfTheWindowUntilALaterResult() {
+    serving();
+    gateway.fitInto(1_000);
+    put("v".repeat(10_000), 1);
+    gateway.flush(now);
+    later(millis(1));
+    put("v".repeat(10_000), 1_000);
+    gateway.flush(now);
+    assertThat(output.lastCommand().command()).isInstanceOf(Command.KeepAlive.class);
+
+    applied(output.lastCommand().tag(), new Result.Done());
+    gateway.flush(now);
+
+    assertThat(output.lastCommand().command()).isInstanceOf(Command.Put.class);
+  }
+
+  @Test
   void shortTimeoutsDoNotLiftTheBoundOnBatches() {
     serving();
     writeWithShortTimeouts(null);

@@ -1,6 +1,8 @@
 package synod.node.config;
 
 import java.util.function.LongPredicate;
+import synod.model.internal.RequestLimits;
+import synod.paxos.PaxosSettings;
 
 /**
  * The budgets into which a node divides its heap. Everything that grows with the load or with the
@@ -16,8 +18,11 @@ public enum HeapBudget {
   /** The baseline memory of an idle node. */
   NODE(17, 0),
 
-  /** Log entries and messages in transit between roles, both locally and to other nodes. */
-  REPLICATION(51, 4),
+  /**
+   * Log entries and messages in transit between roles, both locally and to other nodes. The section
+   * "Memory for entries" in docs/architecture.md adds up its parts.
+   */
+  REPLICATION(32, 9, 4),
 
   /** The index of the keys, the leases and the sessions. */
   KEY_INDEX(20, 27, 38),
@@ -131,8 +136,19 @@ public enum HeapBudget {
   /** The size in bytes of the largest request that a node with this heap can admit or replicate. */
   public static long largestRequest(long heap) {
     // A request is held in memory twice, as raw bytes and as a command, and one client may use only
-    // part of the budget. Each of the four roles can also buffer the request's log entry.
-    return Math.min(REQUESTS.of(heap) / 3, REPLICATION.of(heap) / 6);
+    // part of the budget. The fixed part of REPLICATION is needed for entries of the default size.
+    long replicable = RequestLimits.DEFAULT_BYTES + (REPLICATION.of(heap) - REPLICATION.fixed) / 6;
+    return Math.max(RequestLimits.DEFAULT_BYTES, Math.min(REQUESTS.of(heap) / 3, replicable));
+  }
+
+  /**
+   * The {@link PaxosSettings#bufferBytes} of a node with this heap, from which the other limits
+   * within {@link #REPLICATION} follow. It has room for at least three entries of the default size,
+   * so that a full pipeline loses none.
+   */
+  public static int bufferBytes(long heap) {
+    long budget = REPLICATION.of(Math.max(heap, MINIMUM_USABLE));
+    return (int) Math.min(budget / 32 * 5, PaxosSettings.FULL_BUFFER_BYTES);
   }
 
   /**

@@ -290,7 +290,8 @@ public record NodeConfig(
         timing.retransmitInterval(),
         limits.pipelineDepth(),
         limits.maxBatchBytes(),
-        limits.partBytes());
+        limits.partBytes(),
+        HeapBudget.bufferBytes(admission.heap()));
   }
 
   /** The settings of the membership core. */

@@ -16,6 +16,7 @@ import synod.node.peer.channel.PeerTraffic;
 import synod.node.peer.guard.Tickets;
 import synod.node.runtime.NodeContext;
 import synod.paxos.Message;
+import synod.paxos.PaxosSettings;
 import synod.paxos.Role;
 
 /**
@@ -30,6 +31,9 @@ import synod.paxos.Role;
 public final class AkkaRoutes implements Tickets {
   /** Larger messages take the channel, because they would delay heartbeats in Akka's queue. */
   private static final int MAX_MESSAGE_BYTES = 64 << 10;
+
+  /** The {@code outbound-message-queue-size} in {@code actor-system.conf}. */
+  private static final int QUEUED_MESSAGES = 1024;
 
   /**
    * The role actors of another node's process.
@@ -53,7 +57,7 @@ public final class AkkaRoutes implements Tickets {
     Route route = routeTo(to);
     PeerTraffic traffic = channels.traffic().get(to);
     long size = MessageCodec.sizeOf(message);
-    if (route == null || traffic == null || size > MAX_MESSAGE_BYTES) {
+    if (route == null || traffic == null || size > maxMessageBytes()) {
       return false;
     }
     ActorRef<RoleMessage> actor = route.roles().get(role);
@@ -62,6 +66,17 @@ public final class AkkaRoutes implements Tickets {
       traffic.countSentThroughAkka(size);
     }
     return true;
+  }
+
+  /**
+   * Akka's queues are on the heap and count only messages. If a member is short of memory, a full
+   * queue may take half of its buffer size.
+   */
+  private int maxMessageBytes() {
+    int buffer = node.smallestBufferBytes();
+    return buffer < PaxosSettings.FULL_BUFFER_BYTES
+        ? buffer / 2 / QUEUED_MESSAGES
+        : MAX_MESSAGE_BYTES;
   }
 
   /** Returns the route to a peer, or null if it has lapsed or leads to an earlier process. */

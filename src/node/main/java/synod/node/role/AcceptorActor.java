@@ -86,6 +86,11 @@ public final class AcceptorActor extends RoleActor {
   }
 
   @Override
+  long heldValueBytes() {
+    return acceptor.pendingBytes();
+  }
+
+  @Override
   boolean wantsFlush() {
     return acceptor.wantsFlush();
   }

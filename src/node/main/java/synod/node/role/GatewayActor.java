@@ -187,6 +187,7 @@ public final class GatewayActor extends RoleActor implements Gateway.Output {
 
   private void submitTaken(long now) {
     gateway.outOfSpace(node.state().space().whyNoPuts());
+    gateway.fitInto(node.smallestBufferBytes());
 
     // A request is removed only after it has been handled, so that a failure cannot lose it.
     for (; !taken.isEmpty(); taken.remove()) {

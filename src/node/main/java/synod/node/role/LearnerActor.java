@@ -239,6 +239,11 @@ public final class LearnerActor extends RoleActor {
     return work.take();
   }
 
+  @Override
+  void valuesDropped(long upTo) {
+    learner.dropped(upTo);
+  }
+
   /**
    * Executes the effects that concern this replica, in order.
    *
@@ -398,8 +403,7 @@ public final class LearnerActor extends RoleActor {
       long slot, List<byte[]> values, Predicate<String> isWanted) {
     try {
       int version = machine.version();
-      // The results are messages for the gateway. The four roles' queues take four sixths of this
-      // budget.
+      // The results are messages for the gateway.
       long maxRepeatedBytes = node.config().budget(HeapBudget.REPLICATION) / 8;
       List<AppliedCommand> results = machine.apply(slot, values, isWanted, maxRepeatedBytes);
       if (machine.version() > version) {

@@ -11,7 +11,6 @@ import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.event.Level;
-import synod.node.config.HeapBudget;
 import synod.node.message.RoleMessage;
 import synod.node.message.RoleProtocol;
 import synod.node.runtime.NodeContext;
@@ -84,7 +83,7 @@ abstract class RoleActor extends AbstractBehavior<RoleProtocol> {
             incarnation.role(),
             this::persisted,
             id -> self.tell(new Written(incarnation.number(), id)));
-    this.waiting = new WaitingMessages(node.config().budget(HeapBudget.REPLICATION));
+    this.waiting = new WaitingMessages(node.paxos().bufferBytes());
     this.blocked =
         incarnation
             .withInterruptions(newReceiveBuilder().onMessage(Unblocked.class, this::onUnblocked))
@@ -161,7 +160,7 @@ abstract class RoleActor extends AbstractBehavior<RoleProtocol> {
 
   /** Ends the handling of a message, and schedules a flush, a timeout or blocking work. */
   final Behavior<RoleProtocol> proceed() {
-    if (!waiting.isEmpty()) {
+    if (waiting.continuesBatch()) {
       // Handle the waiting messages first, so that their blocking work forms one batch.
       return Behaviors.same();
     }
@@ -180,8 +179,10 @@ abstract class RoleActor extends AbstractBehavior<RoleProtocol> {
     }
     Supplier<List<Effect>> work = takeBlocking();
     if (work == null) {
+      waiting.batchEnded();
       return Behaviors.same();
     }
+    waiting.reserve(heldValueBytes());
     isBlocked = true;
     incarnation.runBlocking(work, Unblocked::new);
     return blocked;
@@ -207,10 +208,12 @@ abstract class RoleActor extends AbstractBehavior<RoleProtocol> {
     isBlocked = false;
     incarnation.blockingEnded(ended.failure());
     executor.execute(ended.effects());
+    waiting.batchEnded();
+    valuesDropped(waiting.droppedUpTo());
     while (!waiting.isEmpty()) {
       Behavior<RoleProtocol> next = receive(getContext(), waiting.remove());
       if (next != Behaviors.<RoleProtocol>same() && next != Behaviors.<RoleProtocol>unhandled()) {
-        return next; // the last message has started blocking work, or the role was excluded
+        return next; // a message has started blocking work, or the role was excluded
       }
     }
     proceed();
@@ -232,6 +235,14 @@ abstract class RoleActor extends AbstractBehavior<RoleProtocol> {
   @Nullable Supplier<List<Effect>> takeBlocking() {
     return null;
   }
+
+  /** The size of the values in the core that share their limit with the waiting messages. */
+  long heldValueBytes() {
+    return 0;
+  }
+
+  /** Called after blocking work, with {@link WaitingMessages#droppedUpTo}. */
+  void valuesDropped(long upTo) {}
 
   /** Called when the cluster's members, or this node's membership status, may have changed. */
   List<Effect> membersChanged(long now) {

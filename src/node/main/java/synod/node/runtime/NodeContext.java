@@ -3,6 +3,7 @@ package synod.node.runtime;
 import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
 import synod.model.internal.FormatVersion;
+import synod.node.config.HeapBudget;
 import synod.node.config.NodeConfig;
 import synod.node.health.NodeEvents;
 import synod.node.health.NodeLoad;
@@ -91,6 +92,14 @@ public record NodeContext(
   /** The settings of the Paxos cores. */
   public PaxosSettings paxos() {
     return config.paxos();
+  }
+
+  /**
+   * The {@link HeapBudget#bufferBytes} of the member with the smallest heap, as far as it is known.
+   */
+  public int smallestBufferBytes() {
+    return HeapBudget.bufferBytes(
+        Math.min(config.admission().heap(), state.heaps().smallest().bytes()));
   }
 
   /** What the membership actor and the roles exchange. */

@@ -29,11 +29,6 @@ import synod.storage.file.TransientStorageFailure;
 public final class AcceptorLogWriter implements AutoCloseable {
   private static final Write STOP = new Write(List.of(), () -> {});
 
-  /**
-   * The maximum total size of the values in a batch; a batch that has reached this size is full.
-   */
-  private static final int BATCH_BYTES = 4 << 20;
-
   /** The delay between attempts to write a batch. */
   private static final long RETRY_MILLIS = 500;
 
@@ -69,6 +64,10 @@ public final class AcceptorLogWriter implements AutoCloseable {
   }
 
   private final DurableLog log;
+
+  /** The total size of values at which a batch is full. Reading an entry loads its whole batch. */
+  private final int batchBytes;
+
   private final Consumer<Throwable> onFailure;
   private final Listener listener;
   private final BlockingQueue<Write> queue = new LinkedBlockingQueue<>();
@@ -80,12 +79,18 @@ public final class AcceptorLogWriter implements AutoCloseable {
    * Starts the writing thread.
    *
    * @param name the thread's name
+   * @param bufferBytes see {@link synod.paxos.PaxosSettings#bufferBytes}
    * @param onFailure called once, by the writing thread, with the failure that stopped it; must not
    *     throw
    */
   public AcceptorLogWriter(
-      String name, DurableLog log, Consumer<Throwable> onFailure, Listener listener) {
+      String name,
+      DurableLog log,
+      int bufferBytes,
+      Consumer<Throwable> onFailure,
+      Listener listener) {
     this.log = log;
+    this.batchBytes = bufferBytes / 4;
     this.onFailure = onFailure;
     this.listener = listener;
     thread = new Thread(this::run, name);
@@ -158,7 +163,7 @@ public final class AcceptorLogWriter implements AutoCloseable {
         long bytes = 0;
         for (Write next = queue.take();
             next != null;
-            next = bytes < BATCH_BYTES ? queue.poll() : null) {
+            next = bytes < batchBytes ? queue.poll() : null) {
           batch.add(next);
           bytes += next.bytes();
         }

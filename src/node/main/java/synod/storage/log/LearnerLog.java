@@ -2,7 +2,6 @@ package synod.storage.log;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import synod.paxos.Ballot;
@@ -29,9 +28,6 @@ public final class LearnerLog implements ChosenLog {
   /** The total size of learned values that triggers a write without waiting for another role. */
   static final int WRITE_BYTES = 1 << 20;
 
-  /** The total size of in-memory values at which the learner has to wait for the disk. */
-  static final int BACKLOG_BYTES = 8 << 20;
-
   /** Estimated heap size of an entry, without its value. */
   private static final int ENTRY_BYTES = 96;
 
@@ -40,6 +36,9 @@ public final class LearnerLog implements ChosenLog {
    * down. If an evicted entry is later chosen, its value is written to the log again.
    */
   private static final int MAX_ACCEPTED = 1 << 14;
+
+  /** The total size of in-memory values at which the learner has to wait for the disk. */
+  private final int backlogBytes;
 
   private final ChosenLog stored;
   private final BiConsumer<List<DurableRecord>, Runnable> writer;
@@ -79,6 +78,7 @@ public final class LearnerLog implements ChosenLog {
   /**
    * @param range the slots that {@code stored} holds
    * @param trimmedBelow the acceptor's durable trim point
+   * @param bufferBytes see {@link synod.paxos.PaxosSettings#bufferBytes}
    * @param stored reads the durable records
    * @param writer queues an atomic write after all earlier ones, and runs the callback once it is
    *     durable; must not block
@@ -86,10 +86,12 @@ public final class LearnerLog implements ChosenLog {
   public LearnerLog(
       ChosenRange range,
       long trimmedBelow,
+      int bufferBytes,
       ChosenLog stored,
       BiConsumer<List<DurableRecord>, Runnable> writer) {
     this.range = range;
     this.trimmedBelow = trimmedBelow;
+    this.backlogBytes = bufferBytes / 2;
     this.stored = stored;
     this.writer = writer;
     this.queued = range.upTo();
@@ -195,10 +197,13 @@ public final class LearnerLog implements ChosenLog {
         tail.put(entry.slot(), entry);
         tailBytes += size(entry);
         learnedBytes += isAccepted(entry) ? 0 : size(entry);
+        dropBelow(range.from());
+        if (learnedBytes >= WRITE_BYTES) {
+          flush(); // A write is read back as a whole, so it must not contain a long run.
+        }
       }
     }
-    dropBelow(range.from());
-    if (learnedBytes >= WRITE_BYTES || isBacklogged()) {
+    if (isBacklogged()) {
       flush();
     }
   }
@@ -262,7 +267,7 @@ public final class LearnerLog implements ChosenLog {
 
   @Override
   public synchronized boolean isBacklogged() {
-    return tailBytes >= BACKLOG_BYTES && !failed;
+    return tailBytes >= backlogBytes && !failed;
   }
 
   @Override
@@ -291,9 +296,9 @@ public final class LearnerLog implements ChosenLog {
   }
 
   private synchronized void dropBelow(long slot) {
-    SortedMap<Long, Entry> dropped = tail.headMap(slot);
-    dropped.values().forEach(entry -> tailBytes -= size(entry));
-    dropped.clear();
+    while (!tail.isEmpty() && tail.firstKey() < slot) {
+      tailBytes -= size(tail.pollFirstEntry().getValue());
+    }
   }
 
   private static long size(Entry entry) {

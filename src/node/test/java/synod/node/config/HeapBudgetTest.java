@@ -10,6 +10,8 @@ import java.util.Locale;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import synod.model.internal.RequestLimits;
+import synod.paxos.PaxosSettings;
 import synod.store.mvcc.Keys;
 
 class HeapBudgetTest {
@@ -28,6 +30,24 @@ class HeapBudgetTest {
     int versionBytes = 28;
     assertThat(HeapBudget.indexLimit(4L << 30))
         .isGreaterThan(10_000_000L * (keyBytes + versionBytes + Keys.INDEX_OVERHEAD_BYTES));
+  }
+
+  @Test
+  void everyHeapAdmitsTheDefaultRequestAndBuffersThreeOfThem() {
+    for (long heap = 64L << 20; heap < 1L << 40; heap += heap / 50) {
+      assertThat(HeapBudget.largestRequest(heap))
+          .isGreaterThanOrEqualTo(RequestLimits.DEFAULT_BYTES);
+      assertThat(HeapBudget.bufferBytes(heap))
+          .isGreaterThan(3 * (RequestLimits.DEFAULT_BYTES + RequestLimits.KEY_ALLOWANCE));
+    }
+  }
+
+  @Test
+  void oneGibibyteHasTheFullBuffersWithAnyCollector() {
+    long usable = (1L << 30) / 24 * 23;
+
+    assertThat(HeapBudget.bufferBytes(usable)).isEqualTo(PaxosSettings.FULL_BUFFER_BYTES);
+    assertThat(HeapBudget.largestRequest(usable)).isGreaterThan(10 << 20);
   }
 
   @Test

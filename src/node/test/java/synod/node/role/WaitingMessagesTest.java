@@ -13,24 +13,79 @@ import synod.paxos.Entry;
 import synod.paxos.Message;
 
 class WaitingMessagesTest {
-  private final WaitingMessages waiting = new WaitingMessages(6 * 3000);
+  private final WaitingMessages waiting = new WaitingMessages(50_000);
 
   @Test
   void valuesBeyondTheLimitAreDroppedAndOtherMessagesAreKept() {
-    byte[] value = new byte[1000];
     List<RoleProtocol> values =
-        List.of(
-            new FromHere(new Message.ChosenHere(1, Ballot.NONE, value)),
-            new FromHere(new Message.AcceptedEntries(List.of(new Entry(2, Ballot.NONE, value)))),
-            new FromPeer("n2", new Message.ChosenValues(3, List.of(value))));
+        List.of(chosen(1, large()), pushed(2, large()), accept(3), accept(4));
     RoleProtocol progress = new FromPeer("n2", new Message.Progress(4, 3));
+
     for (int stall = 0; stall < 2; stall++) {
-      values.forEach(waiting::add);
       values.forEach(waiting::add);
       waiting.add(progress);
 
       assertThat(drain()).containsExactly(values.get(0), values.get(1), values.get(2), progress);
+      assertThat(waiting.droppedUpTo()).isEqualTo(4);
+      waiting.batchEnded();
     }
+  }
+
+  @Test
+  void valuesThatTheRoleStillHoldsCountTowardsTheLimit() {
+    waiting.add(accept(1));
+    drain();
+    waiting.reserve(large().length);
+
+    waiting.add(accept(2));
+    waiting.add(accept(3));
+
+    assertThat(drain()).hasSize(1);
+  }
+
+  @Test
+  void aValueThatArrivesFromTwoRolesCountsOnce() {
+    for (int slot = 1; slot <= 3; slot++) {
+      byte[] value = large();
+      waiting.add(pushed(slot, value));
+      waiting.add(chosen(slot, value));
+    }
+
+    assertThat(drain()).hasSize(6);
+  }
+
+  @Test
+  void fetchedValuesDoNotYieldToOthersButAreBoundedToo() {
+    for (int stall = 0; stall < 2; stall++) {
+      for (int slot = 101; slot <= 110; slot++) {
+        waiting.add(pushed(slot, large()));
+      }
+      for (int slot = 1; slot <= 10; slot++) {
+        waiting.add(new FromPeer("n2", new Message.ChosenValues(slot, List.of(large()))));
+      }
+
+      assertThat(drain()).hasSize(3 + 4);
+      waiting.batchEnded();
+    }
+  }
+
+  @Test
+  void anAcceptorKeepsOneFetchOfEachLearner() {
+    RoleProtocol local = new FromHere(new Message.FetchAccepted(1));
+    RoleProtocol remote = new FromPeer("n2", new Message.FetchAccepted(1));
+    List.of(local, remote, local, remote).forEach(waiting::add);
+
+    assertThat(drain()).containsExactly(local, remote);
+  }
+
+  @Test
+  void aBatchAnswersOnlyOneFetch() {
+    List.of(chosen(1, large()), fetch("n2", 1), fetch("n3", 1)).forEach(waiting::add);
+
+    waiting.remove();
+    assertThat(waiting.continuesBatch()).isTrue();
+    waiting.remove();
+    assertThat(waiting.continuesBatch()).isFalse();
   }
 
   @Test
@@ -48,6 +103,23 @@ class WaitingMessagesTest {
     waiting.add(fetch("n2", 7));
 
     assertThat(drain()).containsExactly(fetch("n3", 1), fetch("n2", 7));
+  }
+
+  /** A value of which three fit into the limit. */
+  private static byte[] large() {
+    return new byte[15_000];
+  }
+
+  private static RoleProtocol chosen(long slot, byte[] value) {
+    return new FromHere(new Message.ChosenHere(slot, Ballot.NONE, value));
+  }
+
+  private static RoleProtocol pushed(long slot, byte[] value) {
+    return new FromHere(new Message.AcceptedEntries(List.of(new Entry(slot, Ballot.NONE, value))));
+  }
+
+  private static RoleProtocol accept(long slot) {
+    return new FromPeer("n2", new Message.Accept(Ballot.NONE, slot, large()));
   }
 
   private static FromPeer fetch(String peer, long from) {

@@ -14,6 +14,7 @@ import synod.paxos.Ballot;
 import synod.paxos.DurableRecord.Accepted;
 import synod.paxos.DurableRecord.Promised;
 import synod.paxos.Entry;
+import synod.paxos.PaxosSettings;
 import synod.storage.DataDirectory;
 import synod.testkit.Programs;
 
@@ -68,7 +69,12 @@ class AcceptorCrashTest {
       AcceptorStorage storage = open(Path.of(arguments[0])).openAcceptor();
       Ballot ballot = new Ballot(storage.promised().round() + 1, "n1", 1);
       AcceptorLogWriter writer =
-          new AcceptorLogWriter("log", storage, Writer::fail, (writes, records, nanos) -> {});
+          new AcceptorLogWriter(
+              "log",
+              storage,
+              PaxosSettings.FULL_BUFFER_BYTES,
+              Writer::fail,
+              (writes, records, nanos) -> {});
       AtomicLong durable = new AtomicLong();
       writer.write(List.of(new Promised(ballot)), () -> {});
       for (long slot = storage.lastSlot() + 1; ; slot++) {

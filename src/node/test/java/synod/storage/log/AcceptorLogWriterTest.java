@@ -15,6 +15,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import synod.paxos.DurableRecord;
+import synod.paxos.PaxosSettings;
 import synod.storage.file.StorageFailure;
 import synod.storage.file.TransientStorageFailure;
 
@@ -29,6 +30,7 @@ class AcceptorLogWriterTest {
       new AcceptorLogWriter(
           "test-log-writer",
           log,
+          PaxosSettings.FULL_BUFFER_BYTES,
           failures::add,
           new AcceptorLogWriter.Listener() {
             @Override

@@ -15,6 +15,7 @@ import synod.paxos.DurableRecord;
 import synod.paxos.DurableRecord.Accepted;
 import synod.paxos.DurableRecord.Promised;
 import synod.paxos.Entry;
+import synod.paxos.PaxosSettings;
 import synod.storage.DataDirectory;
 import synod.storage.file.StorageFailure;
 import synod.storage.rocksdb.StateStorage;
@@ -78,6 +79,7 @@ class FailingDiskTest {
           new AcceptorLogWriter(
               "log",
               storage,
+              PaxosSettings.FULL_BUFFER_BYTES,
               cause -> {
                 System.out.println(cause instanceof StorageFailure ? "failed once" : "" + cause);
                 failed.countDown();

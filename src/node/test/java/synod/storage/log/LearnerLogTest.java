@@ -18,6 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 import synod.paxos.Ballot;
 import synod.paxos.DurableRecord;
 import synod.paxos.Entry;
+import synod.paxos.PaxosSettings;
 import synod.paxos.learner.ChosenRange;
 
 /** Tests the learner's records in real files. The test controls when queued writes are executed. */
@@ -42,6 +43,7 @@ class LearnerLogTest {
         new LearnerLog(
             storage.chosen(),
             storage.trimmedBelow(),
+            PaxosSettings.FULL_BUFFER_BYTES,
             storage,
             (records, done) -> queue.add(new Write(records, done)));
   }
@@ -208,8 +210,17 @@ class LearnerLogTest {
   }
 
   @Test
+  void aRunOfLargeLearnedValuesIsNotOneWrite() {
+    byte[] large = new byte[LearnerLog.WRITE_BYTES];
+
+    log.append(List.of(new Entry(1, LOW, large), new Entry(2, LOW, large)));
+
+    assertThat(queue).hasSize(2);
+  }
+
+  @Test
   void aStalledDiskMakesTheLearnerWaitAndAFailedOneDoesNot() {
-    log.append(List.of(new Entry(1, LOW, new byte[LearnerLog.BACKLOG_BYTES])));
+    log.append(List.of(new Entry(1, LOW, new byte[PaxosSettings.FULL_BUFFER_BYTES / 2])));
     assertThat(log.isBacklogged()).isTrue();
     assertThat(queue).hasSize(1);
 

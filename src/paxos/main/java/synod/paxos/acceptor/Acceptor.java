@@ -80,7 +80,7 @@ public final class Acceptor {
    * Tracks the size of all votes and promises, new or repeated, that are not yet durable. A message
    * that would exceed the limit is ignored, as if it had been lost.
    */
-  private final PendingBytes pendingBytes = new PendingBytes();
+  private final PendingBytes pendingBytes;
 
   private final LeaderContact contact;
 
@@ -94,6 +94,7 @@ public final class Acceptor {
 
     this.settings = settings;
     this.log = log;
+    this.pendingBytes = new PendingBytes(settings.bufferBytes());
     this.promised = log.promised();
     this.trimmedBelow = log.trimmedBelow();
     this.entries = new LogOverlay(log, Math.max(log.lastSlot(), trimmedBelow - 1));
@@ -148,6 +149,14 @@ public final class Acceptor {
    */
   public void setLowSpace(boolean low) {
     lowSpace = low;
+  }
+
+  /**
+   * The size of the votes and promises that wait for the disk: see {@link
+   * PaxosSettings#bufferBytes}.
+   */
+  public long pendingBytes() {
+    return pendingBytes.bytes();
   }
 
   /** Reports that all writes up to the given {@link Effect.Persist#id()} are durable. */
@@ -290,7 +299,8 @@ public final class Acceptor {
     Message.Promise promise = promise(prepare);
     release.add(new Effect.Publish(new ProtocolEvent.PromiseSent(ballot, promise.entries())));
     release.add(countedReply(from, promise));
-    pendingBytes.add(persist(records, release, effects), settings.partBytes());
+    int bytes = promise.entries().stream().mapToInt(entry -> entry.value().length).sum();
+    pendingBytes.add(persist(records, release, effects), Math.max(bytes, settings.partBytes()));
   }
 
   /**

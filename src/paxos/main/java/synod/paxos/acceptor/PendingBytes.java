@@ -5,20 +5,20 @@ import java.util.Deque;
 
 /** Bounds the memory held by writes that wait for the disk, and detects a stalled disk. */
 final class PendingBytes {
-  /**
-   * Maximum number of bytes waiting to be written while the disk is stalled. A leader that needs
-   * this node's vote stays far below the limit. A leader that has a quorum without this node keeps
-   * proposing, and would otherwise exhaust this node's memory.
-   */
-  static final long MAX = 16L << 20;
-
   /** Generous estimate of the memory overhead of an entry or a promise. */
   private static final int OVERHEAD = 1 << 10;
+
+  /**
+   * Maximum number of bytes waiting to be written while the disk is stalled. A leader that needs
+   * this node's vote has only its pipeline outstanding. A leader that has a quorum without this
+   * node keeps proposing, and would otherwise exhaust this node's memory.
+   */
+  private final long max;
 
   private final Deque<Write> writes = new ArrayDeque<>();
 
   /**
-   * The total size of {@link #writes}. Invariant: at most {@link #MAX}, unless there is only one
+   * The total size of {@link #writes}. Invariant: at most {@link #max}, unless there is only one
    * write.
    */
   private long bytes;
@@ -33,12 +33,20 @@ final class PendingBytes {
 
   private record Write(long id, long bytes) {}
 
+  PendingBytes(long max) {
+    this.max = max;
+  }
+
+  long bytes() {
+    return bytes;
+  }
+
   /**
    * Whether the given number of additional bytes fits within the limit. Always true if no write is
    * pending.
    */
   boolean hasRoom(int more) {
-    return writes.isEmpty() || bytes + OVERHEAD + more <= MAX;
+    return writes.isEmpty() || bytes + OVERHEAD + more <= max;
   }
 
   void add(long id, int length) {

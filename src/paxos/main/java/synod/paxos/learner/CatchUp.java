@@ -49,6 +49,9 @@ final class CatchUp {
    */
   private boolean acceptorPushes;
 
+  /** The highest slot whose value was dropped for lack of room. It will not be pushed again. */
+  private long droppedUpTo;
+
   /** When the fetch in flight times out; 0 if there is none. */
   private long fetchDeadline;
 
@@ -159,7 +162,8 @@ final class CatchUp {
     if (missingSince == 0) {
       missingSince = now;
     }
-    boolean awaitsPush = acceptorPushes && now - missingSince < pushTimeout();
+    boolean awaitsPush =
+        acceptorPushes && missing > droppedUpTo && now - missingSince < pushTimeout();
     long from = Math.max(missing, expectedUpTo + 1);
     boolean isWaiting = transfer != null || fetchDeadline != 0 || awaitsPush;
     if (isWaiting || from > chosenUpTo || sources.isEmpty()) {
@@ -182,6 +186,10 @@ final class CatchUp {
   void nothingMissing() {
     timeouts.caughtUp();
     missingSince = 0;
+  }
+
+  void dropped(long slot) {
+    droppedUpTo = Math.max(droppedUpTo, slot);
   }
 
   void localAcceptorPushed() {

@@ -40,7 +40,7 @@ public final class Learner {
   private final ChosenLog log;
   private final Snapshots snapshots;
   private final ValueInspector values;
-  private final ValueBuffer buffer = new ValueBuffer();
+  private final ValueBuffer buffer;
   private final CatchUp catchUp;
 
   /**
@@ -117,6 +117,7 @@ public final class Learner {
     this.durable = snapshots.newest().map(Snapshot::slot).orElse(0L);
     this.announceAt = now;
     this.catchUp = new CatchUp(node, hasAcceptor, configuration, settings, snapshots);
+    this.buffer = new ValueBuffer(settings.bufferBytes(), catchUp::dropped);
   }
 
   /**
@@ -188,6 +189,14 @@ public final class Learner {
     List<Effect> effects = new ArrayList<>();
     advance(now, effects);
     return effects;
+  }
+
+  /**
+   * Reports that the caller had no room for a message with the value of this slot. The learner then
+   * fetches the missing values up to that slot without waiting for them to arrive.
+   */
+  public void dropped(long slot) {
+    catchUp.dropped(slot);
   }
 
   private boolean isOther(String name) {

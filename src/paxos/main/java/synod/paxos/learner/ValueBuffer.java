@@ -3,6 +3,7 @@ package synod.paxos.learner;
 import java.util.Arrays;
 import java.util.TreeMap;
 import java.util.function.BiPredicate;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 import synod.paxos.Ballot;
 import synod.paxos.Entry;
@@ -14,12 +15,6 @@ import synod.paxos.Message;
  * chosen ("Paxos Made Simple" §2.3).
  */
 final class ValueBuffer {
-  /**
-   * Maximum total size of the buffered values. When it is exceeded, the highest slots are dropped
-   * and fetched again later.
-   */
-  static final long MAX_BYTES = 12L << 20;
-
   /** The approximate heap of a buffered entry with its ballot, but without its value. */
   private static final int ENTRY_BYTES = 192;
 
@@ -35,13 +30,29 @@ final class ValueBuffer {
   /** Recognizes accepted values as chosen: see {@link Learner#recognize}. */
   private BiPredicate<Long, byte[]> isChosen = (slot, value) -> false;
 
+  /**
+   * Maximum total size of the buffered values. When it is exceeded, the highest slots are dropped
+   * and fetched again later.
+   */
+  private final long maxBytes;
+
+  private final LongConsumer onDropped;
   private long bytes;
 
   private record Range(long from, long upTo) {}
 
+  /**
+   * @param onDropped receives the slot of each value that is dropped for lack of room
+   */
+  ValueBuffer(long maxBytes, LongConsumer onDropped) {
+    this.maxBytes = maxBytes;
+    this.onDropped = onDropped;
+  }
+
   void addAccepted(Entry entry) {
     Entry old = accepted.get(entry.slot());
-    if (old == null || entry.ballot().isAbove(old.ballot())) {
+    if (!chosen.containsKey(entry.slot())
+        && (old == null || entry.ballot().isAbove(old.ballot()))) {
       accepted.put(entry.slot(), entry);
       bytes += size(entry) - (old == null ? 0 : size(old));
       dropExcess();
@@ -55,7 +66,8 @@ final class ValueBuffer {
         "two values chosen at slot %d",
         entry.slot());
     if (known == null) {
-      bytes += size(entry);
+      Entry obsolete = accepted.remove(entry.slot());
+      bytes += size(entry) - (obsolete == null ? 0 : size(obsolete));
       dropExcess();
     }
   }
@@ -112,12 +124,12 @@ final class ValueBuffer {
   }
 
   private void dropExcess() {
-    while (bytes > MAX_BYTES && accepted.size() + chosen.size() > 1) {
+    while (bytes > maxBytes && accepted.size() + chosen.size() > 1) {
       long highestAccepted = accepted.isEmpty() ? 0 : accepted.lastKey();
-      bytes -=
-          highestAccepted >= highestChosen()
-              ? size(accepted.pollLastEntry().getValue())
-              : size(chosen.pollLastEntry().getValue());
+      Entry dropped =
+          (highestAccepted >= highestChosen() ? accepted : chosen).pollLastEntry().getValue();
+      bytes -= size(dropped);
+      onDropped.accept(dropped.slot());
     }
   }
 }

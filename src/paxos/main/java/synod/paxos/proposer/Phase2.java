@@ -31,7 +31,8 @@ import synod.paxos.ValueInspector;
 final class Phase2 {
   /**
    * The size in bytes at which the submission queue is full. Further submissions are dropped, and
-   * their gateways retry them. A queue that is not full accepts a submission of any size.
+   * their gateways retry them. A queue that is not full accepts a submission of any size. Each
+   * gateway limits its bytes in flight, which normally keeps the queue much shorter.
    */
   static final long MAX_QUEUED_BYTES = 16L << 20;
 

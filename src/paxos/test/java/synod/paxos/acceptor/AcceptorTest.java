@@ -288,7 +288,8 @@ class AcceptorTest {
         !more.isEmpty();
         more = acceptLarge(ballot, waiting.size() + 1)) {
       waiting.add(more);
-      assertThat(waiting.size() * (long) MEBIBYTE).isLessThanOrEqualTo(PendingBytes.MAX);
+      assertThat(waiting.size() * (long) MEBIBYTE)
+          .isLessThanOrEqualTo(Effects.SETTINGS.bufferBytes());
     }
     return waiting;
   }
@@ -321,14 +322,24 @@ class AcceptorTest {
       assertThat(waiting).isLessThan(1_000_000);
     }
 
-    assertThat(waiting * (long) Effects.SETTINGS.partBytes()).isLessThanOrEqualTo(PendingBytes.MAX);
+    assertThat(waiting * (long) Effects.SETTINGS.partBytes())
+        .isLessThanOrEqualTo(Effects.SETTINGS.bufferBytes());
     assertThat(acceptLarge(ballot(4, "b"), 1)).isEmpty();
     assertThat(acceptor.promised()).isEqualTo(HIGH);
   }
 
   @Test
+  void aPromiseThatWaitsForTheDiskCountsWithItsEntries() {
+    complete(acceptLarge(LOW, 1));
+
+    prepare(HIGH, 1);
+
+    assertThat(acceptor.pendingBytes()).isGreaterThan(MEBIBYTE);
+  }
+
+  @Test
   void aValueOfAnySizeIsAcceptedWhenNothingElseWaits() {
-    byte[] huge = new byte[(int) PendingBytes.MAX + 1];
+    byte[] huge = new byte[Effects.SETTINGS.bufferBytes() + 1];
 
     List<Effect> effects = receive(new Message.Accept(LOW, 1, huge));
 

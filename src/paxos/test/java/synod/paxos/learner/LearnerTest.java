@@ -269,6 +269,35 @@ class LearnerTest {
   }
 
   @Test
+  void aValueThatTheCallerDroppedIsFetchedAtOnce() {
+    accepted("a", entry(1, LOW, "one"));
+    learner.dropped(2);
+
+    assertThat(asked(chosen(LOW, 1, 2))).containsExactly("a ACCEPTOR");
+  }
+
+  @Test
+  void aValueThatTheBufferDroppedIsFetchedAtOnce() {
+    byte[] large = new byte[Effects.SETTINGS.bufferBytes() / 2];
+    accepted("a", new Entry(1, LOW, large), new Entry(2, LOW, large));
+
+    assertThat(asked(chosen(LOW, 1, 2))).containsExactly("a ACCEPTOR");
+  }
+
+  @Test
+  void aValueThatIsBothAcceptedAndChosenTakesBufferSpaceOnce() {
+    byte[] large = new byte[Effects.SETTINGS.bufferBytes() / 4];
+    accepted("a", new Entry(2, LOW, large));
+    receive("a", new Message.ChosenHere(2, LOW, large));
+    receive("a", new Message.ChosenHere(3, LOW, large));
+    accepted("a", new Entry(3, LOW, large));
+    receive("a", new Message.ChosenHere(4, LOW, large));
+    receive("a", new Message.ChosenHere(1, LOW, value("v")));
+
+    assertThat(learner.applied()).isEqualTo(4);
+  }
+
+  @Test
   void aValueThatTheLocalAcceptorMayPushIsAwaitedBriefly() {
     accepted("a", entry(1, LOW, "one"));
     assertThat(asked(chosen(LOW, 1, 2))).isEmpty();
@@ -279,7 +308,7 @@ class LearnerTest {
 
   @Test
   void valuesBeyondTheBoundAreDroppedFromTheEndAndFetchedLater() {
-    byte[] large = new byte[(int) ValueBuffer.MAX_BYTES / 8];
+    byte[] large = new byte[Effects.SETTINGS.bufferBytes() / 8];
     for (long slot = 12; slot >= 2; slot--) {
       receive("a", new Message.ChosenHere(slot, Ballot.NONE, large));
     }
@@ -293,7 +322,7 @@ class LearnerTest {
 
   @Test
   void smallValuesCountWithTheHeapOfTheirEntries() {
-    long last = ValueBuffer.MAX_BYTES / 100;
+    long last = Effects.SETTINGS.bufferBytes() / 100;
     byte[] small = new byte[1];
     List<Entry> behindAGap =
         LongStream.rangeClosed(2, last).mapToObj(slot -> new Entry(slot, HIGH, small)).toList();
@@ -306,7 +335,7 @@ class LearnerTest {
 
   @Test
   void appliedValuesFreeBufferSpace() {
-    byte[] large = new byte[(int) ValueBuffer.MAX_BYTES / 8];
+    byte[] large = new byte[Effects.SETTINGS.bufferBytes() / 8];
     chosen(HIGH, 1, 1_000);
     for (long slot = 1; slot <= 20; slot++) {
       receive("a", new Message.ChosenHere(slot, Ballot.NONE, large));
@@ -322,7 +351,7 @@ class LearnerTest {
 
   @Test
   void anEntryThatReplacesAnotherTakesItsBufferSpace() {
-    byte[] large = new byte[(int) ValueBuffer.MAX_BYTES / 8 * 3];
+    byte[] large = new byte[Effects.SETTINGS.bufferBytes() / 8 * 3];
     for (Ballot ballot : List.of(LOW, MIDDLE, HIGH)) {
       receive("a", new Message.AcceptedEntries(List.of(new Entry(2, ballot, large))));
     }

@@ -10,6 +10,7 @@ import synod.membership.Members;
 import synod.membership.NodeRecord;
 import synod.paxos.Ballot;
 import synod.paxos.DurableRecord;
+import synod.paxos.PaxosSettings;
 import synod.paxos.acceptor.AcceptorLog;
 import synod.paxos.acceptor.MemoryAcceptorLog;
 import synod.paxos.learner.ChosenRange;
@@ -122,7 +123,8 @@ public final class SimDisk implements NodeStorage {
   }
 
   private LearnerLog openLearnerLog() {
-    return new LearnerLog(log.chosen(), log.trimmedBelow(), log, this::enqueue);
+    return new LearnerLog(
+        log.chosen(), log.trimmedBelow(), PaxosSettings.FULL_BUFFER_BYTES, log, this::enqueue);
   }
 
   @Override
