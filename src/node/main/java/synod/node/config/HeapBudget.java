@@ -6,13 +6,13 @@ import synod.paxos.PaxosSettings;
 
 /**
  * The budgets into which a node divides its heap. Everything that grows with the load or with the
- * stored data is limited by one budget. For any heap size, the sum of the budgets does not exceed
- * the heap.
+ * stored data is limited by one budget. The budgets leave at least 28 MiB of every supported heap
+ * for the copies that one request makes, and for the space that G1 wastes.
  *
  * <p>Each budget consists of a fixed part, which is its size at the minimum heap, and a percentage
  * of any additional heap. A heap beyond 1 GiB is usually chosen to hold more keys, so the index
- * gets a larger percentage of that part. The remainder is left to the garbage collector.
- * HeapBudgetTest checks that the table in docs/capacity.md matches these values.
+ * gets a larger percentage of that part. HeapBudgetTest checks that the table in docs/capacity.md
+ * matches these values.
  */
 public enum HeapBudget {
   /** The baseline memory of an idle node. */

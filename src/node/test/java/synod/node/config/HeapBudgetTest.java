@@ -53,10 +53,19 @@ class HeapBudgetTest {
   @Test
   void theBudgetsFitEveryHeap() {
     for (long heap = 16L << 20; heap < 1L << 40; heap += heap / 50) {
-      long size = heap;
-      assertThat(Stream.of(HeapBudget.values()).mapToLong(budget -> budget.of(size)).sum())
-          .isLessThanOrEqualTo(heap);
+      assertThat(sumOfBudgets(heap)).isLessThanOrEqualTo(heap);
     }
+  }
+
+  @Test
+  void everySupportedHeapHasRoomForCopiesAndForTheCollector() {
+    for (long heap = HeapBudget.MINIMUM_USABLE; heap < 1L << 40; heap += heap / 50) {
+      assertThat(heap - sumOfBudgets(heap)).isGreaterThanOrEqualTo(28L << 20);
+    }
+  }
+
+  private static long sumOfBudgets(long heap) {
+    return Stream.of(HeapBudget.values()).mapToLong(budget -> budget.of(heap)).sum();
   }
 
   @Test
