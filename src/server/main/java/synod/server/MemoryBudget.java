@@ -261,11 +261,17 @@ public final class MemoryBudget {
 
   /**
    * A client may hold three times the memory that remains free. The new request counts twice, so
-   * that a client whose large responses have reached the limit can still get much smaller ones.
+   * that a client whose large responses have reached the limit can still get much smaller ones. A
+   * request may take all free memory if there is nothing to wait for but a last-resort eviction.
    */
   private boolean fits(Waiting request) {
     long held = heldBy.getOrDefault(request.client, 0L);
-    return inUse == 0 || held + 2 * request.bytes <= 3 * (size - inUse - request.bytes);
+    long free = size - inUse - request.bytes;
+    return inUse == 0 || held + 2 * request.bytes <= 3 * free || (free >= 0 && areAllEvictedLast());
+  }
+
+  private boolean areAllEvictedLast() {
+    return reservations.stream().allMatch(each -> each.isEvictedLast);
   }
 
   /** An overdue request whose client holds memory delays only that client. */
@@ -285,7 +291,7 @@ public final class MemoryBudget {
       isTicking = false;
       return;
     }
-    boolean isLastResort = reservations.stream().allMatch(each -> each.isEvictedLast);
+    boolean isLastResort = areAllEvictedLast();
     for (Reservation reservation : List.copyOf(reservations)) {
       if (reservation.evict != null
           && (isLastResort || !reservation.isEvictedLast)

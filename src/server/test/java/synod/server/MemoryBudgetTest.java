@@ -111,6 +111,15 @@ class MemoryBudgetTest {
   }
 
   @Test
+  void aResponseThatNeedsMostOfTheBudgetSharesItWithAPausedBackup() {
+    MemoryBudget shared = new MemoryBudget(new FakeNetwork(1).loop, 100);
+    shared.reserve("a", 10).join().evictLast();
+
+    assertThat(shared.reserve("b", 70)).isDone();
+    assertThat(shared.reserve("c", 20)).as("beside an ordinary response").isNotDone();
+  }
+
+  @Test
   void aResponseThatIsRefusedAtOnceKeepsNoMemory() throws Exception {
     Supplier<CompletionStage<HttpResponse>> refusing =
         () -> {
