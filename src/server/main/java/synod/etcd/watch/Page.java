@@ -19,10 +19,11 @@ final class Page implements Slices<Page> {
   static final int MAX_BYTES = 3 * 512 * 1024;
 
   /**
-   * A page accepts no more revisions once it reaches this size or one of the two count limits
-   * below.
+   * A page accepts no more revisions once sending it needs this much memory, or once it reaches one
+   * of the two count limits below. A larger page could have to wait until a small heap's whole
+   * budget is free.
    */
-  private static final int FULL_BYTES = 1 << 20;
+  private static final int FULL_MEMORY = 2 << 20;
 
   private static final int FULL_CHANGES = 1_000;
   private static final int FULL_SCANNED = 16_384;
@@ -78,7 +79,9 @@ final class Page implements Slices<Page> {
       }
       if (change.version().modRevision() > next) {
         next = change.version().modRevision();
-        if (bytes >= FULL_BYTES || changes.size() >= FULL_CHANGES || scanned >= FULL_SCANNED) {
+        if (memoryFor.applyAsLong(bytes) >= FULL_MEMORY
+            || changes.size() >= FULL_CHANGES
+            || scanned >= FULL_SCANNED) {
           return bytes;
         }
         bytesBefore = bytes;

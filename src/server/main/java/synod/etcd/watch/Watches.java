@@ -234,7 +234,8 @@ public final class Watches {
         .read(
             true,
             keys -> {
-              Page page = new Page(keys, from, null, each -> current.select(each), bytes -> bytes);
+              Page page =
+                  new Page(keys, from, null, each -> current.select(each), bytes -> 2 * bytes);
               page.plan();
               return new SortedPage(page.read(), new SortedChanges(page.changes()));
             })

@@ -68,7 +68,7 @@ class WatchesTest {
   private AccessControl access = AccessControl.NONE;
 
   /** A client that reads its responses either immediately or when the test asks it to. */
-  private final class Client implements Answers<WatchResponse> {
+  private class Client implements Answers<WatchResponse> {
     private final WatchCall call =
         new WatchCall(
             watches,
@@ -475,6 +475,27 @@ class WatchesTest {
           assertThat(client.events(0)).hasSize(1);
           assertThat(changes.largestSlice)
               .isGreaterThan(bytes + (bytes < Page.MAX_BYTES ? bytes * 4L / 3 : 4 << 20));
+        });
+  }
+
+  @Test
+  void aCallThatNeedsMoreMemoryForItsEventsCatchesUpInSmallerPages() {
+    onLoop(
+        () -> {
+          for (int i = 0; i < 30; i++) {
+            changes.put("a", "x".repeat(50_000));
+          }
+          Client client =
+              new Client() {
+                @Override
+                public long memoryFor(long bytes) {
+                  return 5 * bytes;
+                }
+              };
+          client.watch(of("a", "").setStartRevision(2));
+          changes.answerAll();
+          assertThat(client.events(0)).hasSize(30);
+          assertThat(changes.largestSlice).isLessThan((2 << 20) + 5 * 51_000);
         });
   }
 
