@@ -45,6 +45,9 @@ public record ClientLimits(
    */
   private static final int MAX_NEW_CONNECTIONS = 1024;
 
+  /** Enough for two scrapers and Kubernetes' probes at once, even with a small heap. */
+  private static final int MIN_MONITORING_CONNECTIONS = 6;
+
   static final int RESET_WINDOW_SECONDS = 10;
 
   public static ClientLimits of(NodeConfig config) {
@@ -78,17 +81,14 @@ public record ClientLimits(
     return Math.max(1, newConnections() / 16);
   }
 
-  /**
-   * The number of connections that fit into the given fraction of the memory and file descriptors.
-   */
-  private int connections(int sixtyFourths) {
-    long all = Math.min(sockets, available()) - newConnections();
-    return (int) Math.max(1, all * sixtyFourths / 64);
+  /** The number of established connections that fit into the memory and the file descriptors. */
+  private int established() {
+    return (int) (Math.min(sockets, available()) - newConnections());
   }
 
   /** Maximum number of connections to the client ports. */
   public int connections() {
-    return connections(62);
+    return Math.max(1, established() - 2 * monitoringConnections());
   }
 
   /**
@@ -96,7 +96,7 @@ public record ClientLimits(
    * extra connections that serve probes and operators when all regular connections are busy.
    */
   int monitoringConnections() {
-    return connections(1);
+    return Math.max(MIN_MONITORING_CONNECTIONS, established() / 64);
   }
 
   /** Maximum number of open requests of authenticated clients. */

@@ -39,6 +39,11 @@ class ClientLimitsTest {
   }
 
   @Test
+  void theLowestHeapLimitServesScrapersAndProbesAtOnce() {
+    assertThat(limits(64L << 20, 20_000).monitoringConnections()).isGreaterThanOrEqualTo(5);
+  }
+
+  @Test
   void aHeapOfOneGibibyteServesFiveThousandWatchingConnections() {
     ClientLimits limits = limits(950L << 20, 20_000);
 
