@@ -19,6 +19,7 @@ public final class ByteReader {
   private int position;
   private long elements;
   private boolean skipsPayloads;
+  private int maxStringBytes = Integer.MAX_VALUE;
 
   public ByteReader(byte[] bytes) {
     this(bytes, Integer.MAX_VALUE);
@@ -44,6 +45,12 @@ public final class ByteReader {
     ByteReader reader = new ByteReader(bytes);
     reader.skipsPayloads = true;
     return reader;
+  }
+
+  /** Makes this reader and its later {@linkplain #part parts} refuse longer strings. */
+  public ByteReader limitStrings(int maxBytes) {
+    maxStringBytes = maxBytes;
+    return this;
   }
 
   /** The number of bytes not read yet. */
@@ -156,7 +163,8 @@ public final class ByteReader {
   public ByteReader part() {
     int length = length();
     position += length;
-    return new ByteReader(bytes, position - length, position, maxElements);
+    return new ByteReader(bytes, position - length, position, maxElements)
+        .limitStrings(maxStringBytes);
   }
 
   /** Reads the remaining bytes into a new array. */
@@ -168,6 +176,10 @@ public final class ByteReader {
 
   public String string() {
     byte[] utf8 = bytes();
+    if (utf8.length > maxStringBytes) {
+      throw malformed(
+          "a string has " + utf8.length + " bytes; at most " + maxStringBytes + " are allowed");
+    }
     String text = new String(utf8, StandardCharsets.UTF_8);
     // Decoding replaces invalid sequences, so only valid UTF-8 survives a round trip.
     if (!Arrays.equals(text.getBytes(StandardCharsets.UTF_8), utf8)) {

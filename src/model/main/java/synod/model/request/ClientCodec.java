@@ -30,6 +30,13 @@ public final class ClientCodec {
   /** Upper bound on the encoded size of the numeric fields in a transaction step or comparison. */
   public static final int STEP_BYTES = 64;
 
+  /**
+   * Maximum length in bytes of a string in a request, which is always a client's address. A node
+   * counts a request by its encoded size, but a long string can take four times as much heap, and
+   * far more while it is decoded.
+   */
+  private static final int MAX_STRING_BYTES = 256;
+
   private static final int VERSION = 1;
 
   // These type codes are part of the binary format and must never be reassigned.
@@ -75,8 +82,8 @@ public final class ClientCodec {
    */
   public static List<Request> decodeRequests(byte[] bytes, RequestLimits limits) {
     int parts = Math.max(MAX_PARTS, limits.maxSteps() + 1);
-    List<Request> requests =
-        decode(new ByteReader(bytes, parts), "a list of requests", ClientCodec::readRequest);
+    ByteReader from = new ByteReader(bytes, parts).limitStrings(MAX_STRING_BYTES);
+    List<Request> requests = decode(from, "a list of requests", ClientCodec::readRequest);
     if (requests.size() > MAX_REQUESTS) {
       throw new CodecException(
           "it has " + requests.size() + " requests; at most " + MAX_REQUESTS + " are allowed");

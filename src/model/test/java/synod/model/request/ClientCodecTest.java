@@ -163,6 +163,24 @@ class ClientCodecTest {
     assertThat(ClientCodec.decodeReplies(replies)).containsExactly(reply);
   }
 
+  @Example
+  void anAddressInARequestIsRefusedIfItIsLong() {
+    List<Function<String, Operation>> kinds =
+        List.of(
+            address -> new Operation.Write(new Command.OpenSession(1_000, address)),
+            address -> new Operation.StaleRead(new Query.ListSessions(address, null, 1), 0));
+    for (Function<String, Operation> kind : kinds) {
+      Request longest = new Request(1, kind.apply("a".repeat(256)), null, 1);
+      assertThat(decodeRequests(ClientCodec.encodeRequests(List.of(longest))))
+          .containsExactly(longest);
+
+      Request wide = new Request(1, kind.apply("\u20ac" + "a".repeat(254)), null, 1);
+      assertThatThrownBy(() -> decodeRequests(ClientCodec.encodeRequests(List.of(wide))))
+          .isInstanceOf(CodecException.class)
+          .hasMessageEndingWith("a string has 257 bytes; at most 256 are allowed");
+    }
+  }
+
   private static List<Request> decodeRequests(byte[] bytes) {
     return ClientCodec.decodeRequests(bytes, RequestLimits.DEFAULT);
   }
