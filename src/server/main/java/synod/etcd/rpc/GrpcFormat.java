@@ -163,6 +163,13 @@ public final class GrpcFormat implements Format {
         int outer = in.pushLimit(in.readRawVarint32());
         measure(in, field.getMessageType(), budget, depth + 1);
         in.popLimit(outer);
+      } else if (field != null && hasLength && field.getType() == FieldDescriptor.Type.STRING) {
+        int length = in.readRawVarint32();
+        in.skipRawBytes(length);
+        if (length > ParseBudget.MAX_TEXT_LENGTH) {
+          throw EtcdError.TOO_LARGE;
+        }
+        budget.spend(field.isRepeated() ? 1 : 0);
       } else {
         int start = in.getTotalBytesRead();
         if (!in.skipField(tag)) {

@@ -32,12 +32,6 @@ public final class JsonMessages {
   private static final int MAX_SHOWN = 200;
 
   /**
-   * Maximum number of characters in a name, a password or a number. No budget counts the copies
-   * that parsing makes of such a text, and each can take two bytes per character.
-   */
-  private static final int MAX_TEXT_LENGTH = 64 << 10;
-
-  /**
    * Field names are not canonicalized, because Jackson would keep the names from all requests in a
    * shared table.
    */
@@ -49,7 +43,7 @@ public final class JsonMessages {
               // array.
               StreamReadConstraints.builder()
                   .maxNestingDepth(ParseBudget.MAX_DEPTH * 3 / 2)
-                  .maxStringLength(MAX_TEXT_LENGTH)
+                  .maxStringLength(ParseBudget.MAX_TEXT_LENGTH)
                   .build())
           .build();
 

@@ -5,9 +5,6 @@ import static synod.server.MemoryBudget.heapOf;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import java.util.List;
-import synod.etcd.messages.AuthRoleGetRequest;
-import synod.etcd.messages.AuthUserGetRequest;
-import synod.etcd.messages.AuthenticateRequest;
 import synod.etcd.messages.CampaignRequest;
 import synod.etcd.messages.LeaderRequest;
 import synod.etcd.messages.LockRequest;
@@ -26,6 +23,13 @@ import synod.model.internal.RequestLimits;
 final class ParseBudget {
   /** Maximum nesting of messages, which is also the protobuf library's limit. */
   static final int MAX_DEPTH = 100;
+
+  /**
+   * Maximum length of a name, a password or a number, in characters of JSON or bytes of gRPC. No
+   * budget counts the copies that parsing makes of such a text, and each can take two bytes per
+   * character.
+   */
+  static final int MAX_TEXT_LENGTH = 64 << 10;
 
   /** Heap size of the message and the command for one comparison, excluding keys and values. */
   private static final int COMPARISON_BYTES = 400;
@@ -81,11 +85,6 @@ final class ParseBudget {
       return twice + stepBytes(transaction);
     } else if (request instanceof WatchRequest watch) {
       return twice + FILTER_BYTES * watch.getCreateRequest().getFiltersCount();
-    } else if (request instanceof AuthenticateRequest
-        || request instanceof AuthUserGetRequest
-        || request instanceof AuthRoleGetRequest) {
-      // Any user can send these strings, and one wide character doubles the array of a string.
-      return Math.max(twice, heapOf(2L * size));
     }
     return twice + COPIES_OF_A_NAME * queueName(request).size() + leaderKey(request).size();
   }

@@ -275,17 +275,21 @@ class RequestParsingTest {
   }
 
   @Test
-  void filtersAndStringsAreChargedForTheirDecodedSize() {
+  void filtersAreChargedForTheirDecodedSize() {
     WatchCreateRequest.Builder filters =
         WatchCreateRequest.newBuilder().addAllFiltersValue(Collections.nCopies(4_000, 1));
-    String wide = "\u0100".concat("a".repeat(1 << 20));
-    assertThat(
-            List.of(
-                ParseBudget.retainedBy(WatchRequest.newBuilder().setCreateRequest(filters).build())
-                    >= 6 * 4_000,
-                ParseBudget.retainedBy(AuthUserGetRequest.newBuilder().setName(wide).build())
-                    >= 4 << 20))
-        .containsExactly(true, true);
+    assertThat(ParseBudget.retainedBy(WatchRequest.newBuilder().setCreateRequest(filters).build()))
+        .isGreaterThanOrEqualTo(6 * 4_000);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void bothFormatsRefuseALongString(boolean isJson) {
+    Message allowed = AuthUserGetRequest.newBuilder().setName("a".repeat(60_000)).build();
+    assertThat(sent(isJson, allowed)).isEqualTo(allowed);
+
+    Message wide = AuthUserGetRequest.newBuilder().setName("\u0100" + "a".repeat(70_000)).build();
+    assertThatThrownBy(() -> sent(isJson, wide)).isSameAs(EtcdError.TOO_LARGE);
   }
 
   @Test
