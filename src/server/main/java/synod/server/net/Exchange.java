@@ -2,6 +2,7 @@ package synod.server.net;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelFuture;
+import io.netty.util.AsciiString;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -249,10 +250,19 @@ public abstract class Exchange {
     int bytes = version() == Version.HTTP_2 ? 0 : target.length();
     for (Map.Entry<CharSequence, CharSequence> header : headers()) {
       count++;
-      bytes += Connection.ENTRY_BYTES + header.getKey().length() + header.getValue().length();
+      bytes += Connection.ENTRY_BYTES + sizeOf(header.getKey()) + sizeOf(header.getValue());
     }
     weight = 1 + bytes / HEADER_BYTES_PER_STREAM;
     return count <= MAX_HEADERS;
+  }
+
+  /**
+   * Netty decodes a Huffman code into an array for the longest text that it could have, which can
+   * be six times too large. Half of the array counts, because ordinary text is also kept twice.
+   */
+  private static int sizeOf(CharSequence text) {
+    return Math.max(
+        text.length(), text instanceof AsciiString ascii ? ascii.array().length / 2 : 0);
   }
 
   void admitted(RequestMemory memory) {

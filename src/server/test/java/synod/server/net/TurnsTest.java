@@ -131,6 +131,20 @@ class TurnsTest {
     assertThat(bufferedAfter(chunked + "1f40\r\n" + text + "\r\n0\r\n\r\n")).isLessThan(1_000);
   }
 
+  @Test
+  void aHeaderCountsWithTheArrayThatItsHuffmanCodeWasDecodedInto() {
+    // Each value has 32 characters, and is repeated by its index in the table.
+    String plain = "\100\1x\40" + "a".repeat(32);
+    String coded = "\100\1x\360" + "\377\377\377\357\377\377\376".repeat(16);
+    network.serve(handled::add);
+    FakeNetwork.Client client = network.connect("127.0.0.1").send(PREFACE);
+
+    client.send(frame(1, 5, 1, "\202\206\204" + plain + "\276".repeat(49)));
+    client.send(frame(1, 5, 3, "\202\206\204" + coded + "\276".repeat(49)));
+
+    assertThat(handled).extracting(exchange -> exchange.weight).containsExactly(5, 7);
+  }
+
   private long bufferedAfter(String input) {
     FakeNetwork.Client client = network.connect("127.0.0.1").send(input);
     client.received();
