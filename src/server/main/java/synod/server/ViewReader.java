@@ -62,9 +62,9 @@ public final class ViewReader {
    * A waiting response keeps the plan of its next slice, which can take about 350 KiB. A small heap
    * therefore has fewer places: one for this many bytes of the limit on pinned views.
    */
-  private static final long VIEW_BYTES_PER_PLACE = 160 << 10;
+  private static final long VIEW_BYTES_PER_PLACE = 320 << 10;
 
-  private static final int MIN_PLACES = 64;
+  private static final int MIN_PLACES = 32;
 
   /** Maximum time for which a response waits to pin a view. */
   private static final Duration MAX_WAIT = Duration.ofSeconds(30);

@@ -183,8 +183,8 @@ class ViewReaderTest {
 
   @Test
   void aSmallHeapKeepsThePlansOfFewerResponses() {
-    assertThat(ViewReader.places(HeapBudget.KEY_INDEX_COPY.of(184L << 20))).isEqualTo(64);
-    assertThat(ViewReader.places(HeapBudget.KEY_INDEX_COPY.of(490L << 20))).isEqualTo(256);
+    assertThat(ViewReader.places(HeapBudget.KEY_INDEX_COPY.of(184L << 20))).isEqualTo(32);
+    assertThat(ViewReader.places(HeapBudget.KEY_INDEX_COPY.of(736L << 20))).isEqualTo(256);
   }
 
   @Test
