@@ -20,6 +20,7 @@ import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
+import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
@@ -172,7 +173,10 @@ public final class Tls implements Encryption {
     return settings.forAkka();
   }
 
-  /** Creates an engine for one peer connection, on which both sides must present a certificate. */
+  /**
+   * Creates an engine for one peer connection. Both sides must present a certificate, except that
+   * {@link Peers#ANYONE} asks an incoming connection for none.
+   */
   @Override
   public SSLEngine engine(String host, int port, boolean isClient) {
     if (!isClient) {
@@ -194,12 +198,14 @@ public final class Tls implements Encryption {
     return new AcceptingEngine(context, engine, handshakes, report);
   }
 
-  private static SSLEngine configured(SSLEngine engine, boolean isClient) {
+  private SSLEngine configured(SSLEngine engine, boolean isClient) {
     engine.setUseClientMode(isClient);
     engine.setEnabledProtocols(new String[] {BETWEEN_NODES});
     engine.setEnabledCipherSuites(CIPHERS_BETWEEN_NODES.toArray(String[]::new));
     if (!isClient) {
-      engine.setNeedClientAuth(true);
+      // If any certificate is accepted, it proves nothing, and a stranger could make each session
+      // keep one that takes 2 MiB of heap.
+      engine.setNeedClientAuth(settings.peers() != Peers.ANYONE);
     }
     return engine;
   }
@@ -212,7 +218,15 @@ public final class Tls implements Encryption {
   @Override
   public void check(SSLSession session) throws SSLException {
     Contents now = contents.get();
-    Certificate[] chain = session.getPeerCertificates();
+    Certificate[] chain;
+    try {
+      chain = session.getPeerCertificates();
+    } catch (SSLPeerUnverifiedException e) {
+      if (settings.peers() == Peers.ANYONE) {
+        return; // An incoming connection was not asked for a certificate.
+      }
+      throw e;
+    }
     X509Certificate other = (X509Certificate) chain[0];
     try {
       requireNotRevoked(chain, now.revocations());

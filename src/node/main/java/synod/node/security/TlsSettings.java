@@ -39,7 +39,7 @@ public record TlsSettings(
     SHARED_NAME,
     /** All node certificates issued by a trusted CA. */
     CA,
-    /** Any certificate. Connections are encrypted, but peers are not authenticated. */
+    /** Any certificate, or none. Connections are encrypted, but peers are not authenticated. */
     ANYONE
   }
 

@@ -125,6 +125,19 @@ class PeerCertificatesTest {
   }
 
   @Test
+  void aNodeThatAcceptsAnyoneKeepsNoCertificateOfAnIncomingConnection() throws IOException {
+    Tls stranger = node(other, "x", Peers.ANYONE, AllowedNames.ANY);
+    Tls node = node("a", Peers.ANYONE);
+    SSLEngine accepted = node.engine("10.0.0.9", 1, false);
+
+    connect(stranger, stranger.engine("peer", 1, true), node, accepted);
+
+    assertThat(accepted.getSession().getProtocol()).isEqualTo("TLSv1.3");
+    assertThatThrownBy(() -> accepted.getSession().getPeerCertificates())
+        .isInstanceOf(SSLPeerUnverifiedException.class);
+  }
+
+  @Test
   void aSeparateClientCertificateIsUsedForOutgoingConnections() throws IOException {
     Tls separate =
         new Tls(
