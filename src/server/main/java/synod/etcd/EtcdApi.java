@@ -33,6 +33,12 @@ import synod.server.net.Listener.Service;
 
 /** The etcd API: gRPC, JSON and the probes. Confined to the event loop. */
 public final class EtcdApi {
+  /**
+   * Maximum number of characters of an unknown method that an error quotes. The error is a header,
+   * which takes up to six bytes per character and which the stream keeps outside any budget.
+   */
+  private static final int MAX_SHOWN_METHOD = 100;
+
   private static final AsciiString GRPC_TIMEOUT = AsciiString.cached("grpc-timeout");
 
   /** The letters that end a timeout of gRPC, and the units that they stand for. */
@@ -132,7 +138,9 @@ public final class EtcdApi {
     if (method.isPresent()) {
       call(exchange, grpcFormat.forCall(exchange), method.get());
     } else {
-      String why = isServed ? "unknown method " + name : "this port does not serve gRPC";
+      String shown =
+          name.length() > MAX_SHOWN_METHOD ? name.substring(0, MAX_SHOWN_METHOD) + "..." : name;
+      String why = isServed ? "unknown method " + shown : "this port does not serve gRPC";
       grpcFormat.begin(exchange, false);
       grpcFormat.fail(exchange, new EtcdError(EtcdError.Code.UNIMPLEMENTED, why));
     }

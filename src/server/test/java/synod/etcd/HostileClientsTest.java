@@ -346,6 +346,14 @@ class HostileClientsTest {
   }
 
   @Test
+  void anErrorQuotesOnlyTheBeginningOfALongUnknownMethod() throws Exception {
+    RawHttp2 client = connect(WINDOW);
+    String path = "/" + "m".repeat(2_000);
+    assertThat(client.ending(client.open("POST", path, "content-type", "application/grpc")))
+        .isEqualTo("12 unknown method " + "m".repeat(100) + "...");
+  }
+
+  @Test
   void anEmptyRequestNeedsRoomToo() throws Exception {
     HttpRequest empty =
         HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + ports.etcd() + "/v3/lease/leases"))
