@@ -1,6 +1,7 @@
 package synod.server.net;
 
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -11,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
@@ -49,6 +51,12 @@ final class Connections {
    * before it is closed.
    */
   private static final int PRIVILEGE = 32;
+
+  /**
+   * Maximum number of connections or requests that one step ends of its own accord. Closing one
+   * takes tens of microseconds, and a large heap admits tens of thousands.
+   */
+  private static final int ENDED_PER_STEP = 256;
 
   final EventLoop loop;
   final ClientLimits limits;
@@ -370,7 +378,7 @@ final class Connections {
     return all.stream().flatMap(connection -> connection.exchanges.stream());
   }
 
-  /** The other requests of the same kind that hold memory while their clients send nothing. */
+  /** The largest other requests of the same kind whose clients hold memory and send nothing. */
   List<Exchange> stalledBeside(Exchange requester) {
     return exchanges()
         .filter(other -> other != requester && other.kind() == requester.kind())
@@ -378,6 +386,8 @@ final class Connections {
         // A complete request waits only for the node, unless its responses are unread.
         .filter(other -> !other.body().isComplete() || other.isWriting())
         .filter(other -> other.isSilentFor(EVICTABLE_AFTER))
+        .sorted(Comparator.comparingInt(other -> -other.body().length()))
+        .limit(ENDED_PER_STEP)
         .toList();
   }
 
@@ -412,12 +422,16 @@ final class Connections {
     if (all.contains(changed) && measure(changed) > MAX_BUFFERED_BYTES) {
       // Measure all connections again, because their output may have been sent by now.
       all.forEach(this::measure);
-      // Close more connections than strictly necessary, so that this is rarely repeated.
-      while (buffered > MAX_BUFFERED_BYTES - MAX_BUFFERED_BYTES / 16) {
-        Collections.max(
-                all,
-                Comparator.comparingLong(each -> each.counted / (each.isKnown ? PRIVILEGE : 1)))
-            .abort();
+      List<Connection> largestFirst = new ArrayList<>(all);
+      largestFirst.sort(
+          Comparator.comparingLong(each -> -each.counted / (each.isKnown ? PRIVILEGE : 1)));
+      for (int i = 0; i < largestFirst.size(); i++) {
+        // Close more connections than strictly necessary, so that this is rarely repeated.
+        long spare = i < ENDED_PER_STEP ? MAX_BUFFERED_BYTES / 16 : 0;
+        if (buffered <= MAX_BUFFERED_BYTES - spare) {
+          return;
+        }
+        largestFirst.get(i).abort();
       }
     }
   }
@@ -432,23 +446,46 @@ final class Connections {
   // Time
 
   private void tick() {
-    isTicking = !all.isEmpty();
-    if (isTicking) {
-      loop.after(TICK, this::tick);
+    tick(new ArrayDeque<>(all), new ArrayDeque<>());
+  }
+
+  /** Checks the next connections and requests, and leaves the rest to later turns. */
+  private void tick(Queue<Connection> connections, Queue<Exchange> exchanges) {
+    try {
+      for (int i = 0; i < ENDED_PER_STEP; i++) {
+        if (!exchanges.isEmpty()) {
+          check(exchanges.remove());
+        } else if (!connections.isEmpty()) {
+          Connection connection = connections.remove();
+          check(connection);
+          exchanges.addAll(connection.exchanges);
+        }
+      }
+    } finally {
+      isTicking = !all.isEmpty();
+      if (isTicking && connections.isEmpty() && exchanges.isEmpty()) {
+        loop.after(TICK, this::tick);
+      } else if (isTicking) {
+        loop.after(Duration.ZERO, () -> tick(connections, exchanges));
+      }
     }
-    for (Connection connection : new ArrayList<>(all)) {
-      if (!fresh.contains(connection)) {
-        connection.checkCertificate();
-      } else if (loop.hasPassed(FIRST_MESSAGE_WITHIN, connection.acceptedAt)) {
+  }
+
+  private void check(Connection connection) {
+    if (fresh.contains(connection)) {
+      if (loop.hasPassed(FIRST_MESSAGE_WITHIN, connection.acceptedAt)) {
         connection.abort();
       }
+    } else if (all.contains(connection)) {
+      connection.checkCertificate();
     }
-    for (Exchange exchange : exchanges().toList()) {
-      if (exchange.isOverdue()) {
-        exchange.abort();
-      } else {
-        exchange.handler().tick();
-      }
+  }
+
+  private static void check(Exchange exchange) {
+    if (exchange.isOverdue()) {
+      exchange.abort();
+    } else if (exchange.connection.exchanges.contains(exchange)) {
+      exchange.handler().tick();
     }
   }
 

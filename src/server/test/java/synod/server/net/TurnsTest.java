@@ -117,6 +117,69 @@ class TurnsTest {
   }
 
   @Test
+  void aTickEndsStalledRequestsOverSeveralTurns() {
+    List<Integer> endedBeforeNextTask = new ArrayList<>();
+    network.serve(
+        exchange ->
+            exchange.setHandler(
+                new Exchange.Handler() {
+                  @Override
+                  public void tick() {
+                    exchange.abort();
+                    handled.add(exchange);
+                    network.loop.next(() -> endedBeforeNextTask.add(handled.size()));
+                  }
+                }));
+    network.connect("127.0.0.1").send(PREFACE + gets(1_000));
+
+    network.runFor(Duration.ofSeconds(2));
+
+    assertThat(handled).hasSize(1_000).doesNotHaveDuplicates();
+    assertThat(endedBeforeNextTask.get(0)).isLessThanOrEqualTo(256);
+  }
+
+  @Test
+  void oneStepClosesFewConnectionsToFreeBuffers() {
+    List<FakeNetwork.Client> clients = new ArrayList<>();
+    for (int i = 0; i < 1_000; i++) {
+      clients.add(network.connect("127.0.0.1").send(PREFACE + "\0".repeat(8)));
+    }
+    Connection last = clients.get(0).connection();
+    // This stands for the memory of other connections, which are not chosen.
+    last.counted -= (32 << 20) + 1 - last.counted * clients.size();
+
+    last.table.limitBuffers(last);
+
+    assertThat(clients).filteredOn(client -> !client.isOpen()).hasSizeBetween(1, 256);
+  }
+
+  @Test
+  void oneRequestEvictsFewStalledRequests() {
+    network.serve(
+        exchange -> {
+          handled.add(exchange);
+          exchange.body().read(100, new IdleReader());
+        });
+    FakeNetwork.Client client = network.connect("127.0.0.1").send(PREFACE);
+    for (int stream = 1; stream < 2_000; stream += 2) {
+      client.send(frame(1, 4, stream, "\203\206\204") + frame(0, 0, stream, "x"));
+    }
+    network.runFor(Duration.ofSeconds(2));
+
+    assertThat(handled.get(0).hold(2 << 20)).isFalse();
+
+    assertThat(client.connection().exchanges).hasSize(1_000 - 256);
+  }
+
+  private static final class IdleReader implements RequestBody.Reader {
+    @Override
+    public void arrived() {}
+
+    @Override
+    public void failed(RequestBody.Failure failure) {}
+  }
+
+  @Test
   void everyLongLineOfHttp1Counts() {
     String chunked = "PUT / HTTP/1.1\r\nHost: x\r\nTransfer-Encoding: chunked\r\n\r\n";
     String text = "a".repeat(8_000);
