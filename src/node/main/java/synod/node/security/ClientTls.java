@@ -95,6 +95,7 @@ public final class ClientTls implements X509TrustManager {
 
   @Override
   public void checkClientTrusted(X509Certificate[] chain, String type) throws CertificateException {
+    KnownAlgorithms.require(chain);
     Tls.trust(cas.get()).checkClientTrusted(chain, type);
     Tls.requireNotRevoked(chain, revocations.get());
     policy.names().check(chain[0]);

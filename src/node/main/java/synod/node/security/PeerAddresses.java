@@ -49,6 +49,7 @@ final class PeerAddresses extends X509ExtendedTrustManager {
   @Override
   public void checkClientTrusted(X509Certificate[] chain, String type, SSLEngine engine)
       throws CertificateException {
+    KnownAlgorithms.require(chain);
     cas.checkClientTrusted(chain, type, engine);
     String address = engine.getPeerHost();
     if (address != null && check == AddressCheck.BOTH && !mayConnectFrom(chain[0], address)) {
@@ -117,6 +118,7 @@ final class PeerAddresses extends X509ExtendedTrustManager {
 
   @Override
   public void checkClientTrusted(X509Certificate[] chain, String type) throws CertificateException {
+    KnownAlgorithms.require(chain);
     cas.checkClientTrusted(chain, type);
   }
 

@@ -4,13 +4,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.cert.CertificateFactory;
+import java.security.cert.X509Certificate;
 import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLEngineResult.HandshakeStatus;
 import javax.net.ssl.SSLEngineResult.Status;
@@ -114,6 +119,34 @@ class PeerCertificatesTest {
         .hasMessageContaining("none of the peer's names");
     assertThatThrownBy(() -> connect(node("ann", Peers.CA), node("b", Peers.CA)))
         .hasMessageContaining("is not a node certificate");
+  }
+
+  @Test
+  void anUnknownAlgorithmIsRefusedBeforeTheJdkRemembersItsName() throws Exception {
+    Tls node = node("b", Peers.CA);
+    X509Certificate real = node.own().chain().get(0);
+    // Changes the last number of the identifier of ECDSA or RSA with SHA-256.
+    String hex =
+        HexFormat.of()
+            .formatHex(real.getEncoded())
+            .replace("2a8648ce3d040302", "2a8648ce3d04037f")
+            .replace("2a864886f70d01010b", "2a864886f70d01017f");
+    X509Certificate[] forged = {
+      (X509Certificate)
+          CertificateFactory.getInstance("X.509")
+              .generateCertificate(new ByteArrayInputStream(HexFormat.of().parseHex(hex)))
+    };
+    ClientTls clients =
+        new ClientTls(
+            Optional.of(node),
+            new ClientTls.Sources(null, null, null, null, false),
+            new ClientTls.Policy(true, Set.of(), List.of(), AllowedNames.ANY));
+    PeerAddresses peers = new PeerAddresses(Tls.trust(node.cas()), AddressCheck.OFF, Set.of());
+
+    assertThatThrownBy(() -> clients.checkClientTrusted(forged, "UNKNOWN"))
+        .hasMessageContaining("does not know");
+    assertThatThrownBy(() -> peers.checkClientTrusted(forged, "UNKNOWN", node.engine("a", 1, true)))
+        .hasMessageContaining("does not know");
   }
 
   @Test
