@@ -45,6 +45,11 @@ public record ClientLimits(
    */
   private static final int MAX_NEW_CONNECTIONS = 1024;
 
+  // Some decisions look at every connection or request in one turn of the event loop. Unlike the
+  // memory, the time for a turn does not grow with the heap.
+  private static final int MAX_CONNECTIONS = 20_000;
+  private static final int MAX_STREAMS = 30_000;
+
   /** Enough for two scrapers and Kubernetes' probes at once, even with a small heap. */
   private static final int MIN_MONITORING_CONNECTIONS = 6;
 
@@ -83,7 +88,7 @@ public record ClientLimits(
 
   /** The number of established connections that fit into the memory and the file descriptors. */
   private int established() {
-    return (int) (Math.min(sockets, available()) - newConnections());
+    return (int) Math.min(MAX_CONNECTIONS, Math.min(sockets, available()) - newConnections());
   }
 
   /** Maximum number of connections to the client ports. */
@@ -101,7 +106,7 @@ public record ClientLimits(
 
   /** Maximum number of open requests of authenticated clients. */
   public int streams() {
-    return (int) (streamBytes * 3 / 4 / STREAM_BYTES);
+    return (int) Math.min(MAX_STREAMS, streamBytes * 3 / 4 / STREAM_BYTES);
   }
 
   /**
@@ -123,7 +128,7 @@ public record ClientLimits(
 
   /** Maximum number of open requests of each other kind: strangers, operators and probes. */
   public int minorStreams() {
-    return (int) (minorBytes() / STREAM_BYTES);
+    return (int) Math.min(MAX_STREAMS / 15, minorBytes() / STREAM_BYTES);
   }
 
   /**

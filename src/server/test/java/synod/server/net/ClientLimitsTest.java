@@ -44,6 +44,15 @@ class ClientLimitsTest {
   }
 
   @Test
+  void aHugeHeapAllowsNoMoreConnectionsAndStreamsThanALargeOne() {
+    ClientLimits huge = limits(256L << 30, 1 << 20);
+    ClientLimits large = limits(8L << 30, 1 << 20);
+    assertThat(huge.connections()).isEqualTo(large.connections());
+    assertThat(huge.streams()).isEqualTo(large.streams());
+    assertThat(huge.minorStreams()).isEqualTo(large.minorStreams());
+  }
+
+  @Test
   void aHeapOfOneGibibyteServesFiveThousandWatchingConnections() {
     ClientLimits limits = limits(950L << 20, 20_000);
 
