@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.EOFException;
 import java.io.IOException;
+import java.io.InputStream;
 import java.net.Socket;
 import java.net.SocketTimeoutException;
 import java.nio.ByteBuffer;
@@ -14,6 +15,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.cert.Certificate;
+import java.security.cert.CertificateFactory;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -114,6 +116,38 @@ class HttpsTest {
       for (Socket socket : sockets) {
         socket.close();
       }
+    }
+  }
+
+  /** The JDK returns the same object for a certificate as long as it is cached. */
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void theCertificatesOfClosedConnectionsDoNotStayInTheJdksCache(boolean isRefused)
+      throws Exception {
+    Certificates lab = Certificates.make(directory, "n1=127.0.0.1", "--user", "ann");
+    Path revoked = isRefused ? lab.revoke("ann") : lab.revoke();
+    String settings = "require-certificate = on, crl = \"" + revoked + "\"";
+    try (ServerFixture server = serve(security(lab, settings))) {
+      Certificate cached = parse(lab.ca());
+      // Six connections exceed the limit, but the server may notice their ends later.
+      for (int i = 0; i < 100 && parse(lab.ca()) == cached; i++) {
+        if (isRefused) {
+          assertRefused(padded(lab, 0), server.port);
+        } else {
+          try (SSLSocket socket = connect(padded(lab, 0), server.port)) {
+            assertThat(isServed(socket)).isTrue();
+            socket.shutdownOutput();
+            socket.getInputStream().readAllBytes();
+          }
+        }
+      }
+      assertThat(parse(lab.ca())).isNotSameAs(cached);
+    }
+  }
+
+  private static Certificate parse(Path file) throws Exception {
+    try (InputStream pem = Files.newInputStream(file)) {
+      return CertificateFactory.getInstance("X.509").generateCertificate(pem);
     }
   }
 

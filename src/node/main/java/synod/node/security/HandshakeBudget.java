@@ -33,6 +33,7 @@ final class HandshakeBudget {
       Map.Entry<AcceptingEngine, Integer> evicted = oldest.next();
       total -= evicted.getValue();
       evicted.getKey().evict();
+      CertificateCache.unused(evicted.getValue());
       oldest.remove();
     }
   }

@@ -26,6 +26,7 @@ import javax.net.ssl.SSLSocket;
 import javax.net.ssl.TrustManager;
 import org.jspecify.annotations.Nullable;
 import synod.log.Log;
+import synod.node.security.CertificateCache;
 import synod.node.security.ClientTls;
 
 /** Applies {@link ClientTls} to connections. The cryptography of handshakes runs off the loop. */
@@ -151,9 +152,9 @@ final class ServerTls {
     }
   }
 
-  private static long heapOf(Certificate certificate) {
+  private static long lengthOf(Certificate certificate) {
     try {
-      return (long) HEAP_PER_HANDSHAKE_BYTE * certificate.getEncoded().length;
+      return certificate.getEncoded().length;
     } catch (CertificateEncodingException e) {
       throw new IllegalStateException("a certificate that was received has an encoding", e);
     }
@@ -171,6 +172,9 @@ final class ServerTls {
 
     /** The total size of the handshake records that the engine has received. */
     private long handshakeBytes;
+
+    /** Unlike {@link #handshakeBytes}, this includes the encrypted certificates of TLS 1.3. */
+    private long bytesUntilEstablished;
 
     /** Whether the engine has parsed the hello. A hello that waits for its turn is only bytes. */
     private boolean isParsed;
@@ -193,6 +197,7 @@ final class ServerTls {
               closed -> {
                 tasks.close();
                 keep(Kept.NOTHING);
+                CertificateCache.unused(handshakeFuture().isSuccess() ? 0 : bytesUntilEstablished);
               });
     }
 
@@ -214,6 +219,7 @@ final class ServerTls {
       hasDecryptedData = false;
       super.decode(context, input, unused);
       int consumed = before - input.readableBytes();
+      bytesUntilEstablished += isEstablished ? 0 : consumed;
       if (isHandshake) {
         handshakeBytes += consumed;
       } else if (isEstablished) {
@@ -262,6 +268,8 @@ final class ServerTls {
         Connection payer = chains.payer(issuer);
         if (payer != null) {
           connection.table.limitBuffers(payer);
+        } else {
+          CertificateCache.unused(lengthOf(issuer));
         }
       }
     }
@@ -279,7 +287,7 @@ final class ServerTls {
       long excess = isCounted ? Math.max(0, handshakeBytes - ORDINARY_HELLO_BYTES) : 0;
       long heap = excess * HEAP_PER_HANDSHAKE_BYTE + kept.listBytes();
       for (Certificate issuer : kept.issuers()) {
-        heap += chains.payer(issuer) == connection ? heapOf(issuer) : 0;
+        heap += chains.payer(issuer) == connection ? HEAP_PER_HANDSHAKE_BYTE * lengthOf(issuer) : 0;
       }
       return internalBuffer().capacity() + heap * Connection.HEAP;
     }
