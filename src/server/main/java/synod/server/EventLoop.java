@@ -5,6 +5,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import synod.log.Log;
 import synod.node.peer.channel.NodeLoop;
 
@@ -18,6 +19,7 @@ public final class EventLoop implements Executor {
 
   private final io.netty.channel.EventLoop thread;
 
+  private final TurnQuota quota = new TurnQuota(this);
   private boolean isTicking;
 
   /** The value of {@link #now} at the last tick. */
@@ -93,13 +95,34 @@ public final class EventLoop implements Executor {
   }
 
   /**
+   * Runs a small task like {@link #execute}, or in a later turn if many have run in this one. Use
+   * it for work that can become due for thousands of requests at once. The waiting tasks are not in
+   * the thread's own queue, so heartbeats overtake them. Thread-safe.
+   */
+  public void pace(Runnable task) {
+    execute(() -> quota.execute(1, reporting(task)));
+  }
+
+  /**
    * Runs a task on the event loop after the given delay, and never before the loop has polled the
-   * network again. The task does not run if the node stops first.
+   * network again. The task does not run if the node stops first. Clients can make many timers
+   * expire together, so a task with a delay is {@linkplain #pace paced}.
    */
   public Timer after(Duration delay, Runnable task) {
+    AtomicBoolean isCancelled = new AtomicBoolean();
+    Runnable unlessCancelled =
+        () -> {
+          if (!isCancelled.get()) {
+            task.run();
+          }
+        };
+    Runnable due = delay.isZero() ? reporting(task) : () -> pace(unlessCancelled);
     try {
-      Future<?> timer = thread.schedule(reporting(task), delay.toNanos(), TimeUnit.NANOSECONDS);
-      return () -> timer.cancel(false);
+      Future<?> timer = thread.schedule(due, delay.toNanos(), TimeUnit.NANOSECONDS);
+      return () -> {
+        isCancelled.set(true);
+        timer.cancel(false);
+      };
     } catch (RejectedExecutionException e) {
       return () -> {};
     }
@@ -118,7 +141,7 @@ public final class EventLoop implements Executor {
       try {
         task.run();
       } catch (RuntimeException e) {
-        Log.of(EventLoop.class).error("a timer of the server failed", e);
+        Log.of(EventLoop.class).error("a task of the server failed", e);
       }
     };
   }

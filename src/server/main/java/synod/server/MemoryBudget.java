@@ -172,6 +172,13 @@ public final class MemoryBudget {
       isEvictedLast = true;
     }
 
+    private void evictIfStalled() {
+      if (evict != null && reservations.contains(this) && isStalledFor.test(EVICTABLE_AFTER)) {
+        evict.run();
+        release();
+      }
+    }
+
     /** Releases the memory; further calls do nothing. */
     public void release() {
       loop.execute(
@@ -293,13 +300,10 @@ public final class MemoryBudget {
     }
     boolean isLastResort = areAllEvictedLast();
     for (Reservation reservation : List.copyOf(reservations)) {
-      if (reservation.evict != null
-          && (isLastResort || !reservation.isEvictedLast)
-          && reservation.isStalledFor.test(EVICTABLE_AFTER)) {
-        reservation.evict.run();
-        reservation.release();
+      if (reservation.evict != null && (isLastResort || !reservation.isEvictedLast)) {
+        loop.pace(reservation::evictIfStalled);
       }
     }
-    loop.after(TICK, this::tick);
+    loop.pace(() -> loop.after(TICK, this::tick));
   }
 }

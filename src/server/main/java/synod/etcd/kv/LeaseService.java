@@ -60,7 +60,9 @@ public final class LeaseService {
     Duration timeout = resources.services().config().timing().requestTimeout();
     renewals =
         new Renewals(
-            command -> keys.write(command, Principal.NODE, timeout), resources.loop()::after);
+            command -> keys.write(command, Principal.NODE, timeout),
+            resources.loop()::after,
+            resources.loop()::pace);
   }
 
   public CompletionStage<LeaseGrantResponse> grant(LeaseGrantRequest request, Answers<?> call) {

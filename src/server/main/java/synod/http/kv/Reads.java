@@ -21,6 +21,7 @@ import synod.node.request.Requests;
 import synod.node.state.NodeFacts;
 import synod.paxos.Role;
 import synod.server.Collector;
+import synod.server.EventLoop;
 import synod.server.MemoryBudget;
 import synod.server.SharedResources;
 import synod.server.ViewReader;
@@ -45,6 +46,7 @@ public final class Reads {
   /** Covers a page's entries, their encoding as text and in base64, and a copy of the encoding. */
   private static final int COPIES_OF_A_PAGE = 6;
 
+  private final EventLoop loop;
   private final Requests requests;
   private final ViewReader reader;
   private final NodeFacts facts;
@@ -54,6 +56,7 @@ public final class Reads {
 
   public Reads(SharedResources shared, RequestOptions options) {
     this.options = options;
+    loop = shared.loop();
     requests = shared.requests();
     reader = shared.reader();
     facts = shared.services().state().facts();
@@ -163,7 +166,7 @@ public final class Reads {
                     : CompletableFuture.completedFuture(outcome));
   }
 
-  /** Waits for the revision outside the gateway. */
+  /** Waits for the revision outside the gateway. One write can wake all reads that wait. */
   private CompletionStage<Outcome> awaitRevision(
       HttpRequest request, Principal client, Operation.StaleRead read, Duration timeout) {
     CompletableFuture<Boolean> reached = facts.waiters().reached(read.minRevision());
@@ -171,7 +174,7 @@ public final class Reads {
     request.setWaiting(true);
     return reached
         .completeOnTimeout(false, timeout.toMillis(), TimeUnit.MILLISECONDS)
-        .thenCompose(
+        .thenComposeAsync(
             isThere -> {
               request.setWaiting(false);
               request.checkAccess();
@@ -181,7 +184,8 @@ public final class Reads {
                       new Outcome.Refused(
                           Reason.UNAVAILABLE,
                           "this replica has not reached revision " + read.minRevision() + " yet"));
-            });
+            },
+            loop::pace);
   }
 
   private boolean isServing() {

@@ -270,6 +270,10 @@ final class Connection extends ChannelDuplexHandler {
     channel.config().setAutoRead(!isPaused && postponed.isEmpty());
   }
 
+  boolean isClosed() {
+    return isClosed;
+  }
+
   /** Called once, when the connection no longer counts against the limits. */
   void closed() {
     isClosed = true;

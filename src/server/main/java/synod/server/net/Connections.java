@@ -245,7 +245,13 @@ final class Connections {
     group(connection).remove(connection);
     buffered -= connection.counted;
     tableGrowth -= connection.tableSize - ClientLimits.TYPICAL_STREAMS;
-    List.copyOf(connection.exchanges).forEach(Exchange::closed);
+    List<Exchange> open = List.copyOf(connection.exchanges);
+    if (open.size() == 1) {
+      open.get(0).closed();
+    } else {
+      // The requests count against their limits until their turn comes.
+      open.forEach(exchange -> loop.pace(exchange::closed));
+    }
     if (isDraining && all.isEmpty()) {
       drained.complete(null);
     }

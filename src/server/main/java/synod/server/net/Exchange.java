@@ -515,6 +515,9 @@ public abstract class Exchange {
 
   /** Writes part of a large response, or several small responses at once. */
   void writeNow() {
+    if (connection.isClosed()) {
+      return; // This exchange is closed as well, or will be in a later turn.
+    }
     if (isBefore(Stage.ENDED)) {
       handler.beforeWrite();
     }

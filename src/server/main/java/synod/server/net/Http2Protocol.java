@@ -23,13 +23,16 @@ import io.netty.handler.codec.http2.Http2LocalFlowController;
 import io.netty.handler.codec.http2.Http2Settings;
 import io.netty.handler.codec.http2.Http2Stream;
 import io.netty.handler.codec.http2.ReadOnlyHttp2Headers;
-import io.netty.handler.codec.http2.UniformStreamByteDistributor;
 import io.netty.util.AsciiString;
+import io.netty.util.concurrent.Future;
+import io.netty.util.concurrent.Promise;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
+import synod.server.EventLoop;
 
 /** HTTP/2, in which each stream is one exchange. Confined to the event loop. */
 final class Http2Protocol extends Http2ConnectionHandler implements Connection.Protocol {
@@ -42,7 +45,7 @@ final class Http2Protocol extends Http2ConnectionHandler implements Connection.P
   /** Maximum size of a request's headers, which allows for a percent-encoded key of 4 KiB. */
   private static final int MAX_HEADER_BYTES = 16 << 10;
 
-  private static final int PART_BYTES = 64 << 10;
+  static final int PART_BYTES = 64 << 10;
 
   private static final int PREFACE_BYTES = 24;
 
@@ -82,6 +85,29 @@ final class Http2Protocol extends Http2ConnectionHandler implements Connection.P
     return protocol;
   }
 
+  /** Netty would close all streams of a lost connection, and fail their writes, in one turn. */
+  private static final class Streams extends DefaultHttp2Connection {
+    private final EventLoop loop;
+
+    Streams(EventLoop loop) {
+      super(true);
+      this.loop = loop;
+    }
+
+    @Override
+    public Future<Void> close(Promise<Void> closed) {
+      List<Http2Stream> open = new ArrayList<>();
+      try {
+        forEachActiveStream(open::add);
+      } catch (Http2Exception e) {
+        throw new IllegalStateException("listing the streams cannot fail", e);
+      }
+      open.forEach(stream -> loop.pace(stream::close));
+      loop.pace(() -> super.close(closed));
+      return closed;
+    }
+  }
+
   private static final class Builder
       extends AbstractHttp2ConnectionHandlerBuilder<Http2Protocol, Builder> {
     private final Connection client;
@@ -92,10 +118,8 @@ final class Http2Protocol extends Http2ConnectionHandler implements Connection.P
 
     @Override
     protected Http2Protocol build() {
-      Http2Connection streams = new DefaultHttp2Connection(true);
-      // The default distributor keeps a tree of priorities, which gRPC does not use.
-      UniformStreamByteDistributor distributor = new UniformStreamByteDistributor(streams);
-      distributor.minAllocationChunk(Http2CodecUtil.DEFAULT_MAX_FRAME_SIZE);
+      Http2Connection streams = new Streams(client.table.loop);
+      PacedDistributor distributor = new PacedDistributor(client, streams);
       streams.remote().flowController(new DefaultHttp2RemoteFlowController(streams, distributor));
       connection(streams);
       initialSettings(

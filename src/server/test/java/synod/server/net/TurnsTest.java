@@ -6,7 +6,10 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
+import synod.server.EventLoop;
+import synod.server.MemoryBudget;
 
 /** Connections take turns in small steps, and their limits hold. */
 class TurnsTest {
@@ -136,6 +139,94 @@ class TurnsTest {
 
     assertThat(handled).hasSize(1_000).doesNotHaveDuplicates();
     assertThat(endedBeforeNextTask.get(0)).isLessThanOrEqualTo(256);
+  }
+
+  /** Counts tasks, and records how many had run when the loop first got to other work. */
+  private final class Burst implements Runnable, Exchange.Handler {
+    int total;
+    int inFirstTurn;
+
+    @Override
+    public void run() {
+      if (total++ == 0) {
+        network.loop.next(() -> inFirstTurn = total);
+      }
+    }
+
+    @Override
+    public void ended() {
+      run();
+    }
+  }
+
+  @Test
+  void theStreamsOfALostConnectionEndOverSeveralTurns() {
+    Burst burst = new Burst();
+    network.serve(exchange -> exchange.setHandler(burst));
+    FakeNetwork.Client client = network.connect("127.0.0.1").send(PREFACE + gets(1_000));
+    Connection connection = client.connection();
+
+    client.close();
+
+    assertThat(burst.inFirstTurn).isBetween(1, 256);
+    assertThat(burst.total).isEqualTo(1_000);
+    assertThat(connection.exchanges).isEmpty();
+  }
+
+  @Test
+  void theResponsesThatOneFrameUnblocksAreWrittenOverSeveralTurns() {
+    Burst burst = new Burst();
+    network.serve(exchange -> exchange.send(new byte[1], null).thenRun(burst));
+    FakeNetwork.Client client = network.connect("127.0.0.1");
+    client.send(PREFACE + frame(4, 0, 0, "\0\4" + number(0)) + gets(2_000));
+    assertThat(burst.total).isZero();
+
+    client.send(frame(4, 0, 0, "\0\4" + number(100)));
+
+    assertThat(burst.inFirstTurn).isBetween(1, PacedDistributor.WRITES_PER_TURN);
+    assertThat(burst.total).isEqualTo(2_000);
+  }
+
+  @Test
+  void aResponseKeepsWithinTheWindowOfItsStream() {
+    network.serve(exchange -> exchange.respond(200, "text/plain", new byte[] {'!', '!', '?'}));
+    FakeNetwork.Client client = network.connect("127.0.0.1");
+
+    client.send(PREFACE + frame(4, 0, 0, "\0\4" + number(2)) + get(1));
+
+    assertThat(client.received()).endsWith(frame(0, 0, 1, "!!"));
+    assertThat(client.send(frame(8, 0, 1, number(1))).received()).isEqualTo(frame(0, 1, 1, "?"));
+  }
+
+  @Test
+  void timersThatExpireTogetherRunOverSeveralTurnsAndCanStillBeCancelled() {
+    Burst burst = new Burst();
+    List<EventLoop.Timer> timers = new ArrayList<>();
+    for (int i = 0; i < 1_000; i++) {
+      timers.add(network.loop.after(Duration.ofMinutes(1), burst));
+    }
+    network.loop.thread().schedule(() -> timers.get(999).cancel(), 1, TimeUnit.MINUTES);
+
+    network.advance(Duration.ofMinutes(2));
+
+    assertThat(burst.inFirstTurn).isBetween(1, 256);
+    assertThat(burst.total).isEqualTo(999);
+  }
+
+  @Test
+  void stalledResponsesAreEvictedOverSeveralTurns() {
+    Burst burst = new Burst();
+    MemoryBudget budget = new MemoryBudget(network.loop, 1_000);
+    for (int i = 0; i < 1_000; i++) {
+      budget.tryReserve(1).evictBy(burst, time -> true);
+    }
+    CompletableFuture<?> waiting = budget.reserve("a", 1_000);
+
+    network.runFor(Duration.ofSeconds(1));
+
+    assertThat(burst.inFirstTurn).isBetween(1, 256);
+    assertThat(burst.total).isEqualTo(1_000);
+    assertThat(waiting).isDone();
   }
 
   @Test
