@@ -2,11 +2,14 @@ package synod.server;
 
 import static java.util.Objects.requireNonNull;
 
+import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.Map;
+import java.util.Queue;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -50,21 +53,36 @@ public final class FairQueue<K, T> {
 
   /** Removes the next item, and moves its lane to the end. Returns null if the queue is empty. */
   public @Nullable T poll() {
-    return poll(any -> true);
+    T first = peek();
+    if (first != null) {
+      take(first);
+    }
+    return first;
   }
 
-  /** Like {@link #poll()}, but skips the lanes whose first item is not ready. */
-  public @Nullable T poll(Predicate<T> isReady) {
-    for (Map.Entry<K, Set<T>> lane : lanes.entrySet()) {
-      T first = lane.getValue().iterator().next();
-      if (isReady.test(first)) {
-        K key = lane.getKey();
-        remove(first);
-        moveToEnd(key);
-        return first;
+  /**
+   * Polls items for as long as any are ready. A lane whose first item is not ready is not examined
+   * again, so the cost is linear in the lanes and the polled items.
+   *
+   * @param consumer receives the polled items, and may change this queue
+   */
+  public void pollReady(Predicate<T> isReady, Consumer<T> consumer) {
+    Queue<K> candidates = new ArrayDeque<>(lanes.keySet());
+    for (K key = candidates.poll(); key != null; key = candidates.poll()) {
+      Set<T> lane = lanes.get(key);
+      T first = lane == null ? null : lane.iterator().next();
+      if (first != null && isReady.test(first)) {
+        take(first);
+        candidates.add(key);
+        consumer.accept(first);
       }
     }
-    return null;
+  }
+
+  private void take(T item) {
+    K lane = requireNonNull(laneOf.get(item));
+    remove(item);
+    moveToEnd(lane);
   }
 
   /** Lets all other lanes go before the given lane. */

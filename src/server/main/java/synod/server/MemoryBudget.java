@@ -48,6 +48,9 @@ public final class MemoryBudget {
 
   private static final Duration TICK = Duration.ofMillis(200);
 
+  /** A longer queue is searched only once per turn, however many reservations end in that turn. */
+  private static final int SHORT_QUEUE = 256;
+
   /** The size of the collector's regions, as set in {@code scripts/node.jvmopts}. */
   private static final int REGION_BYTES = 4 << 20;
 
@@ -72,6 +75,7 @@ public final class MemoryBudget {
   private int ticksAsFirst;
 
   private boolean isTicking;
+  private boolean isAdmissionScheduled;
 
   private record Lane(String client, int magnitude) {}
 
@@ -255,11 +259,27 @@ public final class MemoryBudget {
   }
 
   private void admit() {
-    for (Waiting next = waiting.poll(this::isDue); next != null; next = waiting.poll(this::isDue)) {
-      if (!next.reservation.isDone()) {
-        next.reservation.complete(add(next.client, next.bytes));
-      }
+    if (waiting.size() <= SHORT_QUEUE) {
+      admitNow();
+    } else if (!isAdmissionScheduled) {
+      isAdmissionScheduled = true;
+      loop.after(
+          Duration.ZERO,
+          () -> {
+            isAdmissionScheduled = false;
+            admitNow();
+          });
     }
+  }
+
+  private void admitNow() {
+    waiting.pollReady(
+        this::isDue,
+        next -> {
+          if (!next.reservation.isDone()) {
+            next.reservation.complete(add(next.client, next.bytes));
+          }
+        });
   }
 
   private boolean isDue(Waiting request) {
@@ -291,7 +311,7 @@ public final class MemoryBudget {
   }
 
   private void tick() {
-    admit(); // The request at the head of the queue may have been abandoned.
+    admitNow(); // The request at the head of the queue may have been abandoned.
     ticksAsFirst = first != null && first.equals(waiting.peek()) ? ticksAsFirst + 1 : 0;
     first = waiting.peek();
     if (waiting.isEmpty()) {

@@ -62,6 +62,37 @@ class MemoryBudgetTest {
   }
 
   @Test
+  void aLongQueueIsServedInTheTurnAfterARelease() {
+    FakeNetwork network = new FakeNetwork(1);
+    MemoryBudget large = new MemoryBudget(network.loop, 9_000);
+    MemoryBudget.Reservation all = large.reserve("first", 9_000).join();
+    List<CompletableFuture<?>> queued = new ArrayList<>();
+    for (int i = 0; i < 1_000; i++) {
+      queued.add(large.reserve("client " + i, 1));
+    }
+
+    all.release();
+    assertThat(queued).noneMatch(CompletableFuture::isDone);
+    network.advance(Duration.ZERO);
+    assertThat(queued).allMatch(CompletableFuture::isDone);
+  }
+
+  @Test
+  void readyItemsArePolledWithoutSearchingTheOtherLanesAgain() {
+    FairQueue<Integer, Integer> queue = new FairQueue<>();
+    for (int item = 0; item < 200; item++) {
+      queue.add(Math.min(item, 100), item);
+    }
+    List<Integer> examined = new ArrayList<>();
+    List<Integer> polled = new ArrayList<>();
+
+    queue.pollReady(item -> examined.add(item) && item >= 100, polled::add);
+
+    assertThat(polled).hasSize(100).isSorted();
+    assertThat(examined).doesNotHaveDuplicates();
+  }
+
+  @Test
   void aFinishedResponseCountsWithTheRegionsThatItsArrayTakes() {
     MemoryBudget large = new MemoryBudget(new FakeNetwork(1).loop, 9 << 20);
     MemoryBudget.Reservation response = large.reserve("a", 1).join();

@@ -416,7 +416,9 @@ final class Connections {
                   Comparator.comparing(Exchange::maxPause).thenComparingLong(Exchange::progressAt))
               .toList();
       long blocked = unread.stream().mapToLong(Exchange::unsent).sum();
-      for (int i = 0; i < unread.size() && blocked > limits.unsentBytes(); i++) {
+      // Later rounds abort the rest, so that this turn stays short.
+      int most = Math.min(unread.size(), 4 * ENDED_PER_STEP);
+      for (int i = 0; i < most && blocked > limits.unsentBytes(); i++) {
         blocked -= unread.get(i).unsent();
         unread.get(i).abort();
       }
