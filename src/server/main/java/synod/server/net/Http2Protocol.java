@@ -118,7 +118,8 @@ final class Http2Protocol extends Http2ConnectionHandler implements Connection.P
 
     @Override
     protected Http2Protocol build() {
-      Http2Connection streams = new Streams(client.table.loop);
+      Streams streams = new Streams(client.table.loop);
+      StreamTable.install(streams);
       PacedDistributor distributor = new PacedDistributor(client, streams);
       streams.remote().flowController(new DefaultHttp2RemoteFlowController(streams, distributor));
       connection(streams);
@@ -211,6 +212,20 @@ final class Http2Protocol extends Http2ConnectionHandler implements Connection.P
       connection.failed(cause);
     } else {
       super.onConnectionError(context, isOutbound, cause, protocolError);
+    }
+  }
+
+  /** Netty would keep the stream until the client reads the reset, and no limit would count it. */
+  @Override
+  protected void onStreamError(
+      ChannelHandlerContext context,
+      boolean isOutbound,
+      Throwable cause,
+      Http2Exception.StreamException error) {
+    super.onStreamError(context, isOutbound, cause, error);
+    Http2Stream stream = connection().stream(error.streamId());
+    if (stream != null) {
+      stream.close();
     }
   }
 

@@ -141,14 +141,23 @@ public final class RequestBody {
         .reserve(
             Math.max(memory, heapOf(length)),
             isGranted -> {
-              exchange.allow(length);
-              exchange.markProgress();
               if (isGranted) {
+                resume(length);
                 granted = length;
               } else {
-                fail(Failure.NO_MEMORY);
+                // The end of the last reservation can refuse all waiting requests at once.
+                exchange.connection.table.loop.pace(
+                    () -> {
+                      resume(length);
+                      fail(Failure.NO_MEMORY);
+                    });
               }
             });
+  }
+
+  private void resume(int length) {
+    exchange.allow(length);
+    exchange.markProgress();
   }
 
   /** Pauses or resumes the client of a stream. Bytes that are already in flight still arrive. */

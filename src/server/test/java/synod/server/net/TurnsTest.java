@@ -2,6 +2,10 @@ package synod.server.net;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.netty.handler.codec.http2.DefaultHttp2Connection;
+import io.netty.handler.codec.http2.Http2Connection;
+import io.netty.util.collection.IntObjectMap;
+import java.lang.reflect.Field;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -10,6 +14,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import synod.server.EventLoop;
 import synod.server.MemoryBudget;
+import synod.server.RequestMemory;
 
 /** Connections take turns in small steps, and their limits hold. */
 class TurnsTest {
@@ -117,6 +122,72 @@ class TurnsTest {
 
     assertThat(emptied).filteredOn(FakeNetwork.Client::isOpen).hasSize(fitting);
     assertThat(modest.isOpen()).isTrue();
+  }
+
+  @Test
+  void aClientCannotChooseStreamsThatCollideInTheirTable() throws Exception {
+    network.serve(handled::add);
+    FakeNetwork.Client client = network.connect("127.0.0.1").send(PREFACE);
+    for (int i = 0; i < 1_000; i++) {
+      client.send(get((i << 16) + 1));
+    }
+
+    Field field = DefaultHttp2Connection.class.getDeclaredField("streamMap");
+    field.setAccessible(true);
+    IntObjectMap<?> table = (IntObjectMap<?>) field.get(streamsOf(client));
+    assertThat(table.keySet().stream().map(key -> key & 0xffff).distinct()).hasSizeGreaterThan(500);
+
+    handled.forEach(Exchange::end);
+    client.received();
+    assertThat(table.size()).as("only the connection's own stream remains").isOne();
+  }
+
+  @Test
+  void aMalformedStreamIsForgottenBeforeItsResetIsRead() {
+    FakeNetwork.Client client = network.connect("127.0.0.1").send(PREFACE);
+    client.received();
+    String invalidLength = "\17\15\1x";
+
+    client.setReading(false).send(frame(1, 4, 1, "\203\206\204" + invalidLength));
+
+    assertThat(streamsOf(client).numActiveStreams()).isZero();
+    assertThat(client.setReading(true).received()).isEqualTo(frame(3, 0, 1, number(1)));
+  }
+
+  private static Http2Connection streamsOf(FakeNetwork.Client client) {
+    return client.connection().channel.pipeline().get(Http2Protocol.class).connection();
+  }
+
+  @Test
+  void requestsThatWaitForMemoryInVainAreRefusedOverSeveralTurns() {
+    Burst burst = new Burst();
+    RequestMemory.Account holder = network.memory.account("other");
+    holder.reserve(1, isGranted -> {});
+    network.serve(
+        exchange -> {
+          exchange
+              .body()
+              .read(
+                  1 << 20,
+                  new IdleReader() {
+                    @Override
+                    public void failed(RequestBody.Failure failure) {
+                      burst.run();
+                    }
+                  });
+          exchange.body().expect(1 << 20, 1 << 20);
+        });
+    FakeNetwork.Client client = network.connect("127.0.0.1").send(PREFACE);
+    for (int stream = 1; stream < 2_000; stream += 2) {
+      client.send(frame(1, 4, stream, "\203\206\204"));
+    }
+    assertThat(burst.total).isZero();
+
+    holder.close();
+    client.received();
+
+    assertThat(burst.inFirstTurn).isBetween(1, 256);
+    assertThat(burst.total).isEqualTo(1_000);
   }
 
   @Test
@@ -262,7 +333,7 @@ class TurnsTest {
     assertThat(client.connection().exchanges).hasSize(1_000 - 256);
   }
 
-  private static final class IdleReader implements RequestBody.Reader {
+  private static class IdleReader implements RequestBody.Reader {
     @Override
     public void arrived() {}
 
