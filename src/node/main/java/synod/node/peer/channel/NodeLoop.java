@@ -15,6 +15,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongConsumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The event loop that runs a node's roles and its peer I/O, so that a message is received,
@@ -27,6 +28,12 @@ import java.util.function.LongConsumer;
 public final class NodeLoop extends SingleThreadIoEventLoop {
   /** How long tasks may run before the loop polls the network again. */
   private static final long TURN_MILLIS = 2;
+
+  /**
+   * No further task of a turn starts after this time. Netty checks {@link #TURN_MILLIS} only once
+   * in 64 tasks, and clients can cause a chain of tasks that take many milliseconds each.
+   */
+  static final long MAX_TASKS_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
   /** Threshold for reporting a slow turn. It is longer than the heartbeat interval. */
   private static final long LONG_TURN_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
@@ -46,6 +53,9 @@ public final class NodeLoop extends SingleThreadIoEventLoop {
 
   /** When the current loop iteration stopped waiting for the network. */
   private volatile long turnBegan = System.nanoTime();
+
+  /** When the current loop iteration began to run its tasks. */
+  private long tasksBegan;
 
   private final CompletableFuture<Boolean> exited;
   private final TurnWatchdog watchdog;
@@ -113,6 +123,18 @@ public final class NodeLoop extends SingleThreadIoEventLoop {
     int handled = super.runIo();
     markBusy();
     return handled;
+  }
+
+  @Override
+  protected boolean runAllTasks(long timeoutNanos) {
+    tasksBegan = System.nanoTime();
+    return super.runAllTasks(timeoutNanos);
+  }
+
+  /** The remaining tasks run in the next turn. A shutdown takes them without this method. */
+  @Override
+  protected @Nullable Runnable pollTask() {
+    return System.nanoTime() - tasksBegan < MAX_TASKS_NANOS ? super.pollTask() : null;
   }
 
   @Override
